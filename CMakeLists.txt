@@ -68,12 +68,13 @@ endif()
 function(group_by_folder target)
   get_target_property(sources ${target} SOURCES)
   foreach(source ${sources})
-    if(source MATCHES "packed_(check|walks)|embedded_texts|prelude|functions" OR
+    if(source MATCHES "packed/(check|walks)|embedded_texts|prelude|functions" OR
        source MATCHES "templates|tests/(bench|oracle|properties)/")
       continue()
     endif()
     get_filename_component(folder ${source} DIRECTORY)
     string(REPLACE "${PROJECT_SOURCE_DIR}/" "" folder "${folder}")
+    string(REGEX REPLACE "^(cli|explorer|model/kit)/.*" "\\1" folder "${folder}")
     math(EXPR count_${folder} "0${count_${folder}} + 1")
     math(EXPR part "${count_${folder}} / 24")
     string(MAKE_C_IDENTIFIER "${folder}_${part}" group)
@@ -85,11 +86,11 @@ endfunction()
 # ---- the library: model, properties, explorer, traces
 # What only prints or parses is run once, and compiles faster with less optimisation.
 file(GLOB words CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     traces/*.cpp traces/explain/*.cpp traces/formats/*.cpp traces/raft/*.cpp
-     traces/reports/*.cpp traces/served/*.cpp traces/suite/*.cpp)
+     traces/*.cpp traces/explain/*.cpp traces/formats/*.cpp traces/progress/*.cpp
+     traces/raft/*.cpp traces/reports/*.cpp traces/served/*.cpp traces/suite/*.cpp)
 # (These search.)
 list(FILTER words EXCLUDE REGEX
-     "explain/outlook|raft/(guard|remarks|search)|traces/(kit_reductions|packed_|tidiest_trace)")
+     "explain/outlook|raft/(guard|remarks|search)|traces/(kit_reductions|tidiest_trace)")
 add_library(scrutineer_words OBJECT
   ${words}
   ${PROJECT_BINARY_DIR}/embedded_texts.cpp)
@@ -112,11 +113,11 @@ add_library(scrutineer_core OBJECT ${core}
 add_library(scrutineer_library STATIC
   traces/explain/outlook.cpp
   traces/kit_reductions.cpp
-  traces/packed_check.cpp
-  traces/packed_check_narrow.cpp
-  traces/packed_check_wide.cpp
-  traces/packed_space.cpp
-  traces/packed_walks.cpp
+  traces/packed/check.cpp
+  traces/packed/check_narrow.cpp
+  traces/packed/check_wide.cpp
+  traces/packed/space.cpp
+  traces/packed/walks.cpp
   traces/raft/guard_standing.cpp
   traces/raft/remarks.cpp
   traces/raft/search.cpp
@@ -154,7 +155,7 @@ add_custom_command(
   VERBATIM)
 # GCC 12 takes Boost.Graph's edge iterators for uninitialised; it is the only code concerned.
 set_source_files_properties(
-  explorer/fair_loops.cpp explorer/state_graph.cpp traces/graph_file.cpp PROPERTIES
+  explorer/graph/fair_loops.cpp explorer/graph/state_graph.cpp traces/graph_file.cpp PROPERTIES
   COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 if(SCRUTINEER_SHUFFLE_NUMBERS)
   string(RANDOM LENGTH 8 ALPHABET 123456789 seed)
@@ -187,65 +188,10 @@ target_link_libraries(scrutineer_library
 
 # ---- the program; all but main() is a library of its own, so that tests can call it, and programs
 # for protocols of their own
-add_library(scrutineer_cli STATIC
-  cli/allowed_remarks.cpp
-  cli/arguments.cpp
-  cli/audit_command.cpp
-  cli/check_command.cpp
-  cli/checkpoint_folder.cpp
-  cli/command_list.cpp
-  cli/command_tree.cpp
-  cli/completion_command.cpp
-  cli/estimate.cpp
-  cli/explore_command.cpp
-  cli/explore_session.cpp
-  cli/fitted_text.cpp
-  cli/forecast.cpp
-  cli/future_command.cpp
-  cli/grow_command.cpp
-  cli/growing_search.cpp
-  cli/init_command.cpp
-  cli/input_file.cpp
-  cli/job.cpp
-  cli/line_editor.cpp
-  cli/list_command.cpp
-  cli/manual_command.cpp
-  cli/memory.cpp
-  cli/option_kinds.cpp
-  cli/output_file.cpp
-  cli/output_names.cpp
-  cli/own_protocol.cpp
-  cli/program_identity.cpp
-  cli/progress_line.cpp
-  cli/progress_report.cpp
-  cli/property_options.cpp
-  cli/protocols.cpp
-  cli/quantities.cpp
-  cli/question_table.cpp
-  cli/replay_command.cpp
-  cli/result_cache.cpp
-  cli/resume_command.cpp
-  cli/run.cpp
-  cli/search_arguments.cpp
-  cli/settings_file.cpp
-  cli/show_command.cpp
-  cli/signals.cpp
-  cli/simulate_command.cpp
-  cli/subject.cpp
-  cli/suite_command.cpp
-  cli/suite_expectation.cpp
-  cli/suite_file.cpp
-  cli/suite_matrix.cpp
-  cli/suite_output.cpp
-  cli/terminal.cpp
-  cli/toml_fault.cpp
-  cli/toml_file.cpp
-  cli/trace_output.cpp
-  cli/trace_source.cpp
-  cli/usage_fault.cpp
-  cli/view_options.cpp
-  cli/why_not_command.cpp
-  ${PROJECT_BINARY_DIR}/templates.cpp)
+file(GLOB cli CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
+     cli/*.cpp cli/commands/*.cpp cli/suite/*.cpp)
+list(REMOVE_ITEM cli cli/main.cpp)
+add_library(scrutineer_cli STATIC ${cli} ${PROJECT_BINARY_DIR}/templates.cpp)
 group_by_folder(scrutineer_cli)
 target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:-O1>)
 target_include_directories(scrutineer_cli PRIVATE ${PROJECT_SOURCE_DIR})

@@ -7,8 +7,8 @@
 
 #include "explorer/search.h"
 #include "explorer/store/visited_set.h"
-#include "model/kit/packed_model.h"
-#include "model/kit/packed_world.h"
+#include "model/kit/packed/model.h"
+#include "model/kit/packed/world.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/packed_view.h"
 #include "model/raft/reduction/reducer.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "explorer/checkpoint.h"
+#include "explorer/checkpoint/checkpoint.h"
 #include "explorer/options.h"
 #include "traces/saved_check.h"
 

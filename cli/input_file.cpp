@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/errors.h"
-#include "explorer/durable_file.h"
+#include "explorer/checkpoint/durable_file.h"
 
 namespace scrutineer::cli {
 

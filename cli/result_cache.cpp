@@ -10,7 +10,7 @@
 #include "cli/errors.h"
 #include "cli/output_file.h"
 #include "cli/program_identity.h"
-#include "explorer/durable_file.h"
+#include "explorer/checkpoint/durable_file.h"
 #include "traces/printable.h"
 #include "traces/suite/fingerprint.h"
 

@@ -15,14 +15,14 @@
 #include <fmt/ranges.h>
 
 #include "cli/arguments.h"
-#include "cli/check_command.h"
+#include "cli/commands/check.h"
+#include "cli/commands/list.h"
 #include "cli/errors.h"
 #include "cli/job.h"
 #include "cli/launch/launch.h"
-#include "cli/list_command.h"
 #include "cli/protocols.h"
 #include "cli/signals.h"
-#include "explorer/checkpoint.h"
+#include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/rule_fault.h"
 #include "traces/exit_status.h"
 #include "traces/kit_properties.h"

@@ -5,9 +5,9 @@
 // verdicts and findings are the same for every number of threads and ranks, and in every run; only
 // limits on time and interruptions end a search at a moment that differs. Storage is exact.
 //
-// `search_round.h` has the parallel part, `store/` the visited set and the levels,
-// `search_checkpoint.h` what is written down of a search, `shortest_path.h` the way to a finding,
-// `reference_search.h` a plain search with the same answers.
+// `explorer/search/round.h` has the parallel part, `store/` the visited set and the levels,
+// `explorer/checkpoint/of_search.h` what is written down of a search, `shortest_path.h` the way to
+// a finding, `explorer/search/reference.h` a plain search with the same answers.
 #pragma once
 
 #include <algorithm>
@@ -20,12 +20,12 @@
 #include <string>
 #include <vector>
 
+#include "explorer/checkpoint/of_search.h"
 #include "explorer/options.h"
-#include "explorer/property_watch.h"
-#include "explorer/search_checkpoint.h"
-#include "explorer/search_progress.h"
-#include "explorer/search_result.h"
-#include "explorer/search_round.h"
+#include "explorer/search/progress.h"
+#include "explorer/search/property_watch.h"
+#include "explorer/search/result.h"
+#include "explorer/search/round.h"
 #include "explorer/store/state_store.h"
 #include "explorer/workers.h"
 #include "model/transition_system.h"

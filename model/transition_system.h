@@ -101,7 +101,7 @@ struct AnyAwakeSink {
 };
 
 /// A packed model that tells which actions need not be taken in a state, because what they lead to
-/// is found another way (R8). What searches make of it: explorer/sleep_sets.h.
+/// is found another way (R8). What searches make of it: explorer/search/sleep_sets.h.
 template <class Model>
 concept HasSleepSets = IsWords<typename Model::State>::value &&
     requires(const Model& model, const typename Model::State& words, AnyAwakeSink<Model> sink,

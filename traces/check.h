@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "explorer/reached_states.h"
+#include "explorer/graph/reached_states.h"
+#include "explorer/paths/shortest_graph.h"
+#include "explorer/paths/shortest_path.h"
 #include "explorer/search.h"
-#include "explorer/shortest_graph.h"
-#include "explorer/shortest_path.h"
 #include "explorer/successor_sink.h"
 #include "traces/check_options.h"
 #include "traces/judge.h"

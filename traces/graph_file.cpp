@@ -9,7 +9,7 @@
 #include <boost/graph/property_maps/constant_property_map.hpp>
 #include <boost/property_map/dynamic_property_map.hpp>
 
-#include "explorer/state_graph.h"
+#include "explorer/graph/state_graph.h"
 
 namespace scrutineer {
 namespace {

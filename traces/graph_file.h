@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "explorer/reached_graph.h"
+#include "explorer/graph/reached_graph.h"
 
 namespace scrutineer {
 

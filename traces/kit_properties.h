@@ -18,11 +18,11 @@
 #include <fmt/format.h>
 
 #include "explorer/state_hash.h"
-#include "model/kit/packed_world.h"
+#include "model/kit/packed/world.h"
 #include "model/kit/projection.h"
 #include "model/kit/reading.h"
+#include "model/kit/reduction/symmetry.h"
 #include "model/kit/suspect_steps.h"
-#include "model/kit/symmetry.h"
 #include "properties/rebound.h"
 
 namespace scrutineer {

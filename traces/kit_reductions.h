@@ -1,12 +1,12 @@
 // What a search of any protocol of the kit leaves out, by name: see
-// `model/kit/represented_model.h`.
+// `model/kit/reduction/represented_model.h`.
 #pragma once
 
 #include <memory>
 #include <span>
 #include <vector>
 
-#include "model/kit/represented_model.h"
+#include "model/kit/reduction/represented_model.h"
 #include "model/reductions.h"
 #include "properties/property.h"
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "explorer/graph/reached_graph.h"
 #include "explorer/path.h"
-#include "explorer/reached_graph.h"
 #include "explorer/verdict.h"
 #include "properties/property.h"
 #include "traces/explanation.h"
@@ -20,7 +20,7 @@ template <class Model>
 struct Shortest {
   Path<Model> path;
   ShortestCount count;
-  std::vector<Path<Model>> others = {};  // see `explorer/other_paths.h`
+  std::vector<Path<Model>> others = {};  // see `explorer/paths/other_paths.h`
 };
 
 /// What became of a property, but for the trace that shows it.

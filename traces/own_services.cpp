@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "explorer/checkpoint.h"
+#include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/action_words.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"

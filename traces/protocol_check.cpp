@@ -4,7 +4,7 @@
 
 #include "properties/rebound.h"
 #include "traces/kit_reductions.h"
-#include "traces/packed_check.h"
+#include "traces/packed/check.h"
 
 namespace scrutineer {
 

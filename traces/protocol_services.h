@@ -19,7 +19,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "explorer/simulation.h"
+#include "explorer/walks/simulation.h"
 #include "model/reductions.h"
 #include "model/settings.h"
 #include "properties/property_choice.h"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "explorer/state_graph.h"
+#include "explorer/graph/state_graph.h"
 #include "traces/amounts.h"
 #include "traces/formats/text.h"
 #include "traces/future.h"

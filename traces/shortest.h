@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "explorer/other_paths.h"
-#include "explorer/tidiest_path.h"
+#include "explorer/paths/other_paths.h"
+#include "explorer/paths/tidiest_path.h"
 #include "traces/outcome.h"
 
 namespace scrutineer {

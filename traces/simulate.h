@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "explorer/path_shortening.h"
-#include "explorer/simulation.h"
+#include "explorer/paths/shortening.h"
 #include "explorer/verdict.h"
+#include "explorer/walks/simulation.h"
 #include "traces/judge.h"
 #include "traces/outcome.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "explorer/simulation.h"
+#include "explorer/walks/simulation.h"
 #include "traces/report.h"
 
 namespace scrutineer {

@@ -1,7 +1,7 @@
 // The tidiest of the shortest traces of a check, and how many there are.
 //
-// `explorer/tidiest_path.h` has the method; here are a protocol's terms: who acts, what is a fault,
-// and that servers are interchangeable, where they are.
+// `explorer/paths/tidiest_path.h` has the method; here are a protocol's terms: who acts, what is a
+// fault, and that servers are interchangeable, where they are.
 #pragma once
 
 #include <cstddef>
@@ -9,9 +9,9 @@
 #include <memory>
 #include <optional>
 
-#include "explorer/tidiest_path.h"
-#include "traces/packed_check.h"
-#include "traces/packed_space.h"
+#include "explorer/paths/tidiest_path.h"
+#include "traces/packed/check.h"
+#include "traces/packed/space.h"
 
 namespace scrutineer {
 

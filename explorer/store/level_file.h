@@ -12,7 +12,7 @@
 #include <span>
 #include <string>
 
-#include "explorer/durable_file.h"
+#include "explorer/checkpoint/durable_file.h"
 
 namespace scrutineer {
 

@@ -13,7 +13,7 @@
 // without parent pointers; growth of one shard at a time.
 //
 // A shard has one writer at a time and no locks: in each round one worker owns it (see
-// `search_round.h`). Rejected: parent pointers (`shortest_path.h` does without).
+// `explorer/search/round.h`). Rejected: parent pointers (`shortest_path.h` does without).
 #pragma once
 
 #include <algorithm>

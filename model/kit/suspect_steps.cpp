@@ -3,8 +3,8 @@
 #include <unordered_set>
 #include <utility>
 
-#include "model/kit/next_locals.h"
 #include "model/kit/projection.h"
+#include "model/kit/reduction/next_locals.h"
 
 namespace scrutineer::kit {
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "model/kit/packed_world.h"
+#include "model/kit/packed/world.h"
 
 namespace scrutineer::raft {
 namespace {

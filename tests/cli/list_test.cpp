@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "cli/list_command.h"
+#include "cli/commands/list.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "cli/errors.h"
-#include "cli/suite_file.h"
+#include "cli/suite/file.h"
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"

@@ -1,8 +1,8 @@
 #include "tests/election/checks.h"
 
 #include "model/raft/setting_table.h"
+#include "traces/progress/futures.h"
 #include "traces/raft/services.h"
-#include "traces/served/futures.h"
 #include "traces/served/proof.h"
 #include "traces/served/services.h"
 

@@ -9,7 +9,7 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/checkpoint.h"
+#include "explorer/checkpoint/checkpoint.h"
 #include "tests/explorer/packed_graph.h"
 
 namespace scrutineer {

@@ -11,9 +11,9 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/checkpoint.h"
+#include "explorer/checkpoint/checkpoint.h"
+#include "explorer/paths/shortest_path.h"
 #include "explorer/search.h"
-#include "explorer/shortest_path.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {

@@ -1,5 +1,5 @@
 // Checkpoints of searches: one that goes on from any of them ends as one that was never ended.
-#include "explorer/checkpoint.h"
+#include "explorer/checkpoint/checkpoint.h"
 
 #include <doctest/doctest.h>
 

@@ -10,7 +10,7 @@
 
 #include <boost/container_hash/hash.hpp>
 
-#include "explorer/shortest_path.h"
+#include "explorer/paths/shortest_path.h"
 #include "explorer/successor_sink.h"
 #include "properties/property.h"
 

@@ -6,9 +6,9 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/reached_states.h"
+#include "explorer/graph/reached_states.h"
+#include "explorer/paths/shortest_path.h"
 #include "explorer/search.h"
-#include "explorer/shortest_path.h"
 #include "tests/explorer/toy_models.h"
 #include "tests/run_program.h"
 

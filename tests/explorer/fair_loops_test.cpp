@@ -1,4 +1,4 @@
-#include "explorer/fair_loops.h"
+#include "explorer/graph/fair_loops.h"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
-#include "explorer/reached_states.h"
+#include "explorer/graph/reached_states.h"
+#include "explorer/graph/state_graph.h"
 #include "explorer/search.h"
-#include "explorer/state_graph.h"
 #include "explorer/verdict.h"
 #include "tests/explorer/toy_models.h"
 

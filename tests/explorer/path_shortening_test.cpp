@@ -1,10 +1,10 @@
 // Shortened paths: behaviours still, local minima, and never shorter than the shortest.
-#include "explorer/path_shortening.h"
+#include "explorer/paths/shortening.h"
 
 #include <doctest/doctest.h>
 
 #include "explorer/search.h"
-#include "explorer/simulation.h"
+#include "explorer/walks/simulation.h"
 #include "tests/explorer/toy_models.h"
 #include "traces/judge.h"
 

@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/reference_search.h"
-#include "explorer/shortest_path.h"
+#include "explorer/paths/shortest_path.h"
+#include "explorer/search/reference.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
 #include "tests/explorer/toy_models.h"

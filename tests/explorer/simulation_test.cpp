@@ -1,5 +1,5 @@
 // Random walks: the same for every number of threads, and never against the exhaustive search.
-#include "explorer/simulation.h"
+#include "explorer/walks/simulation.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Searches with sleep sets and without are the same to the last state of every level.
-#include "explorer/sleep_sets.h"
+#include "explorer/search/sleep_sets.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // The tidiest shortest path and the counts, against every path of toy models.
-#include "explorer/tidiest_path.h"
+#include "explorer/paths/tidiest_path.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/other_paths.h"
+#include "explorer/paths/other_paths.h"
 #include "explorer/search.h"
 #include "tests/explorer/every_path.h"
 #include "tests/explorer/toy_models.h"

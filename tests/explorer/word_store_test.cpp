@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/recent_states.h"
+#include "explorer/search/recent_states.h"
 #include "explorer/store/lanes.h"
 #include "explorer/store/line_table.h"
 #include "explorer/store/word_store.h"

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "model/kit/packed_model.h"
-#include "model/kit/packed_world.h"
-#include "model/kit/sleeping.h"
+#include "model/kit/packed/model.h"
+#include "model/kit/packed/world.h"
+#include "model/kit/reduction/sleeping.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/packed_view.h"
 #include "model/raft/reduction/reducer.h"

@@ -1,5 +1,5 @@
 // What elections rest on where chance does not decide whose timer fires: see
-// `explorer/fair_loops.h`.
+// `explorer/graph/fair_loops.h`.
 #include <doctest/doctest.h>
 
 #include <functional>
@@ -10,8 +10,8 @@
 
 #include "tests/run_program.h"
 #include "tests/traces/plain_graph.h"
+#include "traces/progress/futures.h"
 #include "traces/raft/services.h"
-#include "traces/served/futures.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/reference_search.h"
+#include "explorer/search/reference.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
 #include "traces/protocol_check.h"

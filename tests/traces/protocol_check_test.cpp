@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "explorer/reference_search.h"
+#include "explorer/search/reference.h"
 #include "properties/bully/properties.h"
 #include "traces/text_trace.h"
 

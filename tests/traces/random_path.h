@@ -8,7 +8,7 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/shortest_path.h"
+#include "explorer/paths/shortest_path.h"
 #include "tests/election/readable_model.h"
 
 namespace scrutineer::test {

@@ -14,8 +14,8 @@
 #include "model/kit/renaming.h"
 #include "tests/run_program.h"
 #include "tests/traces/plain_graph.h"
+#include "traces/progress/futures.h"
 #include "traces/raft/services.h"
-#include "traces/served/futures.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "explorer/shortest_graph.h"
-#include "explorer/state_index.h"
+#include "explorer/graph/state_index.h"
+#include "explorer/paths/shortest_graph.h"
 
 namespace scrutineer {
 namespace {

@@ -23,7 +23,7 @@
 
 #include "properties/property.h"
 #include "traces/explanation.h"
-#include "traces/packed_space.h"
+#include "traces/packed/space.h"
 
 namespace scrutineer {
 

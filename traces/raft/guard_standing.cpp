@@ -6,7 +6,7 @@
 #include <boost/container_hash/hash.hpp>
 
 #include "model/kit/guard_watch.h"
-#include "model/kit/packed_world.h"
+#include "model/kit/packed/world.h"
 #include "model/raft/guard_list.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/reduction/reducer.h"

@@ -11,7 +11,7 @@
 #include "model/raft/reduction/relative_terms.h"
 #include "model/raft/setting_table.h"
 #include "properties/rebound.h"
-#include "traces/packed_check.h"
+#include "traces/packed/check.h"
 #include "traces/protocol_check.h"
 
 namespace scrutineer::raft {

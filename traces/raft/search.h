@@ -1,7 +1,7 @@
 // Searches and walks of an election, which brings its own reductions and reads its properties off
 // packed states.
 //
-// The search is that of every protocol (`packed_check.h`).
+// The search is that of every protocol (`traces/packed/check.h`).
 #pragma once
 
 #include <functional>

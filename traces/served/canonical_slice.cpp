@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "model/kit/reduction/symmetry.h"
 #include "model/kit/renaming.h"
-#include "model/kit/symmetry.h"
 #include "model/kit/tables.h"
 #include "traces/served/services.h"
 

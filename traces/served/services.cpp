@@ -10,9 +10,9 @@
 #include "model/kit/tables.h"
 #include "model/nearest_name.h"
 #include "properties/script/questions.h"
+#include "traces/progress/futures.h"
 #include "traces/protocol_check.h"
 #include "traces/replay_definitions.h"
-#include "traces/served/futures.h"
 #include "traces/served/phrases.h"
 #include "traces/settings_text.h"
 

@@ -9,8 +9,8 @@
 #include "properties/served_protocol.h"
 #include "traces/asked_properties.h"
 #include "traces/kit_reductions.h"
+#include "traces/progress/futures.h"
 #include "traces/protocol_services.h"
-#include "traces/served/futures.h"
 #include "traces/served/terms.h"
 #include "traces/settings_text.h"
 

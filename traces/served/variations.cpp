@@ -11,7 +11,7 @@
 
 #include "model/kit/rule_fault.h"
 #include "properties/script/questions.h"
-#include "traces/served/futures.h"
+#include "traces/progress/futures.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::served {

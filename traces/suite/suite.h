@@ -2,7 +2,7 @@
 //
 // A run that must fail is as good an expectation as one that must hold: a model in which nothing
 // can be broken proves nothing, so the broken variants stand beside the correct one and have to be
-// convicted. `suite_file.h` of the program reads suites from files; this is what they say.
+// convicted. `cli/suite/file.h` of the program reads suites from files; this is what they say.
 #pragma once
 
 #include <cstddef>

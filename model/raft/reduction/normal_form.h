@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "model/kit/representatives.h"
+#include "model/kit/reduction/representatives.h"
 #include "model/raft/reduction/premises.h"
 #include "model/raft/reduction/snapshot.h"
 

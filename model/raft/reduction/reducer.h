@@ -12,7 +12,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "model/kit/representatives.h"
+#include "model/kit/reduction/representatives.h"
 #include "model/raft/reduction/dead_parts.h"
 #include "model/raft/reduction/facts.h"
 #include "model/raft/reduction/normal_form.h"

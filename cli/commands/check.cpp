@@ -1,0 +1,350 @@
+#include "cli/commands/check.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cli/allowed_remarks.h"
+#include "cli/checkpoint_folder.h"
+#include "cli/errors.h"
+#include "cli/estimate.h"
+#include "cli/fitted_text.h"
+#include "cli/job.h"
+#include "cli/memory.h"
+#include "cli/output_file.h"
+#include "cli/output_names.h"
+#include "cli/program_identity.h"
+#include "cli/progress_report.h"
+#include "cli/question_table.h"
+#include "cli/subject.h"
+#include "cli/trace_output.h"
+#include "explorer/store/level_file.h"
+#include "model/kit/rule_fault.h"
+#include "properties/script/question_text.h"
+#include "traces/exit_status.h"
+#include "traces/graph_file.h"
+#include "traces/planned_check.h"
+#include "traces/printable.h"
+#include "traces/report.h"
+#include "traces/report_json.h"
+
+namespace scrutineer::cli {
+namespace {
+
+ReductionPlan plan_of(const CheckArguments& arguments, const ReportSubject& subject,
+                      const PropertyChoice& properties) {
+  if (arguments.is_without_reduction) return {};
+  const ProtocolServices& protocol = *subject.protocol;
+  ReductionNames asked = all_reductions(protocol);
+  if (!arguments.reductions.empty()) {
+    try {
+      asked = protocol.choose_reductions(arguments.reductions);
+    } catch (const UnknownReduction& error) {
+      throw UsageError(error.what());
+    }
+  }
+  if (arguments.graph.empty() || asked.empty()) {
+    return protocol.plan(subject.settings, properties, asked);
+  }
+  ReductionPlan plan;
+  for (const std::string& name : all_reductions(protocol)) {
+    plan.switched_off.push_back({name, "--graph draws the states as they are"});
+  }
+  return plan;
+}
+
+std::string level_folder(const CheckArguments& arguments) {
+  if (!arguments.level_folder.empty()) return arguments.level_folder;
+  const char* const preferred = std::getenv("TMPDIR");
+  return preferred != nullptr && *preferred != '\0' ? preferred : "/tmp";
+}
+
+CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals, Ranks& ranks) {
+  CheckOptions options;
+  options.search.limits = arguments.limits;
+  auto& time_max = options.search.limits.time_max;
+  if (time_max && !arguments.is_estimate) {  // which is about the search alone
+    const auto left = *time_max - std::chrono::duration_cast<std::chrono::milliseconds>(
+                                      std::chrono::steady_clock::now() - arguments.begun);
+    time_max = std::max(left, std::chrono::milliseconds(1));
+  }
+  options.search.continue_after_violation = arguments.continue_after_violation;
+  options.others_max = arguments.others_max;
+  options.search.stop_requested = &signals.stop_requested();
+  options.search.threads = arguments.threads;
+  options.search.uses_sleep_sets = arguments.uses_sleep_sets;
+  options.search.level_folder = level_folder(arguments);
+  options.search.spills = !arguments.level_folder.empty();
+  options.search.ranks = &ranks;
+  share_machine(options.search);
+  return options;
+}
+
+ProgressForm progress_form(const CheckArguments& arguments) {
+  return arguments.progress.value_or(arguments.is_quiet ? ProgressForm::none : ProgressForm::text);
+}
+
+ToldOutcome search(const CheckArguments& arguments, ReportSubject& subject,
+                   const PropertyChoice& properties, CheckOptions options, CheckpointFolder* folder,
+                   const SignalWatch& signals, const Streams& streams) {
+  auto memory_of_all = options.search.limits.memory_bytes_max;
+  if (memory_of_all) *memory_of_all *= streams.ranks->count();
+  ProgressReport progress(streams, progress_form(arguments), memory_of_all);
+  if (streams.ranks->is_first())
+    options.search.on_progress = [&](const Progress& p) { progress.show(p); };
+  options.search.progress_requested = &signals.status_requested();
+  if (folder != nullptr) {
+    options.search.checkpoint = &folder->checkpoint();
+    options.search.checkpoint_interval = arguments.checkpoint_interval;
+    options.search.on_checkpoint = [&](const CheckpointNote& note) {
+      folder->note(note);
+      progress.show(note, folder->checkpoint().folder());
+    };
+  }
+  if (!arguments.graph.empty()) options.graph_states_max = arguments.graph_states_max;
+  try {
+    return planned_check(*subject.protocol, subject.settings, properties, options,
+                         subject.reductions);
+  } catch (const SettingError& error) {  // a question that cannot be asked under these settings
+    throw ConfigurationError(error.what());
+  } catch (const kit::RuleFault& fault) {
+    throw ConfigurationError(with_place(fault.what(), subject.questions));
+  }
+}
+
+void write_graph(const std::string& path, const ReachedGraph& graph, const Streams& streams) {
+  std::ostringstream text;
+  graph_format_for(path)->write(text, graph);
+  write_file(path, text.str());
+  if (graph.is_whole()) return;
+  streams.err << fmt::format("scrutineer: {} has the first {} of {} states (--graph-states)\n",
+                             path, graph.states.size(), graph.states_reached);
+}
+
+void finish_graph(const std::string& path, const ToldOutcome& outcome, const SignalWatch& signals,
+                  const Streams& streams) {
+  if (outcome.graph) {
+    write_graph(path, *outcome.graph, streams);
+  } else if (signals.stop_requested()) {
+    streams.err << fmt::format("scrutineer: {} was not written: interrupted\n", path);
+  } else {
+    throw OutputError(fmt::format("{} was not written: memory ran out", path));
+  }
+}
+
+void require_one_on_output(const CheckArguments& arguments) {
+  std::vector<std::string_view> options;
+  if (arguments.json == "-") options.push_back("--json");
+  if (arguments.trace == "-") options.push_back("--trace");
+  if (is_view_printed(arguments.view)) options.push_back("--format");
+  if (options.size() < 2) return;
+  throw UsageError(
+      fmt::format("{} and {} cannot both go to standard output", options[0], options[1]));
+}
+
+// Who asks for a state wants the way there.
+std::vector<Story> ways_asked_for(const CheckArguments& arguments, const ReportSubject& subject,
+                                  const ToldOutcome& outcome) {
+  std::vector<Story> ways;
+  for (const std::string& text : arguments.properties) {
+    if (!is_sought(text)) continue;
+    for (const ToldProperty& one : outcome.properties) {
+      const bool is_it = one.name == read_question(text).name && one.trace;
+      if (is_it && !one.future) ways.push_back(told_trace(subject, one));
+    }
+  }
+  return ways;
+}
+
+std::string report(const CheckArguments& arguments, const ReportSubject& subject,
+                   const ToldOutcome& outcome, const Terminal& terminal) {
+  const RenderOptions view =
+      render_options(arguments.view, terminal, subject.protocol->lanes(subject.settings));
+  const std::size_t columns = terminal.is_terminal ? view.columns : 0;
+  if (arguments.is_quiet) {
+    return fitted(verdict_line(subject, outcome), columns, view.use_color);
+  }
+  std::vector<Story> stories;
+  if (!is_view_printed(arguments.view)) {
+    stories = told_counterexamples(subject, outcome);
+    if (stories.empty()) stories = ways_asked_for(arguments, subject, outcome);
+  }
+  return fitted(report_text(subject, outcome, stories, view), columns, view.use_color);
+}
+
+// A result in the place of a checkpoint's file would be the end of it.
+void require_outside(const std::filesystem::path& folder, std::string_view option,
+                     const std::filesystem::path& file) {
+  const auto inside = file.lexically_relative(folder);
+  if (inside.empty() || *inside.begin() == "..") return;
+  throw UsageError(
+      fmt::format("{} is '{}', in the folder of the checkpoint; accepted: a file elsewhere", option,
+                  file.string()));
+}
+
+void require_separate_files(const CheckArguments& arguments) {
+  std::vector<std::pair<std::string, std::string>> files;
+  if (is_file_name(arguments.target)) files.emplace_back("the settings file", arguments.target);
+  const bool has_json_file = !arguments.json.empty() && arguments.json != "-";
+  if (has_json_file) files.emplace_back("--json", arguments.json);
+  const bool has_trace_file = !arguments.trace.empty() && arguments.trace != "-";
+  if (has_trace_file) files.emplace_back("--trace", arguments.trace);
+  if (!arguments.graph.empty()) files.emplace_back("--graph", arguments.graph);
+  if (!arguments.view.output.empty()) files.emplace_back("--output", arguments.view.output);
+  if (!arguments.checkpoint.empty()) {
+    for (const auto& [option, file] : files) {
+      require_outside(place_of(arguments.checkpoint), option, place_of(file));
+    }
+  }
+  require_different_files(files);
+}
+
+// A protocol file may have a function for crashes, which other settings leave alone. (Where there
+// is no room for a crash, nothing is wrong with the file.)
+void try_crash(const ReportSubject& subject) {
+  Settings settings = subject.settings;
+  const Setting* const crashes = find_setting(settings.table(), "max_crashes");
+  if (crashes == nullptr || settings.get(*crashes) > 0) return;
+  settings.set(*crashes, 1);
+  try {
+    subject.protocol->require_supported(settings);
+  } catch (const SettingError& error) {
+    const std::string reason = error.what();
+    if (reason.starts_with(subject.protocol->reference())) throw ConfigurationError(reason);
+  }
+}
+
+SavedCheck saved_check(const CheckArguments& arguments, const ReportSubject& subject,
+                       const PropertyChoice& properties) {
+  return {identity_with(*subject.protocol), subject, properties, arguments.continue_after_violation,
+          arguments.checkpoint_interval};
+}
+
+}  // namespace
+
+void require_places(const CheckArguments& arguments, const ReportSubject& subject,
+                    const Streams& streams) {
+  if (!arguments.graph.empty()) require_one_rank(*streams.ranks, "--graph");
+  if (streams.ranks->is_first()) require_separate_files(arguments);
+  require_one_on_output(arguments);
+  (void)chosen_format(arguments.view);
+  (void)render_options(arguments.view, streams.out_terminal,
+                       subject.protocol->lanes(subject.settings));
+  for (const std::string& file :
+       {arguments.json, arguments.trace, arguments.graph, arguments.view.output}) {
+    if (!file.empty() && file != "-" && streams.ranks->is_first()) require_writable(file);
+  }
+  if (arguments.level_folder.empty()) return;
+  require_writable_folder(arguments.level_folder);
+  LevelFile trial(arguments.level_folder);
+  if (trial.reserve(1)) return;
+  streams.err << fmt::format("scrutineer: warning: nothing can be spilled to {}: {}\n",
+                             printable(arguments.level_folder), trial.failure());
+}
+
+int run_check(const CheckArguments& arguments, const Streams& streams) {
+  std::optional<NoteOfWait> note(
+      std::in_place, progress_form(arguments) == ProgressForm::text && streams.ranks->is_first());
+  if (arguments.start == "-") require_one_rank(*streams.ranks, "--start -");
+  ReportSubject subject = arguments.start.empty() ? subject_of(arguments.target, arguments.settings)
+                                                  : subject_from(arguments.start, arguments.at,
+                                                                 arguments.settings, streams);
+  note.reset();
+  subject.limits = arguments.limits;
+  subject.others_max = arguments.others_max;
+  subject.allowed.merge(allowed_words(arguments.allowed));
+  const PropertyChoice properties = chosen_properties(arguments.properties, subject);
+  subject.shown = shown_expressions(arguments.view.shown, subject);
+  subject.reductions = plan_of(arguments, subject, properties);
+  require_places(arguments, subject, streams);
+  if (properties.future && properties.future->is_of_end()) {
+    require_one_rank(*streams.ranks, fmt::format("'{}'", properties.future->name()));
+  }
+  if (arguments.is_estimate) require_one_rank(*streams.ranks, "--estimate");
+  if (arguments.is_estimate) require_estimable(arguments, properties);
+  if (arguments.is_dry_run) {  // what the protocol does was tried when its subject was made
+    try_crash(subject);
+    streams.out << fmt::format("{} can be checked\n  within {}\n", subject.variant,
+                               subject.protocol->bounds_text(subject.settings));
+    return exit_holds;
+  }
+
+  if (!arguments.start.empty() && !arguments.checkpoint.empty()) {
+    throw UsageError("--start and --checkpoint cannot go together");
+  }
+  if (!subject.protocol->constraint().empty() && !arguments.checkpoint.empty()) {
+    throw UsageError("--within and --checkpoint cannot go together");
+  }
+  if (arguments.start.empty() && !arguments.at.empty()) {
+    throw UsageError("--at goes with --start");
+  }
+  if (properties.future && !(arguments.checkpoint.empty() && arguments.graph.empty())) {
+    throw UsageError(fmt::format("'{}' goes neither with --checkpoint nor with --graph",
+                                 properties.future->name()));
+  }
+  const SignalWatch signals(true);
+  if (arguments.is_estimate) {
+    const int status = print_estimate(arguments, subject, properties,
+                                      options_of(arguments, signals, *streams.ranks), streams);
+    return signals.signal_number() != 0 ? exit_signal_base + signals.signal_number() : status;
+  }
+  std::optional<Checkpoint> checkpoint;
+  if (!arguments.checkpoint.empty()) {
+    checkpoint.emplace(begin_checkpoint(
+        arguments.checkpoint, saved_check(arguments, subject, properties), *streams.ranks));
+  }
+  return carry_out_check(arguments, std::move(subject), properties,
+                         checkpoint ? &*checkpoint : nullptr, signals, streams);
+}
+
+int carry_out_check(const CheckArguments& arguments, ReportSubject subject,
+                    PropertyChoice properties, Checkpoint* checkpoint, const SignalWatch& signals,
+                    const Streams& streams) {
+  Ranks& ranks = *streams.ranks;
+  if (!ranks.is_alone()) {
+    std::string check = saved_check_json(saved_check(arguments, subject, properties));
+    check += subject.protocol->constraint();
+    if (!arguments.start.empty()) check += read_whole_file(arguments.start, ~std::uint32_t{0});
+    require_same_check(ranks, check);
+  }
+  properties.witnesses = subject.protocol->witnesses_for(properties, subject.settings);
+  std::optional<CheckpointFolder> folder;
+  if (checkpoint != nullptr) folder.emplace(*checkpoint);
+  const CheckOptions options = options_of(arguments, signals, ranks);
+  ToldOutcome outcome = search(arguments, subject, properties, options, folder ? &*folder : nullptr,
+                               signals, streams);
+  const JobUsage usage = usage_of(options.search, outcome, arguments.is_quiet);
+  const int signal_to_any = ranks.any(signals.signal_number());
+  if (!ranks.is_first()) return exit_holds;
+  if (!properties.future) {
+    subject.protocol->weigh(
+        outcome, {subject.settings, properties, subject.reductions.in_force, subject.allowed,
+                  arguments.seeks_actions, &signals.stop_requested()});
+  }
+  subject.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
+
+  // With something for programs on standard output, the report for people goes beside it.
+  const bool is_beside =
+      arguments.json == "-" || arguments.trace == "-" || is_view_printed(arguments.view);
+  (is_beside ? streams.err : streams.out)
+      << report(arguments, subject, outcome,
+                is_beside ? file_beside(streams.out_terminal) : streams.out_terminal)
+      << (folder ? folder->report(arguments.is_quiet, arguments.level_folder) : "") << std::flush;
+  if (!arguments.json.empty()) {
+    write_text(arguments.json, report_json(subject, outcome), streams);
+  }
+  write_traces({arguments.trace, arguments.view}, subject,
+               traced_property(outcome.properties, properties.companions_stop), streams);
+  streams.err << usage.notes;
+  if (!arguments.graph.empty()) finish_graph(arguments.graph, outcome, signals, streams);
+
+  const int signal = signal_to_any != 0 ? signal_to_any : signals.signal_number();
+  return signal != 0 ? exit_signal_base + signal : exit_status_of(outcome.verdict);
+}
+
+}  // namespace scrutineer::cli

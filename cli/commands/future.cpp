@@ -1,0 +1,149 @@
+#include "cli/commands/future.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <CLI/CLI.hpp>
+
+#include "cli/commands/check.h"
+#include "cli/errors.h"
+#include "cli/protocols.h"
+#include "cli/quantities.h"
+#include "cli/search_arguments.h"
+#include "cli/subject.h"
+#include "model/nearest_name.h"
+
+namespace scrutineer::cli {
+namespace {
+
+constexpr const char* possible_examples = R"(
+Can it still come about, whatever has happened? A trap is a state from which it cannot, even if
+nothing fails any more: what is in flight is lost, then messages arrive, timers fire, servers
+restart and links heal.
+
+Examples:
+  scrutineer possible raft                          is there always a way to a leader?
+  scrutineer possible raft --set max_crashes=1 --set max_cuts=1 --max-term 3
+  scrutineer possible raft --set max_crashes=1 --no-repairs
+  scrutineer possible raft --within 10              and is the way there never longer?
+  scrutineer possible my-election.lua --reaches 'a.leads and a.up'
+
+Exit status: 0 always possible, 1 there is a trap, 2 incomplete; others: scrutineer help)";
+
+constexpr const char* settle_examples = R"(
+Once nothing fails any more, will somebody stay elected, or do elections go on for ever? Messages
+are faster than timers, and whose timer fires next is a matter of chance, or with --fairness timers
+anybody's. Nothing is repaired either: a link that has failed stays so.
+
+Examples:
+  scrutineer settle raft --set max_crashes=1
+  scrutineer settle raft --set cut=links --set max_cuts=2    two servers do not hear each other
+  scrutineer settle raft --set cut=links --set max_cuts=2 --set pre_vote=true
+  scrutineer settle raft --set cut=links --set max_cuts=2 --again    is there ever one again?
+  scrutineer settle raft --fairness timers                   and without luck?
+
+Exit status: 0 elections come to an end, 1 they may go on for ever, or nothing happens any more,
+2 incomplete; others: scrutineer help)";
+
+Fairness fairness_named(const std::string& name) {
+  std::vector<std::string_view> names;
+  for (const FairnessText& one : fairness_texts) names.push_back(one.name);
+  const auto place = std::find(names.begin(), names.end(), name);
+  if (place != names.end()) return static_cast<Fairness>(place - names.begin());
+  throw UsageError(fmt::format("--fairness is '{}'{}; accepted: {}", name,
+                               did_you_mean(name, names), fmt::join(names, ", ")));
+}
+
+class FutureCommand final : public Command {
+ public:
+  explicit FutureCommand(FutureKind kind) : kind_(kind) {}
+
+  CLI::App* declare(CLI::App& program) override {
+    const bool is_possible = kind_ == FutureKind::possible;
+    CLI::App* command =
+        is_possible ? program.add_subcommand("possible",
+                                             "Ask whether something can always still come about")
+                    : program.add_subcommand("settle", "Ask whether elections come to an end");
+    check_.target = default_target();
+    command
+        ->add_option("TARGET", check_.target,
+                     "name of a variant, a settings file *.toml, or a protocol file *.lua")
+        ->capture_default_str();
+    command->add_option("--servers", servers_, "number of servers; as --set servers=N");
+    command->add_option("--max-term", max_term_, "highest term; as --set max_term=T");
+    command->add_option("--set", settings_, "a setting (see 'list settings'); repeatable")
+        ->take_all()
+        ->allow_extra_args(false);
+    command->add_option("--property", property_,
+                        "a reachable property, or a question that has a name (see 'list "
+                        "properties'); default: that somebody leads a majority");
+    command->add_option("--reaches", question_,
+                        "what some state has: an expression over the nodes a, b and c");
+    if (is_possible) {
+      command->add_flag("--no-repairs", is_unrepaired_,
+                        "who is down or cut off stays so; ask where a majority is connected");
+      command->add_option("--within", steps_,
+                          "the way may take so many steps, after what is in flight is lost");
+      command
+          ->add_option("--start", check_.start,
+                       "a trace file: ask only of what follows from its end, with its settings")
+          ->excludes(command->get_option("TARGET"));
+      command->add_option("--at", check_.at, "with --start: begin after this step");
+    } else {
+      command->add_flag("--again", is_recurring_,
+                        "it need not stay so; ask whether it comes about again and again");
+      std::vector<std::string> choices;
+      for (const FairnessText& one : fairness_texts) {
+        choices.push_back(fmt::format("{}: {}", one.name, one.sentence));
+      }
+      command->add_option("--fairness", fairness_, fmt::format("{}", fmt::join(choices, "; ")))
+          ->capture_default_str();
+    }
+    declare_search_options(*command, check_, words_);
+    for (const char* option : {"--graph", "--graph-states", "--checkpoint-every", "--allow",
+                               "--remarks", "--no-sleep-sets"}) {
+      command->remove_option(command->get_option(option));
+    }
+    command->footer(is_possible ? possible_examples : settle_examples);
+    return command;
+  }
+
+  [[nodiscard]] bool is_for_ranks() const override { return true; }
+
+  int run(const Streams& streams) override {
+    if (!property_.empty() && !question_.empty()) {
+      throw UsageError("--property and --reaches cannot go together");
+    }
+    FutureQuestion question{kind_, question_.empty() ? property_ : "reaches: " + question_};
+    if (is_unrepaired_) question.kind = FutureKind::unrepaired;
+    if (is_recurring_) question.kind = FutureKind::recurs;
+    question.fairness = fairness_named(fairness_);
+    if (!steps_.empty()) {
+      question.steps_max =
+          static_cast<std::uint32_t>(parse_count_up_to(1'000'000, "--within", steps_));
+    }
+    check_.properties = {question.name()};
+    check_.settings = typed_settings(servers_, max_term_, settings_);
+    take_search_options(check_, words_, false);
+    return run_check(check_, streams);
+  }
+
+ private:
+  FutureKind kind_;
+  CheckArguments check_;
+  SearchWords words_;
+  std::string servers_, max_term_, property_, question_, steps_;
+  std::string fairness_{fairness_texts.front().name};
+  std::vector<std::string> settings_;
+  bool is_unrepaired_ = false;
+  bool is_recurring_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_future_command(FutureKind kind) {
+  return std::make_unique<FutureCommand>(kind);
+}
+
+}  // namespace scrutineer::cli

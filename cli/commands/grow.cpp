@@ -1,0 +1,319 @@
+#include "cli/commands/grow.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <ostream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <CLI/CLI.hpp>
+#include <nlohmann/json.hpp>
+
+#include "cli/errors.h"
+#include "cli/growing_search.h"
+#include "cli/memory.h"
+#include "cli/output_file.h"
+#include "cli/output_names.h"
+#include "cli/progress_line.h"
+#include "cli/property_options.h"
+#include "cli/protocols.h"
+#include "cli/quantities.h"
+#include "cli/search_arguments.h"
+#include "cli/signals.h"
+#include "cli/subject.h"
+#include "cli/trace_output.h"
+#include "model/nearest_name.h"
+#include "traces/amounts.h"
+#include "traces/exit_status.h"
+#include "traces/growth_plot.h"
+
+namespace scrutineer::cli {
+namespace {
+
+constexpr const char* grow_examples = R"(
+Runs the check with growing bounds, the cheapest next, until the time is spent. What comes next is
+foreseen from what was measured.
+
+Examples:
+  scrutineer grow raft                                servers and terms, for a minute
+  scrutineer grow raft --by servers,max_term,max_crashes --time-limit 10m
+  scrutineer grow raft --set max_entries=1 --plot growth.svg
+
+Exit status: 0 all that was searched holds, 1 something is violated, 2 no search came to its end;
+others: scrutineer help)";
+
+using Bounds = GrowingSearch::Bounds;
+
+struct Searched {
+  Bounds bounds;
+  ToldOutcome outcome;
+};
+using Foreseen = std::vector<std::pair<Bounds, ExpectedCost>>;
+
+std::string verdict_text(const ToldOutcome& outcome) {
+  std::vector<std::string> parts;
+  for (const ToldProperty& one : outcome.properties) {
+    if (one.verdict != PropertyVerdict::violated) continue;
+    parts.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
+  }
+  if (!parts.empty()) return fmt::format("violated: {}", fmt::join(parts, ", "));
+  if (is_limit(outcome.stop)) {
+    return fmt::format("incomplete ({})", stop_reason_name(outcome.stop));
+  }
+  return std::string(verdict_name(outcome.verdict));
+}
+
+class GrowCommand final : public Command {
+ public:
+  CLI::App* declare(CLI::App& program) override {
+    CLI::App* command =
+        program.add_subcommand("grow", "See how far a check can go, bound by bound");
+    command
+        ->add_option("TARGET", target_,
+                     "name of a variant, a settings file *.toml, or a protocol file *.lua")
+        ->capture_default_str();
+    command->add_option("--by", keys_, "the bounds to raise; default: servers,max_term")
+        ->delimiter(',');
+    command
+        ->add_option("--set", settings_,
+                     "a setting (see 'list settings'), or where a bound begins; repeatable")
+        ->take_all()
+        ->allow_extra_args(false);
+    declare_properties(*command, properties_);
+    command->add_option("--time-limit", time_limit_,
+                        "for all searches together: 30s, 10m, 1h; default: 1m");
+    command->add_option("--max-memory", max_memory_,
+                        "of each search: 512M, 4G; default: 90% of the machine's");
+    command->add_option("--threads", threads_, "worker threads; default: one a processor");
+    command->add_option("--json", json_,
+                        "write the result as JSON to a file, or with - to standard output");
+    command->add_option("--plot", plot_, "draw the states over the last of the bounds: FILE.svg");
+    command->footer(grow_examples);
+    return command;
+  }
+
+  int run(const Streams& streams) override {
+    subject_ = subject_of(target_, typed_settings("", "", settings_));
+    choice_ = chosen_properties(properties_.names(), subject_);
+    if (choice_.future) throw UsageError("grow searches for violations, not for what can follow");
+    take_options();
+    const SignalWatch signals;
+    options_.search.stop_requested = &signals.stop_requested();
+    std::ostream& out = json_ == "-" ? streams.err : streams.out;
+    tell_header(out);
+    const Foreseen next = search_all(out, streams);
+    for (const auto& [bounds, cost] : next) {
+      tell(out, bounds, cost, true, cost.is_rough ? "foreseen, roughly" : "foreseen");
+    }
+    write_files(next, streams);
+    if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
+    return exit_status();
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  void take_options() {
+    if (keys_.empty()) {
+      for (const Setting* const row : usual_bounds(subject_.settings.table())) {
+        keys_.emplace_back(row->key);
+      }
+    }
+    std::vector<std::string_view> numbers;
+    for (const Setting& row : subject_.settings.table()) {
+      if (row.type == SettingType::integer) numbers.push_back(row.key);
+    }
+    for (const std::string& key : keys_) {
+      const bool is_known = std::find(numbers.begin(), numbers.end(), key) != numbers.end();
+      if (!is_known || std::count(keys_.begin(), keys_.end(), key) > 1) {
+        throw UsageError(fmt::format("--by has '{}'{}; accepted: each once, of {}", key,
+                                     did_you_mean(key, numbers), fmt::join(numbers, ", ")));
+      }
+      rows_.push_back(find_setting(subject_.settings.table(), key));
+    }
+    if (rows_.empty()) {
+      throw UsageError(fmt::format("--by is needed here; accepted: {}", fmt::join(numbers, ", ")));
+    }
+    if (!time_limit_.empty()) budget_ = parse_duration("--time-limit", time_limit_);
+    if (!threads_.empty()) options_.search.threads = parse_threads("--threads", threads_);
+    options_.search.limits.memory_bytes_max = max_memory_.empty()
+                                                  ? default_memory_limit(options_.search.threads)
+                                                  : parse_size("--max-memory", max_memory_);
+    // A violation is no reason to know less of the size.
+    options_.search.continue_after_violation = true;
+    for (const auto& [option, file] : {std::pair("--json", json_), {"--plot", plot_}}) {
+      refuse_option_as_file(option, file);
+      if (!file.empty() && file != "-") require_writable(file);
+    }
+    if (!plot_.empty() && !plot_.ends_with(".svg")) {
+      throw UsageError(fmt::format("--plot is '{}'; accepted: a file *.svg", plot_));
+    }
+    if (!plot_.empty() && !json_.empty()) {
+      require_different_files({{"--json", json_}, {"--plot", plot_}});
+    }
+  }
+
+  // Where a bound begins: as it was typed, or with the least that says something.
+  [[nodiscard]] Bounds first_bounds() const {
+    Bounds first;
+    for (const Setting* const row : rows_) {
+      const std::string typed = std::string(row->key) + "=";
+      const bool is_typed = std::any_of(settings_.begin(), settings_.end(),
+                                        [&](const auto& word) { return word.starts_with(typed); });
+      first.push_back(is_typed ? subject_.settings.get(*row) : least_of(*row));
+    }
+    return first;
+  }
+
+  // Returns what comes next.
+  Foreseen search_all(std::ostream& out, const Streams& streams) {
+    const Clock::time_point end = Clock::now() + budget_;
+    Bounds last;
+    for (const Setting* const row : rows_) last.push_back(row->max);
+    GrowingSearch growing(subject_, choice_, all_reductions(*subject_.protocol), rows_,
+                          first_bounds(), last);
+    while (!options_.search.stop_requested->load()) {
+      const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(end - Clock::now());
+      const auto next = growing.next(std::chrono::duration<double>(left).count());
+      if (!next || left.count() <= 0) break;
+      ProgressLine progress(streams.err, streams.is_err_terminal);
+      options_.search.progress_interval = progress.interval();
+      options_.search.on_progress = [&](const Progress& one) {
+        progress.show(one, bounds_text(rows_, *next));
+      };
+      options_.search.limits.time_max = left;
+      auto outcome = growing.search(*next, options_);
+      if (!outcome) continue;
+      progress.clear();
+      searched_.push_back({*next, *std::move(outcome)});
+      tell(out, searched_.back());
+    }
+    constexpr std::size_t shown_max = 4;
+    Foreseen foreseen = growing.foreseen();
+    if (foreseen.size() > shown_max) foreseen.resize(shown_max);
+    return foreseen;
+  }
+
+  // ---- telling
+
+  void tell_header(std::ostream& out) const {
+    out << subject_.variant << ": " << subject_.description << "\n\n";
+    for (const Setting* const row : rows_) out << fmt::format("{:>{}}  ", row->key, width_of(*row));
+    out << fmt::format("{:>15}  {:>9}  {:>10}\n", "states", "time", "memory") << std::flush;
+  }
+  static std::size_t width_of(const Setting& row) {
+    return std::max<std::size_t>(row.key.size(), 3);
+  }
+
+  void tell(std::ostream& out, const Bounds& bounds, const SearchCost& cost, bool is_foreseen,
+            const std::string& verdict) const {
+    for (std::size_t a = 0; a < bounds.size(); ++a) {
+      out << fmt::format("{:>{}}  ", bounds[a], width_of(*rows_[a]));
+    }
+    const std::string mark = is_foreseen ? "~" : "";
+    const std::string states =
+        is_foreseen ? about_text(cost.states) : count_text(static_cast<std::uint64_t>(cost.states));
+    // The plot: one character for each factor of five.
+    const auto length =
+        static_cast<std::size_t>(std::log(std::max(cost.states, 1.0)) / std::log(5));
+    out << fmt::format("{:>15}  {:>9}  {:>10}  {:<10}  {}\n", mark + states,
+                       mark + time_text(cost.seconds),
+                       mark + size_text(static_cast<std::uint64_t>(cost.bytes)),
+                       std::string(length, is_foreseen ? '-' : '='), verdict)
+        << std::flush;
+  }
+  void tell(std::ostream& out, const Searched& one) const {
+    const ToldOutcome& outcome = one.outcome;
+    tell(out, one.bounds,
+         {static_cast<double>(outcome.distinct), outcome.seconds,
+          static_cast<double>(outcome.search_bytes)},
+         false, verdict_text(outcome));
+  }
+
+  void write_files(const Foreseen& next, const Streams& streams) const {
+    if (!json_.empty()) write_text(json_, json_text(next), streams);
+    if (plot_.empty()) return;
+    const std::vector<PlottedSearch> searches = plotted(next);
+    if (searches.empty()) {
+      streams.err << fmt::format("scrutineer: {} was not written: there is nothing to draw\n",
+                                 plot_);
+      return;
+    }
+    write_file(plot_,
+               growth_svg(subject_.variant + ": states", std::string(rows_.back()->key), searches));
+  }
+  [[nodiscard]] std::string json_text(const Foreseen& next) const {
+    using Json = nlohmann::ordered_json;
+    Json json = {{"schema", "scrutineer-growth"}, {"version", 1}, {"variant", subject_.variant}};
+    const auto bounds_json = [&](const Bounds& bounds) {
+      Json object = Json::object();
+      for (std::size_t a = 0; a < bounds.size(); ++a) {
+        object[std::string(rows_[a]->key)] = bounds[a];
+      }
+      return object;
+    };
+    json["searched"] = Json::array();
+    for (const auto& [bounds, outcome] : searched_) {
+      json["searched"].push_back({{"bounds", bounds_json(bounds)},
+                                  {"verdict", verdict_name(outcome.verdict)},
+                                  {"is_complete", !is_limit(outcome.stop)},
+                                  {"distinct", outcome.distinct},
+                                  {"generated", outcome.generated},
+                                  {"depth", outcome.depth},
+                                  {"seconds", outcome.seconds},
+                                  {"memory_bytes", outcome.search_bytes}});
+    }
+    json["foreseen"] = Json::array();
+    for (const auto& [bounds, cost] : next) {
+      Json one = {{"bounds", bounds_json(bounds)}};
+      one.update(expected_json(cost));
+      json["foreseen"].push_back(std::move(one));
+    }
+    return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  }
+  // By line, and on each line by the bound below.
+  [[nodiscard]] std::vector<PlottedSearch> plotted(const Foreseen& next) const {
+    std::map<Bounds, PlottedSearch> all;
+    const auto add = [&](const Bounds& bounds, double states, bool is_foreseen) {
+      const Bounds others(bounds.begin(), bounds.end() - 1);
+      const std::string line = others.empty() ? "" : bounds_text(rows_, others);
+      all[bounds] = {line, bounds.back(), states, is_foreseen};
+    };
+    for (const auto& [bounds, outcome] : searched_) {
+      if (!is_limit(outcome.stop)) add(bounds, static_cast<double>(outcome.distinct), false);
+    }
+    if (all.empty()) return {};
+    for (const auto& [bounds, cost] : next) add(bounds, cost.states, true);
+    std::vector<PlottedSearch> searches;
+    for (const auto& [bounds, one] : all) searches.push_back(one);
+    return searches;
+  }
+
+  [[nodiscard]] int exit_status() const {
+    bool is_any_complete = false;
+    for (const auto& [bounds, outcome] : searched_) {
+      if (outcome.verdict == Verdict::violated) return exit_violated;
+      is_any_complete = is_any_complete || !is_limit(outcome.stop);
+    }
+    return is_any_complete ? exit_holds : exit_incomplete;
+  }
+
+  std::string target_ = default_target();
+  std::vector<std::string> keys_, settings_;
+  PropertyWords properties_;
+  std::string time_limit_, max_memory_, threads_, json_, plot_;
+
+  ReportSubject subject_;
+  PropertyChoice choice_;
+  GrowingSearch::Rows rows_;  // of `keys_`
+  std::chrono::milliseconds budget_ = std::chrono::minutes(1);
+  CheckOptions options_;
+  std::vector<Searched> searched_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_grow_command() { return std::make_unique<GrowCommand>(); }
+
+}  // namespace scrutineer::cli

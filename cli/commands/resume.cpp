@@ -1,0 +1,96 @@
+#include "cli/commands/resume.h"
+
+#include <fmt/format.h>
+#include <CLI/CLI.hpp>
+
+#include "cli/allowed_remarks.h"
+#include "cli/checkpoint_folder.h"
+#include "cli/commands/check.h"
+#include "cli/errors.h"
+#include "cli/program_identity.h"
+#include "cli/protocols.h"
+#include "cli/search_arguments.h"
+#include "traces/saved_check.h"
+
+namespace scrutineer::cli {
+namespace {
+
+constexpr const char* remarks = R"(
+What is searched stands in the folder and cannot be changed. Limits and --checkpoint-every are
+those of the check unless they are given; a limit of 'none' lifts one. Where results go is not
+kept: --json and the like have to be given again. A search that was complete ends again with the
+same result.)";
+
+// Another build of the same version may have other rules, or other bits for the same state.
+void require_own(const Checkpoint& checkpoint, const std::string& program) {
+  require_identity("resume");
+  if (program.starts_with(program_identity())) return;
+  throw ConfigurationError(fmt::format(
+      "{}/checkpoint.json was written by {}, this is {}; resume it with that program, or start "
+      "again with another folder",
+      checkpoint.folder(), program.empty() ? "another program" : program, program_identity()));
+}
+
+SavedCheck check_of(const Checkpoint& checkpoint) {
+  require_own(checkpoint, saved_program_of(checkpoint.subject()));
+  try {
+    SavedCheck check = saved_check_of(checkpoint.subject(), find_protocol);
+    if (check.program == identity_with(*check.subject.protocol)) return check;
+    throw std::runtime_error(
+        fmt::format("{} has changed since", check.subject.protocol->reference()));
+  } catch (const std::exception& error) {
+    throw ConfigurationError(
+        fmt::format("{}/checkpoint.json is of no check that can be resumed: {}",
+                    checkpoint.folder(), error.what()));
+  }
+}
+
+class ResumeCommand final : public Command {
+ public:
+  CLI::App* declare(CLI::App& program) override {
+    CLI::App* command = program.add_subcommand(
+        "resume", "Go on with a check that was given a folder for its checkpoints");
+    command->add_option("FOLDER", arguments_.checkpoint, "as given to check --checkpoint")
+        ->required();
+    declare_search_options(*command, arguments_, words_);
+    command->footer(remarks);
+    return command;
+  }
+
+  [[nodiscard]] bool is_for_ranks() const override { return true; }
+
+  int run(const Streams& streams) override {
+    if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
+    Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
+    SavedCheck check = check_of(checkpoint);
+    arguments_.target = check.subject.variant;
+    arguments_.limits = check.subject.limits;
+    arguments_.others_max = check.subject.others_max;
+    arguments_.checkpoint_interval = check.checkpoint_interval;
+    arguments_.continue_after_violation = check.continue_after_violation;
+    take_search_options(arguments_, words_, true);
+    check.subject.limits = arguments_.limits;
+    check.subject.allowed.merge(allowed_words(arguments_.allowed));
+    if (!arguments_.graph.empty() && !check.subject.reductions.in_force.empty()) {
+      throw UsageError(
+          "--graph draws the states as they are, and this check is up to reductions; check with "
+          "--no-reduction or --graph to draw it");
+    }
+    check.subject.shown =
+        shown_expressions(arguments_.view.shown, *check.subject.protocol, check.subject.settings);
+    require_places(arguments_, check.subject, streams);
+    const SignalWatch signals(true);
+    return carry_out_check(arguments_, std::move(check.subject), check.properties, &checkpoint,
+                           signals, streams);
+  }
+
+ private:
+  CheckArguments arguments_;
+  SearchWords words_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_resume_command() { return std::make_unique<ResumeCommand>(); }
+
+}  // namespace scrutineer::cli

@@ -1,0 +1,370 @@
+#include "cli/suite/file.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cli/allowed_remarks.h"
+#include "cli/errors.h"
+#include "cli/protocols.h"
+#include "cli/quantities.h"
+#include "cli/question_table.h"
+#include "cli/settings_file.h"
+#include "cli/suite/expectation.h"
+#include "cli/suite/matrix.h"
+#include "cli/toml_file.h"
+#include "cli/view_options.h"
+#include "model/kit/rule_fault.h"
+#include "model/nearest_name.h"
+#include "properties/script/question_text.h"
+#include "traces/printable.h"
+
+namespace scrutineer::cli {
+namespace {
+
+const std::vector<std::string_view> keys_of_any = {
+    "protocol", "properties", "continue",    "reductions", "budget",
+    "allow",    "guards",     "mitigations", "within",     "show"};
+const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
+
+// What every run has a copy of, or is compared with, must not be as long as the file may be.
+constexpr std::size_t text_bytes_max = 4096;
+constexpr std::size_t expectation_work_max = 5'000'000;
+
+// The tables, lists and values of a node.
+std::size_t count_nodes(const toml::node& node) {
+  std::size_t count = 1;
+  if (const toml::array* const array = node.as_array()) {
+    for (const toml::node& element : *array) count += count_nodes(element);
+  } else if (const toml::table* const table = node.as_table()) {
+    for (const auto& [key, value] : *table) count += count_nodes(value);
+  }
+  return count;
+}
+
+class SuiteReader {
+ public:
+  explicit SuiteReader(const std::string& path)
+      : path_(path), table_(read_toml(path, "a suite's file")) {}
+
+  Suite read() {
+    Suite suite;
+    suite.file = path_;
+    require_keys(table_, {"title", "about", "questions", "defaults", "run"}, {}, "a suite");
+    suite.title = text_of(table_, "title");
+    suite.about = text_of(table_, "about");
+    questions_ = read_questions(path_, table_);
+    if (const toml::node* node = table_.get("defaults")) {
+      defaults_ = node->as_table();
+      if (defaults_ == nullptr) reject_type(*node, "defaults", "a table");
+      require_keys(*defaults_, keys_of_any, settings(), "defaults");
+    }
+    const toml::node* const runs = table_.get("run");
+    const bool has_runs = runs != nullptr && runs->is_array() && !runs->as_array()->empty();
+    if (!has_runs) {
+      throw ConfigurationError(fmt::format("{}: no run; accepted: at least one [[run]]", path_));
+    }
+    for (const toml::node& node : *runs->as_array()) {
+      const toml::table* const run = node.as_table();
+      if (run == nullptr) reject_type(node, "run", "a table, as [[run]]");
+      add_runs(suite, *run);
+    }
+    require_all_asked();
+    return suite;
+  }
+
+ private:
+  static std::vector<std::string_view> settings() {
+    std::vector<std::string_view> keys;
+    for (const ProtocolServices* protocol : known_protocols()) {
+      for (const Setting& setting : protocol->settings()) {
+        const bool is_known = std::find(keys.begin(), keys.end(), setting.key) != keys.end();
+        if (!is_known && setting.key.find('.') == std::string_view::npos) {
+          keys.push_back(setting.key);
+        }
+      }
+    }
+    return keys;
+  }
+
+  [[noreturn]] void reject_type(const toml::node& node, std::string_view key,
+                                std::string_view accepted) const {
+    reject_node(path_, node,
+                fmt::format("{} is {}; accepted: {}", key, toml_type_name(node), accepted));
+  }
+
+  void require_keys(const toml::table& table, std::vector<std::string_view> accepted,
+                    const std::vector<std::string_view>& more, std::string_view where) const {
+    accepted.insert(accepted.end(), more.begin(), more.end());
+    for (const auto& [key, node] : table) {
+      const std::string_view name = key;
+      if (std::find(accepted.begin(), accepted.end(), name) != accepted.end()) continue;
+      reject_node(path_, node,
+                  fmt::format("unknown key '{}' in {}{}; accepted: {}", name, where,
+                              did_you_mean(name, accepted), fmt::join(accepted, ", ")));
+    }
+  }
+
+  // Empty if there is no such key.
+  [[nodiscard]] std::string text_of(const toml::table& table, std::string_view key) const {
+    const toml::node* const node = table.get(key);
+    if (node == nullptr) return "";
+    std::string text = node->value_or(std::string());
+    if (text.empty()) reject_type(*node, key, "a text that is not empty");
+    if (text.size() > text_bytes_max) {
+      reject_node(
+          path_, *node,
+          fmt::format("{} is longer than {} bytes; accepted: a shorter text", key, text_bytes_max));
+    }
+    return text;
+  }
+
+  // The run's own value, or the default.
+  [[nodiscard]] const toml::node* value(const toml::table& run, std::string_view key) const {
+    if (const toml::node* own = run.get(key)) return own;
+    return defaults_ == nullptr ? nullptr : defaults_->get(key);
+  }
+
+  // At its own place, if it has one in a file; else at that of those who ask it.
+  [[noreturn]] void reject_question(const toml::table& run, const kit::RuleFault& fault,
+                                    const SuiteCell& cell) const {
+    const std::string reason = fault.what();
+    for (const QuestionTable* questions : {&questions_, &cell.questions}) {
+      const std::string placed = with_place(reason, *questions);
+      if (placed != reason) throw ConfigurationError(placed);
+    }
+    const char* const key = reason.starts_with("expression: ") ? "show"
+                            : is_constraint(reason)            ? "within"
+                                                               : "properties";
+    const toml::node* const asking = value(run, key);
+    reject_node(path_, asking != nullptr ? *asking : run, reason);
+  }
+
+  void require_available(const toml::table& table, const SuiteRun& run,
+                         const SuiteCell& cell) const {
+    try {
+      run.protocol->require_available(run.properties, run.settings);
+    } catch (const kit::RuleFault& error) {
+      reject_question(table, error, cell);
+    } catch (const UnavailableProperty& error) {
+      reject_node(path_, table, fmt::format("{}: {}", run.name, error.what()));
+    }
+  }
+
+  void add_runs(Suite& suite, const toml::table& table) {
+    // What a protocol file brings is known from then on.
+    if (const toml::node* node = value(table, "protocol")) (void)protocol_in(path_, *node);
+    std::vector<std::string_view> keys = keys_of_run;
+    keys.insert(keys.end(), keys_of_any.begin(), keys_of_any.end());
+    require_keys(table, keys, settings(), "a run");
+    static const toml::table nothing;
+    const auto cells = cells_of(path_, table, defaults_ == nullptr ? nothing : *defaults_);
+    const toml::node* const expect = table.get("expect");
+    require_few_runs(path_, table, suite.runs.size() + cells.size());
+    if (expect != nullptr) {
+      require_little_work(*expect, cells.size());
+      require_wheres_met(path_, *expect, cells);
+    }
+    const std::string name = text_of(table, "name");
+    const SuiteRun common = common_part(table, *cells.front().protocol);
+    for (const SuiteCell& cell : cells) {
+      SuiteRun run = common;
+      run.name = cell_name(name, cell);
+      run.protocol = cell.protocol;
+      run.variant = cell.variant;
+      run.description = cell.description;
+      run.settings = cell.settings;
+      run.places = cell.places;
+      take_properties(run, table, cell);
+      take_shown(run, table, cell);
+      run.allowed.insert(cell.allowed.begin(), cell.allowed.end());
+      require_one_line(table, run.name);
+      require_available(table, run, cell);
+      if (expect != nullptr) take_expectation(run, path_, *expect, cell);
+      if (!names_.insert(run.name).second) {
+        reject_node(path_, table,
+                    fmt::format("two runs are called '{}'; accepted: another name", run.name));
+      }
+      suite.runs.push_back(std::move(run));
+    }
+  }
+
+  // Each cell is held against each expectation.
+  void require_little_work(const toml::node& expect, std::size_t cells) {
+    expectation_work_ += count_nodes(expect) * cells;
+    if (expectation_work_ <= expectation_work_max) return;
+    reject_node(
+        path_, expect,
+        fmt::format("expect is too long for {} runs; accepted: a shorter list, or runs with "
+                    "lists of their own",
+                    cells));
+  }
+
+  // Names stand in files with a line for each run, where no other character could be read back.
+  void require_one_line(const toml::table& table, const std::string& name) const {
+    if (printable(name) == name) return;
+    reject_node(path_, table,
+                fmt::format("the run's name '{}' has a control character; accepted: a 'name' of "
+                            "printed characters",
+                            name));
+  }
+
+  // What all cells of a run have in common.
+  [[nodiscard]] SuiteRun common_part(const toml::table& table,
+                                     const ProtocolServices& protocol) const {
+    SuiteRun run;
+    run.about = text_of(table, "about");
+    run.line = table.source().begin.line;
+    take_reductions(run, table, protocol);
+    if (const toml::node* node = value(table, "continue")) {
+      if (!node->is_boolean()) reject_type(*node, "continue", "true or false");
+      run.continue_after_violation = node->as_boolean()->get();
+    }
+    if (const toml::node* node = value(table, "budget")) take_budget(run.budget, *node);
+    if (defaults_ != nullptr) take_allowed(run, *defaults_);
+    take_allowed(run, table);
+    return run;
+  }
+
+  // A question that nobody asks looks as if it were answered.
+  void require_all_asked() const {
+    for (const auto& [name, question] : questions_) {
+      const bool is_asked =
+          std::any_of(asked_.begin(), asked_.end(), [&, &text = question.text](const auto& one) {
+            return one.find(text) != std::string::npos;  // or it is the goal of one
+          });
+      if (is_asked) continue;
+      reject_node(path_, *table_.at_path("questions." + name).node(),
+                  fmt::format("no run asks '{}'; accepted: a run with it in its {}", name,
+                              is_constraint(question.text) ? "within" : "properties"));
+    }
+  }
+
+  // Which are the defaults may depend on the settings.
+  void take_properties(SuiteRun& run, const toml::table& table, const SuiteCell& cell) {
+    const toml::node* const node = value(table, "properties");
+    std::vector<std::string> names = cell.properties;
+    if (node != nullptr) {
+      names = with_questions(scalar_texts(path_, "properties", *node), questions_);
+      names = with_questions(std::move(names), cell.questions);
+    }
+    for (const std::string& text : cell.properties) {
+      if (node != nullptr && is_constraint(text)) names.push_back(text);
+    }
+    const toml::node* const within = value(table, "within");
+    if (within != nullptr) {
+      for (std::string& text : constraints_in(path_, *within, questions_)) {
+        names.push_back(std::move(text));
+      }
+    }
+    asked_.insert(names.begin(), names.end());
+    try {
+      const ProtocolServices& asked = run.protocol->asking(names);
+      if (&asked != run.protocol) run.settings = moved_to(asked.settings(), run.settings);
+      run.protocol = &asked;
+      run.properties = run.protocol->choose(run.settings, property_names_in(names));
+    } catch (const UnknownProperty& error) {
+      reject_node(path_, node != nullptr ? *node : table, error.what());
+    } catch (const kit::RuleFault& error) {
+      reject_question(table, error, cell);
+    }
+    run.properties.witnesses = run.protocol->witnesses_for(run.properties, run.settings);
+  }
+
+  void take_shown(SuiteRun& run, const toml::table& table, const SuiteCell& cell) const {
+    const toml::node* const node = value(table, "show");
+    const auto typed = node == nullptr ? cell.shown : scalar_texts(path_, "show", *node);
+    try {
+      run.shown = shown_expressions(typed, *run.protocol, run.settings);
+    } catch (const kit::RuleFault& error) {
+      reject_question(table, error, cell);
+    }
+  }
+
+  void take_reductions(SuiteRun& run, const toml::table& table,
+                       const ProtocolServices& protocol) const {
+    const toml::node* const node = value(table, "reductions");
+    if (node == nullptr || node->value_or(std::string()) == "all") return;
+    try {
+      run.reductions = protocol.choose_reductions(scalar_texts(path_, "reductions", *node));
+    } catch (const UnknownReduction& error) {
+      reject_node(path_, *node, fmt::format("{}, or all", error.what()));
+    }
+  }
+
+  void take_budget(Limits& budget, const toml::node& node) const {
+    const toml::table* const table = node.as_table();
+    if (table == nullptr) reject_type(node, "budget", "a table of time, memory and states");
+    require_keys(*table, {"time", "memory", "states"}, {}, "budget");
+    const auto text = [&](const char* key) {
+      const toml::node* const one = table->get(key);
+      return one == nullptr ? std::string() : scalar_text(path_, key, *one);
+    };
+    try {
+      if (table->contains("time")) budget.time_max = parse_duration("time", text("time"));
+      if (table->contains("memory")) budget.memory_bytes_max = parse_size("memory", text("memory"));
+      if (table->contains("states")) budget.states_max = parse_count("states", text("states"));
+    } catch (const UsageError& error) {
+      reject_node(path_, node, error.what());
+    }
+  }
+
+  void take_allowed(SuiteRun& run, const toml::table& table) const {
+    const toml::node* const node = table.get("allow");
+    if (node == nullptr) return;
+    for (const std::string& word : allowed_words(path_, *node)) run.allowed.insert(word);
+  }
+
+  const std::string& path_;
+  toml::table table_;
+  const toml::table* defaults_ = nullptr;
+  QuestionTable questions_;
+  std::set<std::string> asked_;  // properties, questions and constraints of all runs
+  std::set<std::string> names_;
+  std::size_t expectation_work_ = 0;
+};
+
+}  // namespace
+
+// The protocol, and the variants that it declares, each with what it says of them.
+Suite suite_of_protocol(const std::string& path) {
+  const ProtocolServices& protocol = *find_protocol(path);
+  Suite suite;
+  suite.file = path;
+  for (const Variant& variant : protocol.variants()) {
+    if (&variant != &protocol.variants().front() && !variant.is_expected) continue;
+    SuiteRun& run = suite.runs.emplace_back();
+    run.protocol = &protocol;
+    run.name = run.variant = variant.name;
+    run.line = protocol.line_of(fmt::format(":{}", variant.name));
+    run.description = variant.sentence;
+    run.settings = variant.settings;
+    const auto known = protocol.properties();
+    const auto fallen = std::find_if(known.begin(), known.end(), [&](const PropertyText& one) {
+      return one.name == variant.violated;
+    });
+    try {
+      std::vector<std::string> names;  // what falls goes alone: others may fall before it
+      if (!variant.violated.empty()) names.emplace_back(variant.violated);
+      run.properties = protocol.choose(run.settings, names);
+    } catch (const UnknownProperty& error) {  // there is none
+      throw ConfigurationError(error.what());
+    }
+    run.properties.witnesses = protocol.witnesses_for(run.properties, run.settings);
+    if (variant.violated.empty()) continue;
+    PropertyExpectation& expected = run.expectation.properties.emplace_back();
+    expected.property = variant.violated;
+    const bool is_sought = fallen != known.end() && fallen->kind == PropertyKind::reachable;
+    expected.verdict = is_sought ? PropertyVerdict::expectation_not_met : PropertyVerdict::violated;
+    expected.length = variant.length;
+  }
+  return suite;
+}
+
+Suite read_suite_file(const std::string& path) {
+  return is_protocol_file(path) ? suite_of_protocol(path) : SuiteReader(path).read();
+}
+
+}  // namespace scrutineer::cli

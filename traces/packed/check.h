@@ -1,0 +1,63 @@
+// A whole check on packed states, compiled once for all protocols: search, traces, judge. And
+// random walks over the same.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "model/kit/readable_model.h"
+#include "model/kit/reduction/represented_model.h"
+#include "properties/property.h"
+#include "traces/check_options.h"
+#include "traces/outcome.h"
+#include "traces/simulate.h"
+
+namespace scrutineer {
+
+/// The words of a packed state, however many.
+using PackedState = std::span<const std::uint64_t>;
+
+/// What is searched, and what is known of it. The lists have the same properties in the same order.
+struct PackedCheck {
+  /// The judge replays with it.
+  kit::ReadableModel model;
+  std::vector<Property<kit::World>> properties = {};
+
+  std::shared_ptr<const kit::Tables> tables = {};  // of the model's machine
+  kit::Reductions reductions = {};                 // not of walks, which store nothing
+
+  /// What a search asks. Of the cluster, for properties in the author's terms: they are asked once
+  /// and their answers kept. Or of the words, where a protocol reads these itself.
+  std::vector<Property<kit::Cluster>> of_clusters = {};
+  std::vector<Property<PackedState>> of_words = {};
+
+  /// Under which names `of_clusters` are asked; null: under those of the symmetry in force.
+  std::shared_ptr<const kit::Symmetry> names = {};
+
+  /// States of which one of these is false are not expanded.
+  std::vector<Property<kit::Cluster>> within = {};
+  /// Representatives of states that differ in nothing but the names of servers. Null if nothing is
+  /// known of that but the symmetry in force, if there is any.
+  std::shared_ptr<const kit::Representatives> orbits = {};
+};
+
+/// Searches and tells, for each property, the verdict and the tidiest of the shortest traces. With
+/// sleep sets where nothing is reduced. REQUIRES: no more than `kit::state_words_max` words. Throws
+/// TraceRejected on a fault of this program, and what rules and properties throw.
+[[nodiscard]] Outcome<kit::ReadableModel> run(const PackedCheck& check,
+                                              const CheckOptions& options);
+
+/// The same on states of `Count` words, with room for all of theirs. Instantiated for 2, 4, 8 and
+/// 16, in files of their own because each takes half a minute to compile.
+template <std::size_t Count>
+[[nodiscard]] Outcome<kit::ReadableModel> run_of_width(const PackedCheck& check,
+                                                       const CheckOptions& options);
+
+/// Walks at random. REQUIRES and throws as `run`.
+[[nodiscard]] SimulationOutcome<kit::ReadableModel> walk(const PackedCheck& check,
+                                                         const SimulationOptions& options);
+
+}  // namespace scrutineer
