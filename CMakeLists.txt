@@ -90,6 +90,8 @@ file(GLOB words CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      traces/raft/*.cpp traces/reports/*.cpp traces/served/*.cpp traces/suite/*.cpp)
 # (These search.)
 list(FILTER words EXCLUDE REGEX
+     "progress/(free_course|possible|settle|situations)")
+list(FILTER words EXCLUDE REGEX
      "explain/outlook|raft/(guard|remarks|search)|traces/(kit_reductions|tidiest_trace)")
 add_library(scrutineer_words OBJECT
   ${words}
@@ -118,6 +120,10 @@ add_library(scrutineer_library STATIC
   traces/packed/check_wide.cpp
   traces/packed/space.cpp
   traces/packed/walks.cpp
+  traces/progress/free_course.cpp
+  traces/progress/possible.cpp
+  traces/progress/settle.cpp
+  traces/progress/situations.cpp
   traces/raft/guard_standing.cpp
   traces/raft/remarks.cpp
   traces/raft/search.cpp
@@ -155,7 +161,7 @@ add_custom_command(
   VERBATIM)
 # GCC 12 takes Boost.Graph's edge iterators for uninitialised; it is the only code concerned.
 set_source_files_properties(
-  explorer/graph/fair_loops.cpp explorer/graph/state_graph.cpp traces/graph_file.cpp PROPERTIES
+  explorer/graph/components.cpp explorer/graph/state_graph.cpp traces/graph_file.cpp PROPERTIES
   COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 if(SCRUTINEER_SHUFFLE_NUMBERS)
   string(RANDOM LENGTH 8 ALPHABET 123456789 seed)

@@ -66,7 +66,6 @@ struct RawCheck {
   std::vector<std::string> settings;
   std::string servers, max_term, another;
   PropertyWords properties;
-  std::vector<std::string> reductions;
   SearchWords search;
 };
 
@@ -97,37 +96,9 @@ void add_check(CLI::App& app, CheckArguments& check, RawCheck& raw) {
                     "go on after a violation, for the shortest one of each property");
   command->add_option("--another", raw.another,
                       "so many further shortest counterexamples, up to 9, that take other steps");
-  command
-      ->add_option("--reduction", raw.reductions,
-                   "the reductions to search with, by commas (see 'list reductions'), or 'none'; "
-                   "default: all that keep the verdict")
-      ->take_all()
-      ->allow_extra_args(false);
-  command->add_flag("--no-reduction", check.is_without_reduction,
-                    "search without reductions; as --reduction none");
-  command->add_option("--checkpoint", check.checkpoint,
-                      "a new folder, to keep the search in: 'resume' goes on from there");
+  declare_new_search(*command, check, raw.search, true);
   declare_search_options(*command, check, raw.search);
   command->footer(check_examples);
-}
-
-// Names may come in one word, with commas, or in several.
-void take_reductions(CheckArguments& check, const RawCheck& raw) {
-  for (const std::string& word : raw.reductions) {
-    std::size_t begin = 0;
-    for (std::size_t comma = 0; comma != std::string::npos; begin = comma + 1) {
-      comma = word.find(',', begin);
-      check.reductions.push_back(word.substr(begin, comma - begin));
-    }
-  }
-  if (check.reductions.empty()) return;
-  if (check.is_without_reduction) {
-    throw UsageError("--reduction and --no-reduction cannot go together");
-  }
-  const bool is_none = check.reductions.size() == 1 && check.reductions[0] == "none";
-  if (!check.graph.empty() && !is_none) {
-    throw UsageError("--reduction cannot go with --graph, which draws the states as they are");
-  }
 }
 
 CheckArguments take_check(CheckArguments check, const RawCheck& raw) {
@@ -136,11 +107,7 @@ CheckArguments take_check(CheckArguments check, const RawCheck& raw) {
   if (!raw.another.empty()) {
     check.others_max = parse_count_up_to(9, "--another", raw.another);
   }
-  take_search_options(check, raw.search, false);
-  take_reductions(check, raw);
-  if (check.checkpoint.empty() && !raw.search.checkpoint_every.empty()) {
-    throw UsageError("--checkpoint-every goes with --checkpoint");
-  }
+  take_new_search(check, raw.search);
   if (check.target.empty()) throw UsageError("the name of the variant is empty");
   return check;
 }

@@ -235,6 +235,14 @@ void ExploreSession::show_state() {
     out_ << fmt::format("  {} is {} here\n", one.name,
                         one.standing == Standing::violated ? "violated" : "witnessed");
   }
+  const auto& sequel = exploration_.subject().sequel;
+  if (!sequel) return;
+  const std::size_t last = exploration_.length();
+  if (k == last) out_ << fmt::format("  the end: {}\n", printable(claim_text(*sequel, last)));
+  if (sequel->round == 0) return;
+  if (k == last) out_ << fmt::format("  this is like step {}\n", last - sequel->round);
+  if (k + sequel->round == last)
+    out_ << fmt::format("  a loop begins: {}\n", round_text(*sequel, last));
 }
 
 void ExploreSession::show_actions() {
@@ -262,10 +270,15 @@ void ExploreSession::show_properties() {
 }
 
 void ExploreSession::show_history() {
-  for (std::size_t k = 0; k <= exploration_.length(); ++k) {
-    out_ << fmt::format("{}{:>4}  {}\n", k == exploration_.position() ? ">" : " ", k,
+  const auto& sequel = exploration_.subject().sequel;
+  const std::size_t round = sequel ? sequel->round : 0;
+  const std::size_t last = exploration_.length();
+  for (std::size_t k = 0; k <= last; ++k) {
+    out_ << fmt::format("{}{:>4} {}{}\n", k == exploration_.position() ? ">" : " ", k,
+                        k + round > last ? "| " : " ",
                         k == 0 ? "(initial)" : exploration_.action(k));
   }
+  if (round > 0) out_ << fmt::format("      {}\n", round_text(*sequel, last));
 }
 
 void ExploreSession::show_help() {

@@ -35,7 +35,7 @@ constexpr std::array rows = {
     Row{"--dry-run", "", what_is_checked},
     Row{"--estimate", "", effort},
     Row{"--again", "", what_is_checked},
-    Row{"--fairness", "NAME", what_is_checked},
+    Row{"--fairness", "NAMES", what_is_checked},
     Row{"--continue", "", what_is_checked},
     Row{"--another", "N", what_is_checked},
     Row{"--reduction", "NAMES", what_is_checked},
@@ -138,7 +138,7 @@ std::vector<std::string> words_of(const std::string& option) {
     for (const TraceFormat& format : trace_formats()) keys.emplace_back(format.name);
   }
   if (option == "--fairness") {
-    for (const FairnessText& one : fairness_texts) keys.emplace_back(one.name);
+    for (const AssumptionText& one : assumption_texts) keys.emplace_back(one.name);
   }
   if (option != "--set") return keys;
   for (const SettingWords& setting : setting_words()) keys.push_back(setting.key + "=");

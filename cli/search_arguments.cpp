@@ -33,6 +33,25 @@ ProgressForm parse_progress(const std::string& text) {
   throw UsageError(fmt::format("--progress is '{}'; accepted: none, text, json", text));
 }
 
+// Names may come in one word, with commas, or in several.
+void take_reductions(CheckArguments& check, const SearchWords& words) {
+  for (const std::string& word : words.reductions) {
+    std::size_t begin = 0;
+    for (std::size_t comma = 0; comma != std::string::npos; begin = comma + 1) {
+      comma = word.find(',', begin);
+      check.reductions.push_back(word.substr(begin, comma - begin));
+    }
+  }
+  if (check.reductions.empty()) return;
+  if (check.is_without_reduction) {
+    throw UsageError("--reduction and --no-reduction cannot go together");
+  }
+  const bool is_none = check.reductions.size() == 1 && check.reductions[0] == "none";
+  if (!check.graph.empty() && !is_none) {
+    throw UsageError("--reduction cannot go with --graph, which draws the states as they are");
+  }
+}
+
 }  // namespace
 
 unsigned parse_threads(const std::string& option, const std::string& text) {
@@ -76,6 +95,29 @@ void declare_search_options(CLI::App& command, CheckArguments& arguments, Search
   command.add_flag("--quiet", arguments.is_quiet,
                    "no progress, and of the report the verdict only");
   add_view_options(command, arguments.view);
+}
+
+void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& words,
+                        bool has_checkpoints) {
+  command
+      .add_option("--reduction", words.reductions,
+                  "the reductions to search with, by commas (see 'list reductions'), or 'none'; "
+                  "default: all that keep the verdict")
+      ->take_all()
+      ->allow_extra_args(false);
+  command.add_flag("--no-reduction", check.is_without_reduction,
+                   "search without reductions; as --reduction none");
+  if (!has_checkpoints) return;
+  command.add_option("--checkpoint", check.checkpoint,
+                     "a new folder, to keep the search in: 'resume' goes on from there");
+}
+
+void take_new_search(CheckArguments& check, const SearchWords& words) {
+  take_search_options(check, words, false);
+  take_reductions(check, words);
+  if (check.checkpoint.empty() && !words.checkpoint_every.empty()) {
+    throw UsageError("--checkpoint-every goes with --checkpoint");
+  }
 }
 
 void take_search_options(CheckArguments& arguments, const SearchWords& words,

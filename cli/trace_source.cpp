@@ -52,10 +52,15 @@ std::vector<std::string> properties_in(const nlohmann::json& document) {
     names.push_back(holder[key].get<std::string>());
   };
   add(document, "property");
+  const auto add_sequel = [&](const nlohmann::json& holder) {
+    if (holder.is_object() && holder.contains("sequel")) add(holder["sequel"], "question");
+  };
+  add_sequel(document);
   if (!document.is_object() || !document.contains("properties")) return names;
   for (const nlohmann::json& one : document["properties"]) {
     add(one, "name");
     add(one, "question");
+    if (one.is_object() && one.contains("future")) add_sequel(one["future"]);
   }
   return names;
 }

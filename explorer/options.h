@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -93,6 +94,8 @@ struct SearchOptions {
   std::chrono::milliseconds checkpoint_interval{600'000};
   /// Called from the searching thread after each attempt to write one.
   std::function<void(const CheckpointNote&)> on_checkpoint;
+  /// Called from any thread with the words of each state that a checkpoint has.
+  std::function<void(std::span<const std::uint64_t>)> on_restored;
 };
 
 }  // namespace scrutineer

@@ -59,7 +59,8 @@ std::optional<FutureQuestion> question_of(std::span<const PropertyText> known, Q
     throw UnknownProperty(fmt::format(
         "'{}' is a question of its own; accepted: its name alone, not '{}'", typed->goal, name));
   }
-  named->fairness = std::max(named->fairness, typed->fairness);
+  const bool says_fairness = name.substr(0, name.find(": ")).find(" if ") != name.npos;
+  if (says_fairness) named->fairness = typed->fairness;
   if (typed->steps_max != 0) named->steps_max = typed->steps_max;
   return named;
 }
@@ -73,14 +74,11 @@ std::optional<FutureQuestion> named_question(Questions questions, std::string_vi
     question->called = one.name;
     question->meaning = one.sentence;
     question->usual_bound = question->bound_text();
-    std::string_view rest = name.substr(one.name.size());
-    if (question->is_of_end() && rest == FutureQuestion::with_fair_timers) {
-      question->fairness = Fairness::timers;
-      rest = {};
-    } else if (!question->is_of_end() && !rest.empty()) {
-      question->steps_max = detail::take_bound(rest);
+    try {
+      if (question->read_bound(name.substr(one.name.size()))) return question;
+    } catch (const UnknownFairness& error) {
+      throw UnknownProperty(fmt::format("'{}': {}", name, error.what()));
     }
-    if (rest.empty()) return question;
   }
   return std::nullopt;
 }

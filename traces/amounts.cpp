@@ -24,6 +24,10 @@ std::string count_text(std::uint64_t count, std::string_view one, std::string_vi
   return fmt::format("{} {}", count, count == 1 ? one : many);
 }
 
-std::string steps_text(std::size_t steps) { return count_text(steps, "step", "steps"); }
+std::string steps_text(std::size_t steps, std::size_t losses) {
+  const std::string text = count_text(steps, "step", "steps");
+  if (losses == 0) return text;
+  return text + (losses == 1 ? " and a loss" : fmt::format(" and {} losses", losses));
+}
 
 }  // namespace scrutineer

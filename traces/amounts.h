@@ -18,7 +18,7 @@ namespace scrutineer {
 [[nodiscard]] std::string count_text(std::uint64_t count, std::string_view one,
                                      std::string_view many);
 
-/// "1 step", "6 steps".
-[[nodiscard]] std::string steps_text(std::size_t steps);
+/// "1 step", "6 steps"; "6 steps and a loss".
+[[nodiscard]] std::string steps_text(std::size_t steps, std::size_t losses = 0);
 
 }  // namespace scrutineer

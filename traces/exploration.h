@@ -27,7 +27,8 @@ struct TraceSubject {
   std::string variant;      // a variant's name or a settings file's
   std::string description;  // may be empty
   Settings settings;
-  std::string property;  // that its end decides; or "none"
+  std::string property;               // that its end decides; or "none"
+  std::optional<Sequel> sequel = {};  // of the whole history
 };
 
 /// A property along a history up to its position.

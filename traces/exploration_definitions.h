@@ -24,7 +24,8 @@ class ExplorationOf final : public Exploration {
   /// Begins at the end of `trace`. REQUIRES: its path is a behaviour of the model.
   explicit ExplorationOf(TraceFileOf<Model> trace)
       : trace_(std::move(trace)),
-        subject_{trace_.variant, trace_.description, values_of(trace_.settings), trace_.property},
+        subject_{trace_.variant, trace_.description, values_of(trace_.settings), trace_.property,
+                 trace_.sequel},
         model_(model_for(trace_.settings, trace_.path, trace_.property)),
         properties_(properties_told(*model_, trace_.property)) {
     ExplorationOf::go_to(trace_.path.steps.size());
@@ -70,6 +71,7 @@ class ExplorationOf final : public Exploration {
     if (position_ == steps.size() || !(steps[position_].first == step.first)) {
       steps.resize(position_);
       steps.push_back(step);
+      trace_.sequel = subject_.sequel = std::nullopt;
     }
     go_to(position_ + 1);
   }
@@ -123,6 +125,8 @@ class ExplorationOf final : public Exploration {
     here.program.clear();
     here.path.steps.resize(position_);
     here.property = no_property;
+    if (position_ < length()) here.sequel.reset();
+    if (here.sequel) return {trace_file_text(here), here.sequel->name};
     for (const PropertyStanding& standing : standings()) {
       if (standing.decided_at != position_) continue;
       here.property = standing.name;

@@ -236,7 +236,7 @@ const ProtocolServices& Services::asking(std::span<const std::string> names) con
 }
 const ProtocolServices& Services::starting(const StartPoint&) const { refuse("--start"); }
 Future Services::foresee(const scrutineer::Settings&, const FutureQuestion& question,
-                         const CheckOptions&) const {
+                         const CheckOptions&, const ReductionNames&) const {
   refuse(fmt::format("'{}'", question.name()));
 }
 std::vector<std::vector<Reading>> Services::read(const scrutineer::Settings&,

@@ -43,7 +43,8 @@ class Services final : public ProtocolServices {
                                   const PropertyChoice& properties, const CheckOptions& options,
                                   const ReductionNames& reductions) const override;
   [[nodiscard]] Future foresee(const scrutineer::Settings& settings, const FutureQuestion& question,
-                               const CheckOptions& options) const override;
+                               const CheckOptions& options,
+                               const ReductionNames& reductions) const override;
   void weigh(ToldOutcome& outcome, const Question& question) const override;
   [[nodiscard]] ToldSimulation simulate(const scrutineer::Settings& settings,
                                         const PropertyChoice& properties,

@@ -9,13 +9,17 @@ namespace scrutineer {
 ToldOutcome planned_check(const ProtocolServices& protocol, const Settings& settings,
                           const PropertyChoice& properties, const CheckOptions& options,
                           ReductionPlan& plan) {
-  if (properties.future) return answered(protocol, settings, *properties.future, options);
+  const auto check = [&] {
+    return properties.future
+               ? answered(protocol, settings, *properties.future, options, plan.in_force)
+               : protocol.check(settings, properties, options, plan.in_force);
+  };
   constexpr std::string_view symmetry = "symmetry";
   ToldOutcome outcome;
   // Some ranks may never meet a state that shows it.
   std::vector<std::string> reasons = options.search.ranks->together([&]() -> std::string {
     try {
-      outcome = protocol.check(settings, properties, options, plan.in_force);
+      outcome = check();
       return {};
     } catch (const TellsServersApart& reason) {
       if (options.search.checkpoint != nullptr) throw;
@@ -25,8 +29,9 @@ ToldOutcome planned_check(const ProtocolServices& protocol, const Settings& sett
   std::erase(reasons, "");
   if (reasons.empty()) return outcome;
   std::erase(plan.in_force, symmetry);
+  std::erase_if(plan.switched_off, [&](const auto& one) { return one.name.starts_with(symmetry); });
   plan.switched_off.push_back({std::string(symmetry), reasons.front()});
-  return protocol.check(settings, properties, options, plan.in_force);
+  return check();
 }
 
 std::vector<ToldProperty> take_witnesses(ToldOutcome& outcome, const PropertyChoice& choice) {

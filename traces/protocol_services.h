@@ -157,10 +157,11 @@ class ProtocolServices {
                                           const PropertyChoice& properties,
                                           const CheckOptions& options,
                                           const ReductionNames& reductions) const = 0;
-  /// The answer to a question about what follows from every state. Throws SettingError where it
-  /// cannot be asked.
+  /// The answer to a question about what follows from every state, with the reductions that `plan`
+  /// has left. Throws SettingError where it cannot be asked.
   [[nodiscard]] virtual Future foresee(const Settings& settings, const FutureQuestion& question,
-                                       const CheckOptions& options) const = 0;
+                                       const CheckOptions& options,
+                                       const ReductionNames& reductions) const = 0;
   /// Takes the witnesses out of the outcome's properties, adds the remarks, and sets the verdict
   /// accordingly.
   virtual void weigh(ToldOutcome& outcome, const Question& question) const = 0;

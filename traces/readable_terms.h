@@ -22,6 +22,11 @@
 //   tell_explained(TraceFileOf<M>)        Story
 //   outlook_on(TraceFileOf<M>, states)    std::vector<Outlook>
 //
+// And where it has questions about progress, of traces with a sequel (`sequel.h`):
+//
+//   is_answerable(TraceFileOf<M>)         whether the protocol has the goal of its question
+//   fault_of_sequel(TraceFileOf<M>)       std::optional<std::string>: why it is not true
+//
 // Rejected: an abstract class, whose functions would have to be told each type that they take back.
 #pragma once
 
@@ -33,8 +38,14 @@
 #include "explorer/path.h"
 #include "model/kit/changes.h"
 #include "model/kit/why.h"
+#include "traces/trace_file.h"
 
 namespace scrutineer {
+
+template <class Model>
+concept HasSequels = requires(const TraceFileOf<Model>& trace) {
+  fault_of_sequel(trace);
+};
 
 /// The state that `action` leads to; empty if it is not enabled.
 template <class Model>

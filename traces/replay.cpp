@@ -22,6 +22,9 @@ std::string_view replay_fault_kind_name(ReplayFaultKind kind) {
 std::string replay_text(const Replay& replay) {
   if (replay.fault) return replay.fault->text;
   const std::string steps = steps_text(replay.steps);
+  if (replay.sequel) {
+    return fmt::format("replays: {}; {}", steps, claim_text(*replay.sequel, replay.steps));
+  }
   if (replay.property == no_property) {
     return fmt::format("replays: {}, and claims nothing of a property", steps);
   }
@@ -36,6 +39,7 @@ std::string replay_json(const std::string& name, const Replay& replay) {
   json["replays"] = !replay.fault.has_value();
   json["steps"] = replay.steps;
   json["property"] = replay.property;
+  if (replay.sequel) json["sequel"] = sequel_json(*replay.sequel, replay.steps);
   json["fault"] = Json();
   if (const auto& fault = replay.fault) {
     json["fault"] = {{"kind", replay_fault_kind_name(fault->kind)},

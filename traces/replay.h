@@ -13,6 +13,7 @@
 #include "model/kit/condition.h"
 #include "properties/property.h"
 #include "traces/field_json.h"
+#include "traces/sequel.h"
 
 namespace scrutineer {
 
@@ -39,6 +40,7 @@ struct Replay {
   std::size_t steps = 0;
   std::string property;  // or "none"
   PropertyKind kind = PropertyKind::invariant;
+  std::optional<Sequel> sequel;
   std::optional<ReplayFault> fault;  // none: it replays
 };
 

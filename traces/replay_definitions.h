@@ -58,8 +58,13 @@ inline std::optional<ReplayFault> contradiction_at(const std::vector<Contradicti
 
 template <class Model>
 std::optional<ReplayFault> fault_of_end(const Model& model, const TraceFileOf<Model>& trace) {
-  if (trace.property == no_property) return std::nullopt;
-  const auto fault = fault_of_claim(property_named(model, trace.property), trace.path);
+  std::optional<std::string> fault;
+  if constexpr (HasSequels<Model>) {
+    if (trace.sequel) fault = fault_of_sequel(trace);
+  }
+  if (trace.property != no_property) {
+    fault = fault_of_claim(property_named(model, trace.property), trace.path);
+  }
   if (!fault) return std::nullopt;
   return ReplayFault{
       ReplayFaultKind::claim, std::nullopt, "every step is legal, but " + *fault, {}, {}};
@@ -86,6 +91,7 @@ Replay replay(const TraceReadingOf<Model>& reading) {
   Replay result;
   result.steps = trace.path.steps.size();
   result.property = trace.property;
+  result.sequel = trace.sequel;
   for (const PropertyText& text : services_of(trace.settings).properties()) {
     if (text.name == result.property) result.kind = text.kind;
   }
@@ -124,7 +130,7 @@ class OpenedTraceOf final : public OpenedTrace {
   explicit OpenedTraceOf(TraceReadingOf<Model> reading)
       : reading_(std::move(reading)),
         subject_{trace().variant, trace().description, values_of(trace().settings),
-                 trace().property} {}
+                 trace().property, trace().sequel} {}
 
   [[nodiscard]] const TraceSubject& subject() const override { return subject_; }
   [[nodiscard]] std::size_t length() const override { return trace().path.steps.size(); }
@@ -154,6 +160,7 @@ class OpenedTraceOf final : public OpenedTrace {
   [[nodiscard]] std::unique_ptr<Exploration> explore(std::size_t steps) const override {
     TraceFileOf<Model> part = trace();
     part.path.steps.resize(steps);
+    if (steps != length()) part.sequel.reset();
     return std::make_unique<ExplorationOf<Model>>(std::move(part));
   }
 

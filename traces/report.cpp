@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "explorer/graph/state_graph.h"
+#include "model/kit/surroundings.h"
 #include "traces/amounts.h"
 #include "traces/formats/text.h"
 #include "traces/future.h"
@@ -46,6 +47,10 @@ std::string limit_text(const ReportSubject& subject, const ToldOutcome& outcome)
   return "";
 }
 
+std::string length_text(const One& one) {
+  return steps_text(one.length(), one.future ? one.future->sequel.losses() : 0);
+}
+
 // What an answer about the future rests on.
 std::string future_text(const One& one) {
   const Future& future = *one.future;
@@ -53,12 +58,13 @@ std::string future_text(const One& one) {
   const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
   std::string text;
   if (one.verdict == PropertyVerdict::violated) {
-    text = fmt::format("violated in {}, and in {} of {}", steps_text(one.length()),
+    text = fmt::format("violated in {}, and in {} of {}", length_text(one),
                        count_text(future.failing), all);
   } else if (one.verdict == PropertyVerdict::undecided) {
     text = fmt::format("undecided; {} were found", all);
   } else if (future.is_vacuous) {
-    text = fmt::format("vacuous: it is never otherwise, from each of {} on", all);
+    text = answered == 0 ? fmt::format("vacuous: none of {} is asked", all)
+                         : fmt::format("vacuous: it is never otherwise, from each of {} on", all);
   } else if (answered == future.situations) {
     text = fmt::format("holds from each of {}", all);
   } else {
@@ -68,8 +74,10 @@ std::string future_text(const One& one) {
     text += fmt::format("; the way takes at most {}", steps_text(future.steps_at_most));
   }
   if (future.at_bound > 0) {
-    text += fmt::format("; {} undecided: there is no way within max_term, and terms go on",
-                        count_text(future.at_bound));
+    text += fmt::format("; in {} a bound withholds the answer", count_text(future.at_bound));
+  }
+  if (!future.first_open.empty()) {
+    text += fmt::format(", first after {}", fmt::join(future.first_open, ", "));
   }
   if (future.without_majority > 0) {
     text += fmt::format("; in {} nobody has a majority", count_text(future.without_majority));
@@ -151,7 +159,7 @@ std::string finding_text(const ToldOutcome& outcome, PropertyVerdict verdict,
   std::vector<std::string> parts;
   for (const One& one : outcome.properties) {
     if (one.verdict != verdict || (one.kind == PropertyKind::reachable) != is_witness) continue;
-    parts.push_back(is_violated(one) ? fmt::format("{} in {}", one.name, steps_text(one.length()))
+    parts.push_back(is_violated(one) ? fmt::format("{} in {}", one.name, length_text(one))
                                      : one.name);
   }
   return fmt::format("{}", fmt::join(parts, ", "));
@@ -162,6 +170,8 @@ std::string holds_text(const ToldOutcome& outcome) {
   if (outcome.properties.empty()) {
     return "HOLDS, vacuously: no property was checked, every state was visited";
   }
+  if (const auto& future = outcome.properties[0].future)
+    return "HOLDS: " + future->question.claim();
   const std::string held = finding_text(outcome, PropertyVerdict::holds);
   const std::string seen = finding_text(outcome, PropertyVerdict::holds, true);
   if (held.empty() && seen.empty()) {
@@ -197,31 +207,32 @@ bool asks_future(const ToldOutcome& outcome) {
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
 std::string future_bounds(const ReportSubject& subject, const ToldOutcome& outcome) {
   const ToldProperty& one = outcome.properties[0];
-  Settings settings = one.future->settings;
-  const Setting* const row = find_setting(settings.table(), "max_term");
-  if (row != nullptr) settings.set(*row, subject.settings["max_term"]);
+  const Future& future = *one.future;
+  const int terms = future.span > 0 ? future.span : kit::max_term_of(subject.settings);
+  const Settings settings = kit::with_last_term(future.settings, terms);
   std::vector<std::string> parts = {subject.protocol->bounds_text(settings)};
   const std::string constraint = subject.protocol->constraint();
   if (!constraint.empty()) parts.push_back(constraint);
-  if (one.future->question.is_of_end()) {
-    const std::string distance =
-        one.future->is_cut
-            ? fmt::format(", while no server is {} behind another", subject.settings["max_term"])
-            : "";
-    if (row != nullptr) parts.push_back("any number of terms" + distance);
-    parts.emplace_back(one.future->question.rests_on().sentence);
+  if (future.span > 0) {
+    const std::string distance = fmt::format(", while no server is {} behind another", future.span);
+    parts.push_back("any number of terms" + (future.is_cut ? distance : ""));
+  }
+  if (future.question.is_of_end()) {
+    parts.push_back(future.question.fairness.sentences());
     if (settings["max_crashes"] + settings["max_cuts"] > 0) {
       parts.emplace_back("who is down or unheard in the end counts as down, and as new");
     }
+  } else {
+    parts.push_back(fmt::format("max_losses {}", settings["max_losses"]));
   }
-  return fmt::format("  within {}\n", fmt::join(parts, "; "));
+  return fmt::format("  within {}; reductions {}; no sleep sets\n", fmt::join(parts, "; "),
+                     reductions_text(subject.reductions));
 }
 
 Story told(const ReportSubject& subject, const One& one, const Trace& trace,
            const std::optional<ShortestCount>& shortest) {
   const TraceSubject of{subject.variant, subject.description, subject.settings, one.name};
-  Story story = one.future ? told_future(*subject.protocol, of, one)
-                           : subject.protocol->tell(of, trace, shortest);
+  Story story = told(*subject.protocol, of, one, trace, shortest);
   add_shown_values(story, *subject.protocol, one.future ? one.future->settings : subject.settings,
                    subject.shown);
   return story;

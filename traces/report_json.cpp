@@ -59,23 +59,17 @@ Json explanation_json(const ToldProperty& one, const ReportSubject& subject,
 
 // What follows its trace.
 Json future_json(const Future& future) {
-  Json json = {
-      {"settings", settings_json(future.settings)},
-      {"fairness", future.question.is_of_end() ? Json(future.question.rests_on().name) : Json()},
-      {"situations", future.situations},
-      {"failing", future.failing},
-      {"at_bound", future.at_bound},
-      {"steps_at_most", future.steps_at_most},
-      {"without_majority", future.without_majority},
-      {"cut", future.is_cut},
-      {"calm_from", nullptr},
-      {"loop_from", nullptr},
-      {"terms_later", future.terms_later},
-      {"refusals", future.refusals}};
-  if (future.trace == nullptr) return json;
-  json["calm_from"] = future.calm_from;
-  if (future.round > 0) json["loop_from"] = future.trace->length() - future.round;
-  return json;
+  const FutureQuestion& question = future.question;
+  return {{"settings", settings_json(future.settings)},
+          {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
+          {"situations", future.situations},
+          {"failing", future.failing},
+          {"at_bound", future.at_bound},
+          {"first_at_bound", future.first_open},
+          {"steps_at_most", future.steps_at_most},
+          {"without_majority", future.without_majority},
+          {"cut", future.is_cut},
+          {"sequel", future.trace ? sequel_json(future.sequel, future.trace->length()) : Json()}};
 }
 
 Json properties_json(const ToldOutcome& outcome, const ReportSubject& subject,

@@ -73,7 +73,7 @@ ReductionPlan plan_of(const Json& json, const ProtocolServices& protocol) {
 PropertyChoice properties_of(const Json& json, const ProtocolServices& protocol) {
   auto names = property_names_in(json.at("properties").get<std::vector<std::string>>());
   if (names.empty()) names.emplace_back("none");
-  PropertyChoice choice = choose_properties(protocol.properties(), names);
+  PropertyChoice choice = choose_properties(protocol.properties(), names, protocol.questions());
   json.at("companions_stop").get_to(choice.companions_stop);
   return choice;
 }
@@ -83,6 +83,7 @@ std::string text_of(const std::vector<std::string>& names) {
 }
 
 std::string text_of(const PropertyChoice& choice) {
+  if (choice.future) return choice.future->name();
   std::string text = text_of({choice.names.begin(), choice.names.end()});
   // The same names, asked for or not: then a violation of any of them ends the search, or not.
   return choice.companions_stop ? text : text + " (by default)";
@@ -101,6 +102,10 @@ std::string saved_check_json(const SavedCheck& check) {
   json["properties"] = Json::array();
   for (const std::string_view name : check.properties.names) {
     json["properties"].push_back(asked_as(subject.protocol->properties(), name));
+  }
+  if (auto question = check.properties.future) {
+    question->goal = asked_as(subject.protocol->properties(), question->goal);
+    json["properties"].push_back(question->name());
   }
   json["companions_stop"] = check.properties.companions_stop;
   json["continue"] = check.continue_after_violation;

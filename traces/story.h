@@ -87,6 +87,12 @@ struct Variable {
   std::string type;
 };
 
+/// The last steps of a story, which repeat for ever.
+struct Loop {
+  std::size_t from = 0;  // the moment that the last one is like
+  std::string text;      // "steps 6 to 11 repeat for ever, each time 2 terms later"
+};
+
 struct Story {
   std::string program;      // "scrutineer 0.1.0"
   std::string model;        // "raft"
@@ -107,6 +113,8 @@ struct Story {
   std::vector<Variable> variables;
   std::vector<Moment> moments;  // at least the initial one
   std::vector<Transit> transits;
+  std::optional<Loop> loop;
+  std::size_t losses = 0;  // the last moments, as many, lose what is in flight: see `sequel.h`
   Explanation explanation;
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
@@ -114,6 +122,7 @@ struct Story {
   std::string document;
 
   [[nodiscard]] std::size_t length() const { return moments.size() - 1; }
+  [[nodiscard]] bool repeats(std::size_t moment) const { return loop && moment > loop->from; }
 };
 
 }  // namespace scrutineer

@@ -21,11 +21,13 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "explorer/path.h"
+#include "traces/sequel.h"
 
 namespace scrutineer {
 
-/// Grows when a member is added, removed or changes its meaning.
-inline constexpr int trace_file_version = 1;
+/// Grows when a member is added, removed or changes its meaning. A file has the least one that
+/// has its members: 2 if it has a sequel.
+inline constexpr int trace_file_version = 2;
 
 /// The property of a trace that claims nothing: a behaviour and no more.
 inline constexpr std::string_view no_property = "none";
@@ -38,8 +40,9 @@ struct TraceFileOf {
   typename Model::Settings settings;
   std::string property;  // that the end of the path decides; or "none"
   Path<Model> path;
-  std::string program = {};  // that wrote it, "scrutineer 0.1.0"; empty for this one
-  std::string model = {};    // where the protocol file was then; empty for where it is
+  std::string program = {};           // that wrote it, "scrutineer 0.1.0"; empty for this one
+  std::string model = {};             // where the protocol file was then; empty for where it is
+  std::optional<Sequel> sequel = {};  // then it has no property
 };
 
 /// A place where a file that can be read does not agree with itself.

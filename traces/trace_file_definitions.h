@@ -55,7 +55,7 @@ template <class Model>
 Json content_json(const TraceFileOf<Model>& trace) {
   Json json = Json::object();
   json["schema"] = schema_name;
-  json["version"] = trace_file_version;
+  json["version"] = trace.sequel ? trace_file_version : 1;
   json["program"] = trace.program.empty() ? fmt::format("scrutineer {}", version) : trace.program;
   json["model"] =
       trace.model.empty() ? services_of(trace.settings).reference() : std::string_view(trace.model);
@@ -63,6 +63,7 @@ Json content_json(const TraceFileOf<Model>& trace) {
   json["description"] = trace.description;
   json["settings"] = settings_json(values_of(trace.settings));
   json["property"] = asked_as(services_of(trace.settings).properties(), trace.property);
+  if (trace.sequel) json["sequel"] = sequel_json(*trace.sequel, trace.path.steps.size());
   json.update(path_json(trace.path, trace.settings));
   return json;
 }
@@ -139,14 +140,29 @@ void read_steps(const JsonPlace& place, TraceReadingOf<Model>& reading) {
   }
 }
 
+// After the steps.
+template <class Model>
+void read_sequel(const JsonPlace& place, TraceFileOf<Model>& trace) {
+  if (place.is_missing() || place.is_null()) return;
+  if constexpr (HasSequels<Model>) {
+    if (trace.property != no_property) place.reject("none beside a property");
+    trace.sequel =
+        read_sequel(place, trace.path.steps.size(), values_of(trace.settings)["servers"]);
+    if (!is_answerable(trace)) place.member("question").reject("one with a reachable property");
+  } else {
+    place.reject("none; this model has no questions about progress");
+  }
+}
+
 template <class Model>
 TraceReadingOf<Model> reading_of_trace(const JsonPlace& top, std::string_view property,
                                        const typename Model::Settings& like) {
-  static constexpr std::array<std::string_view, 11> members = {
-      "schema",   "version",  "program", "model", "variant", "description",
-      "settings", "property", "initial", "steps", "digest"};
+  static constexpr std::array<std::string_view, 12> members = {
+      "schema",   "version",  "program", "model",   "variant", "description",
+      "settings", "property", "sequel",  "initial", "steps",   "digest"};
   top.allow_members(members);
-  (void)top.member("version").integer(1, trace_file_version);
+  const int its_version = top.member("sequel").is_missing() ? 1 : trace_file_version;
+  (void)top.member("version").integer(its_version, its_version);
   const ProtocolServices& services = services_of(like);
   const std::string program = top.member("program").string();
   if (!program.starts_with("scrutineer ")) {
@@ -170,6 +186,7 @@ TraceReadingOf<Model> reading_of_trace(const JsonPlace& top, std::string_view pr
                                  top.member("model").string()},
                                 {}};
   read_steps(top, reading);
+  read_sequel(top.member("sequel"), reading.trace);
   const std::string given = top.member("digest").string("the digest, a string");
   const std::string digest = digest_of(reading.trace);
   if (given != digest) {
@@ -222,6 +239,7 @@ TraceReadingOf<Model> reading_of_report(const JsonPlace& top, std::string_view p
   one.member("trace").allow_members(members);
   TraceReadingOf<Model> reading{{std::move(variant), {}, settings, name, {}, program}, {}};
   read_steps(one.member("trace"), reading);
+  if (!future.is_missing()) read_sequel(future.member("sequel"), reading.trace);
   return reading;
 }
 

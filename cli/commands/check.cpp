@@ -283,9 +283,15 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
   if (arguments.start.empty() && !arguments.at.empty()) {
     throw UsageError("--at goes with --start");
   }
-  if (properties.future && !(arguments.checkpoint.empty() && arguments.graph.empty())) {
-    throw UsageError(fmt::format("'{}' goes neither with --checkpoint nor with --graph",
-                                 properties.future->name()));
+  if (properties.future && !arguments.graph.empty()) {
+    throw UsageError(fmt::format("'{}' does not go with --graph", properties.future->name()));
+  }
+  if (properties.future && properties.future->is_of_end() && !arguments.checkpoint.empty()) {
+    throw UsageError(
+        fmt::format("'{}' has no checkpoints: it keeps every step in memory, and to read these "
+                    "takes as long as "
+                    "to find them",
+                    properties.future->name()));
   }
   const SignalWatch signals(true);
   if (arguments.is_estimate) {

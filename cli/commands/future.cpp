@@ -12,7 +12,7 @@
 #include "cli/quantities.h"
 #include "cli/search_arguments.h"
 #include "cli/subject.h"
-#include "model/nearest_name.h"
+#include "traces/formats/text_line.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -32,27 +32,37 @@ Examples:
 Exit status: 0 always possible, 1 there is a trap, 2 incomplete; others: scrutineer help)";
 
 constexpr const char* settle_examples = R"(
-Once nothing fails any more, will somebody stay elected, or do elections go on for ever? Messages
-are faster than timers, and whose timer fires next is a matter of chance, or with --fairness timers
-anybody's. Nothing is repaired either: a link that has failed stays so.
-
 Examples:
   scrutineer settle raft --set max_crashes=1
-  scrutineer settle raft --set cut=links --set max_cuts=2    two servers do not hear each other
+  scrutineer settle raft --set cut=links --set max_cuts=2    two links fail for good
   scrutineer settle raft --set cut=links --set max_cuts=2 --set pre_vote=true
   scrutineer settle raft --set cut=links --set max_cuts=2 --again    is there ever one again?
-  scrutineer settle raft --fairness timers                   and without luck?
+  scrutineer settle raft --fairness fast,timers,heartbeats   and without luck?
+  scrutineer settle raft --again --fairness delivery,timers  messages take any time: a duel
+  scrutineer settle raft --again --fairness delivery,quiet   what ends it
 
 Exit status: 0 elections come to an end, 1 they may go on for ever, or nothing happens any more,
 2 incomplete; others: scrutineer help)";
 
-Fairness fairness_named(const std::string& name) {
-  std::vector<std::string_view> names;
-  for (const FairnessText& one : fairness_texts) names.push_back(one.name);
-  const auto place = std::find(names.begin(), names.end(), name);
-  if (place != names.end()) return static_cast<Fairness>(place - names.begin());
-  throw UsageError(fmt::format("--fairness is '{}'{}; accepted: {}", name,
-                               did_you_mean(name, names), fmt::join(names, ", ")));
+std::string settle_footer() {
+  std::string text = R"(
+Once nothing fails any more, will somebody stay elected, or do elections go on for ever? Nothing is
+repaired either: a link that has failed stays so. The answer rests on what --fairness assumes:
+)";
+  for (const AssumptionText& one : assumption_texts) {
+    std::vector<TextLine> lines = wrapped(one.sentence, 14, 14, 98, Ink::plain);
+    lines.front().put(2, one.name);
+    for (const TextLine& line : lines) text += line.rendered(false);
+  }
+  return text + settle_examples;
+}
+
+Fairness fairness_named(const std::string& names) {
+  try {
+    return Fairness::named(names);
+  } catch (const UnknownFairness& error) {
+    throw UsageError(fmt::format("--fairness: {}", error.what()));
+  }
 }
 
 class FutureCommand final : public Command {
@@ -93,19 +103,17 @@ class FutureCommand final : public Command {
     } else {
       command->add_flag("--again", is_recurring_,
                         "it need not stay so; ask whether it comes about again and again");
-      std::vector<std::string> choices;
-      for (const FairnessText& one : fairness_texts) {
-        choices.push_back(fmt::format("{}: {}", one.name, one.sentence));
-      }
-      command->add_option("--fairness", fairness_, fmt::format("{}", fmt::join(choices, "; ")))
-          ->capture_default_str();
+      command->add_option("--fairness", fairness_,
+                          "what is assumed, by commas (see below); default: chance");
     }
+    declare_new_search(*command, check_, words_, is_possible);
     declare_search_options(*command, check_, words_);
-    for (const char* option : {"--graph", "--graph-states", "--checkpoint-every", "--allow",
-                               "--remarks", "--no-sleep-sets"}) {
+    for (const char* option :
+         {"--graph", "--graph-states", "--allow", "--remarks", "--no-sleep-sets"}) {
       command->remove_option(command->get_option(option));
     }
-    command->footer(is_possible ? possible_examples : settle_examples);
+    if (!is_possible) command->remove_option(command->get_option("--checkpoint-every"));
+    command->footer(is_possible ? possible_examples : settle_footer());
     return command;
   }
 
@@ -118,14 +126,19 @@ class FutureCommand final : public Command {
     FutureQuestion question{kind_, question_.empty() ? property_ : "reaches: " + question_};
     if (is_unrepaired_) question.kind = FutureKind::unrepaired;
     if (is_recurring_) question.kind = FutureKind::recurs;
-    question.fairness = fairness_named(fairness_);
+
     if (!steps_.empty()) {
       question.steps_max =
           static_cast<std::uint32_t>(parse_count_up_to(1'000'000, "--within", steps_));
     }
     check_.properties = {question.name()};
+    if (!fairness_.empty()) {  // also where it is chance, which a named question may not assume
+      std::string& name = check_.properties.front();
+      name.insert(std::min(name.find(": "), name.size()),
+                  " if " + fairness_named(fairness_).names());
+    }
     check_.settings = typed_settings(servers_, max_term_, settings_);
-    take_search_options(check_, words_, false);
+    take_new_search(check_, words_);
     return run_check(check_, streams);
   }
 
@@ -134,7 +147,7 @@ class FutureCommand final : public Command {
   CheckArguments check_;
   SearchWords words_;
   std::string servers_, max_term_, property_, question_, steps_;
-  std::string fairness_{fairness_texts.front().name};
+  std::string fairness_;
   std::vector<std::string> settings_;
   bool is_unrepaired_ = false;
   bool is_recurring_ = false;

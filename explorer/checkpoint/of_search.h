@@ -141,8 +141,10 @@ class SearchCheckpoint {
   /// Makes candidates of the states of one of `Checkpoint::slabs`; these in their order.
   void read(const Store& store, const SlabRange& slab, typename Store::Candidates& candidates) {
     const Bytes records = folder().read(slab);
-    store.for_each({records.data(), slab.to - slab.from},
-                   [&](const State& state) { store.push(candidates, state); });
+    store.for_each({records.data(), slab.to - slab.from}, [&](const State& state) {
+      if (options_.on_restored) options_.on_restored(state);
+      store.push(candidates, state);
+    });
   }
   /// After the last of them: throws CheckpointError unless all were as they were written. `found`
   /// gets the findings of the level that is being filled.

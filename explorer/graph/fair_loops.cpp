@@ -2,117 +2,130 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <set>
-#include <utility>
-
-#include <boost/graph/adjacency_list.hpp>
-#include <boost/graph/strong_components.hpp>
+#include <optional>
+#include <span>
 
 namespace scrutineer {
 namespace {
 
 using Node = StepGraph::Node;
 using Step = StepGraph::Step;
+using Task = StepGraph::Task;
 
-constexpr TaskSet passes_sought = TaskSet{1} << tasks_max;
-constexpr TaskSet passes_mark = passes_sought << 1U;
-constexpr TaskSet all_tasks = passes_sought - 1;
+// Among the tasks: to pass what is sought.
+constexpr Task seeking = StepGraph::no_task;
 
-// What a loop has met once it takes this step: the tasks that do not wait in it, and what is
-// sought.
-TaskSet met_by(const LoopQuestion& asked, Node from, const Step& step) {
-  TaskSet met = ~asked.ready[from] & all_tasks;
-  if (step.task != StepGraph::no_task) met |= TaskSet{1} << step.task;
-  if (asked.sought[from]) met |= passes_sought;
-  if (step.is_marked) met |= passes_mark;
-  return met;
+// What a loop through this state still has to do.
+std::vector<Task> demands_in(const LoopQuestion& asked, Node state) {
+  std::vector<Task> all = {seeking};
+  for (const StepGraph::Ready& one : asked.graph.ready(state)) all.push_back(one.task);
+  return all;
 }
 
-template <class Visit>
-void for_each_step_inside(const LoopQuestion& asked, const Visit& visit) {
-  for (Node from = 0; from < asked.graph.size(); ++from) {
-    if (!asked.inside[from]) continue;
+// Whether a loop that takes this step has met the demand.
+bool meets(const LoopQuestion& asked, Node from, const Step& step, Task demand) {
+  if (demand == seeking) return asked.sought[from] || step.is_marked;
+  if (step.task == demand || (step.is_shift && asked.ages && asked.ages(demand))) return true;
+  const auto ready = asked.graph.ready(from);
+  const auto place = std::lower_bound(ready.begin(), ready.end(), StepGraph::Ready{demand});
+  return place == ready.end() || place->task != demand ||
+         (place->is_withheld && !asked.demands_withheld);
+}
+
+// Those that the loop through all of these states, a component, does not meet.
+std::vector<Task> unmet_in(const LoopQuestion& asked, std::span<const Node> states,
+                           std::vector<Task> demands) {
+  for (const Node from : states) {
     for (const Step& step : asked.graph.steps(from)) {
-      if (asked.inside[step.to]) visit(from, step);
+      if (asked.components[step.to] != asked.components[from]) continue;
+      std::erase_if(demands, [&](Task one) { return meets(asked, from, step, one); });
     }
+    if (demands.empty()) break;
   }
+  return demands;
 }
 
-// A shortest way that meets all of this, and ends in `*end` if that is given. REQUIRES: there is
-// one.
-std::vector<Step> way_meeting(const LoopQuestion& asked, Node begin, TaskSet all, const Node* end) {
+// A shortest way that meets these few demands, and ends in `*end` if that is given; nothing if that
+// takes too long to find. REQUIRES: there is one.
+std::optional<std::vector<Step>> way_meeting(const LoopQuestion& asked, Node begin,
+                                             std::span<const Task> demands, const Node* end) {
+  constexpr std::size_t places_max = 4'000'000;
   struct Place {
     Step step;
-    TaskSet met;
-    std::size_t from;
+    std::uint32_t met;
+    std::uint32_t from;
   };
+  const std::uint32_t all = (1U << demands.size()) - 1;
   std::vector<Place> places = {{{begin}, 0, 0}};
-  std::set<std::pair<Node, TaskSet>> known;
-  std::vector<Step> way;
-  for (std::size_t p = 0; way.empty(); ++p) {
+  std::unordered_map<Node, std::vector<bool>> known;  // by what is met
+  for (std::uint32_t p = 0; demands.size() <= 1 || places.size() < places_max; ++p) {
     const Node from = places.at(p).step.to;
     for (const Step& step : asked.graph.steps(from)) {
-      if (!asked.inside[step.to]) continue;
-      const TaskSet met = places[p].met | (met_by(asked, from, step) & all);
-      if (!known.emplace(step.to, met).second) continue;
+      if (asked.components[step.to] != asked.components[begin]) continue;
+      std::uint32_t met = places[p].met;
+      for (std::size_t d = 0; d < demands.size(); ++d) {
+        if (((met >> d) & 1U) == 0 && meets(asked, from, step, demands[d])) met |= 1U << d;
+      }
+      std::vector<bool>& seen = known.try_emplace(step.to, all + 1).first->second;
+      if (seen[met]) continue;
+      seen[met] = true;
       places.push_back({step, met, p});
       if (met != all || (end != nullptr && step.to != *end)) continue;
+      std::vector<Step> way;
       for (std::size_t k = places.size() - 1; k != 0; k = places[k].from) {
         way.push_back(places[k].step);
       }
       std::reverse(way.begin(), way.end());
-      break;
+      return way;
     }
   }
-  return way;
+  return std::nullopt;
 }
 
 }  // namespace
 
-std::vector<Node> fair_loops(const LoopQuestion& asked) {
-  const std::size_t size = asked.graph.size();
-  boost::adjacency_list<boost::vecS, boost::vecS, boost::directedS> steps(size);
-  for_each_step_inside(asked,
-                       [&](Node from, const Step& step) { boost::add_edge(from, step.to, steps); });
-  std::vector<Node> component(size);
-  if (size == 0) return component;
-  const std::size_t count = boost::strong_components(
-      steps,
-      boost::make_iterator_property_map(component.begin(), boost::get(boost::vertex_index, steps)));
-  std::vector<TaskSet> met(count);  // by the loop through all of it
-  for_each_step_inside(asked, [&](Node from, const Step& step) {
-    if (component[from] == component[step.to]) met[component[from]] |= met_by(asked, from, step);
-  });
-  for (Node& one : component) {
-    const bool is_fair = (met[one] & all_tasks) == all_tasks && met[one] > all_tasks;
-    one = is_fair ? one + 1 : 0;
+std::vector<bool> fair_loops(const LoopQuestion& asked) {
+  const std::vector<Node>& components = asked.components;
+  std::vector<Node> order(components.size());
+  for (Node k = 0; k < order.size(); ++k) order[k] = k;
+  std::sort(order.begin(), order.end(),
+            [&](Node a, Node b) { return components[a] < components[b]; });
+  std::vector<bool> is_on_loop(order.size());
+  for (auto first = order.begin(), last = first; first != order.end(); first = last) {
+    last = std::find_if(first, order.end(),
+                        [&](Node k) { return components[k] != components[*first]; });
+    if (!unmet_in(asked, {first, last}, demands_in(asked, *first)).empty()) continue;
+    for (auto k = first; k != last; ++k) is_on_loop[*k] = true;
   }
-  return component;
+  return is_on_loop;
 }
 
-std::vector<Step> fair_round(const LoopQuestion& asked, Node begin) {
-  constexpr int met_at_once = 10;
-  TaskSet any = 0;  // what some step meets, and what each one does
-  TaskSet each = ~any;
-  bool has_steps = false;
-  for_each_step_inside(asked, [&](Node from, const Step& step) {
-    any |= met_by(asked, from, step);
-    each &= met_by(asked, from, step);
-    has_steps = true;
-  });
-  std::vector<Step> round;
-  if (!has_steps) return round;
-  TaskSet open = any & ~each;
-  Node at = begin;
-  do {
-    TaskSet next = 0;
-    for (int k = 0; k < met_at_once; ++k) next |= (open & ~next) & -(open & ~next);  // the lowest
-    for (const Step& step : way_meeting(asked, at, next, next == open ? &begin : nullptr)) {
-      open &= ~met_by(asked, at, step);
+FairRound fair_round(const LoopQuestion& asked, Node begin) {
+  const auto is_inside = [&](Node k) { return asked.components[k] == asked.components[begin]; };
+  const auto steps = asked.graph.steps(begin);
+  FairRound round;
+  if (std::none_of(steps.begin(), steps.end(), [&](const Step& s) { return is_inside(s.to); })) {
+    return round;
+  }
+  std::vector<Node> states;
+  for (Node k = 0; k < asked.graph.size(); ++k) {
+    if (is_inside(k)) states.push_back(k);
+  }
+  std::vector<Task> open = demands_in(asked, begin);
+  for (const Task one : unmet_in(asked, states, open)) std::erase(open, one);
+  std::size_t at_once = 10;
+  for (Node at = begin; round.steps.empty() || !open.empty() || at != begin;) {
+    const std::size_t count = std::min(at_once, open.size());
+    const bool is_last = count == open.size();
+    const auto way = way_meeting(asked, at, {open.data(), count}, is_last ? &begin : nullptr);
+    round.is_shortest = round.is_shortest && is_last && way;
+    if (!way) at_once = count / 2;
+    for (const Step& step : way.value_or(std::vector<Step>{})) {
+      std::erase_if(open, [&](Task one) { return meets(asked, at, step, one); });
       at = step.to;
-      round.push_back(step);
+      round.steps.push_back(step);
     }
-  } while (open != 0 || at != begin);
+  }
   return round;
 }
 

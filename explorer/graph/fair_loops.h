@@ -3,38 +3,40 @@
 // A step may do a *task*, and a task is ready in some states. A loop is fair (weakly) if each task
 // is done in it, or is not ready in one of its states.
 //
+// Where states are taken up to a shift of terms, the number of a task may say how old a message is.
+// Such a task *ages*: after a step that is a shift it has become another one, which is demanded in
+// its place.
+//
 // Idea: the more a loop passes, the less is left to ask of it. So states that all lead to each
 // other have a fair loop exactly if the loop through all of them is one, and nobody has to look at
 // single loops (Emerson and Lei, 1985).
 #pragma once
 
-#include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "explorer/graph/step_graph.h"
 
 namespace scrutineer {
 
-/// Tasks by number: bit k is task k.
-using TaskSet = std::uint64_t;
-inline constexpr unsigned tasks_max = 62;
-
-/// What loops are asked of. All by state; it refers to what it is made of.
+/// What loops are asked of. It refers to what it is made of.
 struct LoopQuestion {
   const StepGraph& graph;
-  const std::vector<TaskSet>& ready;
-  const std::vector<bool>& inside;  // no loop leaves these states
-  const std::vector<bool>& sought;  // a loop passes one of these, or a marked step
+  const std::vector<StepGraph::Node>& components;  // see components.h; no loop leaves its own
+  const std::vector<bool>& sought;                 // a loop passes one of these, or a marked step
+  std::function<bool(StepGraph::Task)> ages = nullptr;
+  bool demands_withheld = true;  // else a task that a bound withholds is not ready
 };
 
-/// Of each state, the number of the component with a fair loop that it is in, from 1 on; 0 if it is
-/// on none.
-[[nodiscard]] std::vector<StepGraph::Node> fair_loops(const LoopQuestion& asked);
+/// Of each state, whether it is on a fair loop that passes what is sought.
+[[nodiscard]] std::vector<bool> fair_loops(const LoopQuestion& asked);
 
-/// A way from a state back to it; `inside` all lead to each other. It meets all that any loop there
-/// can meet: it is the shortest one if that is up to ten things, and else a short one. Empty if no
-/// step leads on. The last step leads to `begin`.
-[[nodiscard]] std::vector<StepGraph::Step> fair_round(const LoopQuestion& asked,
-                                                      StepGraph::Node begin);
+struct FairRound {
+  std::vector<StepGraph::Step> steps;  // the last one leads to where the first begins
+  bool is_shortest = true;             // of those through that state
+};
+/// A way from a state back to it that meets all that any loop of its component can meet. It is the
+/// shortest one if that is up to ten things, and else a short one. Empty if there is no loop.
+[[nodiscard]] FairRound fair_round(const LoopQuestion& asked, StepGraph::Node begin);
 
 }  // namespace scrutineer

@@ -1,8 +1,8 @@
 // States by number with the steps between them, and the question which of them lead where.
 //
 // Idea: "can it still come about?" is a walk backwards from the states where it has (CTL's EF). A
-// state's steps are added together, so forwards they lie side by side; backwards they are sorted
-// once.
+// state's steps are added together, so forwards they lie side by side; backwards they are counted
+// into place once.
 #pragma once
 
 #include <algorithm>
@@ -10,37 +10,44 @@
 #include <limits>
 #include <span>
 #include <unordered_map>
-#include <utility>
 #include <vector>
 
 namespace scrutineer {
 
-/// Filled by one thread, then immutable.
+/// Filled by one thread and closed; then immutable.
 class StepGraph {
  public:
   using Node = std::uint32_t;
-  static constexpr std::uint8_t no_task = 255;
+  /// What fairness may demand, by number: see `fair_loops.h`.
+  using Task = std::uint16_t;
+  static constexpr Task no_task = std::numeric_limits<Task>::max();
   struct Step {
     Node to = 0;
-    bool is_marked = false;       // whatever the owner means by it
-    std::uint8_t task = no_task;  // see fair_loops.h
+    bool is_marked = false;  // whatever the owner means by it
+    bool is_shift = false;   // some tasks have another number after it
+    Task task = no_task;     // that it does
     auto operator<=>(const Step&) const = default;
   };
+  /// A task that waits in a state. A bound may withhold the step that would do it.
+  struct Ready {
+    Task task = 0;
+    bool is_withheld = false;
+    auto operator<=>(const Ready&) const = default;
+  };
 
-  /// The steps of the next state, from number 0 on.
-  void add(std::vector<Step> steps) {
-    std::sort(steps.begin(), steps.end());
-    steps.erase(std::unique(steps.begin(), steps.end()), steps.end());
-    steps_.insert(steps_.end(), steps.begin(), steps.end());
-    ends_.push_back(steps_.size());
-  }
+  /// The steps of the next state, from number 0 on, and what waits in it.
+  void add(std::vector<Step> steps, std::vector<Ready> ready = {});
+  /// After the last state. REQUIRES: no step leads beyond it.
+  void close();
 
-  [[nodiscard]] std::size_t size() const { return ends_.size(); }
-  /// REQUIRES: from < size().
-  [[nodiscard]] std::span<const Step> steps(Node from) const {
-    const std::size_t begin = from == 0 ? 0 : ends_[from - 1];
-    return std::span(steps_).subspan(begin, ends_[from] - begin);
-  }
+  [[nodiscard]] std::size_t size() const { return steps_.size(); }
+  [[nodiscard]] std::size_t bytes() const;
+  /// REQUIRES of these three: a state that was added; of the last one, that the graph is closed.
+  [[nodiscard]] std::span<const Step> steps(Node from) const { return steps_.of(from); }
+  /// Ascending, each task once; withheld only if no step does it.
+  [[nodiscard]] std::span<const Ready> ready(Node in) const { return ready_.of(in); }
+  /// The other states with a step to this one, as often as they have one.
+  [[nodiscard]] std::span<const Node> sources(Node to) const { return sources_.of(to); }
 
   /// A shortest way to a state of which `is_end` is true, both included; empty if there is none.
   template <class Condition>
@@ -64,47 +71,32 @@ class StepGraph {
   static constexpr std::uint32_t never = std::numeric_limits<std::uint32_t>::max();
 
   /// Of each state, how many steps it is away from the nearest marked one; `never` if no way leads
-  /// there.
-  [[nodiscard]] std::vector<std::uint32_t> steps_to(const std::vector<bool>& marked) const {
-    std::vector<std::pair<Node, Node>> back;  // to, from
-    back.reserve(steps_.size());
-    for (Node from = 0; from < size(); ++from) {
-      for (const Step& step : steps(from)) {
-        if (step.to != from) back.emplace_back(step.to, from);
-      }
-    }
-    std::sort(back.begin(), back.end());
-    std::vector<std::uint32_t> distances(size(), never);
-    std::vector<Node> order;
-    const auto meet = [&](Node node, std::uint32_t distance) {
-      if (distances[node] != never) return;
-      distances[node] = distance;
-      order.push_back(node);
-    };
-    for (Node k = 0; k < size(); ++k) {
-      if (marked[k]) meet(k, 0);
-    }
-    for (std::size_t k = 0; k < order.size(); ++k) {
-      const Node to = order[k];
-      auto step = std::lower_bound(back.begin(), back.end(), std::pair(to, Node{0}));
-      for (; step != back.end() && step->first == to; ++step) {
-        meet(step->second, distances[to] + 1);
-      }
-    }
-    return distances;
-  }
-
+  /// there. REQUIRES: it is closed.
+  [[nodiscard]] std::vector<std::uint32_t> steps_to(const std::vector<bool>& marked) const;
   /// The states from which one of the marked ones is reached, these included.
-  [[nodiscard]] std::vector<bool> leading_to(const std::vector<bool>& marked) const {
-    std::vector<bool> leading;
-    leading.reserve(size());
-    for (const std::uint32_t distance : steps_to(marked)) leading.push_back(distance != never);
-    return leading;
-  }
+  [[nodiscard]] std::vector<bool> leading_to(const std::vector<bool>& marked) const;
 
  private:
-  std::vector<Step> steps_;
-  std::vector<std::size_t> ends_;  // by state: where its steps end
+  // A list for each state, side by side.
+  template <class T>
+  struct Lists {
+    std::vector<T> all;
+    std::vector<std::size_t> ends;
+
+    [[nodiscard]] std::size_t size() const { return ends.size(); }
+    [[nodiscard]] std::span<const T> of(Node k) const {
+      const std::size_t begin = k == 0 ? 0 : ends[k - 1];
+      return std::span(all).subspan(begin, ends[k] - begin);
+    }
+    void add(const std::vector<T>& list) {
+      all.insert(all.end(), list.begin(), list.end());
+      ends.push_back(all.size());
+    }
+  };
+
+  Lists<Step> steps_;
+  Lists<Ready> ready_;
+  Lists<Node> sources_;
 };
 
 }  // namespace scrutineer

@@ -5,6 +5,9 @@
 
 namespace scrutineer::kit {
 
+/// The greatest `max_term` of any protocol.
+inline constexpr int terms_max = 7;
+
 /// duplicating: a delivered message stays in flight; at_most_once: it is consumed. Both lose and
 /// reorder. rpc: at_most_once, and every message belongs to a call, which a crash of either end
 /// closes. So nothing outlives a crash, and nothing is sent to a server that is down. fifo: every
@@ -25,8 +28,9 @@ struct Bounds {
   Network network = Network::duplicating;
   CutKind cut = CutKind::groups;
   CutMessages cut_messages = CutMessages::lost;
-  bool needs_suspicion = false;  // see Protocol::signal
-  int max_queue = 2;             // messages that a link carries, where it is a queue
+  bool needs_suspicion = false;     // see Protocol::signal
+  int max_queue = 2;                // messages that a link carries, where it is a queue
+  bool has_relative_terms = false;  // tables are closed under lowering: see `term_shift.h`
 
   bool operator==(const Bounds&) const = default;
 

@@ -1,6 +1,7 @@
 #include "model/kit/orderly.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 #include <vector>
 
@@ -40,8 +41,21 @@ bool Orderly::is_left_out(const World& world, ServerId i, Weather weather) const
   return machine_.bounds().servers > 1;
 }
 
-// That may leave another one unheard.
-void Orderly::leave_out_unheard(World& world) const {
+ServerSet Orderly::heard(const World& world) const {
+  World cluster;
+  cluster.node = world.node;
+  cluster.cut = world.cut;
+  cluster = without_unheard(std::move(cluster));
+  ServerSet all;
+  for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
+    if (!is_left_out(cluster, i, Weather::calm)) all.insert(i);
+  }
+  return all;
+}
+
+// That may leave another one unheard. An input of all nodes may need those that are down.
+World Orderly::without_unheard(World world) const {
+  if (has_common_inputs_) return world;
   const int servers = machine_.bounds().servers;
   for (bool is_done = false; !std::exchange(is_done, true);) {
     for (ServerId i = 1; i <= servers; ++i) {
@@ -55,6 +69,7 @@ void Orderly::leave_out_unheard(World& world) const {
       }
     }
   }
+  return world;
 }
 
 TermRange Orderly::terms_of_nodes(const World& world, Weather weather) const {
@@ -67,43 +82,57 @@ TermRange Orderly::terms_of_nodes(const World& world, Weather weather) const {
   return range;
 }
 
-TermRange Orderly::terms_of(const World& world, Weather weather) const {
-  const Protocol& protocol = machine_.protocol();
-  TermRange range = terms_of_nodes(world, weather);
-  for (std::size_t k = 0; k < protocol.services().size(); ++k) {
-    range = terms_in(protocol.services()[k].fields, world.service[k], range);
-  }
-  for (const Value message : world.messages) {
-    range = terms_in(protocol.message_fields(), message, range, protocol.envelope(message).type);
-  }
-  return range;
-}
-
-void Orderly::lower_terms(World& world, Weather weather, int by) const {
+// Calls visit(fields, value, type, is_node) for all that has terms.
+template <class Visit, class AnyWorld>
+void Orderly::for_each_value(AnyWorld& world, Weather weather, const Visit& visit) const {
   const Protocol& protocol = machine_.protocol();
   for (ServerId i = 1; i <= protocol.servers(); ++i) {
-    if (is_left_out(world, i, weather)) continue;
-    world.node[at(i)] = with_lower_terms(protocol.node_fields(), world.node[at(i)], by);
+    if (!is_left_out(world, i, weather)) visit(protocol.node_fields(), world.node[at(i)], 0U, true);
   }
   for (std::size_t k = 0; k < protocol.services().size(); ++k) {
-    world.service[k] = with_lower_terms(protocol.services()[k].fields, world.service[k], by);
+    visit(protocol.services()[k].fields, world.service[k], 0U, true);
   }
-  for (Value& message : world.messages) {
-    message =
-        with_lower_terms(protocol.message_fields(), message, by, protocol.envelope(message).type);
+  for (auto& message : world.messages) {
+    visit(protocol.message_fields(), message, protocol.envelope(message).type, false);
   }
+}
+
+// In a message 0 may be the term of an entry that is not there.
+Orderly::Terms Orderly::terms_of(const World& world, Weather weather) const {
+  unsigned of_entries = 0;
+  unsigned of_nodes = 0;
+  unsigned of_messages = 0;
+  for_each_value(world, weather, [&](auto fields, Value value, unsigned type, bool is_node) {
+    for (const FieldPlace& field : fields) {
+      unsigned& all = field.kind == FieldKind::entries ? of_entries
+                      : is_node                        ? of_nodes
+                                                       : of_messages;
+      (void)with_terms(
+          {&field, 1}, value, [&](int term) { return all |= 1U << term, term; }, type);
+    }
+  });
+  const unsigned live = of_nodes | (of_messages & ~of_entries & ~1U);
+  const unsigned old = of_entries & ((live & -live) - 1);
+  return {old, live | (of_entries & ~old)};
+}
+
+bool Orderly::is_beyond(const World& plain, Weather weather) const {
+  const Terms terms = terms_of(plain, weather);
+  const int latest = static_cast<int>(std::bit_width(terms.live)) - 1;
+  // Under the machine's own bound there has to be room to see that a term is missing.
+  return latest > terms_ + std::popcount(terms.old) ||
+         (terms.old != 0 && latest + 1 >= machine_.protocol().extent().terms);
 }
 
 World Orderly::plain(World world, Weather weather) const {
   const Protocol& protocol = machine_.protocol();
   const bool is_calm = weather == Weather::calm;
-  // An input of all nodes may need those that are down, and read what became history.
-  if (!has_common_inputs_) {
+  if (!has_common_inputs_) {  // which may read what became history
     world.records = {};
     world.marks.clear();
     world.seen = 0;
-    if (is_calm) leave_out_unheard(world);
   }
+  if (is_calm) world = without_unheard(std::move(world));
   if (is_calm) world.crashes = world.cuts = 0;
   std::erase_if(world.messages, [&](Value message) {  // that will never be delivered
     const Envelope envelope = protocol.envelope(message);
@@ -111,20 +140,31 @@ World Orderly::plain(World world, Weather weather) const {
     return world.cut.contains(envelope.from, envelope.to) ||
            !protocol.is_up(world.node[at(envelope.to)]);
   });
-  const TermRange terms = terms_of(world, weather);
-  if (terms.least > 1 && terms.greatest > 0) lower_terms(world, weather, terms.least - 1);
+  const Terms terms = terms_of(world, weather);
+  const int by = std::countr_zero(terms.live) - std::popcount(terms.old) - 1;
+  if (terms.live == 0 || by <= 0) return world;
+  const auto lower = [&](int term) {
+    const unsigned up_to_it = (2U << term) - 1;
+    return (terms.live & up_to_it) != 0 ? term - by : std::popcount(terms.old & up_to_it);
+  };
+  for_each_value(world, weather, [&](auto fields, Value& value, unsigned type, bool) {
+    value = with_terms(fields, value, lower, type);
+  });
   return world;
 }
 
 std::optional<World> Orderly::one_term_later(World world, Weather weather) const {
-  const TermRange terms = terms_of(world, weather);
-  if (terms.least < 1 || terms.greatest < 1) return std::nullopt;
-  lower_terms(world, weather, -1);
+  const Terms terms = terms_of(world, weather);
+  if (terms.live == 0 || (terms.live & 1U) != 0) return std::nullopt;
+  const auto later = [](int term) { return term == 0 ? 0 : term + 1; };
+  for_each_value(world, weather, [&](auto fields, Value& value, unsigned type, bool) {
+    value = with_terms(fields, value, later, type);
+  });
   return world;
 }
 
 bool Orderly::for_each_step(const World& world, Weather weather, const Sink& sink,
-                            std::vector<Action>* ready) const {
+                            std::vector<Ready>* ready) const {
   const ActionKinds& kinds = machine_.kinds();
   std::vector<std::pair<Action, World>> own;
   bool is_quiet = true;
@@ -135,7 +175,7 @@ bool Orderly::for_each_step(const World& world, Weather weather, const Sink& sin
       is_quiet = false;
       sink(action, std::move(next));
     } else if (action.server == no_server || !is_left_out(world, action.server, weather)) {
-      if (ready != nullptr) ready->push_back(action);
+      if (ready != nullptr) ready->emplace_back(action, next.node[at(action.server)]);
       if (is_quiet) own.emplace_back(action, std::move(next));
     }
   });

@@ -8,6 +8,8 @@
 // What cannot matter is taken out of a state (`plain`), so that few are left:
 //   - All terms are lowered by the same amount, to 1 for whoever is furthest behind. Handlers only
 //     compare terms, so a cluster that holds elections for ever comes back to a state it was in.
+//     Entries of logs keep their terms for ever. Those that all have left behind keep their order
+//     only: they get the first terms, and all others come after them.
 //   - What became history, which no handler reads.
 //   - Once it is calm, when nothing fails any more and nothing is repaired: the state of a node
 //     that is down or that nobody can hear, and all that goes to it. It is down and without links
@@ -45,9 +47,7 @@ class Orderly {
   [[nodiscard]] std::optional<World> one_term_later(World world, Weather weather) const;
 
   /// Whether a plain state has gone beyond the bound on terms.
-  [[nodiscard]] bool is_beyond(const World& plain, Weather weather) const {
-    return terms_of(plain, weather).greatest > terms_;
-  }
+  [[nodiscard]] bool is_beyond(const World& plain, Weather weather) const;
   /// The latest term that a node is in, of those that matter. A message may ask for a later one.
   [[nodiscard]] int latest_term(const World& world, Weather weather) const {
     return terms_of_nodes(world, weather).greatest;
@@ -57,18 +57,27 @@ class Orderly {
   /// to be delivered. `ready`, if given, gets what nodes could do by themselves, also while they
   /// have to wait for messages.
   using Sink = std::function<void(const Action&, World next)>;
+  using Ready = std::pair<Action, Value>;  // with its node after it
   bool for_each_step(const World& world, Weather weather, const Sink& sink,
-                     std::vector<Action>* ready = nullptr) const;
+                     std::vector<Ready>* ready = nullptr) const;
 
-  /// Whether a node takes no part in a plain state: nobody can hear it.
-  [[nodiscard]] bool is_left_out(const World& plain, ServerId i, Weather weather) const;
+  /// Those who take part once it is calm: they are up, and another one of them hears them.
+  [[nodiscard]] ServerSet heard(const World& world) const;
+  /// All others are down then, as if they had just begun, and without links.
+  [[nodiscard]] World without_unheard(World world) const;
 
  private:
-  void leave_out_unheard(World& world) const;
+  [[nodiscard]] bool is_left_out(const World& plain, ServerId i, Weather weather) const;
   [[nodiscard]] bool is_heard(const World& world, ServerId i) const;
   [[nodiscard]] TermRange terms_of_nodes(const World& world, Weather weather) const;
-  [[nodiscard]] TermRange terms_of(const World& world, Weather weather) const;
-  void lower_terms(World& world, Weather weather, int by) const;
+  // Sets of terms, as bits.
+  struct Terms {
+    unsigned old = 0;   // of entries, and before all others
+    unsigned live = 0;  // with 0 if a node has no term yet
+  };
+  [[nodiscard]] Terms terms_of(const World& world, Weather weather) const;
+  template <class Visit, class AnyWorld>
+  void for_each_value(AnyWorld& world, Weather weather, const Visit& visit) const;
 
   const Machine& machine_;
   int terms_;

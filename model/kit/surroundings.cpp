@@ -5,15 +5,38 @@
 namespace scrutineer::kit {
 namespace {
 
-constexpr int terms_max = 7;
-
 Setting choice(std::string_view key, std::vector<std::string_view> choices,
                std::string_view sentence) {
   const int last = static_cast<int>(choices.size()) - 1;
   return {key, SettingType::choice, 0, last, std::move(choices), sentence, 0};
 }
 
+Setting optional(Setting setting) {
+  setting.is_optional = true;
+  return setting;
+}
+
+int value_or_0(const Settings& settings, std::string_view key) {
+  return find_setting(settings.table(), key) == nullptr ? 0 : settings[key];
+}
+
 }  // namespace
+
+Setting terms_setting() {
+  return optional(
+      choice("terms", {"bounded", "relative"},
+             "up to max_term; or any number, and no server is max_term behind another"));
+}
+Setting max_lag_setting() {
+  return optional(integer_setting(
+      "max_lag", 0, terms_max - 3, 0,
+      "any number of terms, and servers are at most so many apart; 0: as terms and max_term say"));
+}
+Setting max_losses_setting() {
+  return optional(integer_setting(
+      "max_losses", 0, 7, 1,
+      "losses before a trap, at most: of all that is in flight, or of all on one link"));
+}
 
 std::vector<Setting> surrounding_settings(const Surroundings& of) {
   std::vector<Setting> all = {
@@ -29,14 +52,17 @@ std::vector<Setting> surrounding_settings(const Surroundings& of) {
       choice("timeouts", {"any", "suspect"},
              "at any moment, or only where nobody is heard whom the server waits for")};
   if (!of.has_suspicion) all.pop_back();
-  if (!of.has_terms) all.erase(all.begin() + 1);
+  if (of.has_terms) {
+    all.insert(all.end(), {terms_setting(), max_lag_setting()});
+  } else {
+    all.erase(all.begin() + 1);
+  }
+  all.push_back(max_losses_setting());
   return all;
 }
 
 Bounds bounds_of(const Settings& settings) {
-  const auto is_second = [&](std::string_view key) {
-    return find_setting(settings.table(), key) != nullptr && settings[key] == 1;
-  };
+  const auto is_second = [&](std::string_view key) { return value_or_0(settings, key) == 1; };
   Bounds bounds;
   bounds.servers = settings["servers"];
   bounds.max_crashes = settings["max_crashes"];
@@ -49,8 +75,22 @@ Bounds bounds_of(const Settings& settings) {
   return bounds;
 }
 
-int max_term_of(const Settings& settings) {
-  return find_setting(settings.table(), "max_term") == nullptr ? 0 : settings["max_term"];
+int max_term_of(const Settings& settings) { return value_or_0(settings, "max_term"); }
+
+bool has_relative_terms(const Settings& settings) {
+  return value_or_0(settings, "terms") == 1 || value_or_0(settings, "max_lag") > 0;
+}
+
+int span_of(const Settings& settings) {
+  const int lag = value_or_0(settings, "max_lag");
+  return lag > 0 ? lag + 1 : max_term_of(settings);
+}
+
+Settings with_last_term(Settings settings, int term) {
+  for (const auto& [key, value] : {std::pair("max_term", term), {"terms", 0}, {"max_lag", 0}}) {
+    if (const Setting* row = find_setting(settings.table(), key)) settings.set(*row, value);
+  }
+  return settings;
 }
 
 }  // namespace scrutineer::kit

@@ -5,8 +5,6 @@
 #include <numeric>
 #include <random>
 
-#include <fmt/format.h>
-
 #include "model/kit/tables.h"
 
 namespace scrutineer::kit {
@@ -64,7 +62,10 @@ class Tables::Survey {
     Grown& grown = nodes_[at(i)];
     bool has_grown = false;
     for (std::size_t k = 0; k < node(i).values.size(); ++k) {
-      if (grown.effects.size() == k) grown.effects.emplace_back();
+      if (grown.effects.size() == k) {
+        grown.effects.emplace_back();
+        if (const auto lower = tables_.lowered_node(node(i).values[k])) (void)local(i, *lower);
+      }
       while (grown.effects[k].size() < own_events_ + grown.inbox.size()) {
         const Event event = event_at(i, grown.effects[k].size());
         const bool is_crash = event.kind == Event::Kind::crash || event.kind == Event::Kind::torn;
@@ -182,24 +183,8 @@ class Tables::Survey {
   }
 
   Outcome turn(ServerId i, std::size_t local_number, const Event& event) {
-    if (++turns_ > protocol_.turns_max()) {
-      throw TooManyLocalStates(too_many());
-    }
+    if (++turns_ > protocol_.turns_max()) throw tables_.too_many(found_.size());
     return protocol_.turn(i, node(i).values[local_number], event, nullptr);
-  }
-
-  std::string too_many() {  // what there is most of
-    std::vector<std::pair<std::size_t, std::string>> all = {
-        {found_.size(), "there are more than {} messages"}};
-    for (ServerId k = 1; k <= protocol_.servers(); ++k) {
-      all.emplace_back(node(k).values.size(), "a node has more than {} local states");
-    }
-    for (const ServiceText& one : protocol_.services()) {
-      all.emplace_back(states_of(static_cast<int>(&one - protocol_.services().data())).size(),
-                       fmt::format("the service {} has more than {{}} states", one.name));
-    }
-    const auto& [count, text] = *std::max_element(all.begin(), all.end());
-    return fmt::format(fmt::runtime(text), count - 1);
   }
 
   Effect effect_of(ServerId i, const Outcome& outcome) {
@@ -247,6 +232,7 @@ class Tables::Survey {
     } else {
       receiver.posts.emplace_back(number, SharedEffects{});
     }
+    if (const auto lower = tables_.lowered_message(message)) (void)number_of(*lower);
     return number;
   }
 

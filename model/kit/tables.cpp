@@ -6,8 +6,52 @@
 #include <fmt/format.h>
 
 #include "model/kit/rule_fault.h"
+#include "model/kit/term_shift.h"
 
 namespace scrutineer::kit {
+
+std::optional<Value> Tables::lowered_node(Value node) const {
+  if (!bounds().has_relative_terms) return std::nullopt;
+  const TermRange terms = terms_in(protocol().node_fields(), node, {least_relative_term + 1, 0});
+  if (terms.greatest == 0 || terms.least <= least_relative_term) return std::nullopt;
+  return with_lower_terms(protocol().node_fields(), node, 1);
+}
+
+// The terms of entries are compared with each other however old they are.
+std::optional<Value> Tables::lowered_message(Value message) const {
+  if (!bounds().has_relative_terms) return std::nullopt;
+  const auto fields = protocol().message_fields();
+  const unsigned type = protocol().envelope(message).type;
+  const int least = least_entry_term(fields, message, type, least_relative_term + 1);
+  return least <= least_relative_term ? std::nullopt
+                                      : std::optional(aged(fields, message, type, 1));
+}
+
+std::optional<std::uint32_t> Tables::lowered(ServerId i, std::size_t local) const {
+  const auto lower = lowered_node(locals(i)[local]);
+  return lower ? local_of(i, *lower) : std::nullopt;
+}
+
+std::optional<std::uint16_t> Tables::lowered(std::size_t message) const {
+  const auto lower = lowered_message(messages_[message].value);
+  return lower ? number_of(*lower) : std::nullopt;
+}
+
+// It names what there is most of.
+TooManyLocalStates Tables::too_many(std::size_t messages) const {
+  std::vector<std::pair<std::size_t, std::string>> all = {
+      {messages, "there are more than {} messages"}};
+  for (ServerId k = 1; k <= protocol().servers(); ++k) {
+    all.emplace_back(locals(k).size(), "a node has more than {} local states");
+  }
+  for (std::size_t k = 0; k < protocol().services().size(); ++k) {
+    const std::string_view name = protocol().services()[k].name;
+    all.emplace_back(service_states(k).size(),
+                     fmt::format("the service {} has more than {{}} states", name));
+  }
+  const auto& [count, text] = *std::max_element(all.begin(), all.end());
+  return TooManyLocalStates(fmt::format(fmt::runtime(text), count - 1));
+}
 
 // What one server has is side by side; a message is one bit, in the order of messages, so that
 // deliveries are enumerated in theirs.

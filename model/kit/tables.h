@@ -177,6 +177,10 @@ class Tables {
     return service_turns_[input - kinds().first_delivery];
   }
   [[nodiscard]] const SharedEffects& of_post(std::size_t message) const { return posts_[message]; }
+  /// Where terms are relative: a local state or a message with all terms one lower. Nothing for
+  /// one that keeps terms from being lowered, and where they are not relative.
+  [[nodiscard]] std::optional<std::uint32_t> lowered(ServerId i, std::size_t local) const;
+  [[nodiscard]] std::optional<std::uint16_t> lowered(std::size_t message) const;
   /// Whether a node may go down by an event of its own that is no crash.
   [[nodiscard]] bool may_stop_alone() const { return may_stop_alone_; }
   [[nodiscard]] std::span<const Gain> gains() const { return gains_; }
@@ -202,6 +206,9 @@ class Tables {
            static_cast<std::size_t>(chosen.latest);
   }
   [[nodiscard]] static std::optional<std::uint32_t> number_in(const Numbered& known, Value value);
+  [[nodiscard]] std::optional<Value> lowered_node(Value node) const;
+  [[nodiscard]] std::optional<Value> lowered_message(Value message) const;
+  [[nodiscard]] TooManyLocalStates too_many(std::size_t messages) const;
   void lay_out();
   void add_queues(BitLayout& bits);
   void find_places();

@@ -33,27 +33,56 @@ struct TermRange {
   return range;
 }
 
-/// REQUIRES: no term of it is below `by`.
-[[nodiscard]] inline Value with_lower_terms(std::span<const FieldPlace> fields, Value value, int by,
-                                            unsigned type = 0) {
+/// The struct with other(term) in the place of each term, those of entries too.
+template <class Other>
+[[nodiscard]] Value with_terms(std::span<const FieldPlace> fields, Value value, const Other& other,
+                               unsigned type = 0) {
   for (const FieldPlace& field : fields) {
     if (!field.is_of(type)) continue;
     std::uint64_t number = field.number_in(value);
     if (field.kind == FieldKind::term) {
-      number -= static_cast<std::uint64_t>(by);
+      number = static_cast<std::uint64_t>(other(static_cast<int>(number)));
     } else if (field.kind == FieldKind::entries) {
       const Entries entries = Entries::from_mask(number);
-      Entries lower;
+      Entries others;
       for (int k = 1; k <= entries.size(); ++k) {
-        lower.push_back({static_cast<std::uint8_t>(entries[k].term - by), entries[k].writer});
+        others.push_back({static_cast<std::uint8_t>(other(entries[k].term)), entries[k].writer});
       }
-      number = lower.mask();
+      number = others.mask();
     } else {
       continue;
     }
     value = (value & ~(field.mask() << field.shift)) | (number ^ field.made) << field.shift;
   }
   return value;
+}
+
+/// REQUIRES: no term of it is below `by`.
+[[nodiscard]] inline Value with_lower_terms(std::span<const FieldPlace> fields, Value node,
+                                            int by) {
+  return with_terms(fields, node, [by](int term) { return term - by; });
+}
+
+/// Where terms are relative, whoever is furthest behind is in this one, unless it has not come so
+/// far yet. The term before it stands for all that are over for everybody.
+inline constexpr int least_relative_term = 2;
+
+/// The least term of an entry; `none` if it has no entry.
+[[nodiscard]] inline int least_entry_term(std::span<const FieldPlace> fields, Value value,
+                                          unsigned type, int none) {
+  for (const FieldPlace& field : fields) {
+    if (field.kind != FieldKind::entries) continue;
+    none = terms_in({&field, 1}, value, {none, 0}, type).least;
+  }
+  return none;
+}
+
+/// A message after all terms are lowered. Those that are `old` or earlier then are `old`, but 0.
+/// REQUIRES: no entry comes below that.
+[[nodiscard]] inline Value aged(std::span<const FieldPlace> fields, Value message, unsigned type,
+                                int by, int old = least_relative_term - 1) {
+  return with_terms(
+      fields, message, [&](int term) { return std::max(term - by, std::min(term, old)); }, type);
 }
 
 }  // namespace scrutineer::kit

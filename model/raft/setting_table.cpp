@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <initializer_list>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "model/kit/entries.h"
@@ -215,10 +216,13 @@ std::span<const Setting> full_table() {
     std::vector<Setting> all = make_table();
     for (Setting& setting : mitigation_table()) all.push_back(std::move(setting));
     for (Setting& setting : further_table()) all.push_back(std::move(setting));
-    all.push_back(
-        choice("terms", &Settings::terms, {"bounded", "relative"},
-               "up to max_term; or any number, and no server is max_term behind another"));
-    all.back().is_optional = true;
+    all.push_back({kit::terms_setting(),
+                   [](const Settings& s) { return static_cast<int>(s.terms); },
+                   [](Settings& s, int value) { s.terms = static_cast<Terms>(value); }});
+    all.push_back({kit::max_lag_setting(), [](const Settings& s) { return s.max_lag; },
+                   [](Settings& s, int value) { s.max_lag = value; }});
+    all.push_back({kit::max_losses_setting(), [](const Settings& s) { return s.max_losses; },
+                   [](Settings& s, int value) { s.max_losses = value; }});
     for (Setting& setting : all) setting.usual = setting.get({});
     return all;
   }();
@@ -258,6 +262,10 @@ Settings settings_of(const scrutineer::Settings& values) {
   Settings settings;
   for (std::size_t k = 0; k < plain_table().size(); ++k) {
     full_table()[k].set(settings, values.get(plain_table()[k]));
+  }
+  if (std::exchange(settings.max_lag, 0) > 0) {
+    settings.terms = Terms::relative;
+    settings.max_term = kit::span_of(values);
   }
   return settings;
 }

@@ -12,8 +12,8 @@
 
 namespace scrutineer::raft {
 
+using kit::terms_max;
 using scrutineer::servers_max;
-inline constexpr int terms_max = 7;
 
 using kit::CutKind;
 using kit::CutMessages;
@@ -97,6 +97,8 @@ struct Settings {
   bool check_quorum = false;
   bool sticky_votes = false;
   Terms terms = Terms::bounded;
+  int max_lag = 0;  // `settings_of` spells it out, in `terms` and `max_term`
+  int max_losses = 1;
 
   bool operator==(const Settings&) const = default;
 };

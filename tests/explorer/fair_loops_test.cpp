@@ -4,24 +4,46 @@
 
 #include <random>
 
+#include "explorer/graph/components.h"
+
 namespace scrutineer::test {
 namespace {
 
 using Node = StepGraph::Node;
 using Step = StepGraph::Step;
 
+using TaskSet = std::uint64_t;  // bit k is task k
+
+constexpr StepGraph::Task aging = 2;
+
 struct Toy {
   std::vector<std::vector<Step>> steps;
   std::vector<TaskSet> ready;
   std::vector<bool> inside, sought;
   StepGraph graph = {};
+  std::vector<Node> components = {};
 
   LoopQuestion question() {
     graph = {};
-    for (const auto& some : steps) graph.add(some);
-    return {graph, ready, inside, sought};
+    for (std::size_t k = 0; k < steps.size(); ++k) {
+      std::vector<StepGraph::Ready> tasks;
+      for (StepGraph::Task task = 0; task < 64; ++task) {
+        if (((ready[k] >> task) & 1U) != 0) tasks.push_back({task});
+      }
+      graph.add(inside[k] ? steps[k] : std::vector<Step>{}, tasks);
+    }
+    graph.close();
+    Workers workers(1);
+    components = strong_components(graph, inside, workers);
+    return {graph, components, sought, [](StepGraph::Task task) { return task == aging; }};
   }
 };
+
+// Those that are not waited for after it.
+TaskSet done_by(const Step& step) {
+  const TaskSet own = step.task == StepGraph::no_task ? 0 : TaskSet{1} << step.task;
+  return own | (step.is_shift ? TaskSet{1} << aging : 0);
+}
 
 // Whether the loop through all of these states and the steps between them is one, and fair; by the
 // definition.
@@ -42,7 +64,7 @@ bool is_fair(const Toy& toy, unsigned some) {
       if (!is_in(from) || !is_in(step.to)) continue;
       leads[from][step.to] = true;
       has_sought = has_sought || step.is_marked;
-      if (step.task != StepGraph::no_task) waiting &= ~(TaskSet{1} << step.task);
+      waiting &= ~done_by(step);
     }
   }
   for (std::size_t via = 0; via < size; ++via) {
@@ -67,8 +89,8 @@ Toy random_toy(std::mt19937& random) {
     auto& steps = toy.steps.emplace_back();
     for (std::size_t k = random() % 4; k > 0; --k) {
       const std::size_t task = random() % 5;
-      steps.push_back({static_cast<Node>(random() % size), random() % 6 == 0,
-                       task < 3 ? static_cast<std::uint8_t>(task) : StepGraph::no_task});
+      steps.push_back({static_cast<Node>(random() % size), random() % 6 == 0, random() % 6 == 0,
+                       task < 3 ? static_cast<StepGraph::Task>(task) : StepGraph::no_task});
     }
     toy.ready.push_back(random() % 8 | random() % 8);
     toy.inside.push_back(random() % 8 != 0);
@@ -81,29 +103,47 @@ Toy random_toy(std::mt19937& random) {
 
 TEST_CASE("fair loops: one in which somebody waits for ever is none") {
   // 0 ⇄ 1 → 2, where task 0 leads from 1 to 2 only.
-  Toy toy{{{{1}}, {{0}, {2, false, 0}}, {}}, {1, 1, 0}, {true, true, true}, {true, true, true}};
-  CHECK(fair_loops(toy.question()) == std::vector<Node>{0, 0, 0});
+  Toy toy{
+      {{{1}}, {{0}, {2, false, false, 0}}, {}}, {1, 1, 0}, {true, true, true}, {true, true, true}};
+  CHECK(fair_loops(toy.question()) == std::vector<bool>{false, false, false});
   toy.ready[0] = 0;  // now it does not stay ready
-  const std::vector<Node> loops = fair_loops(toy.question());
-  CHECK(loops[0] != 0);
-  CHECK(loops[0] == loops[1]);
-  CHECK(loops[2] == 0);
+  CHECK(fair_loops(toy.question()) == std::vector<bool>{true, true, false});
   toy.sought = {false, false, true};  // and what is sought is not on it
-  CHECK(fair_loops(toy.question()) == std::vector<Node>{0, 0, 0});
+  CHECK(fair_loops(toy.question()) == std::vector<bool>{false, false, false});
   toy.steps[0][0].is_marked = true;
-  CHECK(fair_loops(toy.question())[0] != 0);
+  CHECK(bool(fair_loops(toy.question())[0]));
+}
+
+TEST_CASE("fair loops: a message that is always young is another one after a shift") {
+  Toy toy{{{{1}}, {{0}}}, {1U << aging, 1U << aging}, {true, true}, {true, true}};
+  CHECK_FALSE(bool(fair_loops(toy.question())[0]));
+  toy.steps[1][0].is_shift = true;
+  CHECK(bool(fair_loops(toy.question())[0]));
+  toy.ready = {1, 1};  // an old one stays what it is
+  CHECK_FALSE(bool(fair_loops(toy.question())[0]));
+}
+
+TEST_CASE("fair loops: beyond ten demands a round is not said to be the shortest") {
+  for (const StepGraph::Task demands : {StepGraph::Task{9}, StepGraph::Task{20}}) {
+    Toy toy{{{}}, {(TaskSet{1} << demands) - 1}, {true}, {true}};
+    for (StepGraph::Task task = 0; task < demands; ++task)
+      toy.steps[0].push_back({0, false, false, task});
+    const FairRound round = fair_round(toy.question(), 0);
+    CHECK(round.steps.size() == demands);
+    CHECK(round.is_shortest == (demands < 10));
+  }
 }
 
 TEST_CASE("fair loops: the way around does what waits, and is the shortest such") {
   // A ring of four states; task 0 is done on a detour at 1, task 1 by a step to the state itself.
-  Toy toy{{{{1}}, {{2}, {3, false, 0}}, {{0}, {2, false, 1}}, {{1}}},
+  Toy toy{{{{1}}, {{2}, {3, false, false, 0}}, {{0}, {2, false, false, 1}}, {{1}}},
           {3, 3, 3, 3},
           {true, true, true, true},
           {false, false, false, false}};
-  const std::vector<Step> round = fair_round(toy.question(), 0);
-  CHECK(round == std::vector<Step>{{1}, {3, false, 0}, {1}, {2}, {2, false, 1}, {0}});
+  const std::vector<Step> round = fair_round(toy.question(), 0).steps;
+  CHECK(round == std::vector<Step>{{1}, {3, false, false, 0}, {1}, {2}, {2, false, false, 1}, {0}});
   Toy still{{{}}, {0}, {true}, {true}};
-  CHECK(fair_round(still.question(), 0).empty());
+  CHECK(fair_round(still.question(), 0).steps.empty());
 }
 
 TEST_CASE("fair loops: 600 random graphs have those that their definition finds one by one") {
@@ -120,23 +160,22 @@ TEST_CASE("fair loops: 600 random graphs have those that their definition finds 
         expected[one] = expected[one] || ((some >> one) & 1U) != 0;
       }
     }
-    const std::vector<Node> loops = fair_loops(asked);
+    const std::vector<bool> loops = fair_loops(asked);
     for (Node one = 0; one < size; ++one) {
-      REQUIRE((loops[one] != 0) == expected[one]);
-      if (loops[one] == 0) continue;
+      REQUIRE(loops[one] == bool(expected[one]));
+      if (!loops[one]) continue;
       ++found;
-      std::vector<bool> together;
-      for (const Node other : loops) together.push_back(other == loops[one]);
+
       TaskSet waiting = ~TaskSet{0};
       bool has_sought = false;
       Node at = one;
-      for (const Step& step : fair_round({asked.graph, asked.ready, together, asked.sought}, one)) {
+      for (const Step& step : fair_round(asked, one).steps) {
         const auto steps = asked.graph.steps(at);
         REQUIRE(std::find(steps.begin(), steps.end(), step) != steps.end());
-        REQUIRE(together[step.to]);
+        REQUIRE(bool(toy.inside[step.to]));
         has_sought = has_sought || step.is_marked || toy.sought[at];
         waiting &= toy.ready[at];
-        if (step.task != StepGraph::no_task) waiting &= ~(TaskSet{1} << step.task);
+        waiting &= ~done_by(step);
         at = step.to;
       }
       CHECK(at == one);

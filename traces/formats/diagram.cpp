@@ -175,6 +175,9 @@ std::vector<std::string> legend(const Plan& plan, const Diagram& diagram) {
                             ? "Grey step: not needed; the other steps alone end the same way."
                             : "Grey step: nothing that the proof cites depends on it.");
   }
+  if (plan.story.repeats(plan.last)) {
+    sentences.push_back(fmt::format("Arrow back on the left: {}.", plan.story.loop->text));
+  }
   for (std::string& sentence : omissions(plan)) sentences.push_back(std::move(sentence));
   return sentences;
 }

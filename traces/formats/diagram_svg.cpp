@@ -218,6 +218,19 @@ std::string label_elements(const Label& label, const Story& story) {
                      label.moment, text_lines(label.text, classes, x));
 }
 
+// From the last step back to the first one that repeats, left of their numbers.
+std::string loop_elements(const Diagram& diagram, const Story& story) {
+  const auto first = std::find_if(diagram.rows.begin(), diagram.rows.end(),
+                                  [&](const Row& row) { return story.repeats(row.moment); });
+  if (first == diagram.rows.end()) return "";
+  const int top = first->area.y + 4;
+  const int bottom = diagram.rows.back().area.bottom() - 4;
+  return fmt::format(
+      "<g class=\"arrow lost loop\">\n<title>{0}</title>\n<path d=\"M24 {2}H8V{1}H24\"/>\n"
+      "<path d=\"M17 {3}L24 {1}L17 {4}\"/>\n</g>\n",
+      escaped(story.loop->text), top, bottom, top - 4, top + 4);
+}
+
 }  // namespace
 
 std::string draw_head(const Diagram& diagram) {
@@ -247,7 +260,8 @@ std::string draw_body(const Diagram& diagram, const Story& story,
   for (const Arrow& arrow : diagram.arrows) result += shadow_elements(diagram, arrow, story);
   for (const Label& label : diagram.labels) result += label_elements(label, story);
   for (const Row& row : diagram.rows) result += row_elements(row, story, page);
-  return result + text_lines(diagram.note, "note", diagram.note.area.x);
+  return result + loop_elements(diagram, story) +
+         text_lines(diagram.note, "note", diagram.note.area.x);
 }
 
 std::string draw_picture(const Story& story, const std::string& page) {

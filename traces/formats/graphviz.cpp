@@ -40,6 +40,11 @@ class Graph {
     for (std::size_t k = 0; k < story.moments.size(); ++k) add_step(k);
     for (std::size_t k = 0; k < story.moments.size(); ++k) add_events(k);
     for (std::size_t t = 0; t < story.transits.size(); ++t) add_transit(t);
+    if (story.loop) {
+      line(fmt::format("step{}:w -> step{}:w [label={}, constraint=false, color=red];",
+                       story.length(), std::min(story.loop->from + 1, story.length()),
+                       quoted(story.loop->text)));
+    }
     for (std::size_t k = 0; k < ranks_.size(); ++k) line("{ rank=same; " + ranks_[k] + "}");
     text_ += "}\n";
   }

@@ -3,7 +3,8 @@
 // What their readers insist on: integers are {"#bigint": "12"}; sets, functions and tuples are
 // {"#set"}, {"#map"}, {"#tup"}; records are plain objects, sequences plain arrays; nothing is null;
 // and `varTypes` has a type for exactly the variables of `vars`. What a reader of states cannot
-// know is in the objects "#meta".
+// know is in the objects "#meta". `loop` is the index of the state that the last one is like,
+// but for its terms.
 #include <nlohmann/json.hpp>
 
 #include "traces/formats/format_list.h"
@@ -90,6 +91,7 @@ std::string meta_of(const Story& story) {
   text("property", story.property);
   text("says", story.sentence);
   text("verdict", std::string(standing_name(story.moments.back().properties.at(0))));
+  if (story.loop) text("loop", story.loop->text);
   std::vector<std::string> proof;
   for (const Sentence& sentence : story.explanation.proof) {
     proof.push_back(compact(Json(sentence.text)));
@@ -117,6 +119,7 @@ std::string render_itf(const Story& story, const RenderOptions& /*options*/) {
     states.push_back(compact(state));
   }
   lines.member("states", states);
+  if (story.loop) lines.member("loop", std::to_string(story.loop->from));
   return lines.object() + "\n";
 }
 

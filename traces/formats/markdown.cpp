@@ -62,8 +62,8 @@ std::string table_text(const Story& story, const RenderOptions& options) {
   }
   text += " what else |\n" + rule + ":--|\n";
   for (const TableRow& row : table_rows(story, options, "→")) {
-    text +=
-        fmt::format("| {}{} | {} |", row.moment, row.is_needed ? "" : "·", action_text(story, row));
+    text += fmt::format("| {}{}{} | {} |", story.repeats(row.moment) ? "↻ " : "", row.moment,
+                        row.is_needed ? "" : "·", action_text(story, row));
     for (std::size_t lane = 0; lane < row.cells.size(); ++lane) {
       text += fmt::format(" {} |", cell_text(row, lane));
     }

@@ -33,7 +33,11 @@ class Diagram {
       line("participant " + id(lane) + (id(lane) == name ? "" : " as " + escaped(name)));
     }
     note(std::nullopt, story.moments.front().remarks);
-    for (std::size_t k = 1; k < story.moments.size(); ++k) add_moment(k);
+    for (std::size_t k = 1; k < story.moments.size(); ++k) {
+      if (story.repeats(k) && !story.repeats(k - 1)) line("loop " + escaped(story.loop->text));
+      add_moment(k);
+    }
+    if (story.repeats(story.length())) line("end");
     for (const Transit& transit : story.transits) {
       if (!transit.delivered.empty() || transit.lost) continue;
       arrow(transit, "--)",

@@ -261,7 +261,8 @@ std::string heading_of(const Story& story) {
     }
     const std::string_view when = standing == Standing::violated ? "in" : "after";
     if (story.is_another) return fmt::format("Another way: {} {} {}.", what, when, steps_text(k));
-    return fmt::format("{} {} {}: {}", what, when, steps_text(k), says);
+    return fmt::format("{} {} {}: {}", what, when, steps_text(k - story.losses, story.losses),
+                       says);
   }
   return fmt::format("A behaviour of {}, in which {} {}: {}", steps_text(last), story.property,
                      story.kind == PropertyKind::reachable ? "is not witnessed" : "holds", says);

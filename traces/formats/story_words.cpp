@@ -12,7 +12,7 @@ std::string verdict_words(const Story& story) {
   const Standing last = story.moments.back().properties.empty()
                             ? Standing::holds
                             : story.moments.back().properties[0];
-  const std::string steps = steps_text(story.length());
+  const std::string steps = steps_text(story.length() - story.losses, story.losses);
   switch (last) {
     case Standing::violated: return fmt::format("{} is violated in {}", story.property, steps);
     case Standing::witnessed: return fmt::format("{} is reached in {}", story.property, steps);

@@ -35,8 +35,8 @@ std::string_view escape_of(Ink ink) {
 }  // namespace
 
 const Glyphs& glyphs(bool use_unicode) {
-  static constexpr Glyphs unicode = {"─", "┼", "▶", "◀", "│", "×", "·", "✗", "→"};
-  static constexpr Glyphs ascii = {"-", "+", ">", "<", "|", "x", "~", "!", ">"};
+  static constexpr Glyphs unicode = {"─", "┼", "▶", "◀", "│", "×", "·", "✗", "→", "┌", "└"};
+  static constexpr Glyphs ascii = {"-", "+", ">", "<", "|", "x", "~", "!", ">", "/", "\\"};
   return use_unicode ? unicode : ascii;
 }
 

@@ -17,6 +17,7 @@ enum class Ink { plain, faint, strong, alarm, message, rising, top, down, struck
 /// The glyphs of a drawing, in Unicode or in ASCII; each is one column wide (`arrow` too).
 struct Glyphs {
   std::string_view line, crossing, right, left, lane, down_lane, unneeded, alarm, arrow;
+  std::string_view first_repeated, last_repeated;
 };
 [[nodiscard]] const Glyphs& glyphs(bool use_unicode);
 

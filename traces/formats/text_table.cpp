@@ -1,6 +1,7 @@
 #include "traces/formats/text_table.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -47,6 +48,16 @@ class Drawing {
     finish(line);
   }
 
+  /// A bracket stands before the rows that repeat, from this one on.
+  void begin_bracket() { bracket_ = glyphs_.first_repeated; }
+  void end_bracket() {
+    bracket_ = glyphs_.last_repeated;
+    TextLine line;
+    line.put(1, fmt::format("{0}{0}{0}", glyphs_.line), Ink::alarm);
+    line.append(" and again", Ink::alarm);
+    finish(line);
+  }
+
   void draw(const TableRow& row) {
     std::vector<std::vector<std::string>> cells;
     std::size_t height = 1;
@@ -74,6 +85,7 @@ class Drawing {
 
  private:
   void finish(TextLine& line) {
+    if (!bracket_.empty()) line.put(0, std::exchange(bracket_, glyphs_.lane), Ink::alarm);
     text_ += line.rendered(options_.use_color);
     line = {};
   }
@@ -163,6 +175,7 @@ class Drawing {
   TextLayout layout_;
   const RenderOptions& options_;
   const Glyphs& glyphs_;
+  std::string_view bracket_;  // of the next line
   std::string text_;
 };
 
@@ -184,7 +197,12 @@ TextTable text_table(const Story& story, const RenderOptions& options) {
   const TextLayout layout = layout_for(rows, names, options.columns);
   Drawing drawing(layout, options);
   drawing.draw_head(names);
-  for (const TableRow& row : rows) drawing.draw(row);
+  for (const TableRow& row : rows) {
+    const bool is_first = &row == &rows.front() || !story.repeats(row.moment - 1);
+    if (story.repeats(row.moment) && is_first) drawing.begin_bracket();
+    drawing.draw(row);
+    if (story.repeats(row.moment) && row.moment == story.length()) drawing.end_bracket();
+  }
   return {drawing.text(), layout.is_brief};
 }
 

@@ -82,6 +82,18 @@ Json action_of(const Story& story, std::size_t k) {
   return json;
 }
 
+// TLC tells a lasso by a last step to an earlier state. Here that is the first step of the loop
+// once more, but for the terms; or, where nothing happens, a step that stutters.
+Json step_back(const Story& story) {
+  const std::size_t to = std::min(story.loop->from + 1, story.length());
+  Json action = action_of(story, to);
+  if (story.loop->from == story.length()) {
+    action.update(
+        {{"name", "Stuttering"}, {"parameters", Json::array()}, {"context", Json::object()}});
+  }
+  return Json::array({numbered_state(story, story.length()), action, numbered_state(story, to)});
+}
+
 }  // namespace
 
 std::string render_tlc(const Story& story, const RenderOptions& /*options*/) {
@@ -94,6 +106,7 @@ std::string render_tlc(const Story& story, const RenderOptions& /*options*/) {
     }
     states.push_back(compact(numbered_state(story, k)));
   }
+  if (story.loop) steps.push_back(compact(step_back(story)));
   JsonLines counterexample;
   counterexample.member("action", steps);
   counterexample.member("state", states);

@@ -89,10 +89,17 @@ Outcome<kit::ReadableModel> run_of_width(const PackedCheck& check, const CheckOp
       return is_inside;
     };
   }
+  CheckOptions own = options;
+  if (is_expanded) {  // an earlier run has asked these, and its answers are gone
+    own.search.on_restored = [&](std::span<const std::uint64_t> words) {
+      Words<Count> state;
+      std::copy(words.begin(), words.end(), state.begin());
+      (void)is_expanded(state);
+    };
+  }
   const kit::RepresentedModel<Count> packed(check.tables, check.reductions, is_expanded);
-  auto outcome =
-      check_translated(packed, asked_of_packed<Count>(check), check.model, check.properties,
-                       detail::Unpacked<Count>(packed, check), options);
+  auto outcome = check_translated(packed, asked_of_packed<Count>(check), check.model,
+                                  check.properties, detail::Unpacked<Count>(packed, check), own);
   if (options.search.ranks->any(is_any_outside.load())) detail::admit_constraint(outcome);
   return outcome;
 }

@@ -4,64 +4,106 @@
 
 #include <fmt/format.h>
 
+#include "model/kit/reduction/relative_terms.h"
 #include "traces/replay_definitions.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::served {
 namespace {
 
-// With one term more, in which somebody can still be elected.
-scrutineer::Settings with_a_term(scrutineer::Settings values) {
-  const Setting* const row = find_setting(values.table(), "max_term");
-  if (row != nullptr) values.set(*row, std::min(values["max_term"] + 1, row->max));
-  return values;
+void require_askable(const Settings& settings, const FutureQuestion& question, bool is_relative) {
+  const Property<kit::Cluster> goal = goal_of(settings, question);
+  if (goal.reads_messages) {
+    throw SettingError("",
+                       "what can follow is asked of nodes, whatever is in flight; accepted: a goal "
+                       "without m");
+  }
+  const std::string_view history = settings.rules->record_name();
+  if (is_relative && std::find(goal.reads.begin(), goal.reads.end(), history) != goal.reads.end()) {
+    throw SettingError("", fmt::format("{} grows for ever, so it says nothing of what comes about "
+                                       "in the end; accepted: a goal without it",
+                                       history));
+  }
+}
+
+// `span`: of how many terms no node is behind another.
+void require_span(int span) {
+  constexpr int span_max = kit::terms_max - kit::least_relative_term;
+  if (span <= span_max) return;
+  throw SettingError("max_term",
+                     fmt::format("the question is about any number of terms, and max_term says how "
+                                 "far a node may lag behind; accepted: 1 to {}",
+                                 span_max));
 }
 
 }  // namespace
 
-Effort::Effort(const SearchOptions& options, std::size_t state_bytes)
-    : stop_requested_(options.stop_requested),
-      states_max_(options.limits.states_max),
-      held_max_(options.limits.memory_bytes_max.value_or(std::uint64_t{2} << 30U) / state_bytes) {
-  if (options.limits.time_max) end_ = std::chrono::steady_clock::now() + *options.limits.time_max;
+std::optional<StopReason> Effort::is_over() const {
+  const std::atomic<bool>* const is_asked = options_.stop_requested;
+  if (is_asked != nullptr && is_asked->load()) return StopReason::interrupted;
+  const auto& time_max = options_.limits.time_max;
+  if (time_max && Clock::now() - begin_ > *time_max) return StopReason::time_limit;
+  return std::nullopt;
 }
 
-std::optional<StopReason> Effort::reached(std::size_t states) const {
-  if (states_max_ && states > *states_max_) return StopReason::state_limit;
-  if (states > held_max_) return StopReason::memory_limit;
-  if (stop_requested_ != nullptr && stop_requested_->load()) return StopReason::interrupted;
-  if (end_ && std::chrono::steady_clock::now() > *end_) return StopReason::time_limit;
-  return std::nullopt;
+std::optional<StopReason> Effort::operator()(std::size_t states, std::size_t bytes) const {
+  constexpr std::uint64_t usual_bytes_max = std::uint64_t{4} << 30U;
+  const Limits& limits = options_.limits;
+  if (limits.states_max && states > *limits.states_max) return StopReason::state_limit;
+  if (bytes > limits.memory_bytes_max.value_or(usual_bytes_max)) return StopReason::memory_limit;
+  if (options_.on_progress && Clock::now() - told_ >= options_.progress_interval) {
+    told_ = Clock::now();
+    Progress progress;
+    progress.distinct = states;
+    progress.level_sizes = {states};
+    progress.memory_bytes = bytes;
+    progress.elapsed = told_ - begin_;
+    options_.on_progress(progress);
+  }
+  return is_over();
+}
+
+Property<kit::Cluster> goal_of(const Settings& settings, const FutureQuestion& question) {
+  return settings.services->cluster_property(settings, question.goal);
+}
+
+void refuse_named_term() {
+  throw SettingError("",
+                     "the question is about any number of terms, and a rule or the goal names "
+                     "one; accepted: terms that are compared with each other");
 }
 
 bool has_majority(const kit::Machine& machine, const State& state) {
   const int servers = machine.bounds().servers;
-  const auto is_up = [&](ServerId i) { return machine.protocol().is_up(state.node[at(i)]); };
   for (ServerId i = 1; i <= servers; ++i) {
-    int linked = 0;
-    for (ServerId j = 1; j <= servers; ++j) {
-      const bool is_linked = j == i || (!state.cut.contains(i, j) && !state.cut.contains(j, i));
-      linked += is_linked && is_up(j) ? 1 : 0;
-    }
-    if (is_up(i) && 2 * linked > servers) return true;
+    const bool is_up = machine.protocol().is_up(state.node[at(i)]);
+    if (is_up && 2 * machine.company_of(state, i).size() > servers) return true;
   }
   return false;
 }
 
-std::vector<std::string> refusals_at(const Settings& settings, const State& state,
-                                     std::string_view when) {
-  std::vector<std::string> texts;
-  const kit::ActionKinds& kinds = settings.machine->kinds();
-  for (unsigned kind = 0; kind < kinds.count; ++kind) {
-    if (!kinds.is_input(kind)) continue;
-    for (const Action& action : settings.machine->all_of(kind)) {
-      const kit::ActionConditions conditions = conditions_of(settings, state, action);
-      if (conditions.is_enabled()) continue;
-      texts.push_back(
-          fmt::format("{}{}: {}", describe(action, settings), when, conditions.refusal()));
+State moved(const kit::Protocol& from, State state, const kit::Protocol& to) {
+  using Fields = std::span<const kit::FieldPlace>;
+  const auto move = [](Fields here, kit::Value& value, Fields there) {
+    kit::Value other = 0;
+    for (std::size_t k = 0; k < here.size(); ++k) {
+      const std::uint64_t number = here[k].number_in(value);
+      if (here.size() != there.size() || number > there[k].limit) {
+        throw PackedOverflow("a member is beyond the bounds");
+      }
+      other |= (number ^ there[k].made) << there[k].shift;
     }
+    value = other;
+  };
+  for (ServerId i = 1; i <= from.servers(); ++i) {
+    move(from.node_fields(), state.node[at(i)], to.node_fields());
   }
-  return texts;
+  for (std::size_t k = 0; k < from.services().size(); ++k) {
+    move(from.services()[k].fields, state.service[k], to.services()[k].fields);
+  }
+  for (kit::Value& one : state.marks) move(from.mark_fields(), one, to.mark_fields());
+  for (kit::Value& one : state.messages) move(from.message_fields(), one, to.message_fields());
+  return state;
 }
 
 Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
@@ -69,71 +111,103 @@ Path<Model> path_after(const Model& model, const std::vector<std::string>& actio
   return path_of<Model>(*trace);
 }
 
+// `docs/reductions.md` has the reason for each line.
+ReductionPlan plan_future(const Settings& settings, const FutureQuestion& question,
+                          const ReductionNames& names) {
+  ReductionPlan plan;
+  ReductionNames kept;
+  const Property<kit::Cluster> goal = goal_of(settings, question);
+  const bool has_copies = settings.machine->bounds().network == kit::Network::duplicating;
+  for (const std::string& name : names) {
+    if (question.assumes(Assumption::fast)) {
+      plan.switched_off.push_back({name, "a timer waits for every message"});
+    } else if (question.is_of_end() && !has_copies && name != "symmetry") {
+      plan.switched_off.push_back({name, "a loop has to deliver each message"});
+    } else if (name == "symmetry" && !goal.is_symmetric && !goal.tells_names) {
+      plan.switched_off.push_back({name, goal.name + " may tell servers apart"});
+    } else {
+      kept.push_back(name);
+    }
+  }
+  ReductionPlan own = plan_reductions(*settings.machine, {goal}, kept);
+  plan.in_force = std::move(own.in_force);
+  for (SwitchedOff& one : own.switched_off) plan.switched_off.push_back(std::move(one));
+  if (question.is_of_end() &&
+      std::count(plan.in_force.begin(), plan.in_force.end(), "symmetry") > 0) {
+    plan.switched_off.push_back({"symmetry in loops", "fairness speaks of each server"});
+  }
+  return plan;
+}
+
+// Its machine begins where the user wants it.
+Settings Services::for_future(const scrutineer::Settings& values, bool has_relative_terms) const {
+  Settings settings = configured(values);
+  kit::Bounds bounds = settings.machine->bounds();
+  bounds.has_relative_terms = has_relative_terms;
+  settings.machine = std::make_shared<const kit::Machine>(
+      settings.rules, bounds, end_of(path_after(Model(settings), start_.actions)));
+  return settings;
+}
+
+Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQuestion& question,
+                               const CheckOptions& options,
+                               const ReductionNames& reductions) const {
+  const Visit visit = visit_of(values, reductions);
+  const bool is_relative = kit::has_relative_terms(values);
+  const bool is_lowered = is_relative && !visit;  // by the kit
+  const int terms = kit::span_of(values);
+  if (is_lowered && !start_.actions.empty()) {
+    throw SettingError("terms", "terms is relative; accepted with a trace to start from: bounded");
+  }
+  if (is_lowered) require_span(terms);
+  const Settings settings = for_future(
+      kit::with_last_term(values, is_lowered ? kit::terms_for_span(terms) : terms), is_lowered);
+  require_askable(settings, question, is_relative);
+  // A leader may need one term more; where the way has a bound, each step may begin a term.
+  const auto widened = [&](const Settings& narrow) -> std::optional<Settings> {
+    const int last = kit::max_term_of(narrow.values);
+    const bool is_enough = last - terms >= static_cast<int>(std::max(1U, question.steps_max));
+    if (is_lowered || last == 0 || is_enough || last == kit::terms_max) return std::nullopt;
+    const scrutineer::Settings wide = kit::with_last_term(values, last + 1);
+    try {
+      require_supported(wide);
+    } catch (const SettingError&) {
+      return std::nullopt;  // no search has room for it
+    }
+    return for_future(wide, false);
+  };
+  Future found = find_traps({settings, question, options, reductions, terms}, visit, widened);
+  if (is_relative) found.span = is_lowered ? terms : terms - kit::least_relative_term + 1;
+  found.is_cut = is_relative;
+  if (found.trace == nullptr || start_.actions.empty()) return found;
+  std::vector<std::string> actions = start_.actions;
+  actions.insert(actions.end(), found.trace->actions().begin(), found.trace->actions().end());
+  found.trace = replayed(found.settings, {}, no_property, actions);
+  return found;
+}
+
 Future Services::foresee(const scrutineer::Settings& values, const FutureQuestion& question,
-                         const CheckOptions& options) const {
-  const bool asks_for_end = question.is_of_end();
+                         const CheckOptions& options, const ReductionNames& reductions) const {
   if (protocol_.within) {
     throw SettingError("", "what can follow is asked of all states; accepted: no --within");
   }
-  if (asks_for_end && !start_.actions.empty()) {
+  Future found;
+  if (!question.is_of_end()) {
+    found = foresee_traps(values, question, options, reductions);
+  } else if (start_.actions.empty()) {
+    require_span(kit::span_of(values));
+    const Settings settings = configured(for_loops(values, question));
+    require_askable(settings, question, true);
+    found = find_unrest({settings, question, options, reductions, kit::span_of(values)});
+  } else {
     throw SettingError("",
                        "whether elections settle is asked from the first state on; accepted "
                        "with a trace to start from: what is always possible");
   }
-  if (asks_for_end) return foresee_under(with_fast_messages(values), values, question, options);
-  // A leader may need one term more; where the way has a bound, each step may begin a term. That
-  // takes longer, so it is tried only if something depends on it.
-  Future found = foresee_under(values, values, question, options);
-  scrutineer::Settings wide = values;
-  const std::uint32_t terms_more = std::max(1U, question.steps_max);
-  for (std::uint32_t k = 0; k < terms_more && found.stop == StopReason::max_term; ++k) {
-    const scrutineer::Settings later = with_a_term(wide);
-    if (later == wide) break;
-    wide = later;
-    try {
-      require_supported(wide);
-    } catch (const SettingError&) {
-      break;  // no search has room for it
-    }
-    found = foresee_under(wide, values, question, options);
-  }
-  found.has_higher_terms = with_a_term(values) != values;
-  return found;
-}
-
-Future Services::foresee_under(const scrutineer::Settings& values,
-                               const scrutineer::Settings& asked, const FutureQuestion& question,
-                               const CheckOptions& options) const {
-  Settings settings = configured(values);
-  const Model model(settings);
-  const Path<Model> way = path_after(model, start_.actions);
-  settings.machine = std::make_shared<const kit::Machine>(machine_after(settings, way));
-  const Property<kit::Cluster> goal = cluster_property(settings, question.goal);
-  if (goal.reads_messages) {
-    throw SettingError("",
-                       "what can follow is asked of nodes, whatever is in flight; accepted: a goal "
-                       "without m");
-  }
-  const std::string_view history = settings.rules->record_name();
-  const bool reads_history = !history.empty() && std::find(goal.reads.begin(), goal.reads.end(),
-                                                           history) != goal.reads.end();
-  const Visit visit = visit_of(values);
-  if ((question.is_of_end() || visit) && reads_history) {
-    throw SettingError("", fmt::format("{} grows for ever, so it says nothing of what comes about "
-                                       "in the end; accepted: a goal without it",
-                                       history));
-  }
-  const int terms = kit::max_term_of(asked);
-  const bool has_repairs = question.kind == FutureKind::possible;
-  Future found =
-      question.is_of_end()
-          ? find_unrest(settings, goal, terms, question, options)
-          : find_traps(settings, {goal, terms, has_repairs, question.steps_max, visit}, options);
-  if (found.trace == nullptr || way.steps.empty()) return found;
-  Path<Model> whole = way;
-  const Path<Model>& rest = path_of<Model>(*found.trace);
-  whole.steps.insert(whole.steps.end(), rest.steps.begin(), rest.steps.end());
-  found.trace = std::make_shared<TraceOf<Model>>(model, std::move(whole));
+  FutureQuestion spelled = question;
+  spelled.goal = asked_as(properties_, question.goal);
+  found.sequel.question = spelled.spelled_out();
+  found.sequel.name = question.name();
   return found;
 }
 

@@ -1,7 +1,6 @@
 // What the two questions about the future of a cluster share (`possible.cpp`, `settle.cpp`).
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <functional>
 #include <optional>
@@ -16,64 +15,78 @@
 
 namespace scrutineer::served {
 
-/// How many states a graph may have, and whether the user has asked for an end.
+/// How large a graph may be, and whether the user has asked for an end. It tells the progress too.
 class Effort {
  public:
-  /// `state_bytes`: what a state takes with its steps; on the wide side.
-  Effort(const SearchOptions& options, std::size_t state_bytes);
-  /// The limit that is reached; nothing if there is none.
-  [[nodiscard]] std::optional<StopReason> reached(std::size_t states) const;
+  /// `options` must outlive it.
+  explicit Effort(const SearchOptions& options) : options_(options) {}
+  /// The limit that is reached; nothing if there is none. One thread.
+  std::optional<StopReason> operator()(std::size_t states, std::size_t bytes) const;
+  /// The same without regard to size. Any thread.
+  [[nodiscard]] std::optional<StopReason> is_over() const;
 
  private:
-  const std::atomic<bool>* stop_requested_;
-  std::optional<std::uint64_t> states_max_;
-  std::uint64_t held_max_;  // in memory
-  std::optional<std::chrono::steady_clock::time_point> end_;
+  using Clock = std::chrono::steady_clock;
+  const SearchOptions& options_;
+  Clock::time_point begin_ = Clock::now();
+  mutable Clock::time_point told_ = begin_;
 };
 
 /// Calls the function, from any thread, with each cluster of a search that has its own way to visit
 /// all of them, and does not go on from those of which it returns false. Returns why it ended.
-using Visit =
-    std::function<StopReason(const CheckOptions&, const std::function<bool(const kit::Cluster&)>&)>;
+using Visit = std::function<StopReason(const kit::Bounds&, const CheckOptions&,
+                                       const std::function<bool(const kit::Cluster&)>&)>;
 
-/// What is asked of each state: has it a way to the goal?
-struct TrapQuestion {
-  Property<kit::Cluster> goal;
-  int terms = 0;  // no later one has a state that is asked; the way may have
-  /// Else who is down or cut off stays so, and only the states with a majority are asked.
-  bool has_repairs = true;
-  std::uint32_t steps_max = 0;  // of the way; 0 for any number
-  /// If there is one, the states are those that it visits.
-  Visit visit = nullptr;
+/// A question with all that it takes to answer it. It refers to what it is made of.
+struct Asked {
+  const Settings& settings;  // of traces; its machine begins where the user wants it
+  const FutureQuestion& question;
+  const CheckOptions& options;
+  const ReductionNames& reductions;
+  int terms = 0;  // no later one has a state that is asked; or how far nodes may be apart, and one
 };
-/// The answer for the states that follow from the machine's first one.
-[[nodiscard]] Future find_traps(const Settings& settings, const TrapQuestion& question,
-                                const CheckOptions& options);
 
-/// Whether elections come to an end with the goal, while no server is `terms` behind another; or
-/// only, whether the goal comes about again and again. `question` says which, and what it rests on.
-/// REQUIRES: settings as `with_fast_messages` makes them.
-[[nodiscard]] Future find_unrest(const Settings& settings, const Property<kit::Cluster>& goal,
-                                 int terms, const FutureQuestion& question,
-                                 const CheckOptions& options);
-/// The same configuration with a network without copies, timers that wait for silence, and room for
-/// terms. Throws SettingError if the protocol does not say which timers wait.
-[[nodiscard]] scrutineer::Settings with_fast_messages(scrutineer::Settings values);
+/// Traps among the states that follow from the machine's first one; or among those that `visit`
+/// visits, if there is one. Terms are relative if the machine's are. Where the way to the goal
+/// meets the bound on terms, `widened` is asked for settings with a term more; it may have none.
+using Widened = std::function<std::optional<Settings>(const Settings&)>;
+[[nodiscard]] Future find_traps(const Asked& asked, const Visit& visit, const Widened& widened);
+
+/// Whether elections come to an end with the goal, or only, whether it comes about again and again.
+/// REQUIRES: settings as `for_loops` makes them.
+[[nodiscard]] Future find_unrest(const Asked& asked);
+/// The same configuration with room for terms. For fast messages also with a network without
+/// copies, and timers that wait for silence. Throws SettingError where the question has no meaning.
+[[nodiscard]] scrutineer::Settings for_loops(const scrutineer::Settings& values,
+                                             const FutureQuestion& question);
+
+/// Which of these reductions keep the answer to such a question, and why others do not.
+[[nodiscard]] ReductionPlan plan_future(const Settings& settings, const FutureQuestion& question,
+                                        const ReductionNames& names);
+
+/// The property that is to come about. REQUIRES: the protocol has it.
+[[nodiscard]] Property<kit::Cluster> goal_of(const Settings& settings,
+                                             const FutureQuestion& question);
+/// For a goal that is true in some terms and not in the same state a term later.
+[[noreturn]] void refuse_named_term();
 
 /// Whether a node is linked both ways with a majority of all nodes, itself included, and they are
 /// up.
 [[nodiscard]] bool has_majority(const kit::Machine& machine, const State& state);
 
+/// The same state of the same protocol under other bounds. Throws PackedOverflow if it does not
+/// fit.
+[[nodiscard]] State moved(const kit::Protocol& from, State state, const kit::Protocol& to);
+
 /// The path with these actions, which must be legal. Throws TraceRejected.
 [[nodiscard]] Path<Model> path_after(const Model& model, const std::vector<std::string>& actions);
+[[nodiscard]] inline const State& end_of(const Path<Model>& path) {
+  return state_after(path, path.steps.size());
+}
 /// The rules, with the state after `way` as their first one.
 [[nodiscard]] kit::Machine machine_after(const Settings& settings, const Path<Model>& way);
 /// Behaviours that begin there, told from the beginning of `way`.
 [[nodiscard]] std::vector<PropertyOutcome<Model>> told_whole(
     const Path<Model>& way, std::vector<PropertyOutcome<kit::ReadableModel>> properties);
-
-/// For everything that a node might do by itself and cannot: "Timeout(n1): it hears n2".
-[[nodiscard]] std::vector<std::string> refusals_at(const Settings& settings, const State& state,
-                                                   std::string_view when = "");
 
 }  // namespace scrutineer::served

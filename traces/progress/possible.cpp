@@ -1,360 +1,255 @@
 // Traps of any protocol of the kit: see `traces/future.h`.
 //
-// Idea: what can follow by calm steps is what a search finds where no crash and no cut is left. So
-// a state without its messages and with all faults used up is a *situation*; there are few. The
-// search that collects them is the ordinary one. Then the graph of all that follows from them is
-// made once, and walked backwards from the goal. What is not met is a trap, and the shortest way
-// into one is the witness of another search. Where the way may take so many steps only, a state
-// from which it is longer counts as a trap.
-//
-// Reductions: symmetry keeps which states follow which, up to names. Sleep sets do not, and are
-// off. A dead message can do nothing; but one whose effect the bound on terms withholds would do
-// something without the bound, so it stays alive in the graph, and amounts to no other.
+// Idea: all that matters of the reachable states are a few situations (`situations.h`). From most
+// of them a short way leads to the goal (`short_ways.h`). Of the others, the graph of all that
+// follows is made once, with every step, and walked backwards from the goal. What is not met is a
+// trap, unless it leads to where a bound withholds a step. The shortest way into one is the witness
+// of another search. Where the way may take so many steps only, a state from which it is longer
+// counts as a trap.
 //
 // Ranks share the two searches. Each makes the whole graph of what follows.
 #include <algorithm>
-#include <functional>
-#include <map>
-#include <tuple>
-#include <unordered_map>
-#include <unordered_set>
 
-#include <fmt/format.h>
-#include <oneapi/tbb/enumerable_thread_specific.h>
-#include <boost/container_hash/hash.hpp>
-
-#include "explorer/graph/step_graph.h"
-#include "model/kit/renaming.h"
-#include "model/kit/term_shift.h"
+#include "explorer/graph/grown_graph.h"
+#include "traces/judge.h"
 #include "traces/kit_properties.h"
-#include "traces/kit_reductions.h"
-#include "traces/packed/space.h"
-#include "traces/progress/futures.h"
-#include "traces/progress/term_bound.h"
-#include "traces/protocol_check.h"
-#include "traces/served/services.h"
+#include "traces/progress/judges.h"
+#include "traces/progress/short_ways.h"
+#include "traces/progress/situations.h"
 
 namespace scrutineer::served {
 namespace {
 
-using Words = PackedSpace::State;
-using Worlds = std::unordered_set<State, boost::hash<State>>;
-
-constexpr std::size_t state_bytes = 600;  // in the graph, with its steps; on the wide side
-
-// The state as it is after everything in flight is lost, and with no fault to come.
-State calmed(const kit::Cluster& cluster, const kit::Bounds& bounds) {
-  State world;
-  static_cast<kit::Cluster&>(world) = cluster;
-  world.messages.clear();
-  world.crashes = static_cast<std::uint8_t>(bounds.max_crashes);
-  world.cuts = static_cast<std::uint8_t>(bounds.max_cuts);
-  return world;
-}
-
-// All that follows from some different states, in so many steps, as numbers; these are the first.
-// `kinds`: null if what is down or cut off can come back; else that is left out.
-class Following {
- public:
-  template <class Condition>
-  Following(const PackedSpace& space, const std::vector<Words>& begins, const Effort& effort,
-            std::uint32_t steps_max, const kit::ActionKinds* kinds, const Condition& is_goal)
-      : space_(space) {
-    for (const Words& begin : begins) number_of(begin);
-    std::uint32_t distance = 0;
-    std::size_t level_end = states_.size();  // of those that are as many steps away
-    for (StepGraph::Node k = 0; k < states_.size(); ++k) {
-      if (k == level_end) {
-        ++distance;
-        level_end = states_.size();
+// Whether a calm step sends what finds its queue full.
+bool fills_queue(const kit::Machine& machine, const State& state) {
+  bool is_dropped = false;
+  if (!machine.bounds().has_queues()) return false;
+  machine.for_each_step(state, [&](const Action& action, const State& next) {
+    if (machine.kinds().is_fault(action.kind)) return;
+    for (const auto& [node, event] : machine.events_of(state, action)) {
+      const auto sent = machine.protocol().turn(node, state.node[at(node)], event).sent;
+      for (const kit::Value message : sent) {
+        const kit::Envelope envelope = machine.protocol().envelope(message);
+        if (machine.protocol().service_of(envelope.type) >= 0) continue;
+        if (state.cut.contains(envelope.from, envelope.to)) continue;
+        const auto gained = std::ranges::count(next.messages, message) -
+                            std::ranges::count(state.messages, message) +
+                            (event.message == message);
+        is_dropped = is_dropped || gained < std::ranges::count(sent, message);
       }
-      if (k % 4096 == 0) stop_ = effort.reached(states_.size());
-      if (stop_) return;
-      const Words state = states_[k];
-      std::vector<StepGraph::Step> steps;
-      has_goal_.push_back(is_goal(state));
-      if (has_goal_.back() || distance == steps_max) {  // what comes after it does not matter
-        graph_.add({});
-        continue;
-      }
-      auto note = [&](const kit::PackedAction& action, const Words& next) {
-        if (kinds != nullptr && kinds->is_fault(action.kind)) return;
-        steps.push_back({number_of(space_.representative(next))});
-      };
-      space_.for_each_successor(state, SuccessorSink<PackedSpace>(note));
-      graph_.add(std::move(steps));
     }
-  }
-
-  /// Why it is not whole; nothing if it is.
-  [[nodiscard]] std::optional<StopReason> stop() const { return stop_; }
-  [[nodiscard]] const std::vector<Words>& states() const { return states_; }
-  [[nodiscard]] const StepGraph& graph() const { return graph_; }
-  [[nodiscard]] const std::vector<bool>& has_goal() const { return has_goal_; }
-
- private:
-  std::uint32_t number_of(const Words& state) {
-    const auto [place, is_new] =
-        numbers_.emplace(state, static_cast<std::uint32_t>(states_.size()));
-    if (is_new) states_.push_back(state);
-    return place->second;
-  }
-
-  const PackedSpace& space_;
-  std::optional<StopReason> stop_;
-  std::vector<Words> states_;
-  std::unordered_map<Words, std::uint32_t, boost::hash<Words>> numbers_;
-  std::vector<bool> has_goal_;
-  StepGraph graph_;
-};
-
-// Every way to name the servers: place i has the new name of i.
-std::vector<kit::NewNames> all_names(int servers) {
-  kit::NewNames names{};
-  for (std::size_t i = 0; i < names.size(); ++i) names[i] = static_cast<std::uint8_t>(i);
-  std::vector<kit::NewNames> all;
-  do {
-    all.push_back(names);
-  } while (std::next_permutation(names.begin() + 1, names.begin() + 1 + servers));
-  return all;
-}
-
-struct JudgedFuture {
-  std::uint64_t states = 0;
-  std::optional<State> end;  // the nearest from which nothing follows
-};
-
-// Judged on plain states: what can follow from a trap, in as many steps as are asked for. No more
-// than the first ones if there are many; throws if the goal is among them.
-JudgedFuture judged_future(const kit::Machine& machine, const State& trap,
-                           const TrapQuestion& question) {
-  JudgedFuture future;
-  constexpr std::size_t judged_max = 200'000;
-  Worlds known = {trap};
-  std::vector<State> level = {trap};
-  for (std::uint32_t steps = 0; !level.empty() && known.size() < judged_max; ++steps) {
-    std::vector<State> next_level;
-    for (const State& world : level) {
-      if (question.goal.holds(world)) {
-        throw TraceRejected("what was taken for a trap has a way to the goal");
-      }
-      if (question.steps_max > 0 && steps == question.steps_max) continue;
-      bool is_end = true;
-      machine.for_each_step(world, [&](const Action& action, const State& next) {
-        if (!question.has_repairs && machine.kinds().is_fault(action.kind)) return;
-        is_end = is_end && next == world;
-        if (known.insert(next).second) next_level.push_back(next);
-      });
-      if (is_end && !future.end) future.end = world;
-    }
-    level = std::move(next_level);
-  }
-  future.states = known.size();
-  return future;
+  });
+  return is_dropped;
 }
 
 // One question with all that it takes to answer it.
 class TrapSearch {
  public:
-  TrapSearch(const Settings& settings, const TrapQuestion& question, const CheckOptions& options)
-      : settings_(settings),
-        question_(question),
-        searched_(kit::Machine(*settings.machine)),
-        bounds_(settings.machine->bounds()),
-        options_(options),
-        effort_(options.search, state_bytes),
-        reductions_(
-            plan_reductions(*settings.machine, {question.goal}, all_reductions(*settings.services))
-                .in_force),
-        term_bound_(*settings.machine),
-        tables_(kit::tables_of(*settings.machine)),
-        reduced_(find_reductions(tables_, reductions_,
-                                 [this](ServerId to, kit::Value node, kit::Value message) {
-                                   return term_bound_.stops(to, node, message);
-                                 })),
-        space_(tables_, reduced_) {}
+  TrapSearch(const Asked& asked, Settings settings, const Visit& visit, const Effort& effort)
+      : settings_(std::move(settings)),
+        asked_{settings_, asked.question, asked.options, asked.reductions, asked.terms},
+        machine_(*settings_.machine),
+        steps_max_(asked.question.steps_max),
+        has_repairs_(asked.question.kind == FutureKind::possible),
+        effort_(effort),
+        workers_(asked.options.search.threads),
+        situations_(asked_, visit),
+        goal_(on_packed<kit::state_words_max>(situations_.tables(),
+                                              situations_.reductions().symmetry,
+                                              {goal_of(settings_, asked.question)})
+                  .front()) {}
 
-  Future run() {
+  // `narrower`: null for the first. Returns nothing if `widen` has found settings that tell more.
+  std::optional<Future> run(const TrapSearch* narrower, const std::function<bool()>& widen) {
     Future found;
     found.settings = settings_.values;
-    found.stop = collect_situations();
-    if (!question_.has_repairs) {
-      found.without_majority = std::erase_if(situations_, [&](const Words& situation) {
-        return !has_majority(*settings_.machine, kit::unpack(*tables_, situation));
-      });
-    }
-    found.situations = situations_.size() + found.without_majority;
+    found.stop =
+        narrower == nullptr ? situations_.collect() : situations_.take_over(narrower->situations_);
+    found.situations = situations_.all().size();
     if (found.stop != StopReason::exhausted) return found;
-    if (const auto stop = options_.search.ranks->any(judge_situations(found))) {
+    const auto stop = asked_.options.search.ranks->any(judge_situations(found, widen));
+    if (stop == StopReason::max_term) return std::nullopt;
+    if (stop) {
       found.stop = *stop;
-      return found;
-    }
-    if (!traps_.empty()) {
-      found.verdict = Verdict::violated;
+    } else if (!traps_.empty()) {
       go_into_trap(found);
-    } else if (found.at_bound == 0 && found.without_majority < found.situations) {
-      found.verdict = Verdict::holds;
+    } else if (!open_.empty()) {
+      if (widen()) return std::nullopt;
+      go_to_bound(found);
     } else {
-      found.stop = StopReason::max_term;
+      found.is_vacuous = found.without_majority == found.situations;
+      found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
     }
     return found;
   }
 
  private:
-  // `within`: is asked of each cluster that is reached, at least once.
-  [[nodiscard]] Outcome<kit::ReadableModel> search(
-      const std::vector<Property<kit::Cluster>>& properties,
-      std::function<bool(const kit::Cluster&)> within) const {
-    Property<kit::Cluster> constraint;
-    constraint.name = "within";
-    constraint.is_symmetric = true;
-    constraint.holds = std::move(within);
-    return scrutineer::check(searched_, properties, options_, reductions_, {constraint});
-  }
-  StopReason collect_situations() {
-    tbb::enumerable_thread_specific<Worlds> seen;
-    const auto add = [&](const kit::Cluster& cluster) {
-      if (!is_asked(cluster)) return false;
-      seen.local().insert(situation_of(cluster));
-      return true;
-    };
-    const StopReason stop = question_.visit ? question_.visit(options_, add) : search({}, add).stop;
-    for (const Worlds& some : seen) {
-      for (const State& world : some) {
-        Words words{};
-        kit::pack(*tables_, world, words);
-        situations_.push_back(space_.representative(words));
+  using Packed = PackedSpace::State;
+  using Graph = GrownGraph<Packed>;
+
+  void for_each_step(const Packed& state, const ShortWays::Wanted& is_wanted,
+                     const ShortWays::Sink& sink) const {
+    auto note = [&](const kit::PackedAction& action, const Packed& next) {
+      if ((!has_repairs_ && machine_.kinds().is_fault(action.kind)) || !is_wanted(action)) return;
+      const Packed simple = situations_.simplified(next);
+      if (machine_.bounds().has_relative_terms && goal_.holds(simple) != goal_.holds(next)) {
+        refuse_named_term();
       }
-    }
-    situations_ = options_.search.ranks->joined(std::move(situations_));
-    std::sort(situations_.begin(), situations_.end());
-    situations_.erase(std::unique(situations_.begin(), situations_.end()), situations_.end());
-    return stop == StopReason::constraint ? StopReason::exhausted : stop;
-  }
-  [[nodiscard]] State situation_of(const kit::Cluster& cluster) const {
-    State situation = calmed(cluster, bounds_);
-    if (question_.visit) situation.records = {};  // those of earlier terms are not visited
-    return situation;
-  }
-  // The states of one more term are there for the way to the goal only.
-  [[nodiscard]] bool is_asked(const kit::Cluster& cluster) const {
-    kit::TermRange terms{0, 0};
-    for (ServerId i = 1; i <= bounds_.servers; ++i) {
-      terms = terms_in(settings_.rules->node_fields(), cluster.node[at(i)], terms);
-    }
-    return terms.greatest <= question_.terms;
+      sink(action, simple);
+    };
+    situations_.space().for_each_successor(state, SuccessorSink<PackedSpace>(note));
   }
 
-  [[nodiscard]] Following following(std::uint32_t steps_max) const {
-    return Following(space_, situations_, effort_, steps_max,
-                     question_.has_repairs ? nullptr : &settings_.machine->kinds(),
-                     [&](const Words& state) {
-                       return question_.goal.holds(kit::unpack_cluster(*tables_, state));
-                     });
-  }
-
-  // Most ways are short. Where all are, nothing else has to be followed.
-  bool has_short_ways(Future& found) const {
-    constexpr std::uint32_t short_steps = 6;
-    if (question_.steps_max != 0) return false;
-    const Following near = following(short_steps);
-    if (near.stop()) return false;
-    const std::vector<std::uint32_t> steps = near.graph().steps_to(near.has_goal());
-    std::uint32_t most = 0;
-    for (StepGraph::Node k = 0; k < situations_.size(); ++k) most = std::max(most, steps[k]);
-    if (most > short_steps) return false;
-    found.steps_at_most = most;
-    return true;
-  }
-
-  // Returns why it did not come to its end; nothing if it did.
-  std::optional<StopReason> judge_situations(Future& found) {
-    if (has_short_ways(found)) return std::nullopt;
-    const std::uint32_t steps_max =
-        question_.steps_max > 0 ? question_.steps_max : StepGraph::never - 1;
-    const Following future = following(steps_max);
-    if (future.stop()) return future.stop();
-    std::vector<bool> is_open = future.has_goal();
-    for (std::size_t k = 0; k < is_open.size(); ++k) {
-      if (!is_open[k])
-        is_open[k] = term_bound_.stops_any(kit::unpack(*tables_, future.states()[k]));
+  // The situations that are asked, and from which no short way is found.
+  std::vector<Packed> far_ones(Future& found) {
+    struct Piece {
+      std::vector<Packed> far;
+      std::uint64_t without_majority = 0;
+      std::uint32_t steps_at_most = 0;
+    };
+    const std::vector<Packed>& all = situations_.all();
+    std::vector<Piece> pieces(std::min<std::size_t>(all.size() / 5000 + 1, 8));  // by no thread
+    workers_.for_each_index(pieces.size(), true, [&](std::size_t p) {
+      ShortWays ways([&](const auto&... all_of_it) { for_each_step(all_of_it...); }, goal_.holds,
+                     steps_max_);
+      for (std::size_t k = p; k < all.size() && !effort_.is_over(); k += pieces.size()) {
+        if (!has_repairs_ && !has_majority(machine_, situations_.space().unpack(all[k]))) {
+          ++pieces[p].without_majority;
+        } else if (!ways.has_way(all[k])) {
+          pieces[p].far.push_back(all[k]);
+        }
+      }
+      pieces[p].steps_at_most = ways.steps_at_most();
+    });
+    std::vector<Packed> far;
+    for (const Piece& piece : pieces) {
+      far.insert(far.end(), piece.far.begin(), piece.far.end());
+      found.without_majority += piece.without_majority;
+      found.steps_at_most = std::max(found.steps_at_most, piece.steps_at_most);
     }
+    std::sort(far.begin(), far.end());
+    return far;
+  }
+
+  void expand(const Graph& future, StepGraph::Node k, Graph::Expansion& found) const {
+    found.has_goal = goal_.holds(future.state(k));
+    if (found.has_goal || (steps_max_ > 0 && future.depth(k) == steps_max_)) return;
+    for_each_step(
+        future.state(k), [](const kit::PackedAction&) { return true; },
+        [&](const kit::PackedAction&, Packed next) {
+          situations_.rename(next);
+          found.step(next);
+        });
+  }
+
+  // Returns why it did not come to its end; nothing if it did. Where a term is missing, the graph
+  // has all that comes of the others; so a large one is worth a try with a term more.
+  std::optional<StopReason> judge_situations(Future& found, const std::function<bool()>& widen) {
+    constexpr std::size_t large = 100'000;
+    const std::vector<Packed> far = far_ones(found);
+    if (const auto stop = effort_.is_over()) return stop;
+    Graph future;
+    for (const Packed& one : far) future.add(one);
+    const auto own = [&](StepGraph::Node k, Graph::Expansion& one) { expand(future, k, one); };
+    const auto limit = [&](std::size_t states, std::size_t bytes) {
+      return states > large && widen() ? StopReason::max_term : effort_(states, bytes);
+    };
+    if (const auto stop = future.follow(workers_, own, limit)) return stop;
+    const std::uint32_t steps_max = steps_max_ > 0 ? steps_max_ : StepGraph::never - 1;
     const std::vector<std::uint32_t> steps_to_goal = future.graph().steps_to(future.has_goal());
-    // Where the bound on terms is met, the way goes on for a step at least.
-    const std::vector<std::uint32_t> steps_to_open = future.graph().steps_to(is_open);
-    for (StepGraph::Node k = 0; k < situations_.size(); ++k) {
+    TermBound bound(machine_);
+    std::vector<bool> is_cut(future.size());
+    for (StepGraph::Node k = 0; k < future.size(); ++k) {
+      if (steps_max_ == 0 ? steps_to_goal[k] != StepGraph::never : future.has_goal()[k]) continue;
+      const State state = situations_.space().unpack(future.state(k));
+      is_cut[k] = bound.stops_any(state);
+      if (!is_cut[k] && fills_queue(machine_, state)) is_cut[k] = has_full_queue_ = true;
+    }
+    // Where a bound is met, the way goes on for a step at least.
+    const std::vector<std::uint32_t> steps_to_cut = future.graph().steps_to(is_cut);
+    for (StepGraph::Node k = 0; k < far.size(); ++k) {
       if (steps_to_goal[k] <= steps_max) {
         found.steps_at_most = std::max(found.steps_at_most, steps_to_goal[k]);
-      } else if (steps_to_open[k] < steps_max) {
-        ++found.at_bound;
       } else {
-        ++found.failing;
-        add_trap(kit::unpack(*tables_, situations_[k]));
+        (steps_to_cut[k] < steps_max ? open_ : traps_).push_back(far[k]);
       }
     }
+    found.at_bound = open_.size();
+    found.failing = traps_.size();
     return std::nullopt;
   }
 
-  void add_trap(const State& situation) {
-    for (const kit::NewNames& to : all_names(reduced_.symmetry ? bounds_.servers : 1)) {
-      traps_.insert(calmed(renamed(*settings_.rules, situation, to), bounds_));
+  void go_to_bound(Future& found) const {
+    if (const auto path = situations_.way_into(open_, found.stop)) {
+      found.first_open = TraceOf<Model>(Model(asked_.settings), *path).actions();
     }
+    found.open_reason = has_full_queue_
+                            ? "the way may need a longer queue; a higher max_queue can decide it"
+                        : asked_.terms < kit::terms_max
+                            ? "the way may go beyond max_term; a higher one can decide it"
+                            : "the way may go beyond max_term, and no higher one can be asked for";
   }
 
-  void go_into_trap(Future& found) {
-    Property<kit::Cluster> trapped;
-    trapped.name = "trap";
-    trapped.kind = PropertyKind::reachable;
-    trapped.is_symmetric = true;
-    trapped.holds = [&](const kit::Cluster& cluster) {
-      return traps_.count(situation_of(cluster)) == 1;
-    };
-    auto searched =
-        search({trapped}, [&](const kit::Cluster& cluster) { return is_asked(cluster); });
-    const auto way = of_model(std::move(searched.properties));
-    if (!way.front().trace) {  // a limit, or a signal, came first
-      found.verdict = Verdict::incomplete;
-      found.stop = question_.visit ? StopReason::max_term : searched.stop;
+  // With the least loss that makes it one; judged on plain states.
+  void go_into_trap(Future& found) const {
+    StopReason stop = StopReason::exhausted;
+    const std::optional<Path<Model>> path = situations_.way_into(traps_, stop);
+    if (!path) {
+      found.stop = stop;
+      found.open_reason =
+          "there is a trap, but the way into it has more terms than a trace can show";
       return;
     }
-    const Path<Model>& path = *way.front().trace;
-    const State trap = calmed(state_after(path, path.steps.size()), bounds_);
-    const JudgedFuture future = judged_future(*settings_.machine, trap, question_);
-    found.states_after = future.states;
-    // What keeps everybody from acting now may pass; what does so in the end does not.
-    if (question_.steps_max == 0) {
-      const bool goes_on = future.end && *future.end != trap;
-      found.refusals =
-          refusals_at(settings_, future.end.value_or(trap), goes_on ? ", in the end" : "");
+    const State& end = end_of(*path);
+    const auto losses = all_losses(machine_, end, asked_.settings.values["max_losses"]);
+    for (const bool is_sure : {false, true}) {
+      for (const Sequel& loss : losses) {
+        const State trap = after_losses(machine_, end, loss);
+        if (is_sure && !situations_.is_one_of(trap, traps_)) continue;
+        const CalmFuture future = calm_future(asked_.settings, trap, asked_.question,
+                                              is_sure ? judged_states_max : tried_states_max);
+        if (future.way || (!is_sure && (!future.is_whole || future.is_at_bound))) continue;
+        found.verdict = Verdict::violated;
+        found.sequel = loss;
+        found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), *path);
+        return;
+      }
     }
-    found.trace = std::make_shared<TraceOf<Model>>(Model(settings_), path);
+    throw TraceRejected("what was taken for a trap has a way to the goal");
   }
 
-  const Settings& settings_;
-  const TrapQuestion& question_;
-  kit::ReadableModel searched_;
-  const kit::Bounds& bounds_;
-  const CheckOptions& options_;
-  Effort effort_;
-  ReductionNames reductions_;
-  TermBound term_bound_;
-  std::shared_ptr<const kit::Tables> tables_;
-  kit::Reductions reduced_;  // of what can follow
-  PackedSpace space_;
-  std::vector<Words> situations_;  // one for all that differ in the names of servers
-  Worlds traps_;                   // under all names
+  Settings settings_;
+  Asked asked_;
+  const kit::Machine& machine_;
+  std::uint32_t steps_max_;
+  bool has_repairs_;
+  const Effort& effort_;
+  Workers workers_;
+  Situations situations_;
+  Property<Packed> goal_;
+  std::vector<Packed> traps_, open_;  // ascending
+  bool has_full_queue_ = false;
 };
 
 }  // namespace
 
-Future find_traps(const Settings& settings, const TrapQuestion& question,
-                  const CheckOptions& options) {
-  if (settings.machine->bounds().are_messages_lost_in_crash()) {
-    throw SettingError("",
-                       "what is in flight is lost first, which the networks rpc and fifo do not "
-                       "do; set network to duplicating or at-most-once");
+Future find_traps(const Asked& asked, const Visit& visit, const Widened& widened) {
+  const Effort effort(asked.options.search);
+  std::unique_ptr<TrapSearch> narrower;
+  for (Settings settings = asked.settings;;) {
+    auto search = std::make_unique<TrapSearch>(asked, settings, visit, effort);
+    std::optional<bool> has_wider;  // to find that out takes tables
+    const auto widen = [&] {
+      if (!has_wider) {
+        std::optional<Settings> wider = widened(settings);
+        has_wider = wider.has_value();
+        if (wider) settings = *std::move(wider);
+      }
+      return *has_wider;
+    };
+    if (auto found = search->run(narrower.get(), widen)) return *std::move(found);
+    narrower = std::move(search);
   }
-  return TrapSearch(settings, question, options).run();
 }
 
 }  // namespace scrutineer::served

@@ -1,378 +1,286 @@
 // Whether elections come to an end: see `traces/future.h`.
 //
-// Idea: two graphs of plain states with fast messages (`model/kit/orderly.h`). The first has all
-// that can be reached while nodes and links fail; from each of its states in which nothing is in
-// flight, or something for ever, the second goes on without faults and repairs. There a state has
-// settled if it is followed by no state without the goal and by no new term. Walks backwards from
-// these tell which states may still settle. The others never do; what repeats among them is a cycle
-// of the graph, which is replayed with real terms. For what has to come about again and again only,
-// a state with the goal counts as settled.
+// Idea: in the calm graph of a course (`course.h`) a state has settled if it is followed by no
+// state without the goal and by no new term; for what has to come about again and again only, if it
+// has the goal. Walks backwards from these tell which states may still settle. The others never do,
+// whatever is assumed. Where chance decides, that is all. Else a loop may go on for ever though a
+// way leads out of it, so each fair one counts too (`explorer/graph/fair_loops.h`).
 //
-// So it is where chance decides whose timer fires. Where they fire in any order, a loop may go on
-// for ever though a way leads out of it; then each one in which no timer waits for ever counts too
-// (`explorer/graph/fair_loops.h`).
-//
-// All of it runs on readable states and on the judge's rules: with fast messages there are few.
+// The counterexample is the shortest way onto any of these loops, and once around. It is taken
+// again with real terms, and judged (`loop_judge.cpp`).
 #include <algorithm>
-#include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "explorer/graph/components.h"
 #include "explorer/graph/fair_loops.h"
-#include "explorer/graph/step_graph.h"
-#include "model/kit/orderly.h"
-#include "traces/progress/futures.h"
-#include "traces/progress/plain_states.h"
-#include "traces/served/services.h"
+#include "model/kit/surroundings.h"
+#include "traces/judge.h"
+#include "traces/progress/course.h"
+#include "traces/progress/judges.h"
 
 namespace scrutineer::served {
 namespace {
 
-using kit::Weather;
 using Node = StepGraph::Node;
+using Step = StepGraph::Step;
 
-constexpr std::size_t plain_state_bytes = 1000;  // with its steps; on the wide side
-constexpr int terms_max = 7;
-constexpr int lag_max = terms_max - 2;  // leaves room to see what later terms change
-
-// Some of the states that follow from `begin`, from each of which all of them follow: what is never
-// left again.
-std::vector<bool> end_of(const StepGraph& graph, Node begin) {
-  const auto following = [&](Node from) {
-    std::vector<bool> reached(graph.size());
-    std::vector<Node> rest = {from};
-    reached[from] = true;
-    while (!rest.empty()) {
-      const Node k = rest.back();
-      rest.pop_back();
-      for (const StepGraph::Step& step : graph.steps(k)) {
-        if (reached[step.to]) continue;
-        reached[step.to] = true;
-        rest.push_back(step.to);
-      }
-    }
-    return reached;
-  };
-  while (true) {
-    std::vector<bool> reached = following(begin);
-    std::vector<bool> here(graph.size());
-    here[begin] = true;
-    const std::vector<bool> back = graph.leading_to(here);
-    Node k = 0;
-    while (k < graph.size() && (!reached[k] || back[k])) ++k;
-    if (k == graph.size()) return reached;
-    begin = k;
-  }
+std::vector<bool> flipped(std::vector<bool> all) {
+  all.flip();
+  return all;
 }
 
 class Settling {
  public:
-  Settling(const Settings& settings, Property<kit::Cluster> goal, int terms,
-           const FutureQuestion& question, const CheckOptions& options)
-      : settings_(settings),
-        rules_(*settings.machine, terms),
-        goal_(std::move(goal)),
-        is_recurring_(question.kind == FutureKind::recurs),
-        fairness_(question.fairness),
-        effort_(options.search, plain_state_bytes),
-        troubled_(rules_, Weather::troubled),
-        calm_(rules_, Weather::calm) {}
+  explicit Settling(const Asked& asked)
+      : asked_(asked),
+        is_recurring_(asked.question.kind == FutureKind::recurs),
+        workers_(asked.options.search.threads),
+        course_(asked.question.assumes(Assumption::fast) ? fast_course(asked) : free_course(asked)),
+        calm_(course_->calm()),
+        graph_(calm_.graph()) {}
 
   Future run() {
     Future found;
-    found.settings = settings_.values;
-    found.has_higher_terms = rules_.terms() < lag_max;
-    if (const auto stop = find_states(found)) {
-      found.stop = *stop;
-      return found;
-    }
-    require_comparisons_only();
+    found.settings = asked_.settings.values;
+    found.span = asked_.terms;
+    const auto stop = course_->find(workers_, Effort(asked_.options.search));
+    found.without_majority = course_->without_majority();
+    found.situations = course_->begins().size() + found.without_majority;
+    found.stop = stop.value_or(StopReason::exhausted);
+    if (stop) return found;
+    const auto is_any = [](const std::vector<bool>& all) {
+      return std::find(all.begin(), all.end(), true) != all.end();
+    };
+    found.is_cut = is_any(course_->troubled().is_at_bound()) || is_any(calm_.is_at_bound());
     judge();
-    found.is_cut = troubled_.is_any_at_bound() || calm_.is_any_at_bound();
-    std::optional<std::pair<Node, Node>> worst;
-    for (const auto& [begin, calm] : begins_) {
-      if (!has_majority(*settings_.machine, calm_.state(calm))) {
-        ++found.without_majority;
-      } else if (leads_to_unrest_[calm]) {
+    const std::vector<bool> leads_to_unrest = graph_.leading_to(is_lost_);
+    const std::vector<bool> leads_to_bound = graph_.leading_to(is_undecided_);
+    for (const Course::Begin& begin : course_->begins()) {
+      if (leads_to_unrest[begin.calm]) {
         ++found.failing;
-        if (!worst) worst = {begin, calm};
-      } else if (leads_to_bound_[calm]) {
+      } else if (leads_to_bound[begin.calm]) {
         ++found.at_bound;
       }
     }
-    if (found.at_bound > 0) found.untaken = untaken_at_bound();
-    if (worst) {
-      found.verdict = Verdict::violated;
-      tell_worst(worst->first, worst->second, found);
+    if (found.failing > 0) {
+      tell_nearest(found);
     } else if (found.at_bound > 0) {
       found.stop = StopReason::max_term;
+      found.open_reason = open_reason();
     } else {
-      found.is_vacuous =
-          is_recurring_ && std::find(has_goal_.begin(), has_goal_.end(), false) == has_goal_.end();
+      found.is_vacuous = is_recurring_ && !is_any(flipped(calm_.has_goal()));
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
     }
     return found;
   }
 
  private:
-  std::optional<StopReason> find_states(Future& found) {
-    troubled_.add(settings_.machine->initial());
-    if (const auto stop = troubled_.follow_all(effort_)) return stop;
-    const std::vector<bool> may_end = may_become_quiet();
-    for (Node k = 0; k < troubled_.size(); ++k) {
-      if (!troubled_.is_quiet(k) && may_end[k]) continue;
-      begins_.emplace_back(k, calm_.add(troubled_.state(k)));
-    }
-    found.situations = begins_.size();
-    return calm_.follow_all(effort_);
-  }
-
-  // Of each state, whether all that is in flight may be delivered without anything new.
-  [[nodiscard]] std::vector<bool> may_become_quiet() const {
-    StepGraph deliveries;
-    std::vector<bool> is_quiet;
-    for (Node k = 0; k < troubled_.size(); ++k) {
-      const auto steps = troubled_.graph().steps(k);
-      std::vector<StepGraph::Step> own(steps.begin(), steps.end());
-      std::erase_if(own, [](const StepGraph::Step& step) { return step.is_marked; });
-      is_quiet.push_back(troubled_.is_quiet(k));
-      deliveries.add(is_quiet.back() ? std::vector<StepGraph::Step>{} : std::move(own));
-    }
-    return deliveries.leading_to(is_quiet);
-  }
-
-  // One term is as good as another if rules and goal only compare them. (The first states have
-  // all sorts of them.)
-  void require_comparisons_only() const {
-    constexpr Node states_looked_at = 500;
-    const auto next_of = [&](const State& state) {
-      std::vector<State> next;
-      rules_.for_each_step(state, Weather::troubled, [&](const Action&, const State& one) {
-        next.push_back(rules_.plain(one, Weather::troubled));
-      });
-      std::sort(next.begin(), next.end());
-      return next;
-    };
-    for (Node k = 0; k < troubled_.size() && k < states_looked_at; ++k) {
-      const State& state = troubled_.state(k);
-      const auto later = rules_.one_term_later(state, Weather::troubled);
-      if (!later) continue;
-      if (goal_.holds(state) == goal_.holds(*later) && next_of(state) == next_of(*later)) continue;
-      throw SettingError("",
-                         "the question is about any number of terms, and a rule or the goal names "
-                         "one; accepted: terms that are compared with each other");
-    }
-  }
-
-  // Of each calm state, what may become of it. Chance takes every way that stays open for ever, so
-  // that there is one way into unrest is enough.
+  // Of each calm state, what may become of it.
   void judge() {
-    const StepGraph& graph = calm_.graph();
     const std::size_t size = calm_.size();
-    std::vector<bool> is_restless(size);
-    std::vector<bool> is_at_bound(size);
+    without_goal_ = flipped(calm_.has_goal());
+    std::vector<bool> is_restless = without_goal_;
     for (Node k = 0; k < size; ++k) {
-      has_goal_.push_back(goal_.holds(calm_.state(k)));
-      const auto steps = graph.steps(k);
-      is_restless[k] = !has_goal_[k] || std::any_of(steps.begin(), steps.end(),
-                                                    [](const auto& s) { return s.is_marked; });
-      is_at_bound[k] = calm_.is_at_bound(k);
+      for (const Step& step : graph_.steps(k)) is_restless[k] = is_restless[k] || step.is_marked;
     }
-    const std::vector<bool> may_pass_bound = graph.leading_to(is_at_bound);
-    std::vector<bool> is_settled = is_recurring_ ? has_goal_ : graph.leading_to(is_restless);
+    const std::vector<bool> may_pass_bound = graph_.leading_to(calm_.is_at_bound());
+    std::vector<bool> is_settled =
+        is_recurring_ ? calm_.has_goal() : graph_.leading_to(is_restless);
     for (Node k = 0; k < size && !is_recurring_; ++k) {
       is_settled[k] = !is_settled[k] && !may_pass_bound[k];
     }
-    const std::vector<bool> may_settle = graph.leading_to(is_settled);
-    std::vector<bool> is_undecided(size);
+    const std::vector<bool> may_settle = graph_.leading_to(is_settled);
     for (Node k = 0; k < size; ++k) {
       is_lost_.push_back(!may_settle[k] && !may_pass_bound[k]);
-      is_undecided[k] = !may_settle[k] && may_pass_bound[k];
+      is_undecided_.push_back(!may_settle[k] && may_pass_bound[k]);
     }
-    if (fairness_ == Fairness::timers) add_loops(is_undecided);
-    leads_to_unrest_ = graph.leading_to(is_lost_);
-    leads_to_bound_ = graph.leading_to(is_undecided);
+    components_ = strong_components(
+        graph_, is_recurring_ ? without_goal_ : std::vector<bool>(size, true), workers_);
+    is_on_loop_.resize(size);
+    if (!asked_.question.assumes(Assumption::chance)) add_loops();
+  }
+
+  [[nodiscard]] LoopQuestion loops_through(const std::vector<bool>& sought) const {
+    return {graph_, components_, sought, [&](StepGraph::Task task) { return course_->ages(task); }};
   }
 
   // Those that need not be left. Where the bound on terms withholds what somebody waits for, nobody
   // knows.
-  void add_loops(std::vector<bool>& is_undecided) {
-    std::vector<bool> inside(calm_.size(), true);
-    if (is_recurring_) inside = without_goal();
-    loops_ = fair_loops({calm_.graph(), calm_.ready(), inside, without_goal()});
-    std::vector<TaskSet> ready = calm_.ready();
-    for (Node k = 0; k < ready.size(); ++k) ready[k] &= ~calm_.withheld()[k];
-    const std::vector<Node> perhaps = fair_loops({calm_.graph(), ready, inside, without_goal()});
+  void add_loops() {
+    LoopQuestion question = loops_through(without_goal_);
+    is_on_loop_ = fair_loops(question);
+    question.demands_withheld = false;
+    const std::vector<bool> perhaps = fair_loops(question);
     for (Node k = 0; k < calm_.size(); ++k) {
-      is_lost_[k] = is_lost_[k] || loops_[k] != 0;
-      is_undecided[k] = is_undecided[k] || perhaps[k] != 0;
+      if (is_recurring_ && !without_goal_[k]) {
+        is_on_loop_[k] = false;  // a step to itself that begins a term
+        continue;
+      }
+      is_lost_[k] = is_lost_[k] || is_on_loop_[k];
+      is_undecided_[k] = is_undecided_[k] || perhaps[k];
     }
   }
-  [[nodiscard]] std::vector<bool> without_goal() const {
-    std::vector<bool> all = has_goal_;
-    all.flip();
+
+  [[nodiscard]] std::string open_reason() const {
+    const std::vector<std::string> untaken = course_->untaken();
+    if (!untaken.empty()) {
+      return fmt::format(
+          "{} is refused and stays in flight, its old term with it, so that no max_term is enough; "
+          "a function that returns takes a message, one that `needs` something else does not",
+          fmt::join(untaken, ", "));
+    }
+    return asked_.terms < kit::terms_max - 2
+               ? "the way may go beyond max_term; a higher one can decide it"
+               : "the way may go beyond max_term, and no higher one can be asked for";
+  }
+
+  // What is known of a component, at its least state.
+  struct Traits {
+    bool is_left = false;
+    bool has_goal = false;
+    bool has_rest = false;  // a state where messages do not keep timers waiting
+    bool has_later_terms = false;
+  };
+  [[nodiscard]] bool is_at_rest(Node k) const {
+    const auto ready = graph_.ready(k);
+    return ready.empty() || ready.back().task != deliver_all;
+  }
+  [[nodiscard]] std::vector<Traits> traits() const {
+    std::vector<Traits> all(calm_.size());
+    for (Node k = 0; k < calm_.size(); ++k) {
+      Traits& one = all[components_[k]];
+      one.has_goal = one.has_goal || !without_goal_[k];
+      one.has_rest = one.has_rest || is_at_rest(k);
+      for (const Step& step : graph_.steps(k)) {
+        const bool stays = components_[step.to] == components_[k];
+        one.is_left = one.is_left || !stays;
+        one.has_later_terms = one.has_later_terms || (stays && step.is_marked);
+      }
+    }
     return all;
   }
 
-  // The types of messages that are refused where the bound on terms ends the way.
-  [[nodiscard]] std::vector<std::string> untaken_at_bound() const {
-    const kit::Protocol& protocol = settings_.machine->protocol();
-    std::set<std::string_view> types;
-    for (Node k = 0; k < calm_.size(); ++k) {
-      if (!calm_.is_at_bound(k) || !calm_.is_quiet(k)) continue;
-      for (const kit::Value message : calm_.state(k).messages) {
-        types.insert(protocol.types()[protocol.envelope(message).type]);
+  // Where a round may begin. With fast messages that is a state of rest, and one with the goal: so
+  // the round shows how it is lost.
+  [[nodiscard]] std::vector<bool> entries(const std::vector<Traits>& all) const {
+    const bool is_fast = asked_.question.assumes(Assumption::fast);
+    std::vector<bool> is_best(calm_.size());  // of components
+    std::vector<bool> found(calm_.size());
+    for (const bool is_choosy : {true, false}) {
+      for (Node k = 0; k < calm_.size(); ++k) {
+        const Traits& one = all[components_[k]];
+        if (!is_on_loop_[k] && (!is_lost_[k] || one.is_left)) continue;
+        if (is_fast && is_at_rest(k) != one.has_rest) continue;
+        if (is_choosy ? is_fast && without_goal_[k] == one.has_goal : is_best[components_[k]])
+          continue;
+        found[k] = true;
+        if (is_choosy) is_best[components_[k]] = true;
       }
     }
-    return {types.begin(), types.end()};
+    return found;
   }
 
-  // The way into trouble, on into what is never left again, and once around there.
-  void tell_worst(Node begin, Node calm, Future& found) const {
-    const StepGraph& graph = calm_.graph();
-    const Node lost = graph.way(calm, [&](Node k) { return is_lost_[k]; }).back();
-    std::vector<bool> end;
-    if (!loops_.empty() && loops_[lost] != 0) {
-      for (const Node loop : loops_) end.push_back(loop == loops_[lost]);
-    } else {
-      end = end_of(graph, lost);
-    }
-    bool has_goal = false;
-    bool has_later_terms = false;
-    for (Node k = 0; k < graph.size(); ++k) {
-      if (!end[k]) continue;
-      has_goal = has_goal || has_goal_[k];
-      for (const StepGraph::Step& step : graph.steps(k)) {
-        has_later_terms = has_later_terms || (step.is_marked && end[step.to]);
-      }
-    }
-    const auto way_to_end = [&](bool is_quiet) {
-      return graph.way(calm, [&](Node k) {
-        return end[k] && has_goal_[k] == has_goal && (!is_quiet || calm_.is_quiet(k));
-      });
-    };
-    std::vector<Node> way = way_to_end(true);
-    if (way.empty()) way = way_to_end(false);  // messages go on for ever
-    const std::vector<StepGraph::Step> round =
-        fair_round({graph, calm_.ready(), end, without_goal()}, way.back());
-    found.round = round.size();
-    found.is_in_flight =
-        !round.empty() && std::none_of(round.begin(), round.end(), [&](const StepGraph::Step& one) {
-          return calm_.is_quiet(one.to);
-        });
-
-    const Model model(settings_);
-    Path<Model> path;
-    path.initial = settings_.machine->initial();
-    follow(troubled_, troubled_.way_to(begin), path);
-    found.calm_from = path.steps.size();
-    follow(calm_, way, path);
-    const State trouble = state_after(path, path.steps.size());
-    for (const StepGraph::Step& step : round) take(calm_, step.to, step.task, path);
-    const State& last = state_after(path, path.steps.size());
-    found.terms_later = rules_.latest_term(last, Weather::troubled) -
-                        rules_.latest_term(trouble, Weather::troubled);
-    if (!has_later_terms) found.refusals = refusals_at(settings_, last);
-    const State plain = rules_.plain(last, Weather::calm);
-    for (ServerId i = 1; i <= settings_.machine->bounds().servers; ++i) {
-      if (rules_.is_left_out(plain, i, Weather::calm)) found.absent.push_back(i);
-    }
-    require_loop(path, found.round);
-    found.trace = std::make_shared<TraceOf<Model>>(model, std::move(path));
-  }
-
-  // Judged on whole states: the last steps, as many, lead back to where they begin, but for what
-  // does not matter; and who could act all the time does.
-  void require_loop(const Path<Model>& path, std::size_t round) const {
-    if (round == 0) return;
-    const std::size_t begin = path.steps.size() - round;
-    const auto plain = [&](std::size_t k) {
-      return rules_.plain(state_after(path, k), Weather::calm);
-    };
-    using Task = std::pair<unsigned, ServerId>;
-    std::set<Task> waiting;
-    bool is_any_quiet = false;
-    for (std::size_t k = begin; k < path.steps.size(); ++k) {
-      std::vector<Action> ready;
-      is_any_quiet |= rules_.for_each_step(
-          plain(k), Weather::calm, [](const Action&, const State&) {}, &ready);
-      std::set<Task> here;
-      for (const Action& one : ready) here.emplace(one.kind, one.server);
-      if (k == begin) waiting = here;
-      std::erase_if(waiting, [&](const Task& one) { return here.count(one) == 0; });
-    }
-    for (std::size_t k = begin; k < path.steps.size(); ++k) {
-      waiting.erase({path.steps[k].first.kind, path.steps[k].first.server});
-    }
-    // Where messages never end, no timer's turn ever comes.
-    const bool is_fair = fairness_ == Fairness::chance || waiting.empty() || !is_any_quiet;
-    if (plain(begin) == plain(path.steps.size()) && is_fair) return;
-    throw TraceRejected("what was taken for a loop is none");
-  }
-
-  void follow(const PlainStates& states, const std::vector<Node>& way, Path<Model>& path) const {
-    for (std::size_t k = 1; k < way.size(); ++k) take(states, way[k], StepGraph::no_task, path);
-  }
-  // With the real terms, and with what does not matter.
-  void take(const PlainStates& states, Node to, std::uint8_t task, Path<Model>& path) const {
-    const kit::ActionKinds& kinds = settings_.machine->kinds();
-    const State before = state_after(path, path.steps.size());
-    const std::size_t length = path.steps.size();
-    settings_.machine->for_each_step(before, [&](const Action& action, State next) {
-      const bool is_found = path.steps.size() > length;
-      const bool is_calm = states.weather() == Weather::calm;
-      if (is_found || (is_calm && kinds.is_fault(action.kind))) return;
-      if (task != StepGraph::no_task && states.task_of(action) != task) return;
-      if (rules_.plain(next, states.weather()) != states.state(to)) return;
-      path.steps.emplace_back(action, std::move(next));
+  void tell_nearest(Future& found) const {
+    const std::vector<Traits> all = traits();
+    const std::vector<bool> is_entry = entries(all);
+    const std::vector<std::uint32_t> steps = graph_.steps_to(is_entry);
+    const auto& begins = course_->begins();
+    const Course::Begin& begin = *std::ranges::min_element(begins, {}, [&](const auto& one) {
+      return std::uint64_t{course_->troubled().depth(one.troubled)} + steps[one.calm];
     });
-    if (path.steps.size() == length) throw TraceRejected("a step of the future cannot be taken");
+    const std::vector<Node> way = graph_.way(begin.calm, [&](Node k) { return is_entry[k]; });
+    // What is never left is shown with the terms that it begins.
+    const bool seeks_term =
+        !is_on_loop_[way.back()] && all[components_[way.back()]].has_later_terms;
+    const std::vector<bool> sought = seeks_term ? std::vector<bool>(calm_.size()) : without_goal_;
+    FairRound round = fair_round(loops_through(sought), way.back());
+    found.sequel.chosen = begin.chosen;
+    found.sequel.is_shortest = round.is_shortest;
+    if (!tell(begin, way, round.steps, found)) {
+      found.stop = StopReason::max_term;
+      found.open_reason = fmt::format(
+          "a loop was found, but a trace of it needs more than {} terms, so it was not judged",
+          kit::terms_max);
+    }
   }
 
-  const Settings& settings_;
-  kit::Orderly rules_;
-  Property<kit::Cluster> goal_;
+  bool tell(const Course::Begin& begin, const std::vector<Node>& way,
+            const std::vector<Step>& round, Future& found) const {
+    Path<Model> path;
+    path.initial = asked_.settings.machine->initial();
+    Node at = way.front();
+    const auto take = [&](const Step& step) {
+      const bool stays = step == Step{std::exchange(at, step.to)};
+      return stays || course_->take(step, path);
+    };
+    if (!course_->go_to(begin, path)) return false;
+    Sequel& sequel = found.sequel;
+    sequel.calm_from = path.steps.size();
+    for (std::size_t k = 1; k < way.size(); ++k) {
+      const auto steps = graph_.steps(at);
+      if (!take(*std::ranges::find(steps, way[k], &Step::to))) return false;
+    }
+    // A message that the graph takes for another may be one that only the first round has.
+    std::optional<Objection> objection;
+    for (int rounds = 0; rounds < kit::terms_max; ++rounds) {
+      const std::size_t before = path.steps.size();
+      if (!std::all_of(round.begin(), round.end(), take)) return false;
+      sequel.round = path.steps.size() - before;
+      sequel.terms_later = terms_between(asked_.settings, state_after(path, before), end_of(path));
+      objection = objection_to_loop(asked_.settings, path, asked_.question, sequel);
+      if (objection) continue;
+      while (
+          sequel.chosen == no_server && sequel.calm_from > 0 &&
+          !asked_.settings.machine->kinds().is_fault(path.steps[sequel.calm_from - 1].first.kind)) {
+        --sequel.calm_from;
+      }
+      found.verdict = Verdict::violated;
+      found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), std::move(path));
+      return true;
+    }
+    throw TraceRejected("what was taken for a loop is none: " + objection->text);
+  }
+
+  const Asked& asked_;
   bool is_recurring_;
-  Fairness fairness_;
-  Effort effort_;
-  PlainStates troubled_, calm_;
-  std::vector<std::pair<Node, Node>> begins_;  // where faults may end, and the calm state there
-  std::vector<bool> has_goal_;
+  Workers workers_;
+  std::unique_ptr<Course> course_;
+  const FoundGraph& calm_;
+  const StepGraph& graph_;
+  std::vector<bool> without_goal_;
   std::vector<bool> is_lost_;  // never to settle again, or not for certain
-  std::vector<Node> loops_;    // see add_loops
-  std::vector<bool> leads_to_unrest_, leads_to_bound_;
+  std::vector<bool> is_undecided_;
+  std::vector<bool> is_on_loop_;  // a fair one
+  std::vector<Node> components_;
 };
 
 }  // namespace
 
-scrutineer::Settings with_fast_messages(scrutineer::Settings values) {
-  const auto set = [&](std::string_view key, int value) {
-    const Setting* row = find_setting(values.table(), key);
-    if (row != nullptr) values.set(*row, value);
-  };
-  if (static_cast<kit::Network>(values["network"]) == kit::Network::duplicating) {
-    set("network", static_cast<int>(kit::Network::at_most_once));
+scrutineer::Settings for_loops(const scrutineer::Settings& given, const FutureQuestion& question) {
+  scrutineer::Settings values = kit::with_last_term(given, kit::terms_max);
+  const Setting* const timeouts = find_setting(values.table(), "timeouts");
+  const bool is_fast = question.assumes(Assumption::fast);
+  if (timeouts == nullptr && (is_fast || question.assumes(Assumption::alone))) {
+    throw SettingError("",
+                       "nothing says which timers wait while somebody is heard; accepted: a "
+                       "protocol with waits_for_silence, or the assumptions delivery and timers");
   }
-  if (find_setting(values.table(), "timeouts") == nullptr) {
-    throw SettingError(
-        "",
-        "nothing says which timers wait while somebody is heard; accepted: a protocol "
-        "with waits_for_silence");
+  if (is_fast) {
+    values.set(*timeouts, 1);
+    if (kit::bounds_of(values).network == kit::Network::duplicating) {
+      assign_text(values, "network", "at-most-once");
+    }
+  } else if (question.kind == FutureKind::settles && timeouts != nullptr &&
+             values.get(*timeouts) == 0) {
+    throw SettingError("timeouts",
+                       "timeouts is any, so whoever is elected may be deposed for ever; accepted "
+                       "where somebody is to lead for good: suspect");
   }
-  set("timeouts", 1);
-  set("max_term", terms_max);
   return values;
 }
 
-Future find_unrest(const Settings& settings, const Property<kit::Cluster>& goal, int terms,
-                   const FutureQuestion& question, const CheckOptions& options) {
-  if (terms > lag_max) {
-    throw SettingError("max_term",
-                       fmt::format("whether elections settle is asked of any number of terms, and "
-                                   "max_term says how far a node may lag behind; accepted: 1 to {}",
-                                   lag_max));
-  }
-  return Settling(settings, goal, terms, question, options).run();
-}
+Future find_unrest(const Asked& asked) { return Settling(asked).run(); }
 
 }  // namespace scrutineer::served

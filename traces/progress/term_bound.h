@@ -12,7 +12,7 @@
 namespace scrutineer::served {
 
 /// Whether the bound on terms alone keeps a live node from something: from what it does by itself,
-/// or from what it would do with a message.
+/// or from what it would do with a message. One thread.
 class TermBound {
  public:
   explicit TermBound(const kit::Machine& machine) : machine_(machine), rules_(machine.protocol()) {
@@ -41,7 +41,6 @@ class TermBound {
     });
   }
 
- private:
   // What all nodes do together is possible only if it is so for each of them.
   bool stops(const State& world, const Action& input) {
     bool is_any_stopped = false;
@@ -54,6 +53,8 @@ class TermBound {
     }
     return is_any_stopped;
   }
+
+ private:
   bool stops(ServerId i, kit::Value node, const kit::Event& event) {
     const auto [place, is_new] = known_.emplace(std::tuple(i, node, event), false);
     if (!is_new || !rules_.is_up(node)) return place->second;

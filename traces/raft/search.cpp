@@ -105,11 +105,12 @@ Settings with_old_term(Settings settings) {
   return settings;
 }
 
-StopReason visit_relative(const Settings& settings, const CheckOptions& options,
+StopReason visit_relative(const Settings& settings, const ReductionChoice& reductions,
+                          const CheckOptions& options,
                           const std::function<bool(const kit::Cluster&)>& visit) {
   require_comparable_terms(settings);
   Searched searched(settings, {});
-  searched.reduce(plan_reductions(settings, every_reduction, {}).in_force);
+  searched.reduce(plan_reductions(settings, reductions, {}).in_force);
   searched.visit(visit);
   return run(searched.check(), options).stop;
 }

@@ -54,7 +54,8 @@ void require_narrow(const Settings& settings);
 /// Calls `visit`, from any thread, with each cluster of that search, at least once and up to what
 /// its reductions merge, and does not go on from those of which it returns false. Returns why the
 /// search ended.
-[[nodiscard]] StopReason visit_relative(const Settings& settings, const CheckOptions& options,
+[[nodiscard]] StopReason visit_relative(const Settings& settings, const ReductionChoice& reductions,
+                                        const CheckOptions& options,
                                         const std::function<bool(const kit::Cluster&)>& visit);
 
 /// Throws SettingError where relative terms are asked for and have no meaning.

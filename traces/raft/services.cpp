@@ -160,12 +160,7 @@ class Services final : public served::Services {
                          "mitigations stand around an election alone: without logs, pre-vote and "
                          "what else Raft has beside it");
     }
-    require_comparable_terms(settings);
-    if (settings.terms == Terms::relative && !is_own(values)) {
-      throw SettingError("terms",
-                         "terms is relative; accepted with questions of your own, or another "
-                         "beginning: bounded");
-    }
+    if (is_own(values)) require_comparable_terms(settings);
     try {
       if (is_own(values)) return require_narrow(settings);
       served::Services::require_supported(values);
@@ -203,7 +198,7 @@ class Services final : public served::Services {
   [[nodiscard]] scrutineer::ReductionPlan plan(const Values& values,
                                                const PropertyChoice& properties,
                                                const ReductionNames& asked) const override {
-    if (is_own(values)) {
+    if (is_own(values) && !properties.future) {
       ReductionPlan plan = plan_check(settings_of(values), properties, choice_of(asked));
       return {names_of(plan.in_force), std::move(plan.switched_off)};
     }
@@ -248,28 +243,30 @@ class Services final : public served::Services {
   }
 
   [[nodiscard]] Future foresee(const Values& values, const FutureQuestion& question,
-                               const CheckOptions& options) const override {
-    if (mitigations::is_active(settings_of(values).mitigations)) {
+                               const CheckOptions& options,
+                               const ReductionNames& reductions) const override {
+    const Settings settings = settings_of(values);
+    if (mitigations::is_active(settings.mitigations)) {
       throw SettingError("", "what can follow is asked of an election alone, without mitigations");
     }
-    const Settings settings = settings_of(values);
-    if (settings.terms == Terms::bounded) {
-      return served::Services::foresee(values, question, options);
-    }
-    if (question.is_of_end()) {
-      throw SettingError("terms",
-                         "terms is relative; accepted where elections settle: bounded, for this is "
-                         "asked of any number of terms anyway");
-    }
-    return served::Services::foresee(values_of(with_old_term(settings)), question, options);
+    const bool has_old_term = !question.is_of_end() && visit_of(values, reductions);
+    return served::Services::foresee(has_old_term ? values_of(with_old_term(settings)) : values,
+                                     question, options, reductions);
   }
 
  protected:
-  [[nodiscard]] served::Visit visit_of(const Values& values) const override {
+  [[nodiscard]] bool lowers_terms(const Values& values) const override { return is_own(values); }
+  // Its representatives say nothing of single messages.
+  [[nodiscard]] served::Visit visit_of(const Values& values,
+                                       const ReductionNames& reductions) const override {
     const Settings settings = settings_of(values);
-    if (settings.terms == Terms::bounded) return nullptr;
-    return [settings](const CheckOptions& options, const auto& visit) {
-      return visit_relative(settings, options, visit);
+    if (settings.terms == Terms::bounded || !is_own(values) || settings.max_losses == 0)
+      return nullptr;
+    return [settings, choice = choice_of(reductions)](
+               const kit::Bounds& bounds, const CheckOptions& options, const auto& visit) {
+      Settings within = settings;
+      within.max_cuts = bounds.max_cuts;
+      return visit_relative(within, choice, options, visit);
     };
   }
   [[nodiscard]] std::unique_ptr<served::Services> with(ServedProtocol protocol) const override {

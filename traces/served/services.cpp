@@ -207,6 +207,7 @@ ReductionNames Services::choose_reductions(std::span<const std::string> names) c
 ReductionPlan Services::plan(const scrutineer::Settings& values, const PropertyChoice& properties,
                              const ReductionNames& asked) const {
   const Settings settings = configured(values, asked_by(properties));
+  if (properties.future) return plan_future(settings, *properties.future, asked);
   const kit::Extent extent = extent_of(settings);
   PropertyChoice all = properties;
   all.witnesses = witnesses_for(properties, values);  // a premise may speak of messages
@@ -224,6 +225,11 @@ Property<kit::Cluster> Services::cluster_property(const Settings& settings,
 // Which members there are depends on the settings, and only an answer tells that one is missing.
 void Services::require_available(const PropertyChoice& choice,
                                  const scrutineer::Settings& values) const {
+  if (kit::has_relative_terms(values) && !choice.future && !lowers_terms(values)) {
+    throw UnavailableProperty(
+        "terms is relative; accepted with these rules and questions: bounded, or a question about "
+        "progress");
+  }
   const bool has_question =
       std::any_of(choice.names.begin(), choice.names.end(),
                   [&](std::string_view name) { return is_question(asked_as(properties_, name)); });
@@ -337,19 +343,12 @@ bool Services::is_expected(std::size_t kind, const scrutineer::Settings& values)
   return has_links && bounds.max_cuts > 0 && is_of_groups == (bounds.cut == kit::CutKind::groups);
 }
 
-std::string Services::bounds_text(const scrutineer::Settings& settings) const {
-  const bool has_cuts = settings["max_cuts"] > 0;
-  const bool has_queues = kit::bounds_of(settings).has_queues();
-  return settings_text(settings, [&](const Setting& row) {
-    return (has_cuts || !row.key.starts_with("cut")) && (has_queues || row.key != "max_queue");
-  });
-}
-
 Story Services::tell(const TraceSubject& subject, const Trace& trace,
                      std::optional<ShortestCount> shortest) const {
-  Story story = tell_explained({subject.variant, subject.description,
-                                to_tell(subject.settings, subject.property), subject.property,
-                                path_of<Model>(trace)});
+  TraceFile file{subject.variant, subject.description, to_tell(subject.settings, subject.property),
+                 subject.property, path_of<Model>(trace)};
+  file.sequel = subject.sequel;
+  Story story = tell_explained(file);
   story.explanation.shortest = std::move(shortest);
   return story;
 }

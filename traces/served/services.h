@@ -89,7 +89,8 @@ class Services : public ProtocolServices {
                                   const PropertyChoice& properties, const CheckOptions& options,
                                   const ReductionNames& reductions) const override;
   [[nodiscard]] Future foresee(const scrutineer::Settings& settings, const FutureQuestion& question,
-                               const CheckOptions& options) const override;
+                               const CheckOptions& options,
+                               const ReductionNames& reductions) const override;
   void weigh(ToldOutcome& outcome, const Question& question) const override;
   [[nodiscard]] ToldSimulation simulate(const scrutineer::Settings& settings,
                                         const PropertyChoice& properties,
@@ -126,11 +127,17 @@ class Services : public ProtocolServices {
   [[nodiscard]] std::unique_ptr<Exploration> explore(const TraceSubject& subject) const override;
 
  protected:
-  /// How all clusters are visited of which it is asked what can follow; null for a search up to
-  /// max_term.
-  [[nodiscard]] virtual Visit visit_of(const scrutineer::Settings& settings) const {
-    (void)settings;
+  /// How all clusters are visited of which it is asked what can follow; null for the search of
+  /// the kit.
+  [[nodiscard]] virtual Visit visit_of(const scrutineer::Settings& settings,
+                                       const ReductionNames& reductions) const {
+    (void)settings, (void)reductions;
     return nullptr;
+  }
+  /// Whether a check of invariants may have relative terms.
+  [[nodiscard]] virtual bool lowers_terms(const scrutineer::Settings& settings) const {
+    (void)settings;
+    return false;
   }
   /// The same services for the same protocol, which has more properties or begins elsewhere.
   [[nodiscard]] virtual std::unique_ptr<Services> with(ServedProtocol protocol) const {
@@ -156,11 +163,11 @@ class Services : public ProtocolServices {
                                  std::string_view property) const {
     return configured(values, told_beside(values, property));
   }
-  // `values`: with what the question needs beyond those that are asked about.
-  [[nodiscard]] Future foresee_under(const scrutineer::Settings& values,
-                                     const scrutineer::Settings& asked,
-                                     const FutureQuestion& question,
-                                     const CheckOptions& options) const;
+  [[nodiscard]] Settings for_future(const scrutineer::Settings& values,
+                                    bool has_relative_terms) const;
+  [[nodiscard]] Future foresee_traps(const scrutineer::Settings& values,
+                                     const FutureQuestion& question, const CheckOptions& options,
+                                     const ReductionNames& reductions) const;
 
   // Behaviours that a search found from the end of `way` on, as traces of their properties.
   [[nodiscard]] std::vector<ToldProperty> traced(

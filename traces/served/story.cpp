@@ -11,6 +11,7 @@
 #include "model/kit/texts.h"
 #include "traces/field_values.h"
 #include "traces/message_fates.h"
+#include "traces/progress/judges.h"
 #include "traces/standings.h"
 #include "traces/story_head.h"
 #include "traces/trace_file_definitions.h"
@@ -302,6 +303,16 @@ void close_ranks(const Settings& settings, std::vector<Transit>& transits) {
 
 }  // namespace
 
+std::string Services::bounds_text(const scrutineer::Settings& settings) const {
+  const bool has_cuts = settings["max_cuts"] > 0;
+  const bool has_queues = kit::bounds_of(settings).has_queues();
+  return settings_text(settings, [&](const Setting& row) {
+    const bool is_of_terms = row.key == "terms" || row.key == "max_lag";
+    if (row.key == "max_losses" || (is_of_terms && settings.get(row) == 0)) return false;
+    return (has_cuts || !row.key.starts_with("cut")) && (has_queues || row.key != "max_queue");
+  });
+}
+
 std::vector<Lane> Services::lanes(const scrutineer::Settings& values) const {
   return lanes_of(configured(values));
 }
@@ -331,6 +342,18 @@ Story tell(const TraceFile& trace) {
     messages.add_step(*before, &action, state);
     before = &state;
   }
+  const auto losses = losses_after(*settings.machine, *before, trace.sequel.value_or(Sequel{}));
+  for (const auto& [text, state] : losses) {
+    Moment moment = moment_of(nullptr, nullptr, state, settings);
+    moment.action = text;
+    moment.action_kind = "Lose";
+    moment.is_fault = true;
+    moment.properties = story.moments.back().properties;
+    story.moments.push_back(std::move(moment));
+    messages.add_step(*before, nullptr, state);
+    before = &state;
+  }
+  if (trace.sequel) tell_sequel(story, trace);
   explain_losses(story);
   MessageFates fates = std::move(messages).finished();
   close_ranks(settings, fates.transits);
@@ -341,6 +364,7 @@ Story tell(const TraceFile& trace) {
 
 Story tell_explained(const TraceFile& trace) {
   Story story = tell(trace);
+  if (trace.sequel) explain_sequel(story, trace);
   if (trace.property == no_property) return story;
   Explained explained = explain(trace.settings, trace.property, trace.path);
   story.explanation = std::move(explained.explanation);

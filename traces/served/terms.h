@@ -111,6 +111,10 @@ using TraceFile = TraceFileOf<Model>;
 
 [[nodiscard]] Trial trial_of(const Settings& settings, std::string_view property);
 
+/// REQUIRES of both: a sequel; of the second, that the first is true and the steps are legal.
+[[nodiscard]] bool is_answerable(const TraceFile& trace);
+[[nodiscard]] std::optional<std::string> fault_of_sequel(const TraceFile& trace);
+
 /// Without a word on why it is so.
 [[nodiscard]] Story tell(const TraceFile& trace);
 /// With a proof, and what the guards that are off would have changed.

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "traces/future.h"
+#include "traces/json_place.h"
 #include "traces/protocol_services.h"
 #include "traces/suite/outcome_record.h"
 #include "traces/trace_file.h"
@@ -20,15 +21,7 @@ void visit_numbers(FutureOrConst& future, const Visit& visit) {
   visit("without_majority", future.without_majority);
   visit("is_cut", future.is_cut);
   visit("is_vacuous", future.is_vacuous);
-  visit("calm_from", future.calm_from);
-  visit("round", future.round);
-  visit("terms_later", future.terms_later);
-  visit("is_in_flight", future.is_in_flight);
-  visit("states_after", future.states_after);
-  visit("refusals", future.refusals);
-  visit("absent", future.absent);
-  visit("has_higher_terms", future.has_higher_terms);
-  visit("untaken", future.untaken);
+  visit("span", future.span);
 }
 
 }  // namespace
@@ -40,7 +33,9 @@ nlohmann::ordered_json future_record(const ToldProperty& one) {
     json["settings"][std::string(setting.key)] = value_text(setting, future.settings);
   }
   visit_numbers(future, [&](const char* name, const auto& value) { json[name] = value; });
-  if (future.trace != nullptr) json["trace"] = future.trace->actions();
+  if (future.trace == nullptr) return json;
+  json["trace"] = future.trace->actions();
+  json["sequel"] = sequel_json(future.sequel, future.trace->length());
   return json;
 }
 
@@ -61,8 +56,11 @@ ToldProperty read_future_record(const nlohmann::ordered_json& json, const SuiteR
     const auto actions = json.at("trace").get<std::vector<std::string>>();
     future->verdict = Verdict::violated;
     future->trace = run.protocol->replayed(future->settings, {}, no_property, actions);
-    if (future->calm_from > actions.size() || future->round > actions.size()) {
-      throw NotARecord("its steps are not those of its trace");
+    try {
+      const nlohmann::json sequel = json.at("sequel");
+      future->sequel = read_sequel(JsonPlace(sequel), actions.size(), future->settings["servers"]);
+    } catch (const NotATrace& error) {
+      throw NotARecord(error.what());
     }
   }
   return as_property(future);

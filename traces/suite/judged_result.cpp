@@ -53,8 +53,7 @@ std::vector<Bug> bugs_of(const SuiteRun& run, const ToldOutcome& outcome,
     bug.property = one.name;
     bug.outcome = p;
     const TraceSubject of{run.variant, run.description, run.settings, one.name};
-    bug.story = one.future ? told_future(*run.protocol, of, one)
-                           : run.protocol->tell(of, *one.trace, std::nullopt);
+    bug.story = told(*run.protocol, of, one, *one.trace, std::nullopt);
     add_shown_values(bug.story, *run.protocol, one.future ? one.future->settings : run.settings,
                      run.shown);
     bug.slice =

@@ -3,6 +3,29 @@
 #include <algorithm>
 
 namespace scrutineer::kit {
+namespace {
+
+// Where terms are relative, what is alive a term earlier is alive too: tables end at some term,
+// behaviours do not. Returns whether that adds anything.
+bool add_lowered(const Tables& tables, ServerId i, std::span<std::uint64_t> alive) {
+  const Layout& layout = tables.layout();
+  const std::size_t words = layout.bits.word_count();
+  bool has_grown = false;
+  for (std::size_t l = 0; l < tables.locals(i).size(); ++l) {
+    const auto before = tables.lowered(i, l);
+    for (std::size_t m = 0; before && m < tables.messages().size(); ++m) {
+      const std::size_t bit = l * words * 64 + layout.message_bit[m];
+      if (has_bit(alive, bit)) continue;
+      const auto lower = tables.lowered(m);
+      if (lower && !has_bit(alive, *before * words * 64 + layout.message_bit[*lower])) continue;
+      set_bit(alive, bit);
+      has_grown = true;
+    }
+  }
+  return has_grown;
+}
+
+}  // namespace
 
 DeadMessages::DeadMessages(const Tables& tables, const Withheld& withheld)
     : servers_(static_cast<std::size_t>(tables.bounds().servers)),
@@ -36,7 +59,7 @@ DeadMessages::DeadMessages(const Tables& tables, const Withheld& withheld)
     }
     const NextLocals next = next_locals(tables, id);
     for (bool has_grown = true; has_grown;) {
-      has_grown = false;
+      has_grown = may_die && add_lowered(tables, id, alive);
       for (std::size_t l = 0; l < locals; ++l) {
         for (const std::uint32_t after : next[l]) {
           for (std::size_t w = 0; w < word_count_; ++w) {

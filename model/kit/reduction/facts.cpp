@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include <boost/container_hash/hash.hpp>
+
+#include "model/kit/term_shift.h"
 
 namespace scrutineer::kit {
 namespace {
@@ -25,9 +28,15 @@ using ClassNumbers = std::vector<std::uint16_t>;
 class Facts::Finding {
  public:
   Finding(const Tables& tables, const Withheld& withheld)
-      : tables_(tables), withheld_(withheld), has_cuts_(tables.bounds().max_cuts > 0) {
+      : tables_(tables),
+        withheld_(withheld),
+        is_relative_(tables.bounds().has_relative_terms),
+        has_cuts_(tables.bounds().max_cuts > 0 || is_relative_) {
     for (std::size_t m = 0; m < tables.messages().size(); ++m) {
       const Letter& letter = tables.messages()[m];
+      const auto fields = tables.protocol().message_fields();
+      term_.push_back(
+          is_relative_ ? terms_in(fields, letter.value, {}, letter.envelope.type).greatest : 0);
       if (letter.service >= 0) continue;
       inbox_[at(letter.envelope.to)].push_back(m);
       has_ways_ = has_ways_ || tables.ways_of(m).size() > 1;
@@ -65,12 +74,16 @@ class Facts::Finding {
     return signs_.of({effect.next == local ? Effect::none : effect.next, gain_class_[effect.gain]});
   }
   [[nodiscard]] std::vector<std::uint64_t> relation_of(ServerId i, const Signs& signs) const;
+  [[nodiscard]] std::vector<std::uint64_t> raised(ServerId i,
+                                                  const std::vector<std::uint64_t>& lower) const;
   void find_gain_classes(const ClassNumbers& classes);
   void find_classes();
 
   const Tables& tables_;
   const Withheld& withheld_;
-  bool has_cuts_;
+  bool is_relative_;
+  bool has_cuts_;          // or senders are kept apart for another reason
+  std::vector<int> term_;  // by message; 0 where that does not matter
   bool has_ways_ = false;
   std::array<std::vector<std::size_t>, servers_max + 1> inbox_;  // messages, in the order of bits
   std::vector<std::uint32_t> gain_class_;                        // by gain; 0 for nothing
@@ -138,12 +151,18 @@ void Facts::Finding::find_classes() {
     (void)signs_.of({Effect::none, 0});  // nothing is 0
     (void)joint_signs_.of(Signs(Way::count));
     Numbers<std::pair<unsigned, Signs>> known;
+    const ClassNumbers earlier = classes;
     for (std::size_t m = 0; m < classes.size(); ++m) {
       const Letter& letter = tables_.messages()[m];
       if (letter.service >= 0) continue;
       Signs signs = signs_of(m);
+      if (is_relative_) {
+        const auto lower = tables_.lowered(m);
+        signs.push_back(lower ? earlier[*lower] : ~static_cast<Sign>(m));
+      }
       const bool does_nothing =
           std::all_of(signs.begin(), signs.end(), [](Sign sign) { return sign == 0; });
+      signs.push_back(static_cast<Sign>(term_[m]));
       const auto from = static_cast<unsigned>(has_cuts_ ? letter.envelope.from : 0);
       const auto to = static_cast<unsigned>(letter.envelope.to);
       const std::uint32_t number =
@@ -161,20 +180,46 @@ std::vector<std::uint64_t> Facts::Finding::relation_of(ServerId i, const Signs& 
   const std::size_t row_words = count / 64 + 1;
   std::vector<std::uint64_t> relation(count * row_words);
   const auto from = [&](std::size_t k) { return tables_.messages()[messages[k]].envelope.from; };
-  std::map<std::pair<Sign, ServerId>, const std::uint64_t*> known;  // most rows are alike
+  const auto term = [&](std::size_t k) { return term_[messages[k]]; };
+  std::map<std::tuple<Sign, ServerId, int>, const std::uint64_t*> known;  // most rows are alike
   for (std::size_t a = 0; a < count; ++a) {
     std::uint64_t* const row = &relation[a * row_words];
-    const auto [same, is_new] = known.try_emplace({signs[a], has_cuts_ ? from(a) : no_server}, row);
+    const auto [same, is_new] =
+        known.try_emplace({signs[a], has_cuts_ ? from(a) : no_server, term(a)}, row);
     if (!is_new) {
       std::copy_n(same->second, row_words, row);
       continue;
     }
     for (std::size_t b = 0; b < count; ++b) {
-      const bool lives_as_long = !has_cuts_ || from(a) == from(b);
+      const bool lives_as_long = (!has_cuts_ || from(a) == from(b)) && term(b) <= term(a);
       const bool is_covered = signs[a] == 0 || signs[a] == signs[b];
       if (lives_as_long && is_covered) row[b / 64] |= std::uint64_t{1} << (b % 64);
     }
     if (signs[a] == 0) row[count / 64] |= std::uint64_t{1} << (count % 64);
+  }
+  return relation;
+}
+
+// The relation that is `lower` once all terms are lowered.
+std::vector<std::uint64_t> Facts::Finding::raised(ServerId i,
+                                                  const std::vector<std::uint64_t>& lower) const {
+  const std::vector<std::size_t>& messages = inbox(i);
+  const std::size_t row_bits = (messages.size() / 64 + 1) * 64;
+  std::vector<std::optional<std::size_t>> places;
+  for (const std::size_t m : messages) {
+    const auto one = tables_.lowered(m);
+    places.emplace_back();
+    if (one) places.back() = std::find(messages.begin(), messages.end(), *one) - messages.begin();
+  }
+  places.emplace_back(messages.size());  // nothing at all
+  std::vector<std::uint64_t> relation(lower.size());
+  for (std::size_t a = 0; a < messages.size(); ++a) {
+    for (std::size_t b = 0; b < places.size(); ++b) {
+      const bool are_lowered = places[a] && places[b];
+      if (a == b || (are_lowered && has_bit(lower, *places[a] * row_bits + *places[b]))) {
+        set_bit(relation, a * row_bits + b);
+      }
+    }
   }
   return relation;
 }
@@ -211,26 +256,28 @@ std::optional<Facts::Finding::Covered> Facts::Finding::covered(ServerId i) const
   }
 
   const NextLocals next = next_locals(tables_, i);
-  std::unordered_map<std::uint64_t, std::uint32_t> both;  // by numbers of two relations
-  for (bool has_changed = true; has_changed;) {
-    has_changed = false;
+  std::unordered_map<std::uint64_t, std::uint32_t> both;   // by numbers of two relations
+  std::unordered_map<std::uint32_t, std::uint32_t> later;  // by number of a relation
+  for (bool has_changed = true; std::exchange(has_changed, false);) {
+    const auto meet = [&](std::uint32_t& here, std::uint32_t there) {
+      if (here == there) return;
+      const auto [place, is_new] = both.try_emplace(std::uint64_t{here} << 32U | there, 0);
+      if (is_new) {
+        std::vector<std::uint64_t> relation = all.relations[here];
+        for (std::size_t w = 0; w < relation.size(); ++w) relation[w] &= all.relations[there][w];
+        place->second = number_of(std::move(relation));
+      }
+      has_changed = has_changed || place->second != here;
+      here = place->second;
+    };
     for (std::size_t l = locals; l-- > 0;) {
       if (bytes > relation_bytes_max) return std::nullopt;
-      for (const std::uint32_t after : next[l]) {
-        const std::uint32_t here = all.relation[l];
-        const std::uint32_t there = all.relation[after];
-        if (here == there) continue;
-        const auto [place, is_new] = both.try_emplace(std::uint64_t{here} << 32U | there, 0);
-        if (is_new) {
-          std::vector<std::uint64_t> relation = all.relations[here];
-          for (std::size_t w = 0; w < relation.size(); ++w) {
-            relation[w] &= all.relations[there][w];
-          }
-          place->second = number_of(std::move(relation));
-        }
-        has_changed = has_changed || place->second != here;
-        all.relation[l] = place->second;
-      }
+      for (const std::uint32_t after : next[l]) meet(all.relation[l], all.relation[after]);
+      const auto lower = tables_.lowered(i, l);
+      if (!lower) continue;
+      const auto [place, is_new] = later.try_emplace(all.relation[*lower], 0);
+      if (is_new) place->second = number_of(raised(i, all.relations[place->first]));
+      meet(all.relation[l], place->second);
     }
   }
   return all;

@@ -15,7 +15,9 @@
 //
 // While links may fail, only messages of one sender are compared, since they are lost together. In
 // the other networks there are no facts: where a message is delivered once, two do more than one.
-// `docs/reductions.md` has the proof.
+// Where terms are relative, a message also has to be covered once all terms are lowered, and by one
+// of its sender that is no younger: loops are asked whether each message arrives in the end.
+// `docs/reductions.md` has the proofs.
 //
 // Rejected: rules that an author writes down (Raft's election has such, which know even more: see
 // model/raft/reduction/facts.h); comparing local states too, which takes the tables to a second

@@ -13,12 +13,12 @@
 // a term of 0, which none has.
 #pragma once
 
+#include "model/kit/term_shift.h"
 #include "model/raft/reduction/normal_form.h"
 
 namespace scrutineer::raft {
 
-/// The term of whoever is furthest behind, unless it has not come so far yet.
-inline constexpr int least_relative_term = 2;
+using kit::least_relative_term;
 
 /// REQUIRES: terms only rise, a delivered message stays in flight, and if denials count as votes
 /// however old they are, somebody denies a vote in term 1.

@@ -46,9 +46,8 @@ TEST_CASE("relative terms: a search that is cut off says nothing that it cannot 
 }
 
 TEST_CASE("relative terms: where they have no meaning they are refused") {
-  for (const char* settings :
-       {"network=rpc", "max_term=1", "max_term=7", "guards.check_heartbeat_term=false",
-        "max_entries=1", "mitigations.leases=true"}) {
+  for (const char* settings : {"network=rpc", "max_term=1", "max_term=7",
+                               "guards.check_heartbeat_term=false", "mitigations.leases=true"}) {
     CAPTURE(settings);
     const ProtocolServices& raft = *cli::find_protocol("raft");
     const Settings values = raft::values_of(settings_of(std::string("terms=relative ") + settings));
@@ -57,7 +56,15 @@ TEST_CASE("relative terms: where they have no meaning they are refused") {
   const ProgramResult alarm =
       run_inside({"check", "raft", "--set", "terms=relative", "--property", "no_false_alarm"});
   CHECK(alarm.exit_status == 65);
-  CHECK(run_inside({"settle", "raft", "--set", "terms=relative"}).exit_status == 65);
+  CHECK(run_inside({"check", "raft", "--set", "terms=relative", "--set", "max_entries=1"})
+            .exit_status == 65);
+}
+
+TEST_CASE("relative terms: max_lag says how far servers may be apart") {
+  const ProgramResult told = run_inside({"check", "raft", "--set", "max_lag=2"});
+  CHECK(told.exit_status == 0);
+  CHECK(told.out.find("11,981 distinct") != std::string::npos);
+  CHECK(told.out.find("while no server is 3 behind another") != std::string::npos);
 }
 
 }  // namespace scrutineer::test

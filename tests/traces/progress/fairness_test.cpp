@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/run_program.h"
-#include "tests/traces/plain_graph.h"
+#include "tests/traces/progress/plain_graph.h"
 #include "traces/progress/futures.h"
 #include "traces/raft/services.h"
 #include "traces/served/services.h"
@@ -78,7 +78,8 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
     const std::string all = fmt::format("{}", fmt::join(changes, " "));
     CAPTURE(all);
     const Settings values = settings_with(raft, changes);
-    const served::Settings configured = services.configured(served::with_fast_messages(values));
+    const served::Settings configured =
+        services.configured(served::for_loops(values, {FutureKind::settles, ""}));
     const kit::Orderly rules(*configured.machine, kit::max_term_of(values));
     PlainGraph troubled;
     troubled.add(rules.plain(configured.machine->initial(), kit::Weather::troubled));
@@ -107,9 +108,10 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
           return std::any_of(after.begin(), after.end(),
                              [&](std::size_t k) { return bad.count(k) == 1; });
         });
-        const Future found = raft.foresee(values, {kind, goal, 0, Fairness::timers}, {});
+        const Future found =
+            foreseen(raft, values, {kind, goal, 0, Fairness::named("fast,timers,heartbeats")});
         CHECK(static_cast<long>(found.failing) == expected);
-        const Future by_chance = raft.foresee(values, {kind, goal}, {});
+        const Future by_chance = foreseen(raft, values, {kind, goal});
         CHECK(by_chance.failing <= found.failing);
         more_than_by_chance += by_chance.failing < found.failing ? 1 : 0;
       }
@@ -137,17 +139,18 @@ reachable("both", "both lamps are lit", function(a, b) return a.lit and b.lit en
   };
   const ProgramResult lucky = asked({});
   CHECK_MESSAGE(lucky.exit_status == 0, lucky.out << lucky.err);
-  CHECK(lucky.out.find("; chance decides whose timer fires next\n") != std::string::npos);
-  const ProgramResult unlucky = asked({"--fairness", "timers", "--json", "-"});
+  CHECK(lucky.out.find("; chance decides whose timer fires next; ") != std::string::npos);
+  const ProgramResult unlucky = asked({"--fairness", "fast,timers", "--json", "-"});
   CHECK_MESSAGE(unlucky.exit_status == 1, unlucky.out << unlucky.err);
   const auto json = nlohmann::json::parse(unlucky.out).at("properties").at(0);
-  CHECK(json.at("name") == "again and again if timers are fair: both");
+  CHECK(json.at("name") == "again and again if fast and timers: both");
   CHECK(json.at("length") == 4);  // on and off, each
-  CHECK(json.at("future").at("fairness") == "timers");
-  CHECK(json.at("future").at("loop_from") == 0);
+  CHECK(json.at("future").at("fairness") == "fast and timers");
+  CHECK(json.at("future").at("sequel").at("loop_from") == 0);
   const ProgramResult unknown = asked({"--fairness", "timer"});
   CHECK(unknown.exit_status == 64);
-  CHECK(unknown.err.find("did you mean 'timers'?; accepted: chance, timers") != std::string::npos);
+  CHECK(unknown.err.find("did you mean 'timers'?; accepted: some of fast, chance") !=
+        std::string::npos);
 }
 
 TEST_CASE("fairness: a suite names it with the question") {
@@ -158,8 +161,8 @@ cut = "links"
 max_cuts = 2
 [[run]]
 name = "short"
-properties = ["leader_stays if timers are fair"]
-expect = { "leader_stays if timers are fair" = "violated" }
+properties = ["leader_stays if fast and timers"]
+expect = { "leader_stays if fast and timers" = "violated" }
 [[run]]
 name = "long"
 properties = ["settles if timers are fair: leader_followed"]

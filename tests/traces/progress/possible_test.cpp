@@ -3,10 +3,12 @@
 
 #include <map>
 #include <optional>
+#include <span>
 #include <sstream>
 
 #include "cli/protocols.h"
 #include "tests/run_program.h"
+#include "tests/traces/progress/plain_graph.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {
@@ -15,11 +17,20 @@ namespace {
 using kit::Machine;
 using kit::World;
 
-World without_messages(World world, const kit::Bounds& bounds) {
-  world.messages.clear();
-  world.crashes = static_cast<std::uint8_t>(bounds.max_crashes);
-  world.cuts = static_cast<std::uint8_t>(bounds.max_cuts);
-  return world;
+// What it is with no fault to come: as it is, without what is on one link, and without anything.
+std::vector<World> after_loss(World world, const Machine& machine, bool may_lose) {
+  world.crashes = static_cast<std::uint8_t>(machine.bounds().max_crashes);
+  world.cuts = static_cast<std::uint8_t>(machine.bounds().max_cuts);
+  std::vector<World> all = {world};
+  if (!may_lose) return all;
+  for (const auto& link : kit::all_links(machine.bounds().servers)) {
+    std::erase_if(all.emplace_back(world).messages, [&](kit::Value message) {
+      const kit::Envelope envelope = machine.protocol().envelope(message);
+      return std::pair(envelope.from, envelope.to) == link;
+    });
+  }
+  all.emplace_back(world).messages.clear();
+  return all;
 }
 
 // Every state that can follow, with its distance.
@@ -41,23 +52,25 @@ struct Nearest {
   std::size_t length = 0;  // to the nearest trap
 };
 
-// `steps_max`: of the way out.
+// `steps_max`: of the way out. `is_each_loss`: else only the last of `after_loss` is tried.
 Nearest traps_in(const Machine& machine, const Property<kit::Cluster>& goal,
-                 std::size_t steps_max = SIZE_MAX) {
+                 std::size_t steps_max = SIZE_MAX, bool may_lose = true,
+                 bool is_each_loss = false) {
   Nearest found;
   std::optional<std::size_t> nearest;
   std::map<World, bool> is_trap;
   for (const auto& [world, length] : future_of(machine, machine.initial())) {
-    const World calm = without_messages(world, machine.bounds());
-    const auto [place, is_new] = is_trap.emplace(calm, false);
-    if (is_new) {
-      place->second = true;
-      for (const auto& [next, distance] : future_of(machine, calm)) {
-        if (distance <= steps_max && goal.holds(next)) place->second = false;
+    const std::vector<World> all = after_loss(world, machine, may_lose);
+    for (const World& calm : std::span(all).last(is_each_loss ? all.size() : 1)) {
+      const auto [place, is_new] = is_trap.emplace(calm, true);
+      if (is_new) {
+        for (const auto& [next, distance] : future_of(machine, calm)) {
+          if (distance <= steps_max && goal.holds(next)) place->second = false;
+        }
+        if (place->second) ++found.traps;
       }
-      if (place->second) ++found.traps;
+      if (place->second) nearest = std::min(nearest.value_or(length), length);
     }
-    if (place->second) nearest = std::min(nearest.value_or(length), length);
   }
   found.length = nearest.value_or(0);
   return found;
@@ -97,7 +110,7 @@ struct GoalOfFile {
 std::size_t nearest_trap(const std::string& name, const std::string& settings) {
   const ProtocolServices& file = *cli::find_protocol(protocol_files + name);
   const Future found =
-      file.foresee(settings_in(file, settings), {FutureKind::possible, "leader"}, {});
+      foreseen(file, settings_in(file, settings), {FutureKind::possible, "leader"});
   REQUIRE(found.stop == StopReason::exhausted);
   return found.trace == nullptr ? 0 : found.trace->length();
 }
@@ -119,13 +132,86 @@ TEST_CASE("possible: traps are those that a plain search finds, as near") {
     const GoalOfFile asked(file, settings);
     const Nearest expected = traps_in(*asked.configured.machine, asked.goal);
     const Future found =
-        asked.services.foresee(asked.values, {FutureKind::possible, asked.goal.name}, {});
+        foreseen(asked.services, asked.values, {FutureKind::possible, asked.goal.name});
     CHECK(found.verdict == (expected.traps > 0 ? Verdict::violated : Verdict::holds));
     CHECK((found.trace == nullptr ? 0 : found.trace->length()) == expected.length);
     with_traps += expected.traps > 0 ? 1 : 0;
   }
   CHECK(with_traps >= 2);
   CHECK(with_traps < 7);
+}
+
+TEST_CASE("possible: each kind of loss, and none, has the traps that a plain search finds") {
+  std::map<bool, int> with_traps;
+  for (const std::string file : {"new.lua", "ring.lua"}) {
+    for (const std::string network : {"duplicating", "at-most-once", "rpc", "fifo max_queue=3"}) {
+      for (const std::string faults : {"", "max_crashes=1", "max_cuts=1"}) {
+        for (const bool may_lose : {false, true}) {
+          const std::string settings =
+              "servers=2 network=" + network + " " + faults + (may_lose ? "" : " max_losses=0");
+          CAPTURE(file);
+          CAPTURE(settings);
+          const GoalOfFile asked(file, settings);
+          const Nearest expected =
+              traps_in(*asked.configured.machine, asked.goal, SIZE_MAX, may_lose, true);
+          const Future found =
+              foreseen(asked.services, asked.values, {FutureKind::possible, asked.goal.name});
+          if (found.at_bound > 0) {  // a queue was full, which the plain search takes for a rule
+            CHECK(network.starts_with("fifo"));
+            continue;
+          }
+          CHECK(found.verdict == (expected.traps > 0 ? Verdict::violated : Verdict::holds));
+          CHECK((found.trace == nullptr ? 0 : found.trace->length()) == expected.length);
+          CHECK(found.sequel.losses() <= (may_lose ? 1 : 0));
+          with_traps[expected.traps > 0] += 1;
+        }
+      }
+    }
+  }
+  CHECK(with_traps[false] >= 5);
+  CHECK(with_traps[true] >= 5);
+}
+
+TEST_CASE(
+    "possible: a server that never learns the term blocks two of three, until the third is back") {
+  const ProtocolServices& file = *cli::find_protocol(protocol_files + "etcd-8243.lua");
+  const auto answer = [&](FutureKind kind, const std::string& guards) {
+    return foreseen(file, settings_in(file, "max_crashes=1 " + guards), {kind, "leader"});
+  };
+  const std::string as_it_was = "guards.answer_in_asked_term=false guards.refuse_old_terms=false";
+  CHECK(answer(FutureKind::unrepaired, as_it_was).verdict == Verdict::violated);
+  CHECK(answer(FutureKind::possible, as_it_was).verdict == Verdict::holds);
+  CHECK(answer(FutureKind::unrepaired, "").verdict == Verdict::holds);
+}
+
+TEST_CASE("possible: who ignores later terms makes no trap, for whoever is furthest can stand") {
+  const ProtocolServices& raft = *cli::find_protocol("raft");
+  const Settings values = settings_in(raft, "guards.step_down_on_higher_term=false max_lag=2");
+  const Future found = foreseen(raft, values, {FutureKind::possible, "leader_followed"});
+  CHECK(found.verdict == Verdict::holds);
+  CHECK(found.steps_at_most == 3);  // a timeout, a request and a vote: no refusal has a part in it
+}
+
+TEST_CASE("possible: a check that is cut off goes on from its checkpoint, to the same answer") {
+  const TemporaryFolder folder;
+  const std::vector<std::string> asked = {"possible",
+                                          protocol_files + "pre-vote.lua",
+                                          "--set",
+                                          "guards.ask_again=false",
+                                          "--no-reduction",
+                                          "--servers",
+                                          "2"};
+  const ProgramResult whole = run_inside(asked);
+  REQUIRE(whole.exit_status == 1);
+  for (const std::string states : {"20", "300"}) {
+    std::vector<std::string> words = asked;
+    const std::string saved = folder.path() + "/" + states;
+    words.insert(words.end(), {"--checkpoint", saved, "--max-states", states});
+    REQUIRE(run_inside(words).exit_status == 2);
+    const ProgramResult resumed = run_inside({"resume", saved, "--max-states", "none"});
+    CHECK(resumed.exit_status == 1);
+    CHECK_MESSAGE(resumed.out.starts_with(whole.out), resumed.out);
+  }
 }
 
 TEST_CASE("possible: where the way may take so many steps, longer ones are found as near") {
@@ -142,8 +228,8 @@ TEST_CASE("possible: where the way may take so many steps, longer ones are found
     for (const std::uint32_t steps_max : {1U, 2U, 3U, 4U, 5U, 7U, 9U}) {
       CAPTURE(steps_max);
       const Nearest expected = traps_in(*asked.configured.machine, asked.goal, steps_max);
-      const Future found = asked.services.foresee(
-          asked.values, {FutureKind::possible, asked.goal.name, steps_max}, {});
+      const Future found = foreseen(asked.services, asked.values,
+                                    {FutureKind::possible, asked.goal.name, steps_max});
       CHECK(found.verdict == (expected.traps > 0 ? Verdict::violated : Verdict::holds));
       CHECK((found.trace == nullptr ? 0 : found.trace->length()) == expected.length);
       ++(expected.traps > 0 ? too_long : short_enough);
@@ -190,15 +276,15 @@ TEST_CASE("possible: correct Raft has always a way to a leader, and so has each 
     Settings settings = variant.settings;
     assign_text(settings, "servers", "2");
     const FutureQuestion question{FutureKind::possible, "leader_followed"};
-    const Future found = raft.foresee(settings, question, {});
+    const Future found = foreseen(raft, settings, question);
     CHECK(found.verdict == Verdict::holds);
     CHECK(found.failing == 0);
     assign_text(settings, "terms", "relative");
     if (variant.name == "forget-term" || variant.name == "obey-stale-heartbeats") {
-      CHECK_THROWS_AS((void)raft.foresee(settings, question, {}), SettingError);  // terms may fall
+      CHECK_THROWS_AS((void)foreseen(raft, settings, question), SettingError);  // terms may fall
       continue;
     }
-    CHECK(raft.foresee(settings, question, {}).verdict == Verdict::holds);
+    CHECK(foreseen(raft, settings, question).verdict == Verdict::holds);
   }
 }
 
@@ -223,10 +309,12 @@ TEST_CASE("possible: the report says what keeps each server from anything, and t
                            "no other state can follow", "Timeout(n1): not (me.role"}) {
     CHECK_MESSAGE(trap.out.find(part) != std::string::npos, part);
   }
-  CHECK(run_inside({"possible", file, "--set", "network=fifo"}).exit_status == 65);
+
   // No later term leads there either, but that is not known.
   const ProgramResult open = run_inside({"possible", "raft", "--reaches", "a.term == term_0"});
   CHECK(open.exit_status == 2);
+  CHECK(open.out.find("INCOMPLETE: possible within the bounds, ") != std::string::npos);
+  CHECK(open.out.find("first after Timeout(n1), ") != std::string::npos);
   CHECK(run_inside({"possible", "raft", "--property", "election_safety"}).exit_status == 64);
 }
 

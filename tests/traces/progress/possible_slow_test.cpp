@@ -4,8 +4,12 @@
 
 #include <fstream>
 
+#include <fmt/format.h>
+
 #include "cli/protocols.h"
 #include "tests/sanitized.h"
+#include "tests/traces/progress/plain_graph.h"
+#include "traces/served/services.h"
 
 namespace scrutineer::test {
 
@@ -18,8 +22,9 @@ TEST_CASE("possible (slow): no two halves refuse each other where the term is to
     CAPTURE(servers_here);
     Settings settings(file.settings());
     assign_text(settings, "servers", servers);
+    if (settings["servers"] == 3) assign_text(settings, "max_term", "3");
     assign_text(settings, "guards.tell_the_term", tells_term);
-    CHECK(file.foresee(settings, {FutureKind::possible, "leader"}, {}).failing == 0);
+    CHECK(foreseen(file, settings, {FutureKind::possible, "leader"}).failing == 0);
   }
 }
 
@@ -31,22 +36,38 @@ TEST_CASE(
   for (std::string line; std::getline(story, line) && !line.starts_with("save");) {
     start.actions.push_back(line);
   }
-  REQUIRE(start.actions.size() == 19);
+  REQUIRE(start.actions.size() == 20);
   const ProtocolServices& raft = cli::find_protocol("raft")->starting(start);
   Settings settings(raft.settings());
   for (const auto& [key, value] : {std::pair("servers", "4"),
                                    {"max_term", "3"},
                                    {"max_entries", "1"},
                                    {"max_crashes", "1"},
+                                   {"max_cuts", "1"},
                                    {"pre_vote", "true"}}) {
     assign_text(settings, key, value);
   }
   const FutureQuestion question{FutureKind::possible, "leader_followed"};
-  CHECK(raft.foresee(settings, question, {}).failing == 0);
+  CHECK(foreseen(raft, settings, question).failing == 0);
   assign_text(settings, "guards.pre_vote_tells_term", "false");
-  const Future found = raft.foresee(settings, question, {});
-  CHECK(found.verdict == Verdict::violated);
-  CHECK(found.trace->length() == 19);
+  assign_text(settings, "max_losses", "0");  // the partition has lost enough
+  const Future found = foreseen(raft, settings, question);
+  REQUIRE(found.verdict == Verdict::violated);
+  CHECK(found.trace->length() == 20);
+
+  // Without that loss a request tells the later term to the one that has the entry.
+  std::vector<std::string> way = start.actions;
+  way.back() = "ReceiveRequestVote(t2 n3>n2)";
+  way.emplace_back("Timeout(n2)");
+  for (const char* kind : {"PreVote", "Vote"}) {
+    for (const int other : {3, 4}) {
+      way.push_back(fmt::format("ReceiveRequest{}(t3 n2>n{} last t1 of 1)", kind, other));
+      way.push_back(fmt::format("Receive{}(t3 n{}>n2 granted)", kind, other));
+    }
+  }
+  const served::Settings plain = dynamic_cast<const served::Services&>(raft).configured(settings);
+  CHECK(served::goal_of(plain, question)
+            .holds(served::end_of(served::path_after(served::Model(plain), way))));
 }
 
 }  // namespace scrutineer::test

@@ -13,7 +13,7 @@
 #include "model/kit/orderly.h"
 #include "model/kit/renaming.h"
 #include "tests/run_program.h"
-#include "tests/traces/plain_graph.h"
+#include "tests/traces/progress/plain_graph.h"
 #include "traces/progress/futures.h"
 #include "traces/raft/services.h"
 #include "traces/served/services.h"
@@ -114,7 +114,8 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
                             {"max_cuts=2", "cut=links", "pre_vote=true"},
                             {"max_cuts=1", "cut=links", "sticky_votes=true"}}) {
     const Settings values = settings_with(raft, changes);
-    const served::Settings configured = services.configured(served::with_fast_messages(values));
+    const served::Settings configured =
+        services.configured(served::for_loops(values, {FutureKind::settles, ""}));
     for (const std::string& name : {std::string(goal), alone, std::string("n1_gives_way")}) {
       for (const FutureKind kind : {FutureKind::settles, FutureKind::recurs}) {
         const std::string all = fmt::format("{}: {}", fmt::join(changes, " "), name);
@@ -123,7 +124,7 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
         const Verdict expected =
             plain_answer(configured, services.cluster_property(configured, name),
                          kit::max_term_of(values), kind == FutureKind::recurs);
-        CHECK(raft.foresee(values, {kind, name}, {}).verdict == expected);
+        CHECK(foreseen(raft, values, {kind, name}).verdict == expected);
         ++seen[expected];
       }
     }
@@ -139,7 +140,8 @@ TEST_CASE("settle: n1 stands for every server that may be a stale leader") {
     const std::string guard = "guards.step_down_on_higher_term=";
     const Settings values =
         settings_with(raft, {"max_cuts=2", "cut=links", guard + (is_heeded ? "true" : "false")});
-    const served::Settings configured = services.configured(served::with_fast_messages(values));
+    const served::Settings configured =
+        services.configured(served::for_loops(values, {FutureKind::settles, ""}));
     const Property<kit::Cluster> of_n1 = services.cluster_property(configured, "n1_gives_way");
     for (std::uint8_t i = 1; i <= 3; ++i) {
       Property<kit::Cluster> of_i = of_n1;
@@ -201,10 +203,15 @@ TEST_CASE("settle: what is left out of a state does not matter for what follows"
 
 TEST_CASE("settle: what ends Raft's elections under a partial partition, and what does not") {
   const ProtocolServices& raft = *cli::find_protocol("raft");
-  const auto verdict = [&](std::vector<std::string> changes) {
+  const auto verdict = [&](std::vector<std::string> changes, const char* assumed = "chance") {
     for (const char* own : {"cut=links", "max_cuts=2", "max_term=3"}) changes.emplace_back(own);
-    return raft.foresee(settings_with(raft, changes), {FutureKind::settles, goal}, {}).verdict;
+    return foreseen(raft, settings_with(raft, changes),
+                    {FutureKind::settles, goal, 0, Fairness::named(assumed)})
+        .verdict;
   };
+  CHECK(verdict({}, "chance,mutual") == Verdict::violated);
+  CHECK(verdict({"check_quorum=true"}, "chance,mutual") == Verdict::violated);
+  CHECK(verdict({"pre_vote=true"}, "chance,mutual") == Verdict::holds);
   CHECK(verdict({}) == Verdict::violated);
   CHECK(verdict({"pre_vote=true"}) == Verdict::violated);
   CHECK(verdict({"check_quorum=true"}) == Verdict::violated);
@@ -214,13 +221,13 @@ TEST_CASE("settle: what ends Raft's elections under a partial partition, and wha
 
 TEST_CASE("settle: the loop of a trace closes, some terms later, with nothing failing in it") {
   const ProtocolServices& raft = *cli::find_protocol("raft");
-  const Future found = raft.foresee(settings_with(raft, {"cut=links", "max_cuts=2"}),
-                                    {FutureKind::settles, goal}, {});
+  const Future found = foreseen(raft, settings_with(raft, {"cut=links", "max_cuts=2"}),
+                                {FutureKind::settles, goal, 0, Fairness::named("chance,mutual")});
   REQUIRE(found.trace != nullptr);
-  CHECK(found.terms_later > 0);
-  REQUIRE(found.round > 0);
+  CHECK(found.sequel.terms_later > 0);
+  REQUIRE(found.sequel.round > 0);
   const std::vector<std::string>& actions = found.trace->actions();
-  for (std::size_t k = found.calm_from; k < actions.size(); ++k) {
+  for (std::size_t k = found.sequel.calm_from; k < actions.size(); ++k) {
     CHECK(actions[k].find("Cut") == std::string::npos);
   }
   // Once more around, as the report claims: the same actions are possible again, in later terms.
@@ -237,44 +244,19 @@ TEST_CASE("settle: the loop of a trace closes, some terms later, with nothing fa
     REQUIRE(next);
     states.push_back(world = *next);
   }
-  const World& begin = states[actions.size() - found.round];
+  const World& begin = states[actions.size() - found.sequel.round];
   CHECK(begin != world);
   CHECK(rules.plain(begin, Weather::calm) == rules.plain(world, Weather::calm));
-}
-
-TEST_CASE("settle: its story is told in every format, and its trace replays") {
-  const TemporaryFolder folder;
-  const std::string trace = folder.path() + "/loop.json";
-  const std::vector<std::string> asked = {"check", "raft",      "--property", "settles",
-                                          "--set", "cut=links", "--set",      "max_cuts=2"};
-  std::vector<std::string> words = asked;
-  words.insert(words.end(), {"--json", "-", "--trace", trace});
-  const ProgramResult result = run_inside(words);
-  CHECK(result.exit_status == 1);
-  const auto json = nlohmann::json::parse(result.out).at("properties").at(0);
-  CHECK(json.at("name") == "settles: leader_followed");
-  const auto& future = json.at("future");
-  CHECK(future.at("loop_from") > future.at("calm_from"));
-  CHECK(future.at("terms_later") == 2);
-  CHECK(json.at("trace").at("steps").size() == json.at("length"));
-  CHECK(run_inside({"replay", trace}).exit_status == 0);
-  const ProgramResult again = run_inside({"replay", folder.write("result.json", result.out)});
-  CHECK_MESSAGE(again.exit_status == 0, again.out << again.err);
-  for (const char* format : {"text", "markdown", "mermaid", "html", "svg"}) {
-    CAPTURE(format);
-    words = asked;
-    words.insert(words.end(), {"--format", format});
-    CHECK(run_inside(words).out.find("repeat for ever") != std::string::npos);
-  }
 }
 
 TEST_CASE("settle: the command tells the loop or the standstill, and what it rests on") {
   const ProgramResult good = run_inside({"settle", "raft"});
   CHECK(good.exit_status == 0);
-  CHECK(good.out.find("HOLDS: settles: leader_followed\n") != std::string::npos);
+  CHECK(good.out.find("HOLDS: eventually always, if fast and chance: leader_followed\n") !=
+        std::string::npos);
   CHECK(good.out.find("any number of terms") != std::string::npos);
-  const ProgramResult loop =
-      run_inside({"settle", "raft", "--set", "cut=links", "--set", "max_cuts=2"});
+  const ProgramResult loop = run_inside({"settle", "raft", "--set", "cut=links", "--set",
+                                         "max_cuts=2", "--fairness", "chance,mutual"});
   CHECK(loop.exit_status == 1);
   CHECK(loop.out.find(" repeat for ever, each time ") != std::string::npos);
   const ProgramResult open = run_inside({"settle", "raft", "--set", "sticky_votes=true", "--set",
@@ -301,6 +283,29 @@ reachable("leader", "some node leads", function(a) return a.leads end)
   const ProgramResult told = run_inside({"settle", file, "--servers", "2"});
   CHECK_MESSAGE(told.exit_status == 1, told.out << told.err);
   CHECK(told.out.find(" repeat for ever.") != std::string::npos);
+}
+
+TEST_CASE("settle: an old entry does not keep a loop from closing") {
+  const std::vector<std::string> asked = {"settle", "raft", "--set", "max_entries=1"};
+  CHECK(run_inside(asked).exit_status == 0);
+  const TemporaryFolder folder;
+  const std::string file = folder.write("for-ever.lua", R"(
+protocol("for-ever", "a node writes one entry, and then goes on from term to term")
+persistent { term = term, log = log }
+message "Word" {}
+function input.Timeout(me)
+  me.term = me.term + 1
+  if #me.log == 0 then me.log = me.log + entry(me.term, me.id) end
+end
+function receive.Word(me, m) end
+waits_for_silence("Timeout", "leader")
+function signal(me) return false end
+function heeds(me) return all_nodes - me.id end
+reachable("written", "there is an entry", function(a) return #a.log > 0 end)
+)");
+  const ProgramResult told = run_inside({"settle", file, "--servers", "1"});
+  CHECK_MESSAGE(told.out.find("repeats for ever, each time 1 term later") != std::string::npos,
+                told.out << told.err);
 }
 
 TEST_CASE("settle: a goal that names a term is refused") {

@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "model/kit/orderly.h"
+#include "traces/check_options.h"
+#include "traces/future.h"
 #include "traces/protocol_services.h"
 #include "traces/settings_text.h"
 
@@ -23,6 +25,18 @@ inline Settings settings_with(const ProtocolServices& protocol,
     assign_text(values, text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
   }
   return values;
+}
+
+/// The answer to a question, with those of the reductions that keep it; by default all.
+inline Future foreseen(const ProtocolServices& protocol, const Settings& values,
+                       const FutureQuestion& question,
+                       const std::optional<ReductionNames>& names = std::nullopt,
+                       const CheckOptions& options = {}) {
+  PropertyChoice choice;
+  choice.future = question;
+  const ReductionPlan plan =
+      protocol.plan(values, choice, names.value_or(all_reductions(protocol)));
+  return protocol.foresee(values, question, options, plan.in_force);
 }
 
 struct PlainGraph {
@@ -61,13 +75,13 @@ struct PlainGraph {
         all.push_back(add(plain));
         all_steps.push_back({k, all.back(), {action.kind, action.server}, begins});
       };
-      std::vector<kit::Action> own;
+      std::vector<kit::Orderly::Ready> own;
       is_quiet.push_back(rules.for_each_step(world, weather, take, &own));
       is_cut.push_back(is_beyond);
       begins_term.push_back(is_later);
       steps.push_back(std::move(all));
       ready.emplace_back();
-      for (const kit::Action& one : own) ready.back().emplace(one.kind, one.server);
+      for (const auto& [one, node] : own) ready.back().emplace(one.kind, one.server);
     }
   }
   [[nodiscard]] std::set<std::size_t> following(std::size_t begin) const {

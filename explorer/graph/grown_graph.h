@@ -1,0 +1,132 @@
+// All states that follow from some others, numbered, with every step between them.
+//
+// Idea: a search that only asks what is reached forgets its steps; questions about what follows
+// need them all. So some thousand states are expanded side by side, while nothing is numbered. Then
+// one thread numbers what is new, in the order of these states. So the numbers are those of a
+// breadth-first search, for any number of threads.
+//
+// Rejected: keeping the steps in `search.h`. Its states have no numbers, which makes them small.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "explorer/graph/state_index.h"
+#include "explorer/graph/step_graph.h"
+#include "explorer/verdict.h"
+#include "explorer/workers.h"
+
+namespace scrutineer {
+
+/// What is known of the states, without the states.
+class FoundGraph {
+ public:
+  using Node = StepGraph::Node;
+
+  [[nodiscard]] const StepGraph& graph() const { return graph_; }
+  [[nodiscard]] std::size_t size() const { return from_.size(); }
+  [[nodiscard]] const std::vector<bool>& has_goal() const { return has_goal_; }
+  /// Whether a bound keeps it from a step.
+  [[nodiscard]] const std::vector<bool>& is_at_bound() const { return is_at_bound_; }
+  /// Steps from the nearest state that was added, and the states on that way.
+  [[nodiscard]] std::uint32_t depth(Node k) const { return depth_[k]; }
+  [[nodiscard]] std::vector<Node> way_to(Node to) const {
+    std::vector<Node> way = {to};
+    while (from_[way.back()] != way.back()) way.push_back(from_[way.back()]);
+    std::reverse(way.begin(), way.end());
+    return way;
+  }
+
+ protected:
+  StepGraph graph_;
+  std::vector<bool> has_goal_, is_at_bound_;
+  std::vector<Node> from_;
+  std::vector<std::uint32_t> depth_;
+};
+
+/// One thread at a time; `follow` has its own.
+template <class State>
+class GrownGraph : public FoundGraph {
+ public:
+  /// What is found out about one state.
+  class Expansion {
+   public:
+    bool has_goal = false;
+    bool is_at_bound = false;
+    std::vector<StepGraph::Ready> ready;
+
+    /// `step.to` is set here.
+    void step(const State& next, StepGraph::Step step = {}) {
+      step.to = known_->find(next);
+      if (step.to == StateIndex<State>::none) new_.push_back(next);
+      steps_.push_back(step);
+    }
+    /// The same where nobody will ask for the step.
+    void reach(const State& next) {
+      if (!known_->contains(next)) reached_.push_back(next);
+    }
+
+   private:
+    friend GrownGraph;
+    const StateIndex<State>* known_ = nullptr;
+    std::vector<StepGraph::Step> steps_;
+    std::vector<State> new_;  // where those lead that have no number yet
+    std::vector<State> reached_;
+  };
+
+  /// A state to begin with. REQUIRES: nothing was followed yet.
+  Node add(const State& state) { return number_of(state, static_cast<Node>(size()), 0); }
+  [[nodiscard]] const State& state(Node k) const { return states_[k]; }
+
+  /// Calls expand(k, Expansion&), from any thread, for each state that is reached, and closes the
+  /// graph. In between it asks limit(states, bytes) whether to end. Returns why it did not come to
+  /// its end; nothing if it did. Throws what `expand` throws.
+  template <class Expand, class Limit>
+  std::optional<StopReason> follow(Workers& workers, const Expand& expand, const Limit& limit) {
+    constexpr std::size_t at_once = 4096;
+    constexpr std::size_t a_piece = 32;
+    while (graph_.size() < size()) {
+      constexpr std::size_t state_bytes = 2 * sizeof(State) + 64;  // with what analyses need
+      if (const auto stop = limit(size(), graph_.bytes() + size() * state_bytes)) return stop;
+      const std::size_t first = graph_.size();
+      std::vector<Expansion> all(std::min(at_once, size() - first));
+      workers.for_each_index((all.size() + a_piece - 1) / a_piece, all.size() > 256, [&](auto p) {
+        for (std::size_t k = p * a_piece; k < std::min(all.size(), (p + 1) * a_piece); ++k) {
+          all[k].known_ = &states_;
+          expand(static_cast<Node>(first + k), all[k]);
+        }
+      });
+      for (Expansion& one : all) take(one);
+    }
+    graph_.close();
+    return std::nullopt;
+  }
+
+ private:
+  Node number_of(const State& state, Node from, std::uint32_t depth) {
+    const auto [number, is_new] = states_.insert(state);
+    if (is_new) {
+      from_.push_back(from);
+      depth_.push_back(depth);
+    }
+    return number;
+  }
+  void take(Expansion& found) {
+    const auto from = static_cast<Node>(graph_.size());
+    auto next = found.new_.begin();
+    for (StepGraph::Step& step : found.steps_) {
+      if (step.to == StateIndex<State>::none) step.to = number_of(*next++, from, depth_[from] + 1);
+    }
+    for (const State& one : found.reached_) number_of(one, from, depth_[from] + 1);
+    has_goal_.push_back(found.has_goal);
+    is_at_bound_.push_back(found.is_at_bound);
+    graph_.add(std::move(found.steps_), std::move(found.ready));
+  }
+
+  StateIndex<State> states_;
+};
+
+}  // namespace scrutineer

@@ -1,0 +1,74 @@
+// How a cluster may go on under some assumptions, as two graphs. The first has all that can be
+// reached while nodes and links fail. From its states the second goes on without faults and
+// repairs: there it is *calm*. `settle.cpp` looks for loops in the second one.
+//
+// In a calm graph a step is marked if it begins a new term. Where nothing is left to chance, a step
+// that does nothing and has no task says that the cluster may stay as it is.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "explorer/graph/grown_graph.h"
+#include "traces/progress/futures.h"
+
+namespace scrutineer::served {
+
+/// One thread at a time. It refers to what it is asked.
+class Course {
+ public:
+  using Node = StepGraph::Node;
+  /// Where faults may end.
+  struct Begin {
+    Node troubled = 0;
+    Node calm = 0;
+    ServerId chosen = no_server;  // whose timer alone fires from then on
+  };
+
+  Course() = default;
+  Course(const Course&) = delete;
+  Course& operator=(const Course&) = delete;
+  virtual ~Course() = default;
+
+  /// Finds both graphs. Returns why it did not come to its end; nothing if it did. Throws
+  /// SettingError if the rules or the goal name a term.
+  virtual std::optional<StopReason> find(Workers& workers, const Effort& effort) = 0;
+
+  [[nodiscard]] virtual const FoundGraph& troubled() const = 0;
+  [[nodiscard]] virtual const FoundGraph& calm() const = 0;
+  /// In the order of the first graph; without those where nobody could be elected.
+  [[nodiscard]] const std::vector<Begin>& begins() const { return begins_; }
+  [[nodiscard]] std::uint64_t without_majority() const { return without_majority_; }
+  /// See `explorer/graph/fair_loops.h`.
+  [[nodiscard]] virtual bool ages(StepGraph::Task) const { return false; }
+  /// The types of messages that nobody takes where the bound on terms ends the way.
+  [[nodiscard]] virtual std::vector<std::string> untaken() const { return {}; }
+
+  // ---- with real terms, and with what does not matter; false if a trace has no room for the terms
+
+  /// A shortest way to there, for an empty path.
+  virtual bool go_to(const Begin& begin, Path<Model>& path) const = 0;
+  /// A step of the calm graph, from the state that stands for the end of the path.
+  virtual bool take(const StepGraph::Step& step, Path<Model>& path) const = 0;
+
+ protected:
+  std::vector<Begin> begins_;
+  std::uint64_t without_majority_ = 0;
+};
+
+/// Where messages are faster than timers, and where they take any time.
+[[nodiscard]] std::unique_ptr<Course> fast_course(const Asked& asked);
+[[nodiscard]] std::unique_ptr<Course> free_course(const Asked& asked);
+
+/// Tasks: what a server does by itself, whatever with; then deliveries.
+[[nodiscard]] inline StepGraph::Task task_of(const Action& input) {
+  return static_cast<StepGraph::Task>(input.kind * (servers_max + 1) + at(input.server));
+}
+inline constexpr StepGraph::Task first_delivery_task = 4096;
+/// Where messages are fast: to deliver all that is in flight, which no single step does.
+inline constexpr StepGraph::Task deliver_all = first_delivery_task - 1;
+
+}  // namespace scrutineer::served

@@ -1,0 +1,174 @@
+// The course of a cluster whose messages are faster than its timers (`model/kit/orderly.h`).
+//
+// It runs on readable states and on the judge's rules: with fast messages there are few. Faults may
+// end in each state in which nothing is in flight, or something for ever.
+#include <set>
+
+#include "model/kit/orderly.h"
+#include "traces/progress/course.h"
+#include "traces/progress/demands.h"
+
+namespace scrutineer::served {
+namespace {
+
+using kit::Weather;
+
+class FastCourse final : public Course {
+ public:
+  explicit FastCourse(const Asked& asked)
+      : machine_(*asked.settings.machine),
+        rules_(machine_, asked.terms),
+        demands_(machine_, asked.question),
+        goal_(goal_of(asked.settings, asked.question)),
+        may_stay_(!asked.question.assumes(Assumption::chance)) {}
+
+  std::optional<StopReason> find(Workers& workers, const Effort& effort) override {
+    const auto follow = [&](Graph& states, Weather weather) {
+      return states.follow(
+          workers, [&](Node k, Graph::Expansion& found) { expand(states, k, weather, found); },
+          [&](std::size_t count, std::size_t bytes) { return effort(count, bytes); });
+    };
+    troubled_.add(rules_.plain(machine_.initial(), Weather::troubled));
+    if (const auto stop = follow(troubled_, Weather::troubled)) return stop;
+    require_comparisons_only();
+    const std::vector<bool> may_end = may_become_quiet();
+    for (Node k = 0; k < troubled_.size(); ++k) {
+      if (!is_quiet(troubled_, k) && may_end[k]) continue;
+      if (!demands_.may_stay_calm(troubled_.state(k))) continue;
+      const State plain = rules_.plain(troubled_.state(k), Weather::calm);
+      if (has_majority(machine_, plain)) {
+        begins_.push_back({k, calm_.add(plain)});
+      } else {
+        ++without_majority_;
+      }
+    }
+    return follow(calm_, Weather::calm);
+  }
+
+  [[nodiscard]] const FoundGraph& troubled() const override { return troubled_; }
+  [[nodiscard]] const FoundGraph& calm() const override { return calm_; }
+
+  [[nodiscard]] std::vector<std::string> untaken() const override {
+    const kit::Protocol& protocol = machine_.protocol();
+    std::set<std::string_view> types;
+    for (Node k = 0; k < calm_.size(); ++k) {
+      if (!calm_.is_at_bound()[k] || !is_quiet(calm_, k)) continue;
+      for (const kit::Value message : calm_.state(k).messages) {
+        types.insert(protocol.types()[protocol.envelope(message).type]);
+      }
+    }
+    return {types.begin(), types.end()};
+  }
+
+  bool go_to(const Begin& begin, Path<Model>& path) const override {
+    const std::vector<Node> way = troubled_.way_to(begin.troubled);
+    return std::all_of(way.begin() + 1, way.end(), [&](Node to) {
+      return take(troubled_.state(to), Weather::troubled, StepGraph::no_task, path);
+    });
+  }
+  bool take(const StepGraph::Step& step, Path<Model>& path) const override {
+    return take(calm_.state(step.to), Weather::calm, step.task, path);
+  }
+
+ private:
+  using Graph = GrownGraph<State>;
+
+  [[nodiscard]] static bool is_quiet(const Graph& states, Node k) {
+    const auto ready = states.graph().ready(k);
+    return ready.empty() || ready.back().task != deliver_all;
+  }
+
+  // In trouble, the steps that are faults and repairs are marked.
+  void expand(const Graph& states, Node k, Weather weather, Graph::Expansion& found) const {
+    const State& state = states.state(k);
+    const int term = rules_.latest_term(state, weather);
+    std::vector<StepGraph::Task> withheld;
+    const auto note = [&](const Action& action, const State& next) {
+      const bool is_input = machine_.kinds().is_input(action.kind);
+      const StepGraph::Task task = is_input ? task_of(action) : StepGraph::no_task;
+      const State plain = rules_.plain(next, weather);
+      if (rules_.is_beyond(plain, weather)) {
+        withheld.push_back(task);
+        return;
+      }
+      const bool is_marked = weather == Weather::calm ? rules_.latest_term(next, weather) > term
+                                                      : machine_.kinds().is_fault(action.kind);
+      found.step(plain, {.is_marked = is_marked, .task = task});
+    };
+    std::vector<kit::Orderly::Ready> ready;
+    const bool is_quiet = rules_.for_each_step(state, weather, note, &ready);
+    found.is_at_bound = !withheld.empty();
+    if (!is_quiet) found.ready.push_back({deliver_all});
+    if (weather == Weather::troubled) return;
+    found.has_goal = goal_.holds(state);
+    if (is_quiet && may_stay_) found.step(state);
+    for (const auto& [input, node] : ready) {
+      if (!demands_.is_demanded(input, state.node[at(input.server)], node)) continue;
+      const StepGraph::Task task = task_of(input);
+      found.ready.push_back({task, std::count(withheld.begin(), withheld.end(), task) > 0});
+    }
+  }
+
+  // Of each state, whether all that is in flight may be delivered without anything new.
+  [[nodiscard]] std::vector<bool> may_become_quiet() const {
+    StepGraph deliveries;
+    std::vector<bool> quiet;
+    for (Node k = 0; k < troubled_.size(); ++k) {
+      const auto steps = troubled_.graph().steps(k);
+      std::vector<StepGraph::Step> own(steps.begin(), steps.end());
+      std::erase_if(own, [](const StepGraph::Step& step) { return step.is_marked; });
+      quiet.push_back(is_quiet(troubled_, k));
+      deliveries.add(quiet.back() ? std::vector<StepGraph::Step>{} : std::move(own));
+    }
+    deliveries.close();
+    return deliveries.leading_to(quiet);
+  }
+
+  // One term is as good as another if rules and goal only compare them. (The first states have
+  // all sorts of them.)
+  void require_comparisons_only() const {
+    constexpr Node states_looked_at = 500;
+    const auto next_of = [&](const State& state) {
+      std::vector<State> next;
+      rules_.for_each_step(state, Weather::troubled, [&](const Action&, const State& one) {
+        next.push_back(rules_.plain(one, Weather::troubled));
+      });
+      std::sort(next.begin(), next.end());
+      return next;
+    };
+    for (Node k = 0; k < troubled_.size() && k < states_looked_at; ++k) {
+      const State& state = troubled_.state(k);
+      const auto later = rules_.one_term_later(state, Weather::troubled);
+      if (!later) continue;
+      if (goal_.holds(state) != goal_.holds(*later) || next_of(state) != next_of(*later)) {
+        refuse_named_term();
+      }
+    }
+  }
+
+  bool take(const State& to, Weather weather, StepGraph::Task task, Path<Model>& path) const {
+    const std::size_t length = path.steps.size();
+    machine_.for_each_step(State(end_of(path)), [&](const Action& action, State next) {
+      const bool is_found = path.steps.size() > length;
+      if (is_found || (weather == Weather::calm && machine_.kinds().is_fault(action.kind))) return;
+      if (task != StepGraph::no_task && task_of(action) != task) return;
+      if (rules_.plain(next, weather) == to) path.steps.emplace_back(action, std::move(next));
+    });
+    return path.steps.size() > length;
+  }
+
+  const kit::Machine& machine_;
+  kit::Orderly rules_;
+  Demands demands_;
+  Property<kit::Cluster> goal_;
+  bool may_stay_;
+  Graph troubled_, calm_;
+};
+
+}  // namespace
+
+std::unique_ptr<Course> fast_course(const Asked& asked) {
+  return std::make_unique<FastCourse>(asked);
+}
+
+}  // namespace scrutineer::served
