@@ -52,6 +52,10 @@ Fairness Fairness::named(std::string_view names) {
     throw UnknownFairness(
         "chance lets everything happen that stays possible; accepted with it: restart, mutual");
   }
+  if (all.has(quiet) && !all.has(delivery)) {
+    throw UnknownFairness(
+        "quiet waits for messages, which then have to arrive; accepted: with delivery");
+  }
   if (all.has(fast) && all.has(alone)) {
     throw UnknownFairness(
         "alone and quiet are about messages that take any time; accepted: without fast and chance");

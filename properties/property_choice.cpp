@@ -46,12 +46,28 @@ FutureQuestion with_goal(std::span<const PropertyText> known, Questions question
                   question.goal, did_you_mean(question.goal, goals), fmt::join(goals, ", ")));
 }
 
+// The question with that bound; nothing if it is none. `name`: all that was asked.
+std::optional<FutureQuestion> read_bound_of(std::string_view name, FutureQuestion question,
+                                            std::string_view bound) {
+  try {
+    return question.read_bound(bound) ? std::optional(std::move(question)) : std::nullopt;
+  } catch (const UnknownFairness& error) {
+    throw UnknownProperty(fmt::format("'{}': {}", name, error.what()));
+  }
+}
+
 // What a name asks of the future; nothing if it does not. `settle --property leader_stays` has the
 // name of a question where others have a goal.
 std::optional<FutureQuestion> question_of(std::span<const PropertyText> known, Questions questions,
                                           const std::string& name) {
   const std::optional<FutureQuestion> typed = future_question(name);
   std::optional<FutureQuestion> named = named_question(questions, typed ? typed->goal : name);
+  if (!typed && !named &&
+      (name.starts_with("settles if ") || name.starts_with("again and again if "))) {
+    // It says which assumption is none.
+    (void)read_bound_of(name, FutureQuestion{FutureKind::settles, ""},
+                        name.substr(0, name.find(": ")).substr(name.find(" if ")));
+  }
   if (!typed) return named;
   if (!named) return with_goal(known, questions, *typed);
   const FutureKind usual = named->is_of_end() ? FutureKind::settles : FutureKind::possible;
@@ -74,11 +90,8 @@ std::optional<FutureQuestion> named_question(Questions questions, std::string_vi
     question->called = one.name;
     question->meaning = one.sentence;
     question->usual_bound = question->bound_text();
-    try {
-      if (question->read_bound(name.substr(one.name.size()))) return question;
-    } catch (const UnknownFairness& error) {
-      throw UnknownProperty(fmt::format("'{}': {}", name, error.what()));
-    }
+    question = read_bound_of(name, *std::move(question), name.substr(one.name.size()));
+    if (question) return question;
   }
   return std::nullopt;
 }

@@ -74,13 +74,15 @@ std::string future_text(const One& one) {
     text += fmt::format("; the way takes at most {}", steps_text(future.steps_at_most));
   }
   if (future.at_bound > 0) {
-    text += fmt::format("; in {} a bound withholds the answer", count_text(future.at_bound));
+    text +=
+        fmt::format("; in {} of them a bound withholds the answer", count_text(future.at_bound));
   }
   if (!future.first_open.empty()) {
     text += fmt::format(", first after {}", fmt::join(future.first_open, ", "));
   }
   if (future.without_majority > 0) {
-    text += fmt::format("; in {} nobody has a majority", count_text(future.without_majority));
+    text +=
+        fmt::format("; in {} of them nobody has a majority", count_text(future.without_majority));
   }
   return text;
 }
@@ -214,13 +216,20 @@ std::string future_bounds(const ReportSubject& subject, const ToldOutcome& outco
   const std::string constraint = subject.protocol->constraint();
   if (!constraint.empty()) parts.push_back(constraint);
   if (future.span > 0) {
-    const std::string distance = fmt::format(", while no server is {} behind another", future.span);
+    const std::string last = fmt::format("max_term {}", future.span);
+    if (const std::size_t at = parts[0].find(last); at != std::string::npos) {
+      parts[0].replace(at, last.size(), fmt::format("max_lag {}", future.span - 1));
+    }
+    const std::string distance =
+        fmt::format(", while no server{} is more than max_lag behind",
+                    future.question.assumes(Assumption::fast) ? " or message" : "");
     parts.push_back("any number of terms" + (future.is_cut ? distance : ""));
   }
   if (future.question.is_of_end()) {
     parts.push_back(future.question.fairness.sentences());
     if (settings["max_crashes"] + settings["max_cuts"] > 0) {
-      parts.emplace_back("who is down or unheard in the end counts as down, and as new");
+      parts.emplace_back(
+          "who is down or unheard in the end counts as down, with the state that it began in");
     }
   } else {
     parts.push_back(fmt::format("max_losses {}", settings["max_losses"]));

@@ -148,7 +148,8 @@ void read_sequel(const JsonPlace& place, TraceFileOf<Model>& trace) {
     if (trace.property != no_property) place.reject("none beside a property");
     trace.sequel =
         read_sequel(place, trace.path.steps.size(), values_of(trace.settings)["servers"]);
-    if (!is_answerable(trace)) place.member("question").reject("one with a reachable property");
+    if (!is_answerable(trace))
+      place.member("question").reject("that which the name stands for, of a reachable property");
   } else {
     place.reject("none; this model has no questions about progress");
   }

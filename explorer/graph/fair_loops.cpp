@@ -18,7 +18,9 @@ constexpr Task seeking = StepGraph::no_task;
 // What a loop through this state still has to do.
 std::vector<Task> demands_in(const LoopQuestion& asked, Node state) {
   std::vector<Task> all = {seeking};
-  for (const StepGraph::Ready& one : asked.graph.ready(state)) all.push_back(one.task);
+  for (const StepGraph::Ready& one : asked.graph.ready(state)) {
+    if (one.task >= asked.first_demanded) all.push_back(one.task);
+  }
   return all;
 }
 

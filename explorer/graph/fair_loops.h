@@ -25,7 +25,8 @@ struct LoopQuestion {
   const std::vector<StepGraph::Node>& components;  // see components.h; no loop leaves its own
   const std::vector<bool>& sought;                 // a loop passes one of these, or a marked step
   std::function<bool(StepGraph::Task)> ages = nullptr;
-  bool demands_withheld = true;  // else a task that a bound withholds is not ready
+  StepGraph::Task first_demanded = 0;  // tasks before it may wait for ever
+  bool demands_withheld = true;        // else a task that a bound withholds is not ready
 };
 
 /// Of each state, whether it is on a fair loop that passes what is sought.

@@ -2,7 +2,7 @@
 //
 // Idea: workers expand slabs of the frontier, each into a list of candidates of its own. The store
 // then takes the lists in the order of the slabs (`store/record_store.h`), and the properties look
-// at the states that were new.
+// at the states that were new. Where a model allows it, a slab is expanded in passes (`passes.h`).
 //
 // What it gives:
 //   - no locks and no atomic operations on states;

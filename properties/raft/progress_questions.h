@@ -29,7 +29,7 @@ inline constexpr std::array<NamedQuestion, 7> progress_questions = {{
      "once nothing fails any more, a leader whose requests are refused with a later term ceases to "
      "lead",
      "Raft paper, section 5.1"},
-    {despite_partial_partition, "settles if chance and mutual: leader_followed",
+    {despite_partial_partition, "settles if fast and chance and mutual: leader_followed",
      "somebody is elected and leads for good, though some servers cannot hear each other",
      "Cloudflare's incident of 2 November 2020"},
 }};

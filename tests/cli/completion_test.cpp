@@ -37,8 +37,9 @@ TEST_CASE("completion: bash offers commands, options, their values and files") {
   CHECK(offered("scrutineer check split") == Words{"split-brain"});
   CHECK(offered("scrutineer check --property leader") ==
         Words{"leader_has_quorum", "leader_elected", "leader_followed", "leader_completeness",
-              "leader_append_only", "leader_possible", "leader_possible_now", "leader_stays",
-              "leader_eventually", "leader_despite_partial_partition"});
+              "leader_append_only", "leader_possible", "leader_possible_now",
+              "leader_possible_soon", "leader_stays", "leader_eventually",
+              "leader_despite_partial_partition"});
   CHECK(offered("scrutineer check --set guards.keep") ==
         Words{"guards.keep_vote_within_term=", "guards.keep_vote_after_candidacy=",
               "guards.keep_vote_on_step_down="});

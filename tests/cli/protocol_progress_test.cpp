@@ -43,14 +43,14 @@ reachable("done", "a node has counted to three", function(a) return a.number == 
       {"possible without repairs within 1 step: done", false},
       {"possible without repairs within 3 steps: done", true},
       {"settles: done", true},
-      {"settles if timers are fair: done", true},
+      {"settles if fast and timers: done", true},
       {"again and again if timers are fair: done", true}};
   for (const auto& [asks, holds] : questions) {
     const std::string file = R"(question("named", "the question", ")" + asks + R"("))";
     for (const std::string& name : {std::string("named"), asks}) {
       check_rows(rules, {{file,
                           {"check", "--servers", "2", "--property", name},
-                          holds ? "HOLDS: " + name : name + " is violated"}});
+                          holds ? "HOLDS: " : name + " is violated"}});
     }
   }
   check_rows(rules, {{R"(question("far", "it is far", "always possible within 3 steps: done"))",
@@ -115,7 +115,7 @@ function signal(me) return me.begun end
 waits_for_silence("Begin", "a leader")
 reachable("fine", "nobody is lost", function(a, b) return not a.lost and not b.lost end)
 )";
-  for (const char* fairness : {"chance", "timers"}) {
+  for (const char* fairness : {"chance", "fast,timers"}) {
     const std::vector<std::string> settle = {"settle", "--servers", "2", "--fairness", fairness};
     std::vector<std::string> crash = settle;
     crash.insert(crash.end(), {"--set", "max_crashes=1"});

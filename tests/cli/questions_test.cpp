@@ -238,8 +238,8 @@ TEST_CASE("questions: possible and settle ask whether what a settings file seeks
 
   const std::string one = file("one.toml", close + led);
   CHECK(has(verdict("possible " + one).out, "HOLDS: always possible: led\n"));
-  CHECK(has(verdict("settle " + one).out, ": settles: led"));
-  CHECK(has(verdict("check " + one + " --property settles").out, ": settles: led"));
+  CHECK(has(verdict("settle " + one).out, "chance: led"));
+  CHECK(has(verdict("check " + one + " --property settles").out, "chance: led"));
   CHECK(has(verdict("possible " + one + " --property leader_elected").out, ": leader_elected"));
   CHECK(verdict("possible " + file("never.toml", never)).exit_status == 2);  // in no term so far
   const std::string named =

@@ -182,7 +182,8 @@ TEST_CASE("cli: what is no trace is told in one line, exit 65") {
       "no_false_term_alarm, lease_exclusive, no_stale_write, repair_keeps_newest, alarm_catches, "
       "log_matching, "
       "leader_completeness, state_machine_safety, committed_stays, leader_append_only, "
-      "entry_decided, leader_possible, leader_possible_now, leader_stays, leader_eventually, "
+      "entry_decided, leader_possible, leader_possible_now, leader_possible_soon, leader_stays, "
+      "leader_eventually, "
       "stale_leader_goes, leader_despite_partial_partition, none");
   CHECK(run_inside({"replay"}).exit_status == 64);
   CHECK(run_inside({"replay", cut, cut}).exit_status == 64);

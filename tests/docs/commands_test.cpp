@@ -9,7 +9,6 @@
 
 #include "tests/docs/markdown.h"
 #include "tests/run_program.h"
-#include "tests/sanitized.h"
 
 namespace scrutineer::test {
 namespace {

@@ -6,6 +6,7 @@
 // that does nothing and has no task says that the cluster may stay as it is.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -42,6 +43,8 @@ class Course {
   /// In the order of the first graph; without those where nobody could be elected.
   [[nodiscard]] const std::vector<Begin>& begins() const { return begins_; }
   [[nodiscard]] std::uint64_t without_majority() const { return without_majority_; }
+  /// Whether a step was withheld where no node lags too far: see `lags_less`.
+  [[nodiscard]] bool is_held_back() const { return is_held_back_; }
   /// See `explorer/graph/fair_loops.h`.
   [[nodiscard]] virtual bool ages(StepGraph::Task) const { return false; }
   /// The types of messages that nobody takes where the bound on terms ends the way.
@@ -57,18 +60,29 @@ class Course {
  protected:
   std::vector<Begin> begins_;
   std::uint64_t without_majority_ = 0;
+  mutable std::atomic<bool> is_held_back_{false};
 };
 
 /// Where messages are faster than timers, and where they take any time.
 [[nodiscard]] std::unique_ptr<Course> fast_course(const Asked& asked);
 [[nodiscard]] std::unique_ptr<Course> free_course(const Asked& asked);
 
-/// Tasks: what a server does by itself, whatever with; then deliveries.
+/// Tasks: what a server does by itself, and about whom; then deliveries.
 [[nodiscard]] inline StepGraph::Task task_of(const Action& input) {
-  return static_cast<StepGraph::Task>(input.kind * (servers_max + 1) + at(input.server));
+  constexpr std::size_t ids = servers_max + 1;
+  return static_cast<StepGraph::Task>((input.kind * ids + at(input.server)) * ids + at(input.peer));
 }
-inline constexpr StepGraph::Task first_delivery_task = 4096;
-/// Where messages are fast: to deliver all that is in flight, which no single step does.
-inline constexpr StepGraph::Task deliver_all = first_delivery_task - 1;
+inline constexpr StepGraph::Task first_delivery_task = 32768;
+/// Throws SettingError if there are too many messages.
+[[nodiscard]] inline StepGraph::Task delivery_task(std::size_t message) {
+  if (message + first_delivery_task >= StepGraph::no_task) {
+    throw SettingError("", "there are too many messages for a loop; accepted: lower bounds");
+  }
+  return static_cast<StepGraph::Task>(first_delivery_task + message);
+}
+/// Whether no delivery is demanded in a state: with fast messages, that none is possible.
+[[nodiscard]] inline bool is_at_rest(const StepGraph& graph, StepGraph::Node k) {
+  return graph.ready(k).empty() || graph.ready(k).back().task < first_delivery_task;
+}
 
 }  // namespace scrutineer::served

@@ -1,7 +1,9 @@
 // The course of a cluster whose messages are faster than its timers (`model/kit/orderly.h`).
 //
 // It runs on readable states and on the judge's rules: with fast messages there are few. Faults may
-// end in each state in which nothing is in flight, or something for ever.
+// end in any state. Where chance decides, those are enough in which nothing is in flight, or
+// something for ever.
+#include <map>
 #include <set>
 
 #include "model/kit/orderly.h"
@@ -23,17 +25,17 @@ class FastCourse final : public Course {
         may_stay_(!asked.question.assumes(Assumption::chance)) {}
 
   std::optional<StopReason> find(Workers& workers, const Effort& effort) override {
-    const auto follow = [&](Graph& states, Weather weather) {
+    const auto follow = [&](Graph& states, Weather weather, Workers& threads) {
       return states.follow(
-          workers, [&](Node k, Graph::Expansion& found) { expand(states, k, weather, found); },
-          [&](std::size_t count, std::size_t bytes) { return effort(count, bytes); });
+          threads, [&](Node k, Graph::Expansion& found) { expand(states, k, weather, found); },
+          effort);
     };
     troubled_.add(rules_.plain(machine_.initial(), Weather::troubled));
-    if (const auto stop = follow(troubled_, Weather::troubled)) return stop;
+    if (const auto stop = follow(troubled_, Weather::troubled, workers)) return stop;
     require_comparisons_only();
     const std::vector<bool> may_end = may_become_quiet();
     for (Node k = 0; k < troubled_.size(); ++k) {
-      if (!is_quiet(troubled_, k) && may_end[k]) continue;
+      if (!may_stay_ && !is_at_rest(troubled_.graph(), k) && may_end[k]) continue;
       if (!demands_.may_stay_calm(troubled_.state(k))) continue;
       const State plain = rules_.plain(troubled_.state(k), Weather::calm);
       if (has_majority(machine_, plain)) {
@@ -42,17 +44,25 @@ class FastCourse final : public Course {
         ++without_majority_;
       }
     }
-    return follow(calm_, Weather::calm);
+    Workers alone(1);  // messages get their numbers as they are met
+    return follow(calm_, Weather::calm, alone);
   }
 
   [[nodiscard]] const FoundGraph& troubled() const override { return troubled_; }
   [[nodiscard]] const FoundGraph& calm() const override { return calm_; }
 
+  [[nodiscard]] bool ages(StepGraph::Task task) const override {
+    if (task < first_delivery_task) return false;
+    const kit::Protocol& rules = machine_.protocol();
+    const kit::Value message = messages_[task - first_delivery_task];
+    return terms_in(rules.message_fields(), message, {}, rules.envelope(message).type).greatest > 0;
+  }
+
   [[nodiscard]] std::vector<std::string> untaken() const override {
     const kit::Protocol& protocol = machine_.protocol();
     std::set<std::string_view> types;
     for (Node k = 0; k < calm_.size(); ++k) {
-      if (!calm_.is_at_bound()[k] || !is_quiet(calm_, k)) continue;
+      if (!calm_.is_at_bound()[k] || !is_at_rest(calm_.graph(), k)) continue;
       for (const kit::Value message : calm_.state(k).messages) {
         types.insert(protocol.types()[protocol.envelope(message).type]);
       }
@@ -73,32 +83,53 @@ class FastCourse final : public Course {
  private:
   using Graph = GrownGraph<State>;
 
-  [[nodiscard]] static bool is_quiet(const Graph& states, Node k) {
-    const auto ready = states.graph().ready(k);
-    return ready.empty() || ready.back().task != deliver_all;
+  // In trouble, all deliveries are one task.
+  StepGraph::Task number_of(const Action& action, Weather weather) {
+    if (machine_.kinds().is_fault(action.kind)) return StepGraph::no_task;
+    if (machine_.kinds().is_input(action.kind)) return task_of(action);
+    if (weather == Weather::troubled) return first_delivery_task;
+    const auto [place, is_new] =
+        numbers_.try_emplace(action.message, delivery_task(messages_.size()));
+    if (is_new) messages_.push_back(action.message);
+    return place->second;
+  }
+
+  // That a message lags is as if a node did.
+  [[nodiscard]] bool is_beyond(const State& plain, Weather weather) const {
+    if (!rules_.is_beyond(plain, weather)) return false;
+    State nodes = plain;
+    nodes.messages.clear();
+    const ServerSet parts = weather == Weather::calm ? rules_.heard(plain) : ServerSet::all();
+    if (rules_.is_beyond(rules_.plain(nodes, weather), weather) &&
+        lags_less(machine_.protocol(), plain, parts, rules_.terms())) {
+      is_held_back_ = true;
+    }
+    return true;
   }
 
   // In trouble, the steps that are faults and repairs are marked.
-  void expand(const Graph& states, Node k, Weather weather, Graph::Expansion& found) const {
+  void expand(const Graph& states, Node k, Weather weather, Graph::Expansion& found) {
     const State& state = states.state(k);
     const int term = rules_.latest_term(state, weather);
     std::vector<StepGraph::Task> withheld;
     const auto note = [&](const Action& action, const State& next) {
-      const bool is_input = machine_.kinds().is_input(action.kind);
-      const StepGraph::Task task = is_input ? task_of(action) : StepGraph::no_task;
+      const StepGraph::Task task = number_of(action, weather);
       const State plain = rules_.plain(next, weather);
-      if (rules_.is_beyond(plain, weather)) {
+      const bool is_withheld = is_beyond(plain, weather);
+      if (task >= first_delivery_task && task != StepGraph::no_task)
+        found.ready.push_back({task, is_withheld});
+      if (is_withheld) {
         withheld.push_back(task);
         return;
       }
-      const bool is_marked = weather == Weather::calm ? rules_.latest_term(next, weather) > term
-                                                      : machine_.kinds().is_fault(action.kind);
-      found.step(plain, {.is_marked = is_marked, .task = task});
+      const int next_term = rules_.latest_term(next, weather);
+      const bool is_marked =
+          weather == Weather::calm ? next_term > term : machine_.kinds().is_fault(action.kind);
+      found.step(plain, {0, is_marked, rules_.latest_term(plain, weather) < next_term, task});
     };
     std::vector<kit::Orderly::Ready> ready;
     const bool is_quiet = rules_.for_each_step(state, weather, note, &ready);
     found.is_at_bound = !withheld.empty();
-    if (!is_quiet) found.ready.push_back({deliver_all});
     if (weather == Weather::troubled) return;
     found.has_goal = goal_.holds(state);
     if (is_quiet && may_stay_) found.step(state);
@@ -117,7 +148,7 @@ class FastCourse final : public Course {
       const auto steps = troubled_.graph().steps(k);
       std::vector<StepGraph::Step> own(steps.begin(), steps.end());
       std::erase_if(own, [](const StepGraph::Step& step) { return step.is_marked; });
-      quiet.push_back(is_quiet(troubled_, k));
+      quiet.push_back(is_at_rest(troubled_.graph(), k));
       deliveries.add(quiet.back() ? std::vector<StepGraph::Step>{} : std::move(own));
     }
     deliveries.close();
@@ -151,7 +182,7 @@ class FastCourse final : public Course {
     machine_.for_each_step(State(end_of(path)), [&](const Action& action, State next) {
       const bool is_found = path.steps.size() > length;
       if (is_found || (weather == Weather::calm && machine_.kinds().is_fault(action.kind))) return;
-      if (task != StepGraph::no_task && task_of(action) != task) return;
+      if (task < first_delivery_task && task_of(action) != task) return;
       if (rules_.plain(next, weather) == to) path.steps.emplace_back(action, std::move(next));
     });
     return path.steps.size() > length;
@@ -163,6 +194,8 @@ class FastCourse final : public Course {
   Property<kit::Cluster> goal_;
   bool may_stay_;
   Graph troubled_, calm_;
+  std::map<kit::Value, StepGraph::Task> numbers_;  // of messages
+  std::vector<kit::Value> messages_;
 };
 
 }  // namespace

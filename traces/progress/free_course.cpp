@@ -23,6 +23,7 @@ namespace scrutineer::served {
 namespace {
 
 std::shared_ptr<const kit::Tables> relative_tables(const Settings& settings) {
+  kit::require_copies(*settings.machine);
   kit::Bounds bounds = settings.machine->bounds();
   bounds.has_relative_terms = true;
   try {
@@ -136,13 +137,20 @@ class FreeCourse final : public Course {
     return static_cast<ServerId>(state.back() >> chosen_shift);
   }
 
+  [[nodiscard]] bool is_beyond(const Packed& state, ServerSet parts, int span) const {
+    if (!terms_.is_beyond(state, parts, span)) return false;
+    if (lags_less(machine_.protocol(), kit::unpack_cluster(*tables_, state), parts, span))
+      is_held_back_ = true;
+    return true;
+  }
+
   void expand_troubled(Node k, Graph::Expansion& found) const {
     const Packed& state = troubled_.state(k);
     auto note = [&](const kit::PackedAction&, Packed next) {
       terms_.forget_history(next);
       if (next == state) return;
       terms_.lower(next, ServerSet::all());
-      if (terms_.is_beyond(next, ServerSet::all(), span_)) {
+      if (is_beyond(next, ServerSet::all(), span_)) {
         found.is_at_bound = true;
         return;
       }
@@ -176,29 +184,13 @@ class FreeCourse final : public Course {
   // Who takes no part is as it began, but down if it is.
   [[nodiscard]] Packed packed(State state, ServerSet parts, const kit::Machine& from) const {
     const kit::Protocol& rules = from.protocol();
-    kit::TermRange terms{kit::terms_max + 1, 0};
-    for (ServerId i = 1; i <= rules.servers(); ++i) {
-      if (parts.contains(i)) terms = terms_in(rules.node_fields(), state.node[at(i)], terms);
-    }
-    for (const kit::Value one : state.messages) {
-      terms.least =
-          least_entry_term(rules.message_fields(), one, rules.envelope(one).type, terms.least);
-    }
-    const int by = terms.greatest == 0 ? 0 : std::max(terms.least - kit::least_relative_term, 0);
     ServerSet down;
     for (ServerId i = 1; i <= rules.servers(); ++i) {
-      kit::Value& node = state.node[at(i)];
-      if (!parts.contains(i) && !rules.is_up(node)) down.insert(i);
-      node = parts.contains(i) ? with_lower_terms(rules.node_fields(), node, by) : rules.initial(i);
+      if (parts.contains(i)) continue;
+      if (!rules.is_up(state.node[at(i)])) down.insert(i);
+      state.node[at(i)] = rules.initial(i);
     }
-    for (kit::Value& one : state.messages) {
-      one = aged(rules.message_fields(), one, rules.envelope(one).type, by);
-    }
-    if (kit::has_terms(rules)) {
-      state.records = {};
-      state.marks.clear();
-      state.seen = 0;
-    }
+    state = lowered(rules, std::move(state), parts);
     Packed words = space_.pack(moved(rules, std::move(state), machine_.protocol()));
     for (ServerId i = 1; i <= rules.servers(); ++i) {
       const kit::Effect& crash = tables_->of_crash(i)[0];
@@ -316,19 +308,13 @@ class FreeCourse final : public Course {
     found.step(state);
     for (const Found& one : steps) {
       if (has_to_wait && demands_.is_timeout(one.action)) continue;
-      const bool is_withheld = terms_.is_beyond(one.next, parts_in(state), calm_span_);
+      const bool is_withheld = is_beyond(one.next, parts_in(state), calm_span_);
       found.is_at_bound = found.is_at_bound || is_withheld;
       if (!is_withheld) found.step(one.next, one.step);
       if (one.is_demanded) found.ready.push_back({one.step.task, is_withheld});
     }
   }
 
-  [[nodiscard]] static StepGraph::Task delivery_task(std::size_t message) {
-    if (message + first_delivery_task >= StepGraph::no_task) {
-      throw SettingError("", "there are too many messages for a loop; accepted: lower bounds");
-    }
-    return static_cast<StepGraph::Task>(first_delivery_task + message);
-  }
   // A message may stand for others of its link.
   [[nodiscard]] bool is_on_link(const Action& delivery, StepGraph::Task task) const {
     const kit::Envelope real = real_.protocol().envelope(delivery.message);

@@ -1,6 +1,7 @@
 #include "traces/progress/futures.h"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -47,10 +48,9 @@ std::optional<StopReason> Effort::is_over() const {
 }
 
 std::optional<StopReason> Effort::operator()(std::size_t states, std::size_t bytes) const {
-  constexpr std::uint64_t usual_bytes_max = std::uint64_t{4} << 30U;
   const Limits& limits = options_.limits;
   if (limits.states_max && states > *limits.states_max) return StopReason::state_limit;
-  if (bytes > limits.memory_bytes_max.value_or(usual_bytes_max)) return StopReason::memory_limit;
+  if (limits.memory_bytes_max && bytes > *limits.memory_bytes_max) return StopReason::memory_limit;
   if (options_.on_progress && Clock::now() - told_ >= options_.progress_interval) {
     told_ = Clock::now();
     Progress progress;
@@ -67,10 +67,47 @@ Property<kit::Cluster> goal_of(const Settings& settings, const FutureQuestion& q
   return settings.services->cluster_property(settings, question.goal);
 }
 
+bool lags_less(const kit::Protocol& rules, const kit::Cluster& state, ServerSet parts, int span) {
+  kit::TermRange latest{kit::terms_max, 0};
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (!parts.contains(i)) continue;
+    const int own = terms_in(rules.node_fields(), state.node[at(i)], {0, 1}).greatest;
+    latest = {std::min(latest.least, own), std::max(latest.greatest, own)};
+  }
+  return latest.greatest - latest.least < span;
+}
+
+State lowered(const kit::Protocol& rules, State state, ServerSet parts) {
+  if (!kit::has_terms(rules)) return state;
+  kit::TermRange terms{kit::terms_max + 1, 0};
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (parts.contains(i)) terms = terms_in(rules.node_fields(), state.node[at(i)], terms);
+  }
+  for (const kit::Value one : state.messages) {
+    terms.least =
+        least_entry_term(rules.message_fields(), one, rules.envelope(one).type, terms.least);
+  }
+  state.records = {};
+  state.marks.clear();
+  state.seen = 0;
+  const int by = terms.least - kit::least_relative_term;
+  if (by <= 0 || terms.greatest == 0) return state;
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    kit::Value& node = state.node[at(i)];
+    if (parts.contains(i)) node = with_lower_terms(rules.node_fields(), node, by);
+  }
+  std::set<kit::Value> older;
+  for (const kit::Value one : state.messages) {
+    older.insert(aged(rules.message_fields(), one, rules.envelope(one).type, by));
+  }
+  state.messages.assign(older.begin(), older.end());
+  return state;
+}
+
 void refuse_named_term() {
   throw SettingError("",
-                     "the question is about any number of terms, and a rule or the goal names "
-                     "one; accepted: terms that are compared with each other");
+                     "the question is about any number of terms, and a rule or the goal names one, "
+                     "or goes back to it; accepted: terms that are compared with each other");
 }
 
 bool has_majority(const kit::Machine& machine, const State& state) {
@@ -140,10 +177,10 @@ ReductionPlan plan_future(const Settings& settings, const FutureQuestion& questi
 }
 
 // Its machine begins where the user wants it.
-Settings Services::for_future(const scrutineer::Settings& values, bool has_relative_terms) const {
+Settings Services::for_future(const scrutineer::Settings& values) const {
   Settings settings = configured(values);
   kit::Bounds bounds = settings.machine->bounds();
-  bounds.has_relative_terms = has_relative_terms;
+  bounds.has_relative_terms = kit::has_relative_terms(values);
   settings.machine = std::make_shared<const kit::Machine>(
       settings.rules, bounds, end_of(path_after(Model(settings), start_.actions)));
   return settings;
@@ -160,8 +197,10 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
     throw SettingError("terms", "terms is relative; accepted with a trace to start from: bounded");
   }
   if (is_lowered) require_span(terms);
-  const Settings settings = for_future(
-      kit::with_last_term(values, is_lowered ? kit::terms_for_span(terms) : terms), is_lowered);
+  scrutineer::Settings own =
+      kit::with_last_term(values, is_lowered ? kit::terms_for_span(terms) : terms);
+  if (is_lowered) assign_text(own, "terms", "relative");  // which a judge has to know
+  const Settings settings = for_future(own);
   require_askable(settings, question, is_relative);
   // A leader may need one term more; where the way has a bound, each step may begin a term.
   const auto widened = [&](const Settings& narrow) -> std::optional<Settings> {
@@ -174,11 +213,12 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
     } catch (const SettingError&) {
       return std::nullopt;  // no search has room for it
     }
-    return for_future(wide, false);
+    return for_future(wide);
   };
   Future found = find_traps({settings, question, options, reductions, terms}, visit, widened);
   if (is_relative) found.span = is_lowered ? terms : terms - kit::least_relative_term + 1;
   found.is_cut = is_relative;
+
   if (found.trace == nullptr || start_.actions.empty()) return found;
   std::vector<std::string> actions = start_.actions;
   actions.insert(actions.end(), found.trace->actions().begin(), found.trace->actions().end());

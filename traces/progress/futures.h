@@ -67,6 +67,17 @@ using Widened = std::function<std::optional<Settings>(const Settings&)>;
 /// The property that is to come about. REQUIRES: the protocol has it.
 [[nodiscard]] Property<kit::Cluster> goal_of(const Settings& settings,
                                              const FutureQuestion& question);
+/// Whether no node is `span` terms behind another, each taken by its latest term. A state may be
+/// beyond its tables all the same, where an entry, or a member that stays old, keeps terms from
+/// being lowered. Then nothing is proved of any number of terms, and this is what is said of it.
+[[nodiscard]] bool lags_less(const kit::Protocol& rules, const kit::Cluster& state, ServerSet parts,
+                             int span);
+inline constexpr std::string_view held_back_text =
+    "a node keeps a term that all have left behind, in an entry or in a member, so terms cannot be "
+    "lowered, and later ones were not searched";
+/// The state with terms as low as they can be, and without history: see `model/kit/term_shift.h`.
+/// Nodes that are no `parts` stay as they are.
+[[nodiscard]] State lowered(const kit::Protocol& rules, State state, ServerSet parts);
 /// For a goal that is true in some terms and not in the same state a term later.
 [[noreturn]] void refuse_named_term();
 

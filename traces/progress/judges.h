@@ -32,7 +32,7 @@ struct Objection {
 struct CalmFuture {
   std::uint64_t states = 0;
   bool is_whole = true;                    // else there are more than were looked at
-  bool is_at_bound = false;                // max_term withholds a step from one of them
+  bool is_at_bound = false;                // max_term or a full queue withholds a step from one
   std::optional<State> end;                // the nearest from which nothing follows
   std::optional<std::vector<Action>> way;  // to the goal; then the others say nothing
 };

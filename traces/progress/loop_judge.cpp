@@ -13,8 +13,10 @@
 
 #include <fmt/format.h>
 
+#include "explorer/graph/grown_graph.h"
 #include "model/kit/orderly.h"
 #include "model/kit/surroundings.h"
+#include "traces/progress/course.h"
 #include "traces/progress/demands.h"
 #include "traces/progress/futures.h"
 #include "traces/progress/judges.h"
@@ -51,8 +53,9 @@ class LoopJudge {
   }
 
   std::optional<Objection> run() {
-    for (const auto part : {&LoopJudge::of_calm, &LoopJudge::of_closing, &LoopJudge::of_goal,
-                            &LoopJudge::of_inputs, &LoopJudge::of_deliveries}) {
+    for (const auto part :
+         {&LoopJudge::of_calm, &LoopJudge::of_closing, &LoopJudge::of_goal, &LoopJudge::of_inputs,
+          &LoopJudge::of_deliveries, &LoopJudge::of_ways_out}) {
       if (auto objection = (this->*part)()) return objection;
     }
     return std::nullopt;
@@ -75,7 +78,8 @@ class LoopJudge {
     return {fmt::format("step {}, {}, {}", k + 1, describe(action(k), settings_), what)};
   }
   [[nodiscard]] Objection waits(const Action& one) const {
-    Objection objection{fmt::format("{} stays possible and never comes", describe(one, settings_))};
+    Objection objection{fmt::format("{} stays possible and never comes, which is not fair",
+                                    describe(one, settings_))};
     if (machine_.after(state(end_), one)) objection.way = {one};
     return objection;
   }
@@ -104,9 +108,9 @@ class LoopJudge {
     return one.node == other.node && one.service == other.service;
   }
 
-  // Whether nothing to the chosen server or from it is left to deliver. `is_lenient`: nothing that
-  // would change a node, itself or by its answers.
-  [[nodiscard]] bool is_undisturbed(std::size_t k, bool is_lenient) const {
+  // Whether nothing to the chosen server or from it is left to deliver: nothing that would change a
+  // node, itself or by its answers.
+  [[nodiscard]] bool is_undisturbed(std::size_t k) const {
     Messages known(state(k).messages.begin(), state(k).messages.end());
     for (std::vector<kit::Value> rest = state(k).messages; !rest.empty();) {
       const kit::Value message = rest.back();
@@ -119,9 +123,7 @@ class LoopJudge {
       if (!next) continue;
       if (!has_copies_ || !have_same_nodes(*next, state(k))) return false;
       for (const kit::Value sent : next->messages) {
-        if (!known.insert(sent).second) continue;
-        if (!is_lenient && matters(sent)) return false;
-        rest.push_back(sent);
+        if (known.insert(sent).second) rest.push_back(sent);
       }
     }
     return true;
@@ -140,8 +142,7 @@ class LoopJudge {
       const bool is_input = machine_.kinds().is_input(action(k).kind);
       const bool is_patient =
           question_.assumes(Assumption::quiet) && demands_.is_timeout(action(k));
-      if (is_fast_ ? is_input && k >= begin_ && !is_at_rest(k)
-                   : is_patient && !is_undisturbed(k, true)) {
+      if (is_fast_ ? is_input && k >= begin_ && !is_at_rest(k) : is_patient && !is_undisturbed(k)) {
         return at_step(k, "comes before a message that it has to wait for");
       }
     }
@@ -204,13 +205,16 @@ class LoopJudge {
       if (question_.kind == FutureKind::settles) continue;
       return Objection{fmt::format("{} is true after step {}", question_.goal, k)};
     }
-    if (with_goal <= last_point_ - begin_ || sequel_.terms_later > 0) return std::nullopt;
+    for (std::size_t k = begin_; k < end_; ++k) {
+      if (terms_between(settings_, state(k), state(k + 1)) > 0) return std::nullopt;
+    }
+    if (with_goal <= last_point_ - begin_) return std::nullopt;
     return Objection{fmt::format("{} stays true, and no new term begins", question_.goal)};
   }
 
-  // What has to happen in the end if it stays as possible as it is here; by kind and server.
-  std::map<std::pair<unsigned, ServerId>, Action> demanded_at(std::size_t k) {
-    std::map<std::pair<unsigned, ServerId>, Action> all;
+  // What has to happen in the end if it stays as possible as it is here; by its task.
+  std::map<StepGraph::Task, Action> demanded_at(std::size_t k) {
+    std::map<StepGraph::Task, Action> all;
     const State here = is_fast_ ? plain(k) : state(k);
     for (unsigned kind = 0; kind < machine_.kinds().count; ++kind) {
       if (!machine_.kinds().is_input(kind)) continue;
@@ -219,7 +223,7 @@ class LoopJudge {
         if ((i != no_server && !parts_.contains(i)) || !demands_.allows(input, sequel_.chosen))
           continue;
         if (question_.assumes(Assumption::quiet) && demands_.is_timeout(input) &&
-            !is_undisturbed(k, question_.assumes(Assumption::delivery))) {
+            !is_undisturbed(k)) {
           continue;
         }
         const auto next = machine_.after(here, input);
@@ -227,7 +231,7 @@ class LoopJudge {
         // (A trace has a last term, and a loop has none.)
         if (next ? demands_.is_demanded(input, node, next->node[at(i)])
                  : bound_.stops(here, input) && demands_.is_demanded(input, node, ~node)) {
-          all.try_emplace({kind, i}, input);
+          all.try_emplace(task_of(input), input);
         }
       }
     }
@@ -241,7 +245,7 @@ class LoopJudge {
       has_rest = has_rest || is_at_rest(k);
       const auto here = demanded_at(k);
       std::erase_if(waiting, [&](const auto& one) { return !here.contains(one.first); });
-      if (k < end_) waiting.erase({action(k).kind, action(k).server});
+      if (k < end_) waiting.erase(task_of(action(k)));
     }
     // Where messages never end, no timer's turn ever comes.
     return waiting.empty() || !has_rest ? Found() : waits(waiting.begin()->second);
@@ -249,9 +253,6 @@ class LoopJudge {
 
   Found of_deliveries() {
     if (!question_.assumes(Assumption::delivery)) return std::nullopt;
-    if (is_fast_) {
-      return sequel_.round > 0 || is_at_rest(end_) ? Found() : Objection{"something is in flight"};
-    }
     if (has_copies_) return of_copies();
     for (const kit::Value message : state(begin_).messages) {
       bool stays = matters(message);
@@ -262,6 +263,34 @@ class LoopJudge {
       if (stays) return waits(delivery_of(message));
     }
     return std::nullopt;
+  }
+
+  // Chance takes every way that stays open. So each one has to lead back.
+  Found of_ways_out() {
+    if (!question_.assumes(Assumption::chance)) return std::nullopt;
+    const kit::Orderly rules(machine_, kit::terms_max - 2);
+    const Property<kit::Cluster> goal = goal_of(settings_, question_);
+    GrownGraph<State> all;
+    all.add(plain(begin_));
+    bool is_open = false;
+    const auto expand = [&](StepGraph::Node k, GrownGraph<State>::Expansion& found) {
+      is_open = is_open || (question_.kind == FutureKind::recurs && goal.holds(all.state(k)));
+      rules.for_each_step(all.state(k), kit::Weather::calm, [&](const Action&, const State& next) {
+        const State one = rules.plain(next, kit::Weather::calm);
+        is_open = is_open || rules.is_beyond(one, kit::Weather::calm);
+        found.step(one);
+      });
+    };
+    const auto limit = [&](std::size_t, std::size_t) {
+      return is_open ? std::optional(StopReason::violation) : std::nullopt;
+    };
+    Workers alone(1);
+    if (!all.follow(alone, expand, limit) && !is_open) {
+      std::vector<bool> first(all.size());
+      first[0] = true;
+      if (all.graph().leading_to(first) == std::vector<bool>(all.size(), true)) return std::nullopt;
+    }
+    return Objection{"another order of its steps leads out of the loop, and chance finds it"};
   }
 
   // The answers to a message for each point at which it can arrive without harm to the loop.

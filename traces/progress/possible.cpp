@@ -20,28 +20,6 @@
 namespace scrutineer::served {
 namespace {
 
-// Whether a calm step sends what finds its queue full.
-bool fills_queue(const kit::Machine& machine, const State& state) {
-  bool is_dropped = false;
-  if (!machine.bounds().has_queues()) return false;
-  machine.for_each_step(state, [&](const Action& action, const State& next) {
-    if (machine.kinds().is_fault(action.kind)) return;
-    for (const auto& [node, event] : machine.events_of(state, action)) {
-      const auto sent = machine.protocol().turn(node, state.node[at(node)], event).sent;
-      for (const kit::Value message : sent) {
-        const kit::Envelope envelope = machine.protocol().envelope(message);
-        if (machine.protocol().service_of(envelope.type) >= 0) continue;
-        if (state.cut.contains(envelope.from, envelope.to)) continue;
-        const auto gained = std::ranges::count(next.messages, message) -
-                            std::ranges::count(state.messages, message) +
-                            (event.message == message);
-        is_dropped = is_dropped || gained < std::ranges::count(sent, message);
-      }
-    }
-  });
-  return is_dropped;
-}
-
 // One question with all that it takes to answer it.
 class TrapSearch {
  public:
@@ -76,6 +54,9 @@ class TrapSearch {
     } else if (!open_.empty()) {
       if (widen()) return std::nullopt;
       go_to_bound(found);
+    } else if (asked_.options.search.ranks->any(situations_.is_held_back())) {
+      found.stop = StopReason::max_term;
+      found.open_reason = held_back_text;
     } else {
       found.is_vacuous = found.without_majority == found.situations;
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
@@ -163,7 +144,7 @@ class TrapSearch {
       if (steps_max_ == 0 ? steps_to_goal[k] != StepGraph::never : future.has_goal()[k]) continue;
       const State state = situations_.space().unpack(future.state(k));
       is_cut[k] = bound.stops_any(state);
-      if (!is_cut[k] && fills_queue(machine_, state)) is_cut[k] = has_full_queue_ = true;
+      if (!is_cut[k] && bound.fills_queue(state)) is_cut[k] = has_full_queue_ = true;
     }
     // Where a bound is met, the way goes on for a step at least.
     const std::vector<std::uint32_t> steps_to_cut = future.graph().steps_to(is_cut);
@@ -208,7 +189,7 @@ class TrapSearch {
         if (is_sure && !situations_.is_one_of(trap, traps_)) continue;
         const CalmFuture future = calm_future(asked_.settings, trap, asked_.question,
                                               is_sure ? judged_states_max : tried_states_max);
-        if (future.way || (!is_sure && (!future.is_whole || future.is_at_bound))) continue;
+        if (future.way || future.is_at_bound || (!is_sure && !future.is_whole)) continue;
         found.verdict = Verdict::violated;
         found.sequel = loss;
         found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), *path);

@@ -38,7 +38,7 @@ class SequelProof {
     of_calm();
     of_round();
     of_absent();
-    if (sequel_.terms_later > 0) of_new_terms();
+    of_new_terms();
     if (sequel_.terms_later == 0) of_refusals(state(last_), "", orderly_.heard(state(last_)));
     of_way_out();
     return std::move(proof_);
@@ -142,7 +142,7 @@ class SequelProof {
       }
       say(std::move(text), {begin_ + 1, last_});
     }
-    if (!is_chance) say(fmt::format("Assumed is: {}.", question_.fairness.sentences()));
+    if (!is_chance) say(fmt::format("This is assumed: {}.", question_.fairness.sentences()));
     const bool has_copies = machine_.bounds().network == kit::Network::duplicating;
     if (question_.assumes(Assumption::delivery) && has_copies && !state(last_).messages.empty()) {
       say("Every other message can arrive as well, again and again, and changes nothing of this.");
@@ -174,8 +174,21 @@ class SequelProof {
       texts.push_back(fmt::format("{} at step {}", describe(action(k), settings_), k));
       steps.push_back(k);
     }
+    if (steps.empty()) return;
     say(fmt::format("A new term begins with {}.", fmt::join(texts, ", and with ")),
         std::move(steps));
+    for (std::size_t k = begin_ + 1; k <= last_ && machine_.bounds().needs_suspicion; ++k) {
+      if (!Demands(machine_, question_).is_timeout(action(k))) continue;
+      State linked = state(k - 1);
+      linked.cut = {};
+      const ServerId i = action(k).server;
+      const ServerId unheard = machine_.heard_by(linked, i);
+      if (unheard == no_server) continue;
+      say(fmt::format("At step {0} n{1} has waited in vain for n{2}, a {3}. A message from n{2} "
+                      "would have kept its timer from firing.",
+                      k, i, unheard, machine_.protocol().signaller()),
+          {k});
+    }
   }
 
   // The fewest steps from any point of the loop to the goal.
@@ -200,8 +213,9 @@ class SequelProof {
     const std::string instead =
         after < last_ ? fmt::format("{} comes first", describe(action(after + 1), settings_))
                       : "nothing that is assumed makes that happen";
-    say(fmt::format("{}{} would be true if step {} were followed by {}. But {}.", waiting,
-                    question_.goal, after, fmt::join(texts, ", "), instead),
+    say(fmt::format("{}{} would be true if {} were followed by {}. But {}.", waiting,
+                    question_.goal, after == 0 ? "the first state" : fmt::format("step {}", after),
+                    fmt::join(texts, ", "), instead),
         {after});
   }
 

@@ -66,7 +66,7 @@ class Settling {
     }
     if (found.failing > 0) {
       tell_nearest(found);
-    } else if (found.at_bound > 0) {
+    } else if (found.at_bound > 0 || course_->is_held_back()) {
       found.stop = StopReason::max_term;
       found.open_reason = open_reason();
     } else {
@@ -96,44 +96,55 @@ class Settling {
       is_lost_.push_back(!may_settle[k] && !may_pass_bound[k]);
       is_undecided_.push_back(!may_settle[k] && may_pass_bound[k]);
     }
-    components_ = strong_components(
-        graph_, is_recurring_ ? without_goal_ : std::vector<bool>(size, true), workers_);
-    is_on_loop_.resize(size);
-    if (!asked_.question.assumes(Assumption::chance)) add_loops();
+    std::vector<bool> inside = is_recurring_ ? without_goal_ : std::vector<bool>(size, true);
+    add_loops(inside, 0);
+    if (!asked_.question.assumes(Assumption::fast)) return;
+    // Where messages never end, no timer's turn ever comes.
+    for (Node k = 0; k < size; ++k) inside[k] = inside[k] && !is_at_rest(graph_, k);
+    add_loops(inside, first_delivery_task);
   }
 
-  [[nodiscard]] LoopQuestion loops_through(const std::vector<bool>& sought) const {
-    return {graph_, components_, sought, [&](StepGraph::Task task) { return course_->ages(task); }};
+  // Of one kind.
+  struct Loops {
+    std::vector<Node> components;
+    StepGraph::Task first_demanded;
+    std::vector<bool> is_on_fair_one;
+  };
+  [[nodiscard]] LoopQuestion asking(const Loops& loops, const std::vector<bool>& sought) const {
+    return {graph_, loops.components, sought,
+            [&](StepGraph::Task task) { return course_->ages(task); }, loops.first_demanded};
   }
 
   // Those that need not be left. Where the bound on terms withholds what somebody waits for, nobody
   // knows.
-  void add_loops() {
-    LoopQuestion question = loops_through(without_goal_);
-    is_on_loop_ = fair_loops(question);
+  void add_loops(const std::vector<bool>& inside, StepGraph::Task first_demanded) {
+    Loops& loops = loops_.emplace_back(Loops{strong_components(graph_, inside, workers_),
+                                             first_demanded, std::vector<bool>(calm_.size())});
+    if (asked_.question.assumes(Assumption::chance)) return;
+    LoopQuestion question = asking(loops, without_goal_);
+    const std::vector<bool> fair = fair_loops(question);
     question.demands_withheld = false;
     const std::vector<bool> perhaps = fair_loops(question);
     for (Node k = 0; k < calm_.size(); ++k) {
-      if (is_recurring_ && !without_goal_[k]) {
-        is_on_loop_[k] = false;  // a step to itself that begins a term
-        continue;
-      }
-      is_lost_[k] = is_lost_[k] || is_on_loop_[k];
+      if (!inside[k]) continue;  // though it may have a step to itself
+      loops.is_on_fair_one[k] = fair[k];
+      is_lost_[k] = is_lost_[k] || fair[k];
       is_undecided_[k] = is_undecided_[k] || perhaps[k];
     }
   }
 
   [[nodiscard]] std::string open_reason() const {
+    if (course_->is_held_back()) return std::string(held_back_text);
     const std::vector<std::string> untaken = course_->untaken();
     if (!untaken.empty()) {
       return fmt::format(
-          "{} is refused and stays in flight, its old term with it, so that no max_term is enough; "
+          "{} is refused and stays in flight, its old term with it, so that no max_lag is enough; "
           "a function that returns takes a message, one that `needs` something else does not",
           fmt::join(untaken, ", "));
     }
     return asked_.terms < kit::terms_max - 2
-               ? "the way may go beyond max_term; a higher one can decide it"
-               : "the way may go beyond max_term, and no higher one can be asked for";
+               ? "the way may go beyond max_lag; a higher one can decide it"
+               : "the way may go beyond max_lag, and no higher one can be asked for";
   }
 
   // What is known of a component, at its least state.
@@ -143,18 +154,15 @@ class Settling {
     bool has_rest = false;  // a state where messages do not keep timers waiting
     bool has_later_terms = false;
   };
-  [[nodiscard]] bool is_at_rest(Node k) const {
-    const auto ready = graph_.ready(k);
-    return ready.empty() || ready.back().task != deliver_all;
-  }
   [[nodiscard]] std::vector<Traits> traits() const {
+    const std::vector<Node>& components = loops_.front().components;
     std::vector<Traits> all(calm_.size());
     for (Node k = 0; k < calm_.size(); ++k) {
-      Traits& one = all[components_[k]];
+      Traits& one = all[components[k]];
       one.has_goal = one.has_goal || !without_goal_[k];
-      one.has_rest = one.has_rest || is_at_rest(k);
+      one.has_rest = one.has_rest || is_at_rest(graph_, k);
       for (const Step& step : graph_.steps(k)) {
-        const bool stays = components_[step.to] == components_[k];
+        const bool stays = components[step.to] == components[k];
         one.is_left = one.is_left || !stays;
         one.has_later_terms = one.has_later_terms || (stays && step.is_marked);
       }
@@ -165,18 +173,19 @@ class Settling {
   // Where a round may begin. With fast messages that is a state of rest, and one with the goal: so
   // the round shows how it is lost.
   [[nodiscard]] std::vector<bool> entries(const std::vector<Traits>& all) const {
+    const std::vector<Node>& components = loops_.front().components;
     const bool is_fast = asked_.question.assumes(Assumption::fast);
     std::vector<bool> is_best(calm_.size());  // of components
     std::vector<bool> found(calm_.size());
     for (const bool is_choosy : {true, false}) {
       for (Node k = 0; k < calm_.size(); ++k) {
-        const Traits& one = all[components_[k]];
-        if (!is_on_loop_[k] && (!is_lost_[k] || one.is_left)) continue;
-        if (is_fast && is_at_rest(k) != one.has_rest) continue;
-        if (is_choosy ? is_fast && without_goal_[k] == one.has_goal : is_best[components_[k]])
+        const Traits& one = all[components[k]];
+        if (!loops_.front().is_on_fair_one[k] && (!is_lost_[k] || one.is_left)) continue;
+        if (is_fast && is_at_rest(graph_, k) != one.has_rest) continue;
+        if (is_choosy ? is_fast && without_goal_[k] == one.has_goal : is_best[components[k]])
           continue;
         found[k] = true;
-        if (is_choosy) is_best[components_[k]] = true;
+        if (is_choosy) is_best[components[k]] = true;
       }
     }
     return found;
@@ -184,7 +193,11 @@ class Settling {
 
   void tell_nearest(Future& found) const {
     const std::vector<Traits> all = traits();
-    const std::vector<bool> is_entry = entries(all);
+    const std::vector<bool> is_first_kind = entries(all);
+    std::vector<bool> is_entry = is_first_kind;
+    for (Node k = 0; k < calm_.size() && loops_.size() > 1; ++k) {
+      is_entry[k] = is_entry[k] || loops_.back().is_on_fair_one[k];
+    }
     const std::vector<std::uint32_t> steps = graph_.steps_to(is_entry);
     const auto& begins = course_->begins();
     const Course::Begin& begin = *std::ranges::min_element(begins, {}, [&](const auto& one) {
@@ -192,10 +205,12 @@ class Settling {
     });
     const std::vector<Node> way = graph_.way(begin.calm, [&](Node k) { return is_entry[k]; });
     // What is never left is shown with the terms that it begins.
+    const Node entry = way.back();
+    const Loops& loops = is_first_kind[entry] ? loops_.front() : loops_.back();
     const bool seeks_term =
-        !is_on_loop_[way.back()] && all[components_[way.back()]].has_later_terms;
+        !loops.is_on_fair_one[entry] && all[loops.components[entry]].has_later_terms;
     const std::vector<bool> sought = seeks_term ? std::vector<bool>(calm_.size()) : without_goal_;
-    FairRound round = fair_round(loops_through(sought), way.back());
+    const FairRound round = fair_round(asking(loops, sought), entry);
     found.sequel.chosen = begin.chosen;
     found.sequel.is_shortest = round.is_shortest;
     if (!tell(begin, way, round.steps, found)) {
@@ -252,8 +267,7 @@ class Settling {
   std::vector<bool> without_goal_;
   std::vector<bool> is_lost_;  // never to settle again, or not for certain
   std::vector<bool> is_undecided_;
-  std::vector<bool> is_on_loop_;  // a fair one
-  std::vector<Node> components_;
+  std::vector<Loops> loops_;  // all; with fast messages, then those without a rest
 };
 
 }  // namespace

@@ -168,7 +168,11 @@ StopReason Situations::collect(const CheckOptions& options) {
   StateIndex<Packed> found;
   std::mutex finding;
   const auto add = [&](const kit::Cluster& cluster) {
-    if (!is_asked(cluster)) return false;
+    if (!is_asked(cluster)) {
+      if (terms_ && lags_less(machine_.protocol(), cluster, ServerSet::all(), asked_.terms))
+        is_held_back_ = true;
+      return false;
+    }
     const std::vector<Packed> some = after_each_loss(cluster);
     const std::lock_guard lock(finding);
     for (const Packed& one : some) found.insert(one);

@@ -11,6 +11,7 @@
 // with every set of links that may have failed.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -36,6 +37,9 @@ class Situations {
   StopReason take_over(const Situations& narrower);
   /// Ascending; one for all that differ in the names of servers.
   [[nodiscard]] const std::vector<Packed>& all() const { return all_; }
+
+  /// Whether a state was left out though no node lags too far: see `lags_less`.
+  [[nodiscard]] bool is_held_back() const { return is_held_back_; }
 
   /// A shortest way to a state that a loss makes one of these, ascending; nothing if none is found,
   /// and then `stop` says why. Collective.
@@ -71,6 +75,7 @@ class Situations {
   kit::Reductions reduced_;
   PackedSpace space_;
   std::vector<Packed> all_;
+  std::atomic<bool> is_held_back_{false};
 };
 
 }  // namespace scrutineer::served

@@ -1,4 +1,4 @@
-// Where the bound on terms alone decides what nodes can do.
+// Where the bound on terms, or that on queues, alone decides what nodes can do.
 #pragma once
 
 #include <algorithm>
@@ -39,6 +39,30 @@ class TermBound {
       return !world.cut.contains(envelope.from, envelope.to) &&
              stops(envelope.to, world.node[at(envelope.to)], message);
     });
+  }
+
+  /// Whether a calm step sends what finds its queue full.
+  [[nodiscard]] bool fills_queue(const State& state) const {
+    bool is_dropped = false;
+    if (!machine_.bounds().has_queues()) return false;
+    machine_.for_each_step(state, [&](const Action& action, const State& next) {
+      if (machine_.kinds().is_fault(action.kind)) return;
+      for (const auto& [node, event] : machine_.events_of(state, action)) {
+        const auto sent = rules_.turn(node, state.node[at(node)], event).sent;
+        for (const kit::Value message : sent) {
+          const kit::Envelope envelope = rules_.envelope(message);
+          if (rules_.service_of(envelope.type) >= 0 ||
+              state.cut.contains(envelope.from, envelope.to))
+            continue;
+          const bool is_taken =
+              event.kind == kit::Event::Kind::delivery && event.message == message;
+          const auto gained = std::ranges::count(next.messages, message) -
+                              std::ranges::count(state.messages, message) + (is_taken ? 1 : 0);
+          is_dropped = is_dropped || gained < std::ranges::count(sent, message);
+        }
+      }
+    });
+    return is_dropped;
   }
 
   // What all nodes do together is possible only if it is so for each of them.

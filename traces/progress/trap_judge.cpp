@@ -34,13 +34,17 @@ std::optional<Objection> objection_to_trap(const Settings& settings, const Path<
     return Objection{"no majority is up and connected at its end, so nothing is asked there"};
   }
   CalmFuture future = calm_future(settings, trap, question);
+  if (!future.way && future.is_at_bound) {
+    return Objection{"max_term or max_queue withholds a step that may lead out"};
+  }
   if (!future.way) return std::nullopt;
   std::vector<std::string> texts;
   for (const Action& one : *future.way) texts.push_back(describe(one, settings));
   if (texts.empty()) return Objection{fmt::format("{} is true at its end", question.goal)};
-  return Objection{fmt::format("{} comes about after {} more: {}", question.goal,
-                               steps_text(texts.size()), fmt::join(texts, ", ")),
-                   *std::move(future.way)};
+  return Objection{
+      fmt::format("{} comes about after {}: {}", question.goal,
+                  count_text(texts.size(), "more step", "more steps"), fmt::join(texts, ", ")),
+      *std::move(future.way)};
 }
 
 }  // namespace
@@ -50,6 +54,7 @@ CalmFuture calm_future(const Settings& settings, const State& begin, const Futur
   const kit::Machine& machine = *settings.machine;
   const Property<kit::Cluster> goal = goal_of(settings, question);
   const bool has_repairs = question.kind == FutureKind::possible;
+  const bool is_relative = kit::has_relative_terms(settings.values);
   TermBound bound(machine);
   State first = begin;
   first.crashes = static_cast<std::uint8_t>(machine.bounds().max_crashes);
@@ -73,9 +78,10 @@ CalmFuture calm_future(const Settings& settings, const State& begin, const Futur
     if (question.steps_max > 0 && origins[k].steps == question.steps_max) continue;
     future.is_whole = known.size() < states_max;
     if (!future.is_whole) continue;
-    future.is_at_bound = future.is_at_bound || bound.stops_any(state);
+    future.is_at_bound = future.is_at_bound || bound.stops_any(state) || bound.fills_queue(state);
     bool is_end = true;
-    machine.for_each_step(state, [&](const Action& action, const State& next) {
+    machine.for_each_step(state, [&](const Action& action, State next) {
+      if (is_relative) next = lowered(machine.protocol(), std::move(next), ServerSet::all());
       if (!has_repairs && machine.kinds().is_fault(action.kind)) return;
       is_end = is_end && next == state;
       if (known.insert(next).second) origins.push_back({k, origins[k].steps + 1, action});
@@ -133,7 +139,14 @@ FutureQuestion question_of(const TraceFile& trace) {
 }
 
 bool is_answerable(const TraceFile& trace) {
-  const std::string goal = question_of(trace).goal;
+  const FutureQuestion question = question_of(trace);
+  const std::string& goal = question.goal;
+  try {
+    const auto named = named_question(trace.settings.services->questions(), trace.sequel->name);
+    if ((named ? named->spelled_out() : trace.sequel->name) != question.spelled_out()) return false;
+  } catch (const UnknownProperty&) {
+    return false;
+  }
   const auto all = trace.settings.services->clusters(extent_of(trace.settings));
   return std::any_of(all.begin(), all.end(), [&](const auto& one) {
     return one.name == goal && one.kind == PropertyKind::reachable;

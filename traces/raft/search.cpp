@@ -6,7 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "model/kit/reduction/relative_terms.h"
 #include "model/raft/packed_layout.h"
+#include "model/raft/protocols.h"
 #include "model/raft/reduction/reducer.h"
 #include "model/raft/reduction/relative_terms.h"
 #include "model/raft/setting_table.h"
@@ -124,7 +126,14 @@ void require_comparable_terms(const Settings& settings) {
   if (mitigations::is_active(settings.mitigations)) refuse("with mitigations");
   if (settings.network != Network::duplicating) refuse("in networks that count messages");
   const Premises premises(settings);
-  if (!premises.terms_only_rise) refuse("where terms may fall");
+  if (!premises.terms_only_rise) {  // the tables know by which step
+    Settings small = settings;
+    small.max_term = kit::terms_for_span(2);
+    kit::Bounds bounds = surroundings_of(small);
+    bounds.has_relative_terms = true;
+    (void)kit::RelativeTerms(kit::tables_of(kit::Machine(protocol_of(small, {}), bounds)));
+    refuse("where terms may fall");
+  }
   const bool do_old_denials_count = !premises.denials_only_tell && !premises.old_votes_die;
   if (do_old_denials_count && !settings.guards.vote_once_per_term) {
     refuse("where denials of old terms count as votes, and each server votes for all");

@@ -163,8 +163,7 @@ class Services : public ProtocolServices {
                                  std::string_view property) const {
     return configured(values, told_beside(values, property));
   }
-  [[nodiscard]] Settings for_future(const scrutineer::Settings& values,
-                                    bool has_relative_terms) const;
+  [[nodiscard]] Settings for_future(const scrutineer::Settings& values) const;
   [[nodiscard]] Future foresee_traps(const scrutineer::Settings& values,
                                      const FutureQuestion& question, const CheckOptions& options,
                                      const ReductionNames& reductions) const;

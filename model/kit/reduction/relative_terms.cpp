@@ -144,11 +144,7 @@ void compare_signals(const Tables& tables) {
 
 void require_comparisons(const Tables& tables) {
   const Protocol& rules = tables.protocol();
-  if (tables.bounds().network != Network::duplicating) {
-    throw SettingError("network",
-                       "the question is about any number of terms, and where a message is "
-                       "delivered once, the number of old ones counts; accepted: duplicating");
-  }
+  require_copies(tables.machine());
   const auto& inputs = rules.inputs();
   const auto services = rules.services();
   if (std::any_of(inputs.begin(), inputs.end(), [](const auto& one) { return one.is_common; }) ||
@@ -164,6 +160,13 @@ void require_comparisons(const Tables& tables) {
 }  // namespace
 
 bool has_terms(const Protocol& protocol) { return has_terms(protocol.node_fields()); }
+
+void require_copies(const Machine& machine) {
+  if (machine.bounds().network == Network::duplicating || !has_terms(machine.protocol())) return;
+  throw SettingError("network",
+                     "the question is about any number of terms, and where a message is delivered "
+                     "once, the number of old ones counts; accepted: duplicating");
+}
 
 RelativeTerms::RelativeTerms(std::shared_ptr<const Tables> tables)
     : tables_(std::move(tables)), kept_(tables_->layout().bits.word_count(), ~std::uint64_t{0}) {

@@ -26,6 +26,8 @@ namespace scrutineer::kit {
 [[nodiscard]] constexpr int terms_for_span(int span) { return span + least_relative_term; }
 
 [[nodiscard]] bool has_terms(const Protocol& protocol);
+/// Throws SettingError where the number of old messages would count. That takes no tables.
+void require_copies(const Machine& machine);
 
 /// Immutable; any thread. `parts` are the nodes that count: the others stay as they are.
 class RelativeTerms {

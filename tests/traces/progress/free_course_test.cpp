@@ -199,7 +199,7 @@ class AnyOrder {
 std::vector<FutureQuestion> loop_questions(bool has_suspicion) {
   std::vector<FutureQuestion> all;
   for (const char* assumed : {"nothing", "delivery,timers,heartbeats", "delivery,alone",
-                              "delivery,quiet", "delivery,heartbeats,quiet", "timers,quiet"}) {
+                              "delivery,quiet", "delivery,heartbeats,quiet", "timers,alone"}) {
     const FutureKind kind = has_suspicion ? FutureKind::settles : FutureKind::recurs;
     all.push_back({kind, "leader_followed", 0, Fairness::named(assumed)});
   }
@@ -327,7 +327,6 @@ TEST_CASE("any order: candidates duel unless one is left alone, and has the pati
   CHECK(round_of(hasty).count(fmt::format("Timeout(n{})", hasty.sequel.chosen)) == 1);
   CHECK(hasty.sequel.terms_later == 1);
   CHECK(answer("delivery,quiet").verdict == Verdict::holds);
-  CHECK(answer("quiet").sequel.round == 0);  // nothing has to arrive
 }
 
 TEST_CASE("any order: a leader that ignores later terms stays, where its requests were lost") {
@@ -358,7 +357,8 @@ TEST_CASE("any order: what has no meaning is refused, with the row that shows it
   CHECK(has(refusal({"--again", "--set", "guards.persist_term=false", "--set", "max_crashes=1"}),
             "Crash at n1 "));
   CHECK(has(refusal({"--again", "--reaches", "a.term == term_0 + 1 + 1"}), "the goal names one"));
-  for (const char* assumed : {"chance,timers", "fast,quiet", "delivery,", "delivery,quit"}) {
+  for (const char* assumed :
+       {"chance,timers", "fast,quiet", "quiet", "delivery,", "delivery,quit"}) {
     CHECK(run_inside({"settle", "raft", "--fairness", assumed}).exit_status == 64);
   }
 }

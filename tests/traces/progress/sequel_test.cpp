@@ -118,7 +118,7 @@ TEST_CASE("sequel: explore and why-not work inside a loop, and another step ends
 TEST_CASE("sequel: a trap has its loss as a step, and the rule that would lead out") {
   const ProgramResult told = run_inside(with(lost_questions, {"--columns", "200"}));
   for (const char* part : {"in 3 steps and a loss", " Lose(all)", "The guard ask_again is off",
-                           "leader comes about after 3 steps more"}) {
+                           "leader comes about after 3 more steps"}) {
     CHECK_MESSAGE(says(told.out, part), part);
   }
 }
@@ -132,16 +132,19 @@ TEST_CASE("sequel: a file that claims what is not so does not replay") {
   CHECK(replayed(lost_questions, nlohmann::json::object()).exit_status == 0);
   const ProgramResult kept = replayed(lost_questions, {{"lost", nlohmann::json::array()}});
   CHECK(kept.exit_status == 1);
-  CHECK(says(kept.out, "leader comes about after 2 steps more"));
+  CHECK(says(kept.out, "leader comes about after 2 more steps"));
   CHECK(replayed(duel, {{"loop_from", 7}}).exit_status == 1);
   CHECK(replayed(duel, {{"terms_later", 2}}).exit_status == 1);
-  CHECK(replayed(duel, {{"question", "again and again if quiet: leader_followed"}, {"chosen", 1}})
+  CHECK(replayed(duel, {{"question", "again and again if delivery and quiet: leader_followed"},
+                        {"name", "leader_eventually if delivery and quiet"},
+                        {"chosen", 1}})
             .exit_status == 1);
   for (const nlohmann::json& wrong :
        std::vector<nlohmann::json>{{{"loop_from", 10}},
                                    {{"chosen", 1}},
                                    {{"lost", "all"}},
                                    {{"question", "settles"}},
+                                   {{"name", "election_safety"}},
                                    {{"question", "settles: election_safety"}}}) {
     CAPTURE(wrong.dump());
     CHECK(replayed(duel, wrong).exit_status == 65);

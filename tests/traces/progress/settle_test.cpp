@@ -262,7 +262,8 @@ TEST_CASE("settle: the command tells the loop or the standstill, and what it res
   const ProgramResult open = run_inside({"settle", "raft", "--set", "sticky_votes=true", "--set",
                                          "cut=links", "--set", "max_cuts=1"});
   CHECK(open.exit_status == 2);  // whoever hears nobody goes ahead for ever, and nobody minds
-  CHECK(open.out.find("while no server is 2 behind another") != std::string::npos);
+  CHECK(open.out.find("while no server or message is more than max_lag behind") !=
+        std::string::npos);
   const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/ring.lua";
   CHECK(run_inside({"settle", file}).exit_status == 65);
 }
