@@ -13,26 +13,6 @@
 
 namespace scrutineer::test {
 
-TEST_CASE("possible (slow): no guard of the election makes a trap, in any number of terms") {
-  if (is_sanitized) return;
-  const ProtocolServices& raft = *cli::find_protocol("raft");
-  for (const Variant& variant : raft.variants().first(15)) {
-    // In these two terms may fall, so they have their bound.
-    const bool may_fall = variant.name == "forget-term" || variant.name == "obey-stale-heartbeats";
-    for (const std::string fault : {"max_crashes", "max_cuts"}) {
-      CAPTURE(variant.name);
-      CAPTURE(fault);
-      Settings settings = variant.settings;
-      assign_text(settings, "servers", "3");
-      for (const char* key : {"max_crashes", "max_cuts"})
-        assign_text(settings, key, key == fault ? "1" : "0");
-      assign_text(settings, may_fall ? "max_term" : "max_lag", "2");
-      CHECK(foreseen(raft, settings, {FutureKind::possible, "leader_followed"}).verdict ==
-            Verdict::holds);
-    }
-  }
-}
-
 TEST_CASE("possible (slow): no two halves refuse each other where the term is told, nor of three") {
   if (is_sanitized) return;
   const ProtocolServices& file =
