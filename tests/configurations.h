@@ -65,6 +65,8 @@ inline raft::Settings random_full_settings(unsigned seed) {
   };
   raft::Settings settings;
   for (const raft::Setting& setting : raft::full_table()) {
+    // These are for questions about progress, and a lag would take the place of max_term below.
+    if (setting.key == "max_lag" || setting.key == "max_losses") continue;
     const bool is_guard = setting.key.starts_with("guards.");
     if (setting.key.starts_with("mitigations.") || (is_guard && pick(6) != 0)) continue;
     setting.set(settings, setting.min + pick(setting.max - setting.min));
