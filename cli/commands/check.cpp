@@ -289,8 +289,7 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
   if (properties.future && properties.future->is_of_end() && !arguments.checkpoint.empty()) {
     throw UsageError(
         fmt::format("'{}' has no checkpoints: it keeps every step in memory, and to read these "
-                    "takes as long as "
-                    "to find them",
+                    "takes as long as to find them",
                     properties.future->name()));
   }
   const SignalWatch signals(true);

@@ -80,6 +80,21 @@ World Machine::initial() const {
   return world;
 }
 
+std::vector<Action> Machine::all_inputs() const {
+  std::vector<Action> all;
+  for (unsigned kind = 0; kind < kinds_.count; ++kind) {
+    if (!kinds_.is_input(kind)) continue;
+    for (const Action& input : all_of(kind)) all.push_back(input);
+  }
+  return all;
+}
+
+World Machine::with_faults_spent(World world) const {
+  world.crashes = static_cast<std::uint8_t>(bounds_.max_crashes);
+  world.cuts = static_cast<std::uint8_t>(bounds_.max_cuts);
+  return world;
+}
+
 // From where to where, in the order of links. To services no link leads.
 std::pair<ServerId, ServerId> Machine::way_of(Value message) const {
   const Envelope envelope = protocol_->envelope(message);

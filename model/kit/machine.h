@@ -79,6 +79,8 @@ class Machine {
   [[nodiscard]] int service_in(const NodeEvent& what) const;
   /// Every action of this kind, that of an input, possible or not; in their order.
   [[nodiscard]] std::vector<Action> all_of(unsigned input_kind) const;
+  /// The same of all inputs.
+  [[nodiscard]] std::vector<Action> all_inputs() const;
   /// The node at which it happens; `no_server` if it is not one alone.
   [[nodiscard]] ServerId actor_of(const Action& action) const;
   /// The input of all nodes that an action is; null for any other.
@@ -87,6 +89,8 @@ class Machine {
   /// The messages in flight that can be delivered next, as far as their order says, ascending.
   [[nodiscard]] std::vector<Value> next_messages(const World& world) const;
 
+  /// The same state with all crashes and cuts used up, so that only repairs are left.
+  [[nodiscard]] World with_faults_spent(World world) const;
   /// What happens to messages where node i goes down: some networks lose all of its links' ones.
   void hang_up(World& world, ServerId i) const;
 

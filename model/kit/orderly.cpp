@@ -132,8 +132,10 @@ World Orderly::plain(World world, Weather weather) const {
     world.marks.clear();
     world.seen = 0;
   }
-  if (is_calm) world = without_unheard(std::move(world));
-  if (is_calm) world.crashes = world.cuts = 0;
+  if (is_calm) {
+    world = without_unheard(std::move(world));
+    world.crashes = world.cuts = 0;
+  }
   std::erase_if(world.messages, [&](Value message) {  // that will never be delivered
     const Envelope envelope = protocol.envelope(message);
     if (!is_calm || protocol.service_of(envelope.type) >= 0) return false;
@@ -182,6 +184,11 @@ bool Orderly::for_each_step(const World& world, Weather weather, const Sink& sin
   if (!is_quiet) return false;
   for (auto& [action, next] : own) sink(action, std::move(next));
   return true;
+}
+
+bool Orderly::is_at_rest(const World& world) const {
+  return for_each_step(plain(world, Weather::calm), Weather::calm,
+                       [](const Action&, const World&) {});
 }
 
 }  // namespace scrutineer::kit

@@ -61,6 +61,9 @@ class Orderly {
   bool for_each_step(const World& world, Weather weather, const Sink& sink,
                      std::vector<Ready>* ready = nullptr) const;
 
+  /// Whether nothing is left to be delivered, once it is calm.
+  [[nodiscard]] bool is_at_rest(const World& world) const;
+
   /// Those who take part once it is calm: they are up, and another one of them hears them.
   [[nodiscard]] ServerSet heard(const World& world) const;
   /// All others are down then, as if they had just begun, and without links.

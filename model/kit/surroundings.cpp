@@ -1,5 +1,6 @@
 #include "model/kit/surroundings.h"
 
+#include "model/kit/term_shift.h"
 #include "model/servers.h"
 
 namespace scrutineer::kit {
@@ -22,6 +23,9 @@ int value_or_0(const Settings& settings, std::string_view key) {
 
 }  // namespace
 
+Setting max_queue_setting() {
+  return optional(integer_setting("max_queue", 1, 7, Bounds{}.max_queue, queue_sentence));
+}
 Setting terms_setting() {
   return optional(
       choice("terms", {"bounded", "relative"},
@@ -29,7 +33,7 @@ Setting terms_setting() {
 }
 Setting max_lag_setting() {
   return optional(integer_setting(
-      "max_lag", 0, terms_max - 3, 0,
+      "max_lag", 0, span_max - 1, 0,
       "any number of terms, and servers are at most so many apart; 0: as terms and max_term say"));
 }
 Setting max_losses_setting() {

@@ -15,11 +15,7 @@ inline constexpr std::string_view network_sentence =
 inline constexpr std::string_view queue_sentence =
     "messages that a link carries in the network fifo, at most";
 
-[[nodiscard]] inline Setting max_queue_setting() {
-  Setting setting = integer_setting("max_queue", 1, 7, Bounds{}.max_queue, queue_sentence);
-  setting.is_optional = true;
-  return setting;
-}
+[[nodiscard]] Setting max_queue_setting();
 
 /// Three rows for questions about progress: `terms`, `max_lag` and `max_losses`.
 [[nodiscard]] Setting terms_setting();

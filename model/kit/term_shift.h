@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <span>
 
+#include "model/kit/bounds.h"
 #include "model/kit/fields.h"
 
 namespace scrutineer::kit {
@@ -66,6 +67,8 @@ template <class Other>
 /// Where terms are relative, whoever is furthest behind is in this one, unless it has not come so
 /// far yet. The term before it stands for all that are over for everybody.
 inline constexpr int least_relative_term = 2;
+/// That leaves room for nodes that are less than so many terms apart.
+inline constexpr int span_max = terms_max - least_relative_term;
 
 /// The least term of an entry; `none` if it has no entry.
 [[nodiscard]] inline int least_entry_term(std::span<const FieldPlace> fields, Value value,

@@ -178,14 +178,11 @@ class FastCourse final : public Course {
   }
 
   bool take(const State& to, Weather weather, StepGraph::Task task, Path<Model>& path) const {
-    const std::size_t length = path.steps.size();
-    machine_.for_each_step(State(end_of(path)), [&](const Action& action, State next) {
-      const bool is_found = path.steps.size() > length;
-      if (is_found || (weather == Weather::calm && machine_.kinds().is_fault(action.kind))) return;
-      if (task < first_delivery_task && task_of(action) != task) return;
-      if (rules_.plain(next, weather) == to) path.steps.emplace_back(action, std::move(next));
+    return extend(machine_, path, [&](const Action& action, const State& next) {
+      if (weather == Weather::calm && machine_.kinds().is_fault(action.kind)) return false;
+      if (task < first_delivery_task && task_of(action) != task) return false;
+      return rules_.plain(next, weather) == to;
     });
-    return path.steps.size() > length;
   }
 
   const kit::Machine& machine_;

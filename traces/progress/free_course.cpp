@@ -7,8 +7,6 @@
 //
 // The first graph is up to symmetry. The second is not: fairness speaks of each server, and a loop
 // that only exchanges two names is no loop.
-#include <array>
-
 #include "model/kit/orderly.h"
 #include "model/kit/reduction/relative_terms.h"
 #include "traces/kit_properties.h"
@@ -167,7 +165,7 @@ class FreeCourse final : public Course {
     if (!demands_.may_stay_calm(state)) return;
     const std::size_t before = begins_.size();
     const auto add = [&](ServerId chosen) {
-      begins_.push_back({k, calm_.add(calmed(state, chosen, machine_)), chosen});
+      begins_.push_back({k, calm_.add(calmed(state, chosen, hearing_)), chosen});
     };
     if (!question_.assumes(Assumption::alone)) {
       if (has_majority(machine_, state)) add(no_server);
@@ -200,10 +198,11 @@ class FreeCourse final : public Course {
     return words;
   }
 
-  [[nodiscard]] Packed calmed(State state, ServerId chosen, const kit::Machine& from) const {
-    const ServerSet parts = &from == &machine_ ? hearing_.heard(state) : real_hearing_.heard(state);
-    state.crashes = static_cast<std::uint8_t>(from.bounds().max_crashes);
-    state.cuts = static_cast<std::uint8_t>(from.bounds().max_cuts);
+  [[nodiscard]] Packed calmed(const State& troubled, ServerId chosen,
+                              const kit::Orderly& hearing) const {
+    const kit::Machine& from = hearing.machine();
+    const ServerSet parts = hearing.heard(troubled);
+    State state = from.with_faults_spent(troubled);
     std::erase_if(state.messages, [&](kit::Value one) {
       return !may_arrive(from.protocol(), from.protocol().envelope(one), state.cut, parts);
     });
@@ -212,7 +211,7 @@ class FreeCourse final : public Course {
     return words;
   }
   [[nodiscard]] Packed calmed(const State& state, ServerId chosen) const {
-    return calmed(state, chosen, real_);
+    return calmed(state, chosen, real_hearing_);
   }
 
   [[nodiscard]] static bool may_arrive(const kit::Protocol& rules, const kit::Envelope& envelope,
@@ -262,8 +261,7 @@ class FreeCourse final : public Course {
     const ServerSet parts = parts_in(marked);
     Packed state = marked;
     state.back() = 0;
-    State cluster;
-    static_cast<kit::Cluster&>(cluster) = kit::unpack_cluster(*tables_, state);
+    const State cluster{kit::unpack_cluster(*tables_, state)};
     const Packed kept = kept_in(cluster, parts);
     std::vector<Found> all;
     auto note = [&](const kit::PackedAction& packed_action, Packed next) {
@@ -322,19 +320,14 @@ class FreeCourse final : public Course {
     return real.from == meant.from && real.to == meant.to;
   }
 
-  template <class Condition>
-  bool take_where(Path<Model>& path, const Condition& is_right) const {
-    const std::size_t length = path.steps.size();
-    real_.for_each_step(State(end_of(path)), [&](const Action& action, State next) {
+  bool take_where(Path<Model>& path, const StepCondition& is_right) const {
+    return extend(real_, path, [&](const Action& action, const State& next) {
       try {
-        if (path.steps.size() == length && is_right(action, next)) {
-          path.steps.emplace_back(action, std::move(next));
-        }
+        return is_right(action, next);
       } catch (const PackedOverflow&) {
-        // It is further than any state of the graph.
+        return false;  // it is further than any state of the graph
       }
     });
-    return path.steps.size() > length;
   }
 
   const kit::Machine& real_;  // with the terms of traces

@@ -29,12 +29,11 @@ void require_askable(const Settings& settings, const FutureQuestion& question, b
 
 // `span`: of how many terms no node is behind another.
 void require_span(int span) {
-  constexpr int span_max = kit::terms_max - kit::least_relative_term;
-  if (span <= span_max) return;
+  if (span <= kit::span_max) return;
   throw SettingError("max_term",
                      fmt::format("the question is about any number of terms, and max_term says how "
                                  "far a node may lag behind; accepted: 1 to {}",
-                                 span_max));
+                                 kit::span_max));
 }
 
 }  // namespace
@@ -67,6 +66,15 @@ Property<kit::Cluster> goal_of(const Settings& settings, const FutureQuestion& q
   return settings.services->cluster_property(settings, question.goal);
 }
 
+kit::TermRange terms_of_nodes(const kit::Protocol& rules, const kit::Cluster& state,
+                              ServerSet parts) {
+  kit::TermRange terms{kit::terms_max + 1, 0};
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (parts.contains(i)) terms = terms_in(rules.node_fields(), state.node[at(i)], terms);
+  }
+  return terms;
+}
+
 bool lags_less(const kit::Protocol& rules, const kit::Cluster& state, ServerSet parts, int span) {
   kit::TermRange latest{kit::terms_max, 0};
   for (ServerId i = 1; i <= rules.servers(); ++i) {
@@ -79,10 +87,7 @@ bool lags_less(const kit::Protocol& rules, const kit::Cluster& state, ServerSet 
 
 State lowered(const kit::Protocol& rules, State state, ServerSet parts) {
   if (!kit::has_terms(rules)) return state;
-  kit::TermRange terms{kit::terms_max + 1, 0};
-  for (ServerId i = 1; i <= rules.servers(); ++i) {
-    if (parts.contains(i)) terms = terms_in(rules.node_fields(), state.node[at(i)], terms);
-  }
+  kit::TermRange terms = terms_of_nodes(rules, state, parts);
   for (const kit::Value one : state.messages) {
     terms.least =
         least_entry_term(rules.message_fields(), one, rules.envelope(one).type, terms.least);
@@ -146,6 +151,21 @@ State moved(const kit::Protocol& from, State state, const kit::Protocol& to) {
 Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
   const auto trace = replayed_trace(model, std::vector<Property<State>>{}, no_property, actions);
   return path_of<Model>(*trace);
+}
+
+bool extend(const kit::Machine& machine, Path<Model>& path, const StepCondition& is_right) {
+  std::optional<std::pair<Action, State>> step;
+  machine.for_each_step(end_of(path), [&](const Action& action, State next) {
+    if (!step && is_right(action, next)) step.emplace(action, std::move(next));
+  });
+  if (!step) return false;
+  path.steps.push_back(*std::move(step));
+  return true;
+}
+
+std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path, std::size_t step) {
+  while (step > 0 && !machine.kinds().is_fault(path.steps[step - 1].first.kind)) --step;
+  return step;
 }
 
 // `docs/reductions.md` has the reason for each line.

@@ -9,6 +9,7 @@
 
 #include "explorer/options.h"
 #include "explorer/verdict.h"
+#include "model/kit/term_shift.h"
 #include "traces/check_options.h"
 #include "traces/future.h"
 #include "traces/served/terms.h"
@@ -67,6 +68,9 @@ using Widened = std::function<std::optional<Settings>(const Settings&)>;
 /// The property that is to come about. REQUIRES: the protocol has it.
 [[nodiscard]] Property<kit::Cluster> goal_of(const Settings& settings,
                                              const FutureQuestion& question);
+/// From the least to the greatest term that these nodes have, those of entries too.
+[[nodiscard]] kit::TermRange terms_of_nodes(const kit::Protocol& rules, const kit::Cluster& state,
+                                            ServerSet parts);
 /// Whether no node is `span` terms behind another, each taken by its latest term. A state may be
 /// beyond its tables all the same, where an entry, or a member that stays old, keeps terms from
 /// being lowered. Then nothing is proved of any number of terms, and this is what is said of it.
@@ -94,6 +98,13 @@ inline constexpr std::string_view held_back_text =
 [[nodiscard]] inline const State& end_of(const Path<Model>& path) {
   return state_after(path, path.steps.size());
 }
+/// Adds the first step from the end of the path that meets the condition. Returns whether one does.
+using StepCondition = std::function<bool(const Action&, const State& next)>;
+[[nodiscard]] bool extend(const kit::Machine& machine, Path<Model>& path,
+                          const StepCondition& is_right);
+/// The last step up to this one that is a fault or a repair, counted from 1; 0 if none is.
+[[nodiscard]] std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path,
+                                     std::size_t step);
 /// The rules, with the state after `way` as their first one.
 [[nodiscard]] kit::Machine machine_after(const Settings& settings, const Path<Model>& way);
 /// Behaviours that begin there, told from the beginning of `way`.

@@ -43,14 +43,8 @@ class LoopJudge {
         end_(path.steps.size()),
         begin_(end_ - sequel.round),
         last_point_(sequel.round == 0 ? begin_ : end_ - 1),
-        parts_(orderly_.heard(state(begin_))) {
-    kit::TermRange terms{kit::terms_max + 1, 0};
-    for (ServerId i = 1; i <= rules_.servers(); ++i) {
-      if (parts_.contains(i))
-        terms = terms_in(rules_.node_fields(), state(begin_).node[at(i)], terms);
-    }
-    old_term_ = terms.least - 1;
-  }
+        parts_(orderly_.heard(state(begin_))),
+        old_term_(terms_of_nodes(rules_, state(begin_), parts_).least - 1) {}
 
   std::optional<Objection> run() {
     for (const auto part :
@@ -86,9 +80,6 @@ class LoopJudge {
   [[nodiscard]] bool matters(kit::Value message) const {
     const kit::Envelope envelope = rules_.envelope(message);
     return parts_.contains(envelope.to) || rules_.service_of(envelope.type) >= 0;
-  }
-  [[nodiscard]] bool is_at_rest(std::size_t k) const {
-    return orderly_.for_each_step(plain(k), kit::Weather::calm, [](const Action&, const State&) {});
   }
 
   // What the delivery of this message alone makes of the k-th state.
@@ -142,7 +133,8 @@ class LoopJudge {
       const bool is_input = machine_.kinds().is_input(action(k).kind);
       const bool is_patient =
           question_.assumes(Assumption::quiet) && demands_.is_timeout(action(k));
-      if (is_fast_ ? is_input && k >= begin_ && !is_at_rest(k) : is_patient && !is_undisturbed(k)) {
+      if (is_fast_ ? is_input && k >= begin_ && !orderly_.is_at_rest(state(k))
+                   : is_patient && !is_undisturbed(k)) {
         return at_step(k, "comes before a message that it has to wait for");
       }
     }
@@ -216,23 +208,20 @@ class LoopJudge {
   std::map<StepGraph::Task, Action> demanded_at(std::size_t k) {
     std::map<StepGraph::Task, Action> all;
     const State here = is_fast_ ? plain(k) : state(k);
-    for (unsigned kind = 0; kind < machine_.kinds().count; ++kind) {
-      if (!machine_.kinds().is_input(kind)) continue;
-      for (const Action& input : machine_.all_of(kind)) {
-        const ServerId i = input.server;
-        if ((i != no_server && !parts_.contains(i)) || !demands_.allows(input, sequel_.chosen))
-          continue;
-        if (question_.assumes(Assumption::quiet) && demands_.is_timeout(input) &&
-            !is_undisturbed(k)) {
-          continue;
-        }
-        const auto next = machine_.after(here, input);
-        const kit::Value node = here.node[at(i)];
-        // (A trace has a last term, and a loop has none.)
-        if (next ? demands_.is_demanded(input, node, next->node[at(i)])
-                 : bound_.stops(here, input) && demands_.is_demanded(input, node, ~node)) {
-          all.try_emplace(task_of(input), input);
-        }
+    for (const Action& input : machine_.all_inputs()) {
+      const ServerId i = input.server;
+      if ((i != no_server && !parts_.contains(i)) || !demands_.allows(input, sequel_.chosen))
+        continue;
+      if (question_.assumes(Assumption::quiet) && demands_.is_timeout(input) &&
+          !is_undisturbed(k)) {
+        continue;
+      }
+      const auto next = machine_.after(here, input);
+      const kit::Value node = here.node[at(i)];
+      // (A trace has a last term, and a loop has none.)
+      if (next ? demands_.is_demanded(input, node, next->node[at(i)])
+               : bound_.stops(here, input) && demands_.is_demanded(input, node, ~node)) {
+        all.try_emplace(task_of(input), input);
       }
     }
     return all;
@@ -242,7 +231,7 @@ class LoopJudge {
     bool has_rest = !is_fast_;
     auto waiting = demanded_at(begin_);
     for (std::size_t k = begin_; k <= last_point_; ++k) {
-      has_rest = has_rest || is_at_rest(k);
+      has_rest = has_rest || orderly_.is_at_rest(state(k));
       const auto here = demanded_at(k);
       std::erase_if(waiting, [&](const auto& one) { return !here.contains(one.first); });
       if (k < end_) waiting.erase(task_of(action(k)));
@@ -268,7 +257,7 @@ class LoopJudge {
   // Chance takes every way that stays open. So each one has to lead back.
   Found of_ways_out() {
     if (!question_.assumes(Assumption::chance)) return std::nullopt;
-    const kit::Orderly rules(machine_, kit::terms_max - 2);
+    const kit::Orderly rules(machine_, kit::span_max);
     const Property<kit::Cluster> goal = goal_of(settings_, question_);
     GrownGraph<State> all;
     all.add(plain(begin_));
@@ -362,7 +351,7 @@ class LoopJudge {
   bool is_fast_, has_copies_;
   std::size_t end_, begin_, last_point_;  // of the states of the loop; the last is like the first
   ServerSet parts_;                       // who is up and heard
-  int old_term_ = 0;                      // which is over for all of them
+  int old_term_;                          // which is over for all of them
   Messages seen_;
 };
 

@@ -89,7 +89,8 @@ class TrapSearch {
       std::uint32_t steps_at_most = 0;
     };
     const std::vector<Packed>& all = situations_.all();
-    std::vector<Piece> pieces(std::min<std::size_t>(all.size() / 5000 + 1, 8));  // by no thread
+    // Their number does not depend on that of the threads, so neither does the answer.
+    std::vector<Piece> pieces(std::min<std::size_t>(all.size() / 5000 + 1, 8));
     workers_.for_each_index(pieces.size(), true, [&](std::size_t p) {
       ShortWays ways([&](const auto&... all_of_it) { for_each_step(all_of_it...); }, goal_.holds,
                      steps_max_);

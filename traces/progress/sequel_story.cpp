@@ -1,7 +1,6 @@
 // Why a trace ends in a trap, or in a loop, in words: what can follow, who waits for whom, what
 // would end it, and which guard is off.
 #include <algorithm>
-#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -82,21 +81,17 @@ class SequelProof {
 
   // For everything that a node might do by itself and cannot: "Timeout(n1): it hears n2".
   void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
-    for (unsigned kind = 0; kind < machine_.kinds().count; ++kind) {
-      if (!machine_.kinds().is_input(kind)) continue;
-      for (const Action& input : machine_.all_of(kind)) {
-        if (input.server != no_server && !nodes.contains(input.server)) continue;
-        const kit::ActionConditions conditions = conditions_of(settings_, here, input);
-        if (conditions.is_enabled()) continue;
-        say(fmt::format("{}{}: {}", describe(input, settings_), when, conditions.refusal()));
-      }
+    for (const Action& input : machine_.all_inputs()) {
+      if (input.server != no_server && !nodes.contains(input.server)) continue;
+      const kit::ActionConditions conditions = conditions_of(settings_, here, input);
+      if (conditions.is_enabled()) continue;
+      say(fmt::format("{}{}: {}", describe(input, settings_), when, conditions.refusal()));
     }
   }
 
   void of_calm() {
     const std::size_t from = sequel_.calm_from;
-    std::size_t fault = from;
-    while (fault > 0 && !machine_.kinds().is_fault(action(fault).kind)) --fault;
+    const std::size_t fault = last_fault(machine_, trace_.path, from);
     if (fault > 0) {
       say(fmt::format("Nothing fails any more after step {}, and nothing is repaired.", fault),
           {fault});
@@ -112,12 +107,10 @@ class SequelProof {
   }
 
   [[nodiscard]] bool has_rest() const {
-    bool is_any = false;
-    for (std::size_t k = begin_; k <= last_ && !is_any; ++k) {
-      is_any = orderly_.for_each_step(orderly_.plain(state(k), kit::Weather::calm),
-                                      kit::Weather::calm, [](const Action&, const State&) {});
+    for (std::size_t k = begin_; k <= last_; ++k) {
+      if (orderly_.is_at_rest(state(k))) return true;
     }
-    return is_any;
+    return false;
   }
 
   void of_round() {
@@ -236,13 +229,10 @@ TraceFile taken_again(const TraceFile& trace, const Settings& there) {
   other.path = {{there.machine->initial(), {}}};
   for (const auto& step : trace.path.steps) {
     const std::string text = describe(step.first, trace.settings);
-    const std::size_t length = other.path.steps.size();
-    there.machine->for_each_step(State(end_of(other.path)), [&](const Action& action, State next) {
-      if (other.path.steps.size() == length && describe(action, there) == text) {
-        other.path.steps.emplace_back(action, std::move(next));
-      }
-    });
-    if (other.path.steps.size() == length) break;
+    const auto is_same = [&](const Action& action, const State&) {
+      return describe(action, there) == text;
+    };
+    if (!extend(*there.machine, other.path, is_same)) break;
   }
   return other;
 }

@@ -26,11 +26,6 @@ namespace {
 using Node = StepGraph::Node;
 using Step = StepGraph::Step;
 
-std::vector<bool> flipped(std::vector<bool> all) {
-  all.flip();
-  return all;
-}
-
 class Settling {
  public:
   explicit Settling(const Asked& asked)
@@ -70,7 +65,7 @@ class Settling {
       found.stop = StopReason::max_term;
       found.open_reason = open_reason();
     } else {
-      found.is_vacuous = is_recurring_ && !is_any(flipped(calm_.has_goal()));
+      found.is_vacuous = is_recurring_ && !is_any(without_goal_);
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
     }
     return found;
@@ -80,7 +75,8 @@ class Settling {
   // Of each calm state, what may become of it.
   void judge() {
     const std::size_t size = calm_.size();
-    without_goal_ = flipped(calm_.has_goal());
+    without_goal_ = calm_.has_goal();
+    without_goal_.flip();
     std::vector<bool> is_restless = without_goal_;
     for (Node k = 0; k < size; ++k) {
       for (const Step& step : graph_.steps(k)) is_restless[k] = is_restless[k] || step.is_marked;
@@ -98,7 +94,8 @@ class Settling {
     }
     std::vector<bool> inside = is_recurring_ ? without_goal_ : std::vector<bool>(size, true);
     add_loops(inside, 0);
-    if (!asked_.question.assumes(Assumption::fast)) return;
+    const FutureQuestion& question = asked_.question;
+    if (!question.assumes(Assumption::fast) || question.assumes(Assumption::chance)) return;
     // Where messages never end, no timer's turn ever comes.
     for (Node k = 0; k < size; ++k) inside[k] = inside[k] && !is_at_rest(graph_, k);
     add_loops(inside, first_delivery_task);
@@ -142,7 +139,7 @@ class Settling {
           "a function that returns takes a message, one that `needs` something else does not",
           fmt::join(untaken, ", "));
     }
-    return asked_.terms < kit::terms_max - 2
+    return asked_.terms < kit::span_max
                ? "the way may go beyond max_lag; a higher one can decide it"
                : "the way may go beyond max_lag, and no higher one can be asked for";
   }
@@ -246,10 +243,8 @@ class Settling {
       sequel.terms_later = terms_between(asked_.settings, state_after(path, before), end_of(path));
       objection = objection_to_loop(asked_.settings, path, asked_.question, sequel);
       if (objection) continue;
-      while (
-          sequel.chosen == no_server && sequel.calm_from > 0 &&
-          !asked_.settings.machine->kinds().is_fault(path.steps[sequel.calm_from - 1].first.kind)) {
-        --sequel.calm_from;
+      if (sequel.chosen == no_server) {
+        sequel.calm_from = last_fault(*asked_.settings.machine, path, sequel.calm_from);
       }
       found.verdict = Verdict::violated;
       found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), std::move(path));
@@ -267,7 +262,7 @@ class Settling {
   std::vector<bool> without_goal_;
   std::vector<bool> is_lost_;  // never to settle again, or not for certain
   std::vector<bool> is_undecided_;
-  std::vector<Loops> loops_;  // all; with fast messages, then those without a rest
+  std::vector<Loops> loops_;  // all; with fast messages and no chance, then those without a rest
 };
 
 }  // namespace

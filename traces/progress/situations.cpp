@@ -68,19 +68,13 @@ Situations::Packed Situations::simplified(Packed state) const {
 
 // The states of later terms are there for the way to the goal only.
 bool Situations::is_asked(const kit::Cluster& cluster) const {
-  kit::TermRange terms{255, 0};
-  for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
-    terms = terms_in(machine_.protocol().node_fields(), cluster.node[at(i)], terms);
-  }
+  const kit::TermRange terms = terms_of_nodes(machine_.protocol(), cluster, ServerSet::all());
   const int first = terms_ ? std::clamp(terms.least, 1, kit::least_relative_term) : 1;
   return terms.greatest < first + asked_.terms || terms.greatest == 0;
 }
 
 std::vector<Situations::Packed> Situations::after_each_loss(const kit::Cluster& cluster) const {
-  State state;
-  static_cast<kit::Cluster&>(state) = cluster;
-  state.crashes = static_cast<std::uint8_t>(machine_.bounds().max_crashes);
-  state.cuts = static_cast<std::uint8_t>(machine_.bounds().max_cuts);
+  State state = machine_.with_faults_spent({cluster});
   if (!keeps_messages_) state.messages.clear();
   if (visit_) state.records = {};  // those of earlier terms are not visited
   std::vector<Packed> all;

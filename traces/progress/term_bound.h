@@ -15,13 +15,8 @@ namespace scrutineer::served {
 /// or from what it would do with a message. One thread.
 class TermBound {
  public:
-  explicit TermBound(const kit::Machine& machine) : machine_(machine), rules_(machine.protocol()) {
-    for (unsigned kind = 0; kind < machine.kinds().count; ++kind) {
-      if (!machine.kinds().is_input(kind)) continue;
-      const std::vector<Action> all = machine.all_of(kind);
-      inputs_.insert(inputs_.end(), all.begin(), all.end());
-    }
-  }
+  explicit TermBound(const kit::Machine& machine)
+      : machine_(machine), rules_(machine.protocol()), inputs_(machine.all_inputs()) {}
 
   bool stops(ServerId i, kit::Value node, kit::Value message) {
     kit::Event event;

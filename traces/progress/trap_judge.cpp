@@ -56,11 +56,8 @@ CalmFuture calm_future(const Settings& settings, const State& begin, const Futur
   const bool has_repairs = question.kind == FutureKind::possible;
   const bool is_relative = kit::has_relative_terms(settings.values);
   TermBound bound(machine);
-  State first = begin;
-  first.crashes = static_cast<std::uint8_t>(machine.bounds().max_crashes);
-  first.cuts = static_cast<std::uint8_t>(machine.bounds().max_cuts);
   StateIndex<State> known;
-  known.insert(first);
+  known.insert(machine.with_faults_spent(begin));
   struct Origin {
     std::uint32_t from, steps;
     Action action;

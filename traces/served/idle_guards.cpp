@@ -191,12 +191,7 @@ class Inquiry {
       one.changes_nodes = !waits_alike(*settings.rules, *one.on.rules);
       off_.push_back(std::move(one));
     }
-    const kit::ActionKinds& kinds = settings.machine->kinds();
-    for (unsigned kind = 0; kind < kinds.count; ++kind) {
-      if (!kinds.is_input(kind)) continue;
-      const std::vector<Action> all = settings.machine->all_of(kind);
-      inputs_.insert(inputs_.end(), all.begin(), all.end());
-    }
+    inputs_ = settings.machine->all_inputs();
   }
 
   std::vector<IdleGuard> run() {
