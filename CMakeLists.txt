@@ -90,7 +90,7 @@ file(GLOB words CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      traces/raft/*.cpp traces/reports/*.cpp traces/served/*.cpp traces/suite/*.cpp)
 # (These search.)
 list(FILTER words EXCLUDE REGEX
-     "progress/(free_course|possible|settle|situations)")
+     "progress/(combinations|free_course|possible|settle|situations)")
 list(FILTER words EXCLUDE REGEX
      "explain/outlook|raft/(guard|remarks|search)|traces/(kit_reductions|tidiest_trace)")
 add_library(scrutineer_words OBJECT
@@ -120,6 +120,7 @@ add_library(scrutineer_library STATIC
   traces/packed/check_wide.cpp
   traces/packed/space.cpp
   traces/packed/walks.cpp
+  traces/progress/combinations.cpp
   traces/progress/free_course.cpp
   traces/progress/possible.cpp
   traces/progress/settle.cpp

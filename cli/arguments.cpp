@@ -96,7 +96,7 @@ void add_check(CLI::App& app, CheckArguments& check, RawCheck& raw) {
                     "go on after a violation, for the shortest one of each property");
   command->add_option("--another", raw.another,
                       "so many further shortest counterexamples, up to 9, that take other steps");
-  declare_new_search(*command, check, raw.search, true);
+  declare_new_search(*command, check, raw.search);
   declare_search_options(*command, check, raw.search);
   command->footer(check_examples);
 }

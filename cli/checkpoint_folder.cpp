@@ -28,7 +28,7 @@ std::string shell_word(const std::string& text) {
 
 std::string states_text(const Checkpoint& checkpoint) {
   if (!checkpoint.position()) return "no states yet";
-  const std::uint64_t states = checkpoint.position()->states();
+  const std::uint64_t states = checkpoint.position()->states_found();
   return fmt::format("{} {} ({})", count_text(states), states == 1 ? "state" : "states",
                      size_text(checkpoint.states_bytes()));
 }

@@ -97,8 +97,7 @@ void declare_search_options(CLI::App& command, CheckArguments& arguments, Search
   add_view_options(command, arguments.view);
 }
 
-void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& words,
-                        bool has_checkpoints) {
+void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& words) {
   command
       .add_option("--reduction", words.reductions,
                   "the reductions to search with, by commas (see 'list reductions'), or 'none'; "
@@ -107,7 +106,6 @@ void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& w
       ->allow_extra_args(false);
   command.add_flag("--no-reduction", check.is_without_reduction,
                    "search without reductions; as --reduction none");
-  if (!has_checkpoints) return;
   command.add_option("--checkpoint", check.checkpoint,
                      "a new folder, to keep the search in: 'resume' goes on from there");
 }

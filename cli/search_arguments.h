@@ -32,8 +32,7 @@ void take_search_options(CheckArguments& arguments, const SearchWords& words, bo
 
 /// Those that only a search from its beginning has: reductions, and the folder for checkpoints. The
 /// second function takes over all that was typed. Throws UsageError.
-void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& words,
-                        bool has_checkpoints);
+void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& words);
 void take_new_search(CheckArguments& check, const SearchWords& words);
 
 /// Throws UsageError for an option given an empty value, which is what an unset variable of a

@@ -35,6 +35,9 @@ struct Future {
   Settings settings;
   /// The states that were asked, without what cannot matter to the answer.
   std::uint64_t situations = 0;
+  /// Where no search was needed: how many combinations of the states of nodes have a way, reachable
+  /// or not. `situations` then counts the cases that they fall into. Else 0.
+  std::uint64_t combinations = 0;
   std::uint64_t failing = 0;           // traps among them, or those that may never settle
   std::uint64_t at_bound = 0;          // where only a step that a bound withholds can tell
   std::uint64_t without_majority = 0;  // that were not asked: nobody could be elected

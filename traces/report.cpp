@@ -65,6 +65,10 @@ std::string future_text(const One& one) {
   } else if (future.is_vacuous) {
     text = answered == 0 ? fmt::format("vacuous: none of {} is asked", all)
                          : fmt::format("vacuous: it is never otherwise, from each of {} on", all);
+  } else if (future.combinations > 0) {
+    text = fmt::format(
+        "holds from all {} combinations of live nodes' states, reachable or not, in {}",
+        count_text(future.combinations), count_text(future.situations, "case", "cases"));
   } else if (answered == future.situations) {
     text = fmt::format("holds from each of {}", all);
   } else {

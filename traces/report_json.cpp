@@ -63,6 +63,7 @@ Json future_json(const Future& future) {
   return {{"settings", settings_json(future.settings)},
           {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
           {"situations", future.situations},
+          {"combinations", future.combinations},
           {"failing", future.failing},
           {"at_bound", future.at_bound},
           {"first_at_bound", future.first_open},

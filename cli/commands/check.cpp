@@ -228,7 +228,13 @@ SavedCheck saved_check(const CheckArguments& arguments, const ReportSubject& sub
 }  // namespace
 
 void require_places(const CheckArguments& arguments, const ReportSubject& subject,
-                    const Streams& streams) {
+                    const PropertyChoice& properties, const Streams& streams) {
+  if (properties.future && properties.future->is_of_end()) {
+    require_one_rank(*streams.ranks, fmt::format("'{}'", properties.future->name()));
+  }
+  if (properties.future && !arguments.graph.empty()) {
+    throw UsageError(fmt::format("'{}' does not go with --graph", properties.future->name()));
+  }
   if (!arguments.graph.empty()) require_one_rank(*streams.ranks, "--graph");
   if (streams.ranks->is_first()) require_separate_files(arguments);
   require_one_on_output(arguments);
@@ -261,10 +267,7 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
   const PropertyChoice properties = chosen_properties(arguments.properties, subject);
   subject.shown = shown_expressions(arguments.view.shown, subject);
   subject.reductions = plan_of(arguments, subject, properties);
-  require_places(arguments, subject, streams);
-  if (properties.future && properties.future->is_of_end()) {
-    require_one_rank(*streams.ranks, fmt::format("'{}'", properties.future->name()));
-  }
+  require_places(arguments, subject, properties, streams);
   if (arguments.is_estimate) require_one_rank(*streams.ranks, "--estimate");
   if (arguments.is_estimate) require_estimable(arguments, properties);
   if (arguments.is_dry_run) {  // what the protocol does was tried when its subject was made
@@ -282,15 +285,6 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
   }
   if (arguments.start.empty() && !arguments.at.empty()) {
     throw UsageError("--at goes with --start");
-  }
-  if (properties.future && !arguments.graph.empty()) {
-    throw UsageError(fmt::format("'{}' does not go with --graph", properties.future->name()));
-  }
-  if (properties.future && properties.future->is_of_end() && !arguments.checkpoint.empty()) {
-    throw UsageError(
-        fmt::format("'{}' has no checkpoints: it keeps every step in memory, and to read these "
-                    "takes as long as to find them",
-                    properties.future->name()));
   }
   const SignalWatch signals(true);
   if (arguments.is_estimate) {

@@ -17,7 +17,7 @@ int run_check(const CheckArguments& arguments, const Streams& streams);
 /// Throws UsageError or OutputError for places that results cannot be written to, and forms
 /// that they cannot have, before a search that they are meant for.
 void require_places(const CheckArguments& arguments, const ReportSubject& subject,
-                    const Streams& streams);
+                    const PropertyChoice& properties, const Streams& streams);
 
 /// Carries out a check whose subject is known, with the arguments that say how: limits, files,
 /// progress. With a checkpoint (null for none) it goes on from there, if it holds a search, and

@@ -106,13 +106,12 @@ class FutureCommand final : public Command {
       command->add_option("--fairness", fairness_,
                           "what is assumed, by commas (see below); default: chance");
     }
-    declare_new_search(*command, check_, words_, is_possible);
+    declare_new_search(*command, check_, words_);
     declare_search_options(*command, check_, words_);
     for (const char* option :
          {"--graph", "--graph-states", "--allow", "--remarks", "--no-sleep-sets"}) {
       command->remove_option(command->get_option(option));
     }
-    if (!is_possible) command->remove_option(command->get_option("--checkpoint-every"));
     command->footer(is_possible ? possible_examples : settle_footer());
     return command;
   }

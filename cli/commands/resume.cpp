@@ -78,7 +78,7 @@ class ResumeCommand final : public Command {
     }
     check.subject.shown =
         shown_expressions(arguments_.view.shown, *check.subject.protocol, check.subject.settings);
-    require_places(arguments_, check.subject, streams);
+    require_places(arguments_, check.subject, check.properties, streams);
     const SignalWatch signals(true);
     return carry_out_check(arguments_, std::move(check.subject), check.properties, &checkpoint,
                            signals, streams);

@@ -67,17 +67,19 @@ std::vector<SavedFinding> findings_of(const Json& json) {
 }
 
 Json position_json(const SearchPosition& position) {
-  return {{"action_kinds", position.action_kinds},
-          {"properties", position.properties},
-          {"significant", position.significant},
-          {"record_bytes", position.record_bytes},
-          {"level_sizes", position.level_sizes},
-          {"level_expanded", position.level_expanded},
-          {"expanded", position.expanded},
-          {"actions", position.actions},
-          {"findings", findings_json(position.findings)},
-          {"pending", findings_json(position.pending)},
-          {"seconds", position.seconds}};
+  Json json = {{"action_kinds", position.action_kinds},
+               {"properties", position.properties},
+               {"significant", position.significant},
+               {"record_bytes", position.record_bytes},
+               {"level_sizes", position.level_sizes},
+               {"level_expanded", position.level_expanded},
+               {"expanded", position.expanded},
+               {"actions", position.actions},
+               {"findings", findings_json(position.findings)},
+               {"pending", findings_json(position.pending)},
+               {"seconds", position.seconds}};
+  if (position.graph_states) json["graph_states"] = *position.graph_states;
+  return json;
 }
 
 SearchPosition position_of(const Json& json) {
@@ -93,6 +95,8 @@ SearchPosition position_of(const Json& json) {
   position.findings = findings_of(json.at("findings"));
   position.pending = findings_of(json.at("pending"));
   json.at("seconds").get_to(position.seconds);
+  if (json.contains("graph_states"))
+    json.at("graph_states").get_to(position.graph_states.emplace());
   return position;
 }
 
@@ -122,6 +126,10 @@ bool is_consistent(const CheckpointManifest& manifest) {
   if (!manifest.position) return manifest.states_bytes == 0 && manifest.stretches.empty();
   const SearchPosition& position = *manifest.position;
   const auto& sizes = position.level_sizes;
+  if (position.graph_states) {
+    return sizes == std::vector{written} && position.record_bytes == sizeof(std::uint64_t) &&
+           written * position.record_bytes == manifest.states_bytes;
+  }
   const auto is_level = [&](std::uint64_t size) {
     return size > 0 && size <= manifest.states_bytes;  // so that sums are far from overflowing
   };

@@ -39,6 +39,12 @@ struct SearchPosition {
   std::vector<SavedFinding> pending;       // of the last level, so far
   double seconds = 0;                      // of searching, all runs together
 
+  // Of a search that keeps every step (`of_graphs.h`): how many states it has. Its records are
+  // words then, all in one level, and the other members say nothing.
+  std::optional<std::uint64_t> graph_states;
+
+  [[nodiscard]] std::uint64_t states_found() const { return graph_states.value_or(states()); }
+  /// Of the file: its records.
   [[nodiscard]] std::uint64_t states() const {
     return std::accumulate(level_sizes.begin(), level_sizes.end(), std::uint64_t{0});
   }

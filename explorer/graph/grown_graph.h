@@ -9,7 +9,9 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -21,6 +23,9 @@
 
 namespace scrutineer {
 
+using WordSink = std::function<void(std::uint64_t)>;
+using WordSource = std::function<std::uint64_t()>;
+
 /// What is known of the states, without the states.
 class FoundGraph {
  public:
@@ -31,6 +36,10 @@ class FoundGraph {
   [[nodiscard]] const std::vector<bool>& has_goal() const { return has_goal_; }
   /// Whether a bound keeps it from a step.
   [[nodiscard]] const std::vector<bool>& is_at_bound() const { return is_at_bound_; }
+  /// Whether a bound keeps any state from a step though it was not meant to.
+  [[nodiscard]] bool is_held_back() const {
+    return std::find(is_held_back_.begin(), is_held_back_.end(), true) != is_held_back_.end();
+  }
   /// Steps from the nearest state that was added, and the states on that way.
   [[nodiscard]] std::uint32_t depth(Node k) const { return depth_[k]; }
   [[nodiscard]] std::vector<Node> way_to(Node to) const {
@@ -42,7 +51,7 @@ class FoundGraph {
 
  protected:
   StepGraph graph_;
-  std::vector<bool> has_goal_, is_at_bound_;
+  std::vector<bool> has_goal_, is_at_bound_, is_held_back_;
   std::vector<Node> from_;
   std::vector<std::uint32_t> depth_;
 };
@@ -56,6 +65,7 @@ class GrownGraph : public FoundGraph {
    public:
     bool has_goal = false;
     bool is_at_bound = false;
+    bool is_held_back = false;
     std::vector<StepGraph::Ready> ready;
 
     /// `step.to` is set here.
@@ -105,6 +115,48 @@ class GrownGraph : public FoundGraph {
     return std::nullopt;
   }
 
+  /// What was found out about the states from number `first` on, as far as they are expanded.
+  /// Code::write(state, put) and Code::read(get) make words of a state, and a state of them.
+  template <class Code>
+  void write(std::size_t first, const WordSink& put) const {
+    Node next = 0;  // the first state that is not written, and none that it began with
+    while (next < size() && (depth_[next] == 0 || from_[next] < first)) ++next;
+    for (auto k = static_cast<Node>(first); k < graph_.size(); ++k) {
+      Node end = next;
+      while (end < size() && from_[end] == k) ++end;
+      const auto steps = graph_.steps(k);
+      const auto ready = graph_.ready(k);
+      put(std::uint64_t{steps.size()} << 32U | (end - next));
+      put(std::uint64_t{ready.size()} << 32U | (has_goal_[k] ? 1U : 0U) |
+          (is_at_bound_[k] ? 2U : 0U) | (is_held_back_[k] ? 4U : 0U));
+      for (; next < end; ++next) Code::write(states_[next], put);
+      for (const StepGraph::Step& step : steps) put(std::bit_cast<std::uint64_t>(step));
+      for (const auto& one : ready)
+        put(std::uint64_t{one.task} << 1U | (one.is_withheld ? 1U : 0U));
+    }
+  }
+  /// Takes the same of one state, in the place of its expansion. REQUIRES: `write` of an equal
+  /// graph made these words of the first state that is not expanded here.
+  template <class Code>
+  void read(const WordSource& get) {
+    const std::uint64_t sizes = get();
+    const std::uint64_t flags = get();
+    Expansion found;
+    found.has_goal = (flags & 1U) != 0;
+    found.is_at_bound = (flags & 2U) != 0;
+    found.is_held_back = (flags & 4U) != 0;
+    while (found.reached_.size() < static_cast<Node>(sizes))
+      found.reached_.push_back(Code::read(get));
+    while (found.steps_.size() < sizes >> 32U) {
+      found.steps_.push_back(std::bit_cast<StepGraph::Step>(get()));
+    }
+    while (found.ready.size() < flags >> 32U) {
+      const std::uint64_t word = get();
+      found.ready.push_back({static_cast<StepGraph::Task>(word >> 1U), (word & 1U) != 0});
+    }
+    take(found);
+  }
+
  private:
   Node number_of(const State& state, Node from, std::uint32_t depth) {
     const auto [number, is_new] = states_.insert(state);
@@ -123,6 +175,7 @@ class GrownGraph : public FoundGraph {
     for (const State& one : found.reached_) number_of(one, from, depth_[from] + 1);
     has_goal_.push_back(found.has_goal);
     is_at_bound_.push_back(found.is_at_bound);
+    is_held_back_.push_back(found.is_held_back);
     graph_.add(std::move(found.steps_), std::move(found.ready));
   }
 

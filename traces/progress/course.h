@@ -6,14 +6,14 @@
 // that does nothing and has no task says that the cluster may stay as it is.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "explorer/graph/grown_graph.h"
+#include "explorer/checkpoint/of_graphs.h"
 #include "traces/progress/futures.h"
 
 namespace scrutineer::served {
@@ -34,9 +34,12 @@ class Course {
   Course& operator=(const Course&) = delete;
   virtual ~Course() = default;
 
-  /// Finds both graphs. Returns why it did not come to its end; nothing if it did. Throws
-  /// SettingError if the rules or the goal name a term.
-  virtual std::optional<StopReason> find(Workers& workers, const Effort& effort) = 0;
+  /// Finds both graphs, as far as `saved` does not have them. Between rounds it asks `limit`.
+  /// Returns why it did not come to its end; nothing if it did. Throws SettingError if the rules or
+  /// the goal name a term.
+  using Limit = std::function<std::optional<StopReason>(std::size_t states, std::size_t bytes)>;
+  virtual std::optional<StopReason> find(Workers& workers, const Limit& limit,
+                                         GraphCheckpoint& saved) = 0;
 
   [[nodiscard]] virtual const FoundGraph& troubled() const = 0;
   [[nodiscard]] virtual const FoundGraph& calm() const = 0;
@@ -44,7 +47,9 @@ class Course {
   [[nodiscard]] const std::vector<Begin>& begins() const { return begins_; }
   [[nodiscard]] std::uint64_t without_majority() const { return without_majority_; }
   /// Whether a step was withheld where no node lags too far: see `lags_less`.
-  [[nodiscard]] bool is_held_back() const { return is_held_back_; }
+  [[nodiscard]] bool is_held_back() const {
+    return troubled().is_held_back() || calm().is_held_back();
+  }
   /// See `explorer/graph/fair_loops.h`.
   [[nodiscard]] virtual bool ages(StepGraph::Task) const { return false; }
   /// The types of messages that nobody takes where the bound on terms ends the way.
@@ -60,7 +65,6 @@ class Course {
  protected:
   std::vector<Begin> begins_;
   std::uint64_t without_majority_ = 0;
-  mutable std::atomic<bool> is_held_back_{false};
 };
 
 /// Where messages are faster than timers, and where they take any time.

@@ -3,6 +3,7 @@
 // It runs on readable states and on the judge's rules: with fast messages there are few. Faults may
 // end in any state. Where chance decides, those are enough in which nothing is in flight, or
 // something for ever.
+#include <bit>
 #include <map>
 #include <set>
 
@@ -15,6 +16,33 @@ namespace {
 
 using kit::Weather;
 
+// In a checkpoint: a word for each member, and the length of a list before it.
+struct WorldCode {
+  template <class World, class Visit>
+  static void for_each_number(World& state, const Visit& visit) {
+    for (auto& one : state.node) visit(one);
+    for (auto& one : state.records) visit(one);
+    for (auto& one : state.service) visit(one);
+    for (auto& one : state.marks) visit(one);
+    for (auto& one : state.messages) visit(one);
+    for (auto* one : {&state.seen, &state.crashes, &state.cuts}) visit(*one);
+  }
+  static void write(const State& state, const WordSink& put) {
+    put(state.marks.size());
+    put(state.messages.size());
+    put(std::bit_cast<std::uint64_t>(state.cut));
+    for_each_number(state, put);
+  }
+  static State read(const WordSource& get) {
+    State state;
+    state.marks.resize(get());
+    state.messages.resize(get());
+    state.cut = std::bit_cast<kit::LinkSet>(get());
+    for_each_number(state, [&]<class Number>(Number& one) { one = static_cast<Number>(get()); });
+    return state;
+  }
+};
+
 class FastCourse final : public Course {
  public:
   explicit FastCourse(const Asked& asked)
@@ -24,13 +52,15 @@ class FastCourse final : public Course {
         goal_(goal_of(asked.settings, asked.question)),
         may_stay_(!asked.question.assumes(Assumption::chance)) {}
 
-  std::optional<StopReason> find(Workers& workers, const Effort& effort) override {
+  std::optional<StopReason> find(Workers& workers, const Limit& limit,
+                                 GraphCheckpoint& saved) override {
     const auto follow = [&](Graph& states, Weather weather, Workers& threads) {
       return states.follow(
           threads, [&](Node k, Graph::Expansion& found) { expand(states, k, weather, found); },
-          effort);
+          limit);
     };
     troubled_.add(rules_.plain(machine_.initial(), Weather::troubled));
+    saved.take_up<WorldCode>(troubled_);
     if (const auto stop = follow(troubled_, Weather::troubled, workers)) return stop;
     require_comparisons_only();
     const std::vector<bool> may_end = may_become_quiet();
@@ -44,6 +74,8 @@ class FastCourse final : public Course {
         ++without_majority_;
       }
     }
+    saved.take_up<WorldCode>(calm_);
+    for (Node k = 0; k < calm_.graph().size(); ++k) number_messages(calm_.state(k));
     Workers alone(1);  // messages get their numbers as they are met
     return follow(calm_, Weather::calm, alone);
   }
@@ -83,42 +115,44 @@ class FastCourse final : public Course {
  private:
   using Graph = GrownGraph<State>;
 
-  // In trouble, all deliveries are one task.
-  StepGraph::Task number_of(const Action& action, Weather weather) {
-    if (machine_.kinds().is_fault(action.kind)) return StepGraph::no_task;
-    if (machine_.kinds().is_input(action.kind)) return task_of(action);
-    if (weather == Weather::troubled) return first_delivery_task;
-    const auto [place, is_new] =
-        numbers_.try_emplace(action.message, delivery_task(messages_.size()));
-    if (is_new) messages_.push_back(action.message);
-    return place->second;
+  void number_messages(const State& state) {
+    for (const kit::Value message : state.messages) {
+      if (numbers_.contains(message)) continue;
+      numbers_.emplace(message, delivery_task(messages_.size()));
+      messages_.push_back(message);
+    }
   }
 
-  // That a message lags is as if a node did.
-  [[nodiscard]] bool is_beyond(const State& plain, Weather weather) const {
-    if (!rules_.is_beyond(plain, weather)) return false;
+  // In trouble, all deliveries are one task.
+  [[nodiscard]] StepGraph::Task number_of(const Action& action, Weather weather) const {
+    if (machine_.kinds().is_fault(action.kind)) return StepGraph::no_task;
+    if (machine_.kinds().is_input(action.kind)) return task_of(action);
+    return weather == Weather::troubled ? first_delivery_task : numbers_.at(action.message);
+  }
+
+  // Of a state that is beyond the bound. That a message lags is as if a node did.
+  [[nodiscard]] bool is_kept_back(const State& plain, Weather weather) const {
     State nodes = plain;
     nodes.messages.clear();
     const ServerSet parts = weather == Weather::calm ? rules_.heard(plain) : ServerSet::all();
-    if (rules_.is_beyond(rules_.plain(nodes, weather), weather) &&
-        lags_less(machine_.protocol(), plain, parts, rules_.terms())) {
-      is_held_back_ = true;
-    }
-    return true;
+    return rules_.is_beyond(rules_.plain(nodes, weather), weather) &&
+           lags_less(machine_.protocol(), plain, parts, rules_.terms());
   }
 
   // In trouble, the steps that are faults and repairs are marked.
   void expand(const Graph& states, Node k, Weather weather, Graph::Expansion& found) {
     const State& state = states.state(k);
+    if (weather == Weather::calm) number_messages(state);
     const int term = rules_.latest_term(state, weather);
     std::vector<StepGraph::Task> withheld;
     const auto note = [&](const Action& action, const State& next) {
       const StepGraph::Task task = number_of(action, weather);
       const State plain = rules_.plain(next, weather);
-      const bool is_withheld = is_beyond(plain, weather);
+      const bool is_withheld = rules_.is_beyond(plain, weather);
       if (task >= first_delivery_task && task != StepGraph::no_task)
         found.ready.push_back({task, is_withheld});
       if (is_withheld) {
+        found.is_held_back |= is_kept_back(plain, weather);
         withheld.push_back(task);
         return;
       }

@@ -41,6 +41,24 @@ int calm_span_of(const Asked& asked) {
   return asked.terms + (has_room && asked.question.assumes(Assumption::alone) ? 1 : 0);
 }
 
+// In a checkpoint: which words are not 0, and these. Few are.
+struct PackedCode {
+  static void write(const PackedSpace::State& state, const WordSink& put) {
+    std::uint64_t used = 0;
+    for (std::size_t w = 0; w < state.size(); ++w) used |= std::uint64_t{state[w] != 0} << w;
+    put(used);
+    for (const std::uint64_t word : state) {
+      if (word != 0) put(word);
+    }
+  }
+  static PackedSpace::State read(const WordSource& get) {
+    const std::uint64_t used = get();
+    PackedSpace::State state{};
+    for (std::size_t w = 0; w < state.size(); ++w) state[w] = (used >> w & 1U) != 0 ? get() : 0;
+    return state;
+  }
+};
+
 class FreeCourse final : public Course {
  public:
   explicit FreeCourse(const Asked& asked)
@@ -65,18 +83,22 @@ class FreeCourse final : public Course {
     }
   }
 
-  std::optional<StopReason> find(Workers& workers, const Effort& effort) override {
+  std::optional<StopReason> find(Workers& workers, const Limit& limit,
+                                 GraphCheckpoint& saved) override {
     troubled_.add(reduced_.represented(space_.initial_states().front()));
+    saved.take_up<PackedCode>(troubled_);
     const auto in_trouble = [&](Node k, Graph::Expansion& found) { expand_troubled(k, found); };
-    if (const auto stop = troubled_.follow(workers, in_trouble, effort)) return stop;
+    if (const auto stop = troubled_.follow(workers, in_trouble, limit)) return stop;
+    const std::size_t held = troubled_.size() * (sizeof(Packed) + 40);
     for (Node k = 0; k < troubled_.size(); ++k) {
-      if (const auto stop = k % 4096 == 0 ? effort.is_over() : std::nullopt) return stop;
+      if (const auto stop = k % 4096 == 0 ? limit(troubled_.size(), held) : std::nullopt)
+        return stop;
       add_begins(k);
     }
-    const std::size_t held = troubled_.size() * (sizeof(Packed) + 40);
+    saved.take_up<PackedCode>(calm_);
     return calm_.follow(
         workers, [&](Node k, Graph::Expansion& found) { expand_calm(k, found); },
-        [&](std::size_t count, std::size_t bytes) { return effort(count, bytes + held); });
+        [&](std::size_t count, std::size_t bytes) { return limit(count, bytes + held); });
   }
 
   [[nodiscard]] const FoundGraph& troubled() const override { return troubled_; }
@@ -135,10 +157,13 @@ class FreeCourse final : public Course {
     return static_cast<ServerId>(state.back() >> chosen_shift);
   }
 
-  [[nodiscard]] bool is_beyond(const Packed& state, ServerSet parts, int span) const {
+  // Notes it in `found` too.
+  [[nodiscard]] bool is_beyond(const Packed& state, ServerSet parts, int span,
+                               Graph::Expansion& found) const {
     if (!terms_.is_beyond(state, parts, span)) return false;
-    if (lags_less(machine_.protocol(), kit::unpack_cluster(*tables_, state), parts, span))
-      is_held_back_ = true;
+    found.is_at_bound = true;
+    found.is_held_back |=
+        lags_less(machine_.protocol(), kit::unpack_cluster(*tables_, state), parts, span);
     return true;
   }
 
@@ -148,10 +173,7 @@ class FreeCourse final : public Course {
       terms_.forget_history(next);
       if (next == state) return;
       terms_.lower(next, ServerSet::all());
-      if (is_beyond(next, ServerSet::all(), span_)) {
-        found.is_at_bound = true;
-        return;
-      }
+      if (is_beyond(next, ServerSet::all(), span_, found)) return;
       next = reduced_.simplified(next);
       if (next == state) return;
       reduced_.rename(next);
@@ -306,8 +328,7 @@ class FreeCourse final : public Course {
     found.step(state);
     for (const Found& one : steps) {
       if (has_to_wait && demands_.is_timeout(one.action)) continue;
-      const bool is_withheld = is_beyond(one.next, parts_in(state), calm_span_);
-      found.is_at_bound = found.is_at_bound || is_withheld;
+      const bool is_withheld = is_beyond(one.next, parts_in(state), calm_span_, found);
       if (!is_withheld) found.step(one.next, one.step);
       if (one.is_demanded) found.ready.push_back({one.step.task, is_withheld});
     }

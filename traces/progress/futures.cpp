@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "model/kit/reduction/relative_terms.h"
+#include "traces/progress/combinations.h"
 #include "traces/replay_definitions.h"
 #include "traces/served/services.h"
 
@@ -115,6 +116,26 @@ void refuse_named_term() {
                      "or goes back to it; accepted: terms that are compared with each other");
 }
 
+void require_no_named_term(const kit::Protocol& rules, const Property<kit::Cluster>& goal,
+                           kit::Cluster state) {
+  const kit::TermRange terms = terms_of_nodes(rules, state, ServerSet::all());
+  if (terms.greatest == 0 || terms.least < kit::least_relative_term) return;
+  const bool answer = goal.holds(state);
+  for (int latest = terms.greatest; latest < rules.extent().terms; ++latest) {
+    for (ServerId i = 1; i <= rules.servers(); ++i) {
+      state.node[at(i)] = with_lower_terms(rules.node_fields(), state.node[at(i)], -1);
+    }
+    if (goal.holds(state) != answer) refuse_named_term();
+  }
+}
+
+bool can_tell_links(const kit::Machine& machine) {
+  const kit::Protocol& rules = machine.protocol();
+  bool can_tell = machine.bounds().needs_suspicion;
+  for (unsigned type = 0; type < rules.types().size(); ++type) can_tell |= rules.listens(type);
+  return can_tell;
+}
+
 bool has_majority(const kit::Machine& machine, const State& state) {
   const int servers = machine.bounds().servers;
   for (ServerId i = 1; i <= servers; ++i) {
@@ -217,10 +238,14 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
     throw SettingError("terms", "terms is relative; accepted with a trace to start from: bounded");
   }
   if (is_lowered) require_span(terms);
-  scrutineer::Settings own =
-      kit::with_last_term(values, is_lowered ? kit::terms_for_span(terms) : terms);
-  if (is_lowered) assign_text(own, "terms", "relative");  // which a judge has to know
-  const Settings settings = for_future(own);
+  const int span = is_lowered ? terms : terms - kit::least_relative_term + 1;
+  const auto lowering = [&] {
+    scrutineer::Settings own = kit::with_last_term(values, kit::terms_for_span(span));
+    assign_text(own, "terms", "relative");  // which a judge has to know
+    return for_future(own);
+  };
+  const Settings settings =
+      is_lowered ? lowering() : for_future(kit::with_last_term(values, terms));
   require_askable(settings, question, is_relative);
   // A leader may need one term more; where the way has a bound, each step may begin a term.
   const auto widened = [&](const Settings& narrow) -> std::optional<Settings> {
@@ -235,8 +260,19 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
     }
     return for_future(wide);
   };
-  Future found = find_traps({settings, question, options, reductions, terms}, visit, widened);
-  if (is_relative) found.span = is_lowered ? terms : terms - kit::least_relative_term + 1;
+  // This too is a reduction, so it is off with all others.
+  const bool may_combine = is_relative && question.kind == FutureKind::possible &&
+                           question.steps_max == 0 && !reductions.empty() &&
+                           start_.actions.empty() && span > 1 && span <= kit::span_max;
+  std::optional<Future> proved;
+  if (may_combine) {
+    proved = judge_combinations(
+        {is_lowered ? settings : lowering(), question, options, reductions, span});
+  }
+  Future found = proved
+                     ? *std::move(proved)
+                     : find_traps({settings, question, options, reductions, terms}, visit, widened);
+  if (is_relative) found.span = span;
   found.is_cut = is_relative;
 
   if (found.trace == nullptr || start_.actions.empty()) return found;

@@ -29,6 +29,7 @@ class TrapSearch {
         machine_(*settings_.machine),
         steps_max_(asked.question.steps_max),
         has_repairs_(asked.question.kind == FutureKind::possible),
+        is_relative_(machine_.bounds().has_relative_terms || visit != nullptr),
         effort_(effort),
         workers_(asked.options.search.threads),
         situations_(asked_, visit),
@@ -45,6 +46,7 @@ class TrapSearch {
         narrower == nullptr ? situations_.collect() : situations_.take_over(narrower->situations_);
     found.situations = situations_.all().size();
     if (found.stop != StopReason::exhausted) return found;
+    require_comparing_goal();
     const auto stop = asked_.options.search.ranks->any(judge_situations(found, widen));
     if (stop == StopReason::max_term) return std::nullopt;
     if (stop) {
@@ -79,6 +81,15 @@ class TrapSearch {
       sink(action, simple);
     };
     situations_.space().for_each_successor(state, SuccessorSink<PackedSpace>(note));
+  }
+
+  // Of some thousand situations, spread over all.
+  void require_comparing_goal() const {
+    const Property<kit::Cluster> goal = goal_of(settings_, asked_.question);
+    const std::vector<Packed>& all = situations_.all();
+    for (std::size_t k = 0; is_relative_ && k < all.size(); k += all.size() / 5000 + 1) {
+      require_no_named_term(machine_.protocol(), goal, situations_.space().unpack(all[k]));
+    }
   }
 
   // The situations that are asked, and from which no short way is found.
@@ -205,6 +216,7 @@ class TrapSearch {
   const kit::Machine& machine_;
   std::uint32_t steps_max_;
   bool has_repairs_;
+  bool is_relative_;
   const Effort& effort_;
   Workers workers_;
   Situations situations_;

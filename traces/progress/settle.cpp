@@ -40,7 +40,7 @@ class Settling {
     Future found;
     found.settings = asked_.settings.values;
     found.span = asked_.terms;
-    const auto stop = course_->find(workers_, Effort(asked_.options.search));
+    const auto stop = find_graphs();
     found.without_majority = course_->without_majority();
     found.situations = course_->begins().size() + found.without_majority;
     found.stop = stop.value_or(StopReason::exhausted);
@@ -68,10 +68,22 @@ class Settling {
       found.is_vacuous = is_recurring_ && !is_any(without_goal_);
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
     }
+    complete(asked_.options.search);
     return found;
   }
 
  private:
+  std::optional<StopReason> find_graphs() {
+    const Effort effort(asked_.options.search);
+    GraphCheckpoint saved(asked_.options.search);
+    const auto limit = [&](std::size_t states, std::size_t bytes) {
+      const std::optional<StopReason> stop = effort(states, bytes);
+      saved.write_if_due(stop.has_value());
+      return stop;
+    };
+    return course_->find(workers_, limit, saved);
+  }
+
   // Of each calm state, what may become of it.
   void judge() {
     const std::size_t size = calm_.size();

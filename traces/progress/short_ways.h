@@ -8,9 +8,11 @@
 // for each, and four servers with a partition have a hundred thousand.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "explorer/graph/state_index.h"
@@ -35,11 +37,46 @@ class ShortWays {
   bool has_way(const Packed& state) {
     if (follows_known(state, 0)) return true;
     // Where one search fails, others are likely to; and each takes long.
-    has_failed_ = has_failed_ || !search(state);
-    return !has_failed_;
+    if (has_failed_) return false;
+    const auto way = nearest(steps_, has_goal_, state, steps_max_);
+    has_failed_ = !way;
+    if (way) remember(*way);
+    return way.has_value();
   }
   /// The greatest distance of the states that had a way.
   [[nodiscard]] std::uint32_t steps_at_most() const { return steps_at_most_; }
+
+  /// A shortest way of one step or more, if the nearest states have the goal.
+  [[nodiscard]] static std::optional<std::vector<kit::PackedAction>> nearest(
+      const Steps& steps, const std::function<bool(const Packed&)>& has_goal, const Packed& begin,
+      std::uint32_t steps_max = 0) {
+    constexpr std::size_t states_max = 50'000;
+    struct Origin {
+      std::uint32_t from, steps;
+      kit::PackedAction action;
+    };
+    StateIndex<Packed> known;
+    known.insert(begin);
+    std::vector<Origin> origins = {{0, 0, {}}};
+    bool is_found = false;
+    for (std::uint32_t k = 0; k < known.size() && known.size() < states_max && !is_found; ++k) {
+      if (steps_max > 0 && origins[k].steps == steps_max) break;
+      steps(
+          Packed(known[k]), [&](const kit::PackedAction&) { return !is_found; },
+          [&](const kit::PackedAction& action, const Packed& next) {
+            if (!known.insert(next).second) return;
+            origins.push_back({k, origins[k].steps + 1, action});
+            is_found = has_goal(next);
+          });
+    }
+    if (!is_found) return std::nullopt;
+    std::vector<kit::PackedAction> way;
+    for (std::size_t k = origins.size() - 1; k != 0; k = origins[k].from) {
+      way.push_back(origins[k].action);
+    }
+    std::reverse(way.begin(), way.end());
+    return way;
+  }
 
  private:
   // Ways that begin alike share their first forks.
@@ -62,45 +99,15 @@ class ShortWays {
     return is_found;
   }
 
-  struct Origin {
-    std::uint32_t from, steps;
-    kit::PackedAction action;
-  };
-
-  bool search(const Packed& begin) {
-    constexpr std::size_t states_max = 50'000;
-    StateIndex<Packed> known;
-    known.insert(begin);
-    std::vector<Origin> origins = {{0, 0, {}}};
-    bool is_found = false;
-    for (std::uint32_t k = 0; k < known.size() && known.size() < states_max && !is_found; ++k) {
-      if (steps_max_ > 0 && origins[k].steps == steps_max_) break;
-      steps_(
-          Packed(known[k]), [&](const kit::PackedAction&) { return !is_found; },
-          [&](const kit::PackedAction& action, const Packed& next) {
-            if (!known.insert(next).second) return;
-            origins.push_back({k, origins[k].steps + 1, action});
-            is_found = has_goal_(next);
-          });
-    }
-    if (is_found) remember(origins);
-    return is_found;
-  }
-
-  // The way to the last of them.
-  void remember(const std::vector<Origin>& origins) {
-    std::vector<kit::PackedAction> way;
-    for (std::size_t k = origins.size() - 1; k != 0; k = origins[k].from) {
-      way.push_back(origins[k].action);
-    }
+  void remember(const std::vector<kit::PackedAction>& way) {
     std::size_t place = 0;
-    for (auto action = way.rbegin(); action != way.rend(); ++action) {
-      const auto [next, is_new] = forks_[place].next.try_emplace(*action, forks_.size());
+    for (const kit::PackedAction& action : way) {
+      const auto [next, is_new] = forks_[place].next.try_emplace(action, forks_.size());
       place = next->second;
       if (is_new) forks_.push_back({{}, false});
     }
     forks_[place].is_end = true;
-    steps_at_most_ = std::max(steps_at_most_, origins.back().steps);
+    steps_at_most_ = std::max(steps_at_most_, static_cast<std::uint32_t>(way.size()));
   }
 
   Steps steps_;

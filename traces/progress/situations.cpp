@@ -93,11 +93,8 @@ bool Situations::is_one_of(const State& state, const std::vector<Packed>& some) 
 // Empty if the search has to find them. (This too is a reduction, so it is off with all others.)
 std::vector<kit::LinkSet> Situations::cuts_to_add() const {
   const kit::Bounds& bounds = machine_.bounds();
-  const kit::Protocol& rules = machine_.protocol();
-  bool can_tell = bounds.needs_suspicion;
-  for (unsigned type = 0; type < rules.types().size(); ++type) can_tell |= rules.listens(type);
   const bool begins_whole = machine_.initial().cuts == 0;
-  if (can_tell || keeps_messages_ || !begins_whole || bounds.max_cuts == 0 ||
+  if (can_tell_links(machine_) || keeps_messages_ || !begins_whole || bounds.max_cuts == 0 ||
       asked_.reductions.empty()) {
     return {};
   }

@@ -15,6 +15,7 @@ namespace {
 template <class FutureOrConst, class Visit>
 void visit_numbers(FutureOrConst& future, const Visit& visit) {
   visit("situations", future.situations);
+  visit("combinations", future.combinations);
   visit("failing", future.failing);
   visit("at_bound", future.at_bound);
   visit("steps_at_most", future.steps_at_most);
