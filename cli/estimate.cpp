@@ -186,7 +186,7 @@ void require_estimable(const CheckArguments& arguments, const PropertyChoice& pr
   for (const auto& [option, is_given] : others) {
     if (is_given) throw UsageError(fmt::format("--estimate and {} cannot go together", option));
   }
-  if (properties.future) {
+  if (!properties.futures.empty()) {
     throw UsageError("--estimate is for searches for violations, not for what can follow");
   }
 }

@@ -103,11 +103,12 @@ PropertyChoice choose_properties(std::span<const PropertyText> known,
   choice.companions_stop = !names.empty();
   if (names.size() == 1 && names[0] == "none") return choice;
   for (const std::string& name : names) {
-    choice.future = question_of(known, questions, name);
-    if (choice.future && names.size() > 1) {
-      throw UnknownProperty(fmt::format("'{}' cannot go with another property", name));
+    if (std::optional<FutureQuestion> future = question_of(known, questions, name)) {
+      if (std::ranges::count(choice.asked(), future->name()) == 0) {
+        choice.futures.push_back(*std::move(future));
+      }
+      continue;
     }
-    if (choice.future) return choice;
     if (name == "none") throw UnknownProperty("property 'none' cannot go with another property");
     require_known(known, questions, name);
   }

@@ -42,13 +42,16 @@ struct PropertyChoice {
   bool companions_stop = true;          // false in a check that names no property
   /// Asked for beside the properties, whose outcomes theirs follow; in the order of their list.
   std::vector<std::string_view> witnesses;
-  /// Asked instead of properties: `names` is empty where it is set.
-  std::optional<FutureQuestion> future;
+  /// Questions about what follows, as they were named. Each has a search of its own.
+  std::vector<FutureQuestion> futures;
 
+  /// Whether there is the ordinary search, which is for all else.
+  [[nodiscard]] bool has_search() const { return futures.empty() || !names.empty(); }
   /// What the outcome has a verdict for.
   [[nodiscard]] std::vector<std::string> asked() const {
-    if (future) return {future->name()};
-    return {names.begin(), names.end()};
+    std::vector<std::string> all(names.begin(), names.end());
+    for (const FutureQuestion& one : futures) all.push_back(one.name());
+    return all;
   }
 };
 
@@ -58,7 +61,7 @@ struct PropertyChoice {
 
 /// The choice that a user's names stand for: nothing for the defaults, "none" for no property,
 /// else each name once. In the defaults the companions do not stop the search, so that a broken
-/// variant is shown with the election that it breaks. A question about what follows goes alone.
+/// variant is shown with the election that it breaks.
 /// `questions`: those of the protocol that have names. Throws UnknownProperty.
 [[nodiscard]] PropertyChoice choose_properties(std::span<const PropertyText> known,
                                                std::span<const std::string> names,

@@ -1,6 +1,9 @@
 #include "traces/future.h"
 
-#include <chrono>
+#include <algorithm>
+#include <array>
+#include <tuple>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -36,30 +39,33 @@ std::string open_text(const ToldOutcome& outcome) {
                      fmt::join(undecided, ", "));
 }
 
-ToldProperty as_property(std::shared_ptr<const Future> future) {
-  ToldProperty one;
-  one.name = future->question.name();
-  one.sentence = future->question.sentence();
-  one.verdict = verdict_of(*future);
-  one.trace = future->trace;
-  one.future = std::move(future);
-  return one;
+void add_answer(ToldOutcome& outcome, std::shared_ptr<const Future> answer) {
+  if (!outcome.before_answers) outcome.before_answers.emplace(outcome.verdict, outcome.stop);
+  constexpr std::array worst_first = {Verdict::violated, Verdict::incomplete,
+                                      Verdict::expectation_not_met, Verdict::holds};
+  outcome.verdict = *std::ranges::find_if(
+      worst_first, [&](Verdict one) { return one == outcome.verdict || one == answer->verdict; });
+  // A limit that a user has set says more than a bound that was met.
+  const bool is_told = is_limit(outcome.stop) && outcome.stop != StopReason::max_term;
+  if (is_limit(answer->stop) && !is_told) outcome.stop = answer->stop;
+  ToldProperty& one = outcome.properties.emplace_back();
+  one.name = answer->question.name();
+  one.sentence = answer->question.sentence();
+  one.verdict = verdict_of(*answer);
+  one.trace = answer->trace;
+  one.future = std::move(answer);
 }
 
-ToldOutcome answered(const ProtocolServices& protocol, const Settings& settings,
-                     const FutureQuestion& question, const CheckOptions& options,
-                     const ReductionNames& reductions) {
-  const auto begin = std::chrono::steady_clock::now();
-  const auto future =
-      std::make_shared<Future>(protocol.foresee(settings, question, options, reductions));
-  future->question = question;
-  ToldOutcome outcome;
-  outcome.verdict = future->verdict;
-  outcome.stop = future->stop;
-  outcome.distinct = future->situations;
-  outcome.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
-  outcome.properties.push_back(as_property(future));
-  return outcome;
+std::vector<std::shared_ptr<const Future>> take_answers(ToldOutcome& outcome) {
+  std::vector<std::shared_ptr<const Future>> answers;
+  for (const ToldProperty& one : outcome.properties) {
+    if (one.future) answers.push_back(one.future);
+  }
+  outcome.properties.resize(outcome.properties.size() - answers.size());
+  if (const auto before = std::exchange(outcome.before_answers, std::nullopt)) {
+    std::tie(outcome.verdict, outcome.stop) = *before;
+  }
+  return answers;
 }
 
 Story told(const ProtocolServices& protocol, TraceSubject subject, const ToldProperty& one,

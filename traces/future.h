@@ -30,7 +30,8 @@ namespace scrutineer {
 struct Future {
   FutureQuestion question;  // that it answers
   Verdict verdict = Verdict::incomplete;
-  StopReason stop = StopReason::exhausted;
+  StopReason stop = StopReason::exhausted;  // `violation`: another property's; it was not asked
+  ReductionPlan reductions = {};
   /// What the answer and the trace are about: those of the check, with what the question adds.
   Settings settings;
   /// The states that were asked, without what cannot matter to the answer.
@@ -59,17 +60,13 @@ struct Future {
 };
 
 class ProtocolServices;
-struct CheckOptions;
 struct Story;
 struct TraceSubject;
 
-/// As the property of a check of this one question.
-[[nodiscard]] ToldProperty as_property(std::shared_ptr<const Future> answer);
-
-/// As the outcome of that check. Throws what ProtocolServices::foresee throws.
-[[nodiscard]] ToldOutcome answered(const ProtocolServices& protocol, const Settings& settings,
-                                   const FutureQuestion& question, const CheckOptions& options,
-                                   const ReductionNames& reductions);
+/// Adds it as the last property. The verdict of the outcome becomes the worse of the two.
+void add_answer(ToldOutcome& outcome, std::shared_ptr<const Future> answer);
+/// The reverse of that, for all answers: what is left is the outcome of the ordinary search.
+[[nodiscard]] std::vector<std::shared_ptr<const Future>> take_answers(ToldOutcome& outcome);
 
 /// Why an outcome is open that ended with StopReason::max_term.
 [[nodiscard]] std::string open_text(const ToldOutcome& outcome);

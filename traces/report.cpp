@@ -54,6 +54,7 @@ std::string length_text(const One& one) {
 // What an answer about the future rests on.
 std::string future_text(const One& one) {
   const Future& future = *one.future;
+  if (future.stop == StopReason::violation) return "undecided; the check had ended before";
   const std::string all = fmt::format("{} situations", count_text(future.situations));
   const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
   std::string text;
@@ -67,8 +68,8 @@ std::string future_text(const One& one) {
                          : fmt::format("vacuous: it is never otherwise, from each of {} on", all);
   } else if (future.combinations > 0) {
     text = fmt::format(
-        "holds from all {} combinations of live nodes' states, reachable or not, in {}",
-        count_text(future.combinations), count_text(future.situations, "case", "cases"));
+        "holds from all {} combinations of live nodes' states, reachable or not, in {} cases",
+        count_text(future.combinations), count_text(future.situations));
   } else if (answered == future.situations) {
     text = fmt::format("holds from each of {}", all);
   } else {
@@ -165,6 +166,7 @@ std::string finding_text(const ToldOutcome& outcome, PropertyVerdict verdict,
   std::vector<std::string> parts;
   for (const One& one : outcome.properties) {
     if (one.verdict != verdict || (one.kind == PropertyKind::reachable) != is_witness) continue;
+    if (one.future && verdict == PropertyVerdict::holds) continue;  // it has a claim of its own
     parts.push_back(is_violated(one) ? fmt::format("{} in {}", one.name, length_text(one))
                                      : one.name);
   }
@@ -176,17 +178,16 @@ std::string holds_text(const ToldOutcome& outcome) {
   if (outcome.properties.empty()) {
     return "HOLDS, vacuously: no property was checked, every state was visited";
   }
-  if (const auto& future = outcome.properties[0].future)
-    return "HOLDS: " + future->question.claim();
-  const std::string held = finding_text(outcome, PropertyVerdict::holds);
+  std::vector<std::string> claims = {finding_text(outcome, PropertyVerdict::holds)};
   const std::string seen = finding_text(outcome, PropertyVerdict::holds, true);
-  if (held.empty() && seen.empty()) {
-    return fmt::format("HOLDS, though it says nothing here: {}",
-                       finding_text(outcome, PropertyVerdict::vacuous));
+  if (!seen.empty()) claims.push_back("witnessed: " + seen);
+  for (const One& one : outcome.properties) {
+    if (one.future) claims.push_back(one.future->question.claim());
   }
-  if (held.empty()) return fmt::format("HOLDS: witnessed: {}", seen);
-  return seen.empty() ? fmt::format("HOLDS: {}", held)
-                      : fmt::format("HOLDS: {}; witnessed: {}", held, seen);
+  std::erase(claims, "");
+  if (!claims.empty()) return fmt::format("HOLDS: {}", fmt::join(claims, "; "));
+  return fmt::format("HOLDS, though it says nothing here: {}",
+                     finding_text(outcome, PropertyVerdict::vacuous));
 }
 
 // "dead-parts, symmetry (facts off: ...)".
@@ -206,14 +207,12 @@ std::string reductions_text(const ReductionPlan& plan) {
   return text;
 }
 
-bool asks_future(const ToldOutcome& outcome) {
-  return !outcome.properties.empty() && outcome.properties[0].future != nullptr;
+bool has_search(const ToldOutcome& outcome) {
+  return outcome.properties.empty() || outcome.properties[0].future == nullptr;
 }
 
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
-std::string future_bounds(const ReportSubject& subject, const ToldOutcome& outcome) {
-  const ToldProperty& one = outcome.properties[0];
-  const Future& future = *one.future;
+std::string future_bounds(const ReportSubject& subject, const Future& future) {
   const int terms = future.span > 0 ? future.span : kit::max_term_of(subject.settings);
   const Settings settings = kit::with_last_term(future.settings, terms);
   std::vector<std::string> parts = {subject.protocol->bounds_text(settings)};
@@ -238,8 +237,8 @@ std::string future_bounds(const ReportSubject& subject, const ToldOutcome& outco
   } else {
     parts.push_back(fmt::format("max_losses {}", settings["max_losses"]));
   }
-  return fmt::format("  within {}; reductions {}; no sleep sets\n", fmt::join(parts, "; "),
-                     reductions_text(subject.reductions));
+  return fmt::format("within {}; reductions {}; no sleep sets\n", fmt::join(parts, "; "),
+                     reductions_text(future.reductions));
 }
 
 Story told(const ReportSubject& subject, const One& one, const Trace& trace,
@@ -278,12 +277,20 @@ std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcom
       head = fmt::format("EXPECTATION NOT MET: {}", unmet_text(outcome));
       break;
   }
-  if (asks_future(outcome)) return head + "\n" + future_bounds(subject, outcome);
-  const std::string constraint = subject.protocol->constraint();
-  return fmt::format("{}\n  within {}{}; reductions {}; storage exact\n", head,
-                     subject.protocol->bounds_text(subject.settings),
-                     constraint.empty() ? "" : "; " + constraint,
-                     reductions_text(subject.reductions));
+  std::string text = head + "\n";
+  if (has_search(outcome)) {
+    const std::string constraint = subject.protocol->constraint();
+    text += fmt::format("  within {}{}; reductions {}; storage exact\n",
+                        subject.protocol->bounds_text(subject.settings),
+                        constraint.empty() ? "" : "; " + constraint,
+                        reductions_text(subject.reductions));
+  }
+  for (const One& one : outcome.properties) {
+    if (!one.future || one.future->stop == StopReason::violation) continue;
+    text += outcome.properties.size() > 1 ? fmt::format("  {}: ", one.name) : "  ";
+    text += future_bounds(subject, *one.future);
+  }
+  return text;
 }
 
 std::string remarks_text(const std::vector<Remark>& remarks) {
@@ -299,9 +306,9 @@ std::string remarks_text(const std::vector<Remark>& remarks) {
 
 std::string unmet_text(const ToldOutcome& outcome) {
   std::vector<std::string> reasons;
-  const std::string idle = finding_text(outcome, PropertyVerdict::vacuous);
-  if (asks_future(outcome) && !idle.empty()) {
-    reasons.push_back(fmt::format("within the bounds nothing ever puts {} to the test", idle));
+  for (const One& one : outcome.properties) {
+    if (!one.future || one.verdict != PropertyVerdict::vacuous) continue;
+    reasons.push_back(fmt::format("within the bounds nothing ever puts {} to the test", one.name));
   }
   const std::string unseen = finding_text(outcome, PropertyVerdict::expectation_not_met, true);
   if (!unseen.empty()) {
@@ -358,7 +365,7 @@ std::string report_text(const ReportSubject& subject, const ToldOutcome& outcome
   if (!outcome.properties.empty()) text += "properties\n";
   for (const One& one : outcome.properties) text += property_line(one, outcome, subject.others_max);
   text += remarks_text(outcome.remarks);
-  if (!asks_future(outcome)) text += counts_text(subject, outcome);
+  if (has_search(outcome)) text += counts_text(subject, outcome);
   return text + verdict_line(subject, outcome);
 }
 

@@ -83,7 +83,7 @@ std::string text_of(const std::vector<std::string>& names) {
 }
 
 std::string text_of(const PropertyChoice& choice) {
-  if (choice.future) return choice.future->name();
+  if (!choice.futures.empty()) return text_of(choice.asked());
   std::string text = text_of({choice.names.begin(), choice.names.end()});
   // The same names, asked for or not: then a violation of any of them ends the search, or not.
   return choice.companions_stop ? text : text + " (by default)";
@@ -103,9 +103,9 @@ std::string saved_check_json(const SavedCheck& check) {
   for (const std::string_view name : check.properties.names) {
     json["properties"].push_back(asked_as(subject.protocol->properties(), name));
   }
-  if (auto question = check.properties.future) {
-    question->goal = asked_as(subject.protocol->properties(), question->goal);
-    json["properties"].push_back(question->name());
+  for (FutureQuestion question : check.properties.futures) {
+    question.goal = asked_as(subject.protocol->properties(), question.goal);
+    json["properties"].push_back(question.name());
   }
   json["companions_stop"] = check.properties.companions_stop;
   json["continue"] = check.continue_after_violation;

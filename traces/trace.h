@@ -65,6 +65,8 @@ struct ToldProperty : PropertySummary {
 
 struct ToldOutcome : OutcomeSummary {
   std::vector<ToldProperty> properties;
+  /// What `verdict` and `stop` were before answers about the future were added; see `future.h`.
+  std::optional<std::pair<Verdict, StopReason>> before_answers = {};
 };
 
 struct ToldSimulation : SimulationSummary {

@@ -229,11 +229,15 @@ SavedCheck saved_check(const CheckArguments& arguments, const ReportSubject& sub
 
 void require_places(const CheckArguments& arguments, const ReportSubject& subject,
                     const PropertyChoice& properties, const Streams& streams) {
-  if (properties.future && properties.future->is_of_end()) {
-    require_one_rank(*streams.ranks, fmt::format("'{}'", properties.future->name()));
-  }
-  if (properties.future && !arguments.graph.empty()) {
-    throw UsageError(fmt::format("'{}' does not go with --graph", properties.future->name()));
+  for (const FutureQuestion& one : properties.futures) {
+    const std::string name = fmt::format("'{}'", one.name());
+    if (one.is_of_end()) require_one_rank(*streams.ranks, name);
+    if (!arguments.graph.empty()) throw UsageError(name + " does not go with --graph");
+    if (!arguments.checkpoint.empty() && properties.asked().size() > 1) {
+      throw UsageError(name +
+                       " has a search of its own, and a checkpoint is of one search; "
+                       "accepted with --checkpoint: that property alone");
+    }
   }
   if (!arguments.graph.empty()) require_one_rank(*streams.ranks, "--graph");
   if (streams.ranks->is_first()) require_separate_files(arguments);
@@ -320,11 +324,9 @@ int carry_out_check(const CheckArguments& arguments, ReportSubject subject,
   const JobUsage usage = usage_of(options.search, outcome, arguments.is_quiet);
   const int signal_to_any = ranks.any(signals.signal_number());
   if (!ranks.is_first()) return exit_holds;
-  if (!properties.future) {
-    subject.protocol->weigh(
-        outcome, {subject.settings, properties, subject.reductions.in_force, subject.allowed,
-                  arguments.seeks_actions, &signals.stop_requested()});
-  }
+  weigh_search(*subject.protocol, outcome,
+               {subject.settings, properties, subject.reductions.in_force, subject.allowed,
+                arguments.seeks_actions, &signals.stop_requested()});
   subject.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
 
   // With something for programs on standard output, the report for people goes beside it.

@@ -96,7 +96,8 @@ class GrowCommand final : public Command {
   int run(const Streams& streams) override {
     subject_ = subject_of(target_, typed_settings("", "", settings_));
     choice_ = chosen_properties(properties_.names(), subject_);
-    if (choice_.future) throw UsageError("grow searches for violations, not for what can follow");
+    if (!choice_.futures.empty())
+      throw UsageError("grow searches for violations, not for what can follow");
     take_options();
     const SignalWatch signals;
     options_.search.stop_requested = &signals.stop_requested();

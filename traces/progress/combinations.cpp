@@ -115,6 +115,8 @@ class Combinations {
         const int term = term_of(n, l);
         if (is_up(n, l) && term >= least && term <= greatest) product[n].push_back(l);
       }
+      // The cases follow this order, so it is that of values: numbers are never seen.
+      std::ranges::sort(product[n], {}, [&](Local l) { return tables_->locals(id_of(n))[l]; });
     }
     return product;
   }

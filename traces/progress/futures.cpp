@@ -289,7 +289,13 @@ Future Services::foresee(const scrutineer::Settings& values, const FutureQuestio
   }
   Future found;
   if (!question.is_of_end()) {
-    found = foresee_traps(values, question, options, reductions);
+    try {
+      found = foresee_traps(values, question, options, reductions);
+    } catch (const kit::TooManyLocalStates& error) {  // it needs more terms than a check
+      throw SettingError(
+          "", fmt::format("{} with the terms that this question needs; accepted: lower bounds",
+                          error.what()));
+    }
   } else if (start_.actions.empty()) {
     require_span(kit::span_of(values));
     const Settings settings = configured(for_loops(values, question));

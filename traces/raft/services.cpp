@@ -177,7 +177,7 @@ class Services final : public served::Services {
     raft::require_available(choice, settings_of(values));
     served::Services::require_available(choice, values);
     const bool needs_partition =
-        choice.future && choice.future->called == despite_partial_partition;
+        std::ranges::count(choice.futures, despite_partial_partition, &FutureQuestion::called) > 0;
     const bool has_links = static_cast<kit::CutKind>(values["cut"]) == kit::CutKind::links;
     if (needs_partition && (!has_links || values["max_cuts"] < 2)) {
       throw UnavailableProperty(
@@ -198,12 +198,12 @@ class Services final : public served::Services {
   [[nodiscard]] scrutineer::ReductionPlan plan(const Values& values,
                                                const PropertyChoice& properties,
                                                const ReductionNames& asked) const override {
-    if (is_own(values) && !properties.future) {
+    if (is_own(values) && properties.has_search()) {
       ReductionPlan plan = plan_check(settings_of(values), properties, choice_of(asked));
       return {names_of(plan.in_force), std::move(plan.switched_off)};
     }
     scrutineer::ReductionPlan plan = served::Services::plan(values, properties, asked);
-    if (!may_reduce_as_own(values) || properties.future) return plan;
+    if (!may_reduce_as_own(values) || !properties.has_search()) return plan;
     scrutineer::ReductionPlan own = own_plan(values, properties, asked);
     for (const SwitchedOff& one : plan.switched_off) {
       if (one.name != "symmetry" || std::erase(own.in_force, one.name) == 0) continue;

@@ -207,7 +207,7 @@ ReductionNames Services::choose_reductions(std::span<const std::string> names) c
 ReductionPlan Services::plan(const scrutineer::Settings& values, const PropertyChoice& properties,
                              const ReductionNames& asked) const {
   const Settings settings = configured(values, asked_by(properties));
-  if (properties.future) return plan_future(settings, *properties.future, asked);
+  if (!properties.has_search()) return plan_future(settings, properties.futures.front(), asked);
   const kit::Extent extent = extent_of(settings);
   PropertyChoice all = properties;
   all.witnesses = witnesses_for(properties, values);  // a premise may speak of messages
@@ -225,7 +225,7 @@ Property<kit::Cluster> Services::cluster_property(const Settings& settings,
 // Which members there are depends on the settings, and only an answer tells that one is missing.
 void Services::require_available(const PropertyChoice& choice,
                                  const scrutineer::Settings& values) const {
-  if (kit::has_relative_terms(values) && !choice.future && !lowers_terms(values)) {
+  if (kit::has_relative_terms(values) && choice.has_search() && !lowers_terms(values)) {
     throw UnavailableProperty(
         "terms is relative; accepted with these rules and questions: bounded, or a question about "
         "progress");

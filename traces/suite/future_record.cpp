@@ -2,7 +2,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "traces/future.h"
 #include "traces/json_place.h"
 #include "traces/protocol_services.h"
 #include "traces/suite/outcome_record.h"
@@ -27,22 +26,29 @@ void visit_numbers(FutureOrConst& future, const Visit& visit) {
 
 }  // namespace
 
-nlohmann::ordered_json future_record(const ToldProperty& one) {
-  const Future& future = *one.future;
+nlohmann::ordered_json future_record(const Future& future) {
   nlohmann::ordered_json json = {{"settings", nlohmann::ordered_json::object()}};
   for (const Setting& setting : future.settings.table()) {
     json["settings"][std::string(setting.key)] = value_text(setting, future.settings);
   }
   visit_numbers(future, [&](const char* name, const auto& value) { json[name] = value; });
+  json["is_asked"] = future.stop != StopReason::violation;
+  json["reductions"] = future.reductions.in_force;
+  json["reductions_off"] = nlohmann::ordered_json::array();
+  for (const SwitchedOff& one : future.reductions.switched_off) {
+    json["reductions_off"].push_back({one.name, one.reason});
+  }
   if (future.trace == nullptr) return json;
   json["trace"] = future.trace->actions();
   json["sequel"] = sequel_json(future.sequel, future.trace->length());
   return json;
 }
 
-ToldProperty read_future_record(const nlohmann::ordered_json& json, const SuiteRun& run) {
+std::shared_ptr<const Future> read_future_record(const nlohmann::ordered_json& json,
+                                                 const SuiteRun& run,
+                                                 const FutureQuestion& question) {
   const auto future = std::make_shared<Future>();
-  future->question = *run.properties.future;
+  future->question = question;
   future->settings = run.settings;
   try {
     for (const auto& [key, value] : json.at("settings").items()) {
@@ -52,6 +58,14 @@ ToldProperty read_future_record(const nlohmann::ordered_json& json, const SuiteR
     throw NotARecord(error.what());
   }
   visit_numbers(*future, [&](const char* name, auto& value) { json.at(name).get_to(value); });
+  json.at("reductions").get_to(future->reductions.in_force);
+  for (const auto& one : json.at("reductions_off")) {
+    future->reductions.switched_off.push_back({one.at(0), one.at(1)});
+  }
+  if (!json.at("is_asked").get<bool>()) {
+    future->stop = StopReason::violation;
+    return future;
+  }
   future->verdict = future->is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
   if (json.contains("trace")) {
     const auto actions = json.at("trace").get<std::vector<std::string>>();
@@ -64,7 +78,7 @@ ToldProperty read_future_record(const nlohmann::ordered_json& json, const SuiteR
       throw NotARecord(error.what());
     }
   }
-  return as_property(future);
+  return future;
 }
 
 }  // namespace scrutineer

@@ -6,17 +6,17 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "traces/future.h"
 #include "traces/suite/suite.h"
-#include "traces/trace.h"
 
 namespace scrutineer {
 
-/// REQUIRES: one.future.
-[[nodiscard]] nlohmann::ordered_json future_record(const ToldProperty& one);
+[[nodiscard]] nlohmann::ordered_json future_record(const Future& future);
 
-/// The same property again. Throws NotARecord, TraceRejected, and what JSON throws. REQUIRES:
-/// run.properties.future.
-[[nodiscard]] ToldProperty read_future_record(const nlohmann::ordered_json& json,
-                                              const SuiteRun& run);
+/// The same answer again, to this question of the run. Throws NotARecord, TraceRejected, and what
+/// JSON throws.
+[[nodiscard]] std::shared_ptr<const Future> read_future_record(const nlohmann::ordered_json& json,
+                                                               const SuiteRun& run,
+                                                               const FutureQuestion& question);
 
 }  // namespace scrutineer

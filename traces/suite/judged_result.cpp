@@ -5,6 +5,7 @@
 
 #include "traces/amounts.h"
 #include "traces/future.h"
+#include "traces/planned_check.h"
 #include "traces/protocol_services.h"
 #include "traces/shown_values.h"
 #include "traces/suite/comparison.h"
@@ -160,10 +161,9 @@ RunResult judged_result(const SuiteRun& run, ToldOutcome outcome, const Reductio
   RunResult result;
   result.reductions = reductions;
   result.limits = limits;
-  if (!run.properties.future) {
-    run.protocol->weigh(outcome, {run.settings, run.properties, reductions.in_force,
-                                  allowed_in(run), true, options.stop_requested});
-  }
+  weigh_search(*run.protocol, outcome,
+               {run.settings, run.properties, reductions.in_force, allowed_in(run), true,
+                options.stop_requested});
   result.outcome = std::move(outcome);
   result.comparisons = compare(run.expectation, *result.outcome);
   result.remarks = result.outcome->remarks;

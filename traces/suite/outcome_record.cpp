@@ -80,15 +80,14 @@ ToldOutcome outcome_of(const Json& json, const SuiteRun& run) {
   }
   if (!is_lasting(outcome)) throw NotARecord("the search met a limit");
   const Json& kept = json.at("properties");
-  if (run.properties.future) {
-    outcome.properties.push_back(read_future_record(kept.at(0).at("future"), run));
-    if (outcome.properties[0].future->verdict == outcome.verdict) return outcome;
-    throw NotARecord("the verdicts are others");
-  }
   std::vector<PropertySummary> asked = run.protocol->asked(run.properties);
   if (kept.size() != asked.size()) throw NotARecord("the properties are others");
   for (std::size_t p = 0; p < asked.size(); ++p) {
     outcome.properties.push_back(property_of(kept[p], {std::move(asked[p]), nullptr}, run));
+  }
+  for (std::size_t k = 0; k < run.properties.futures.size(); ++k) {
+    add_answer(outcome,
+               read_future_record(json.at("futures").at(k), run, run.properties.futures[k]));
   }
   return outcome;
 }
@@ -115,7 +114,9 @@ std::string record_key(std::string_view program, const SuiteRun& run,
                            budget.memory_bytes_max.value_or(0), milliseconds);
 }
 
-std::string outcome_record(const std::string& key, const ToldOutcome& outcome) {
+std::string outcome_record(const std::string& key, const ToldOutcome& whole) {
+  ToldOutcome outcome = whole;
+  const auto answers = take_answers(outcome);
   Json json = {{"key", key},
                {"verdict", number_of(outcome.verdict)},
                {"stop", number_of(outcome.stop)},
@@ -134,8 +135,8 @@ std::string outcome_record(const std::string& key, const ToldOutcome& outcome) {
                                   {"verdict", number_of(one.verdict)},
                                   {"trace", one.trace ? Json(one.trace->actions()) : Json()},
                                   {"shortest", shortest_json(one.shortest)}});
-    if (one.future) json["properties"].back()["future"] = future_record(one);
   }
+  for (const auto& one : answers) json["futures"].push_back(future_record(*one));
   const std::string body = json.dump() + "\n";
   return fmt::format("{}{:016x}\n{}", record_head, text_hash(body), body);
 }

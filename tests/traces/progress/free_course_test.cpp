@@ -209,24 +209,12 @@ std::vector<FutureQuestion> loop_questions(bool has_suspicion) {
   return all;
 }
 
-// Each guard of the election off, and none.
-std::vector<std::string> each_guard_off() {
-  std::vector<std::string> all = {"guards.wait_for_quorum=true"};
-  for (const Setting& row : raft::services().settings()) {
-    if (row.key.starts_with("guards.") && row.type == SettingType::boolean) {
-      all.push_back(std::string(row.key) + "=false");
-    }
-    if (row.key == "guards.keep_vote_within_term") break;
-  }
-  return all;
-}
-
 // `fewest`: for loops. With faults or three servers there are too many states if dead messages
 // stay.
 void compare_reductions(const std::vector<std::string>& bounds, const ReductionNames& fewest,
                         std::map<Verdict, int>& seen) {
   const ProtocolServices& raft = raft::services();
-  for (const std::string& guard : each_guard_off()) {
+  for (const std::string& guard : each_guard_off(raft)) {
     std::vector<std::string> changes = bounds;
     changes.push_back(guard);
     const Settings values = settings_with(raft, changes);

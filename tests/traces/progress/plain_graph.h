@@ -17,6 +17,13 @@
 
 namespace scrutineer::test {
 
+using Texts = std::vector<std::string>;
+
+inline Texts with(Texts words, const Texts& more) {
+  words.insert(words.end(), more.begin(), more.end());
+  return words;
+}
+
 /// The settings of a protocol with changes such as "max_cuts=1".
 inline Settings settings_with(const ProtocolServices& protocol,
                               const std::vector<std::string>& changes) {
@@ -27,13 +34,25 @@ inline Settings settings_with(const ProtocolServices& protocol,
   return values;
 }
 
+/// Each guard of the election off, and none.
+inline std::vector<std::string> each_guard_off(const ProtocolServices& raft) {
+  std::vector<std::string> all = {"guards.wait_for_quorum=true"};
+  for (const Setting& row : raft.settings()) {
+    if (row.key.starts_with("guards.") && row.type == SettingType::boolean) {
+      all.push_back(std::string(row.key) + "=false");
+    }
+    if (row.key == "guards.keep_vote_within_term") break;
+  }
+  return all;
+}
+
 /// The answer to a question, with those of the reductions that keep it; by default all.
 inline Future foreseen(const ProtocolServices& protocol, const Settings& values,
                        const FutureQuestion& question,
                        const std::optional<ReductionNames>& names = std::nullopt,
                        const CheckOptions& options = {}) {
   PropertyChoice choice;
-  choice.future = question;
+  choice.futures = {question};
   const ReductionPlan plan =
       protocol.plan(values, choice, names.value_or(all_reductions(protocol)));
   return protocol.foresee(values, question, options, plan.in_force);

@@ -12,14 +12,7 @@
 namespace scrutineer::test {
 namespace {
 
-using Texts = std::vector<std::string>;
-
 bool says(const std::string& text, std::string_view part) { return text.find(part) != text.npos; }
-
-Texts with(Texts words, const Texts& more) {
-  words.insert(words.end(), more.begin(), more.end());
-  return words;
-}
 
 const Texts duel = {"settle", "raft", "--again", "--fairness", "delivery,timers"};
 const Texts lost_questions = {"possible", SCRUTINEER_SOURCE_DIR "/examples/protocols/pre-vote.lua",
