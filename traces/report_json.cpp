@@ -80,7 +80,7 @@ Json properties_json(const ToldOutcome& outcome, const ReportSubject& subject,
     const Settings& settings = one.future ? one.future->settings : subject.settings;
     json.push_back(
         {{"name", one.name},
-         {"kind", property_kind_name(one.kind)},
+         {"kind", one.future ? "progress" : property_kind_name(one.kind)},
          {"verdict", verdict_name(one.verdict)},
          {"length", one.trace ? Json(one.length()) : Json()},
          {"shortest", shortest_json(one.shortest)},

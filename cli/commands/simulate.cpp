@@ -90,6 +90,11 @@ class SimulateCommand : public Command {
     ReportSubject subject = start_.empty() ? subject_of(target_, settings)
                                            : subject_from(start_, at_, settings, streams);
     const PropertyChoice properties = chosen_properties(properties_.names(), subject);
+    if (!properties.futures.empty()) {
+      throw UsageError(
+          fmt::format("random walks say nothing of '{}'; accepted: check, or another --property",
+                      properties.futures.front().name()));
+    }
     subject.shown = shown_expressions(view_.shown, subject);
     take_options();
     require_outputs(subject, streams);

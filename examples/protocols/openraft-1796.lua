@@ -10,7 +10,7 @@ guard("tell_the_term", "whoever refuses says which later term it is in",
       "https://github.com/databendlabs/openraft/pull/1800")
 
 service "disks" {
-  terms = numbers_by_node,
+  terms = by_node(up_to(4)),
   written = set_of_nodes,  -- who has the entry; there is only one
 }
 
@@ -24,12 +24,12 @@ end
 
 -- Whoever is asked compares terms and logs, for a pre-vote as for a vote.
 local function agrees(disks, voter, asker)
-  return disks.terms:of(voter) <= disks.terms:of(asker)
+  return disks.terms[voter] <= disks.terms[asker]
          and (disks.written:has(asker) or not disks.written:has(voter))
 end
 
 local function adopt(disks, node, other)  -- the term of the other one
-  disks.terms = disks.terms:with(node, disks.terms:of(other))
+  disks.terms = disks.terms:with(node, disks.terms[other])
 end
 
 -- Returns the term, and who has agreed in the pre-vote.
@@ -40,7 +40,7 @@ local function enter_next_term(me, disks)
     if agrees(disks, voter, me.id) then voters = voters + voter end
   end
   needs(#voters > servers // 2)
-  local number = disks.terms:of(me.id) + 1
+  local number = disks.terms[me.id] + 1
   local term = term_of(number)
   disks.terms = disks.terms:with(me.id, number)
   return term, voters
@@ -57,21 +57,21 @@ function input.Stand(me, disks)  -- its requests for votes are lost,
 end
 
 function input.GetVote(me, disks, peer)  -- but for this one, which is not enough to win
-  needs(disks.terms:of(me.id) > disks.terms:of(peer) and agrees(disks, peer, me.id))
+  needs(disks.terms[me.id] > disks.terms[peer] and agrees(disks, peer, me.id))
   adopt(disks, peer, me.id)
 end
 
 function input.LearnTerm(me, disks)  -- from a refusal
   needs(guards.tell_the_term and me.leads_in == term_0)
   for node in each(all_nodes) do
-    if disks.terms:of(node) > disks.terms:of(me.id) then adopt(disks, me.id, node) end
+    if disks.terms[node] > disks.terms[me.id] then adopt(disks, me.id, node) end
   end
 end
 
 function input.Write(me, disks, peer)  -- the entry reaches one other server
-  needs(me.leads_in ~= term_0 and me.leads_in == term_of(disks.terms:of(me.id)))
+  needs(me.leads_in ~= term_0 and me.leads_in == term_of(disks.terms[me.id]))
   needs(disks.written == nobody or disks.written:has(me.id))
-  needs(disks.terms:of(peer) <= disks.terms:of(me.id))
+  needs(disks.terms[peer] <= disks.terms[me.id])
   disks.written = disks.written + me.id + peer
   adopt(disks, peer, me.id)
 end

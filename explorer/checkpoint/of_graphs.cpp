@@ -66,6 +66,7 @@ void GraphCheckpoint::write_if_due(bool is_last) {
   };
   std::uint64_t words = folder->position() ? folder->position()->states() : 0;
   write_new([&](std::uint64_t) { ++words; });
+  if (folder->position() && words == folder->position()->states()) return;  // nothing is new
   SearchPosition position;
   position.record_bytes = sizeof(words);
   position.level_sizes = {words};

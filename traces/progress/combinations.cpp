@@ -7,6 +7,7 @@
 #include "explorer/checkpoint/of_graphs.h"
 #include "model/kit/reduction/relative_terms.h"
 #include "traces/kit_properties.h"
+#include "traces/progress/shifted_goal.h"
 #include "traces/progress/short_ways.h"
 
 namespace scrutineer::served {
@@ -24,6 +25,7 @@ class Combinations {
         span_(asked.terms),
         terms_(tables_),
         space_(tables_),
+        shifted_goal_(asked.settings, asked.question),
         plain_goal_(goal_of(asked.settings, asked.question)),
         goal_(on_packed<kit::state_words_max>(tables_, nullptr, {plain_goal_}).front()) {
     const bool says_what_it_reads =
@@ -161,7 +163,7 @@ class Combinations {
       tables_->layout().node[n + 1].write(end, way.ends[n][from[n]]);
     }
     if (!goal_.holds(end)) return false;
-    require_no_named_term(rules_, plain_goal_, kit::unpack_cluster(*tables_, end));
+    shifted_goal_.require_same({kit::unpack_cluster(*tables_, end)});
     return true;
   }
 
@@ -227,6 +229,7 @@ class Combinations {
   int span_;
   kit::RelativeTerms terms_;
   PackedSpace space_;
+  ShiftedGoal shifted_goal_;
   Property<kit::Cluster> plain_goal_;
   Property<Packed> goal_;
   Product groups_;  // by local state: the same number where the goal reads the same

@@ -10,6 +10,7 @@
 #include "model/kit/orderly.h"
 #include "traces/progress/course.h"
 #include "traces/progress/demands.h"
+#include "traces/progress/shifted_goal.h"
 
 namespace scrutineer::served {
 namespace {
@@ -50,6 +51,7 @@ class FastCourse final : public Course {
         rules_(machine_, asked.terms),
         demands_(machine_, asked.question),
         goal_(goal_of(asked.settings, asked.question)),
+        shifted_goal_(asked.settings, asked.question, 1),
         may_stay_(!asked.question.assumes(Assumption::chance)) {}
 
   std::optional<StopReason> find(Workers& workers, const Limit& limit,
@@ -63,6 +65,8 @@ class FastCourse final : public Course {
     saved.take_up<WorldCode>(troubled_);
     if (const auto stop = follow(troubled_, Weather::troubled, workers)) return stop;
     require_comparisons_only();
+    shifted_goal_.require_same(
+        troubled_.size(), [&](std::size_t k) { return troubled_.state(static_cast<Node>(k)); });
     const std::vector<bool> may_end = may_become_quiet();
     for (Node k = 0; k < troubled_.size(); ++k) {
       if (!may_stay_ && !is_at_rest(troubled_.graph(), k) && may_end[k]) continue;
@@ -223,6 +227,7 @@ class FastCourse final : public Course {
   kit::Orderly rules_;
   Demands demands_;
   Property<kit::Cluster> goal_;
+  ShiftedGoal shifted_goal_;
   bool may_stay_;
   Graph troubled_, calm_;
   std::map<kit::Value, StepGraph::Task> numbers_;  // of messages

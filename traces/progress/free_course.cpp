@@ -14,6 +14,7 @@
 #include "traces/packed/space.h"
 #include "traces/progress/course.h"
 #include "traces/progress/demands.h"
+#include "traces/progress/shifted_goal.h"
 #include "traces/protocol_check.h"
 #include "traces/served/services.h"
 
@@ -89,6 +90,9 @@ class FreeCourse final : public Course {
     saved.take_up<PackedCode>(troubled_);
     const auto in_trouble = [&](Node k, Graph::Expansion& found) { expand_troubled(k, found); };
     if (const auto stop = troubled_.follow(workers, in_trouble, limit)) return stop;
+    ShiftedGoal(settings_, question_).require_same(troubled_.size(), [&](std::size_t k) {
+      return space_.unpack(troubled_.state(static_cast<Node>(k)));
+    });
     const std::size_t held = troubled_.size() * (sizeof(Packed) + 40);
     for (Node k = 0; k < troubled_.size(); ++k) {
       if (const auto stop = k % 4096 == 0 ? limit(troubled_.size(), held) : std::nullopt)

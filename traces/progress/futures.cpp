@@ -7,6 +7,7 @@
 
 #include "model/kit/reduction/relative_terms.h"
 #include "traces/progress/combinations.h"
+#include "traces/protocol_check.h"
 #include "traces/replay_definitions.h"
 #include "traces/served/services.h"
 
@@ -35,6 +36,13 @@ void require_span(int span) {
                      fmt::format("the question is about any number of terms, and max_term says how "
                                  "far a node may lag behind; accepted: 1 to {}",
                                  kit::span_max));
+}
+
+// Of settings that a check would take: the question needs more terms than that.
+[[noreturn]] void refuse_size(const std::exception& error) {
+  throw SettingError(
+      "", fmt::format("with the terms that this question needs, {}; accepted: lower bounds",
+                      error.what()));
 }
 
 }  // namespace
@@ -114,19 +122,6 @@ void refuse_named_term() {
   throw SettingError("",
                      "the question is about any number of terms, and a rule or the goal names one, "
                      "or goes back to it; accepted: terms that are compared with each other");
-}
-
-void require_no_named_term(const kit::Protocol& rules, const Property<kit::Cluster>& goal,
-                           kit::Cluster state) {
-  const kit::TermRange terms = terms_of_nodes(rules, state, ServerSet::all());
-  if (terms.greatest == 0 || terms.least < kit::least_relative_term) return;
-  const bool answer = goal.holds(state);
-  for (int latest = terms.greatest; latest < rules.extent().terms; ++latest) {
-    for (ServerId i = 1; i <= rules.servers(); ++i) {
-      state.node[at(i)] = with_lower_terms(rules.node_fields(), state.node[at(i)], -1);
-    }
-    if (goal.holds(state) != answer) refuse_named_term();
-  }
 }
 
 bool can_tell_links(const kit::Machine& machine) {
@@ -291,10 +286,10 @@ Future Services::foresee(const scrutineer::Settings& values, const FutureQuestio
   if (!question.is_of_end()) {
     try {
       found = foresee_traps(values, question, options, reductions);
-    } catch (const kit::TooManyLocalStates& error) {  // it needs more terms than a check
-      throw SettingError(
-          "", fmt::format("{} with the terms that this question needs; accepted: lower bounds",
-                          error.what()));
+    } catch (const kit::TooManyLocalStates& error) {
+      refuse_size(error);
+    } catch (const StateTooWide& error) {
+      refuse_size(error);
     }
   } else if (start_.actions.empty()) {
     require_span(kit::span_of(values));

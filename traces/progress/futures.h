@@ -84,11 +84,6 @@ inline constexpr std::string_view held_back_text =
 [[nodiscard]] State lowered(const kit::Protocol& rules, State state, ServerSet parts);
 /// For a goal that is true in some terms and not in the same state a term later.
 [[noreturn]] void refuse_named_term();
-/// Calls that unless the goal is the same in all later terms that these rules have. A state in the
-/// first terms stands for no later one, and passes.
-void require_no_named_term(const kit::Protocol& rules, const Property<kit::Cluster>& goal,
-                           kit::Cluster state);
-
 /// Whether what a node does may depend on which links work.
 [[nodiscard]] bool can_tell_links(const kit::Machine& machine);
 

@@ -11,9 +11,11 @@
 #include <algorithm>
 
 #include "explorer/graph/grown_graph.h"
+#include "model/kit/rule_fault.h"
 #include "traces/judge.h"
 #include "traces/kit_properties.h"
 #include "traces/progress/judges.h"
+#include "traces/progress/shifted_goal.h"
 #include "traces/progress/short_ways.h"
 #include "traces/progress/situations.h"
 
@@ -46,15 +48,23 @@ class TrapSearch {
         narrower == nullptr ? situations_.collect() : situations_.take_over(narrower->situations_);
     found.situations = situations_.all().size();
     if (found.stop != StopReason::exhausted) return found;
-    require_comparing_goal();
+    if (is_relative_) {
+      ShiftedGoal(settings_, asked_.question).require_same(found.situations, [&](std::size_t k) {
+        return situations_.space().unpack(situations_.all()[k]);
+      });
+    }
     const auto stop = asked_.options.search.ranks->any(judge_situations(found, widen));
     if (stop == StopReason::max_term) return std::nullopt;
+    if (!stop && traps_.empty() && !open_.empty()) {
+      if (widen()) return std::nullopt;
+      if (!asked_.options.search.ranks->any(!have_ways_a_term_later(found))) open_.clear();
+      found.at_bound = open_.size();
+    }
     if (stop) {
       found.stop = *stop;
     } else if (!traps_.empty()) {
       go_into_trap(found);
     } else if (!open_.empty()) {
-      if (widen()) return std::nullopt;
       go_to_bound(found);
     } else if (asked_.options.search.ranks->any(situations_.is_held_back())) {
       found.stop = StopReason::max_term;
@@ -81,15 +91,6 @@ class TrapSearch {
       sink(action, simple);
     };
     situations_.space().for_each_successor(state, SuccessorSink<PackedSpace>(note));
-  }
-
-  // Of some thousand situations, spread over all.
-  void require_comparing_goal() const {
-    const Property<kit::Cluster> goal = goal_of(settings_, asked_.question);
-    const std::vector<Packed>& all = situations_.all();
-    for (std::size_t k = 0; is_relative_ && k < all.size(); k += all.size() / 5000 + 1) {
-      require_no_named_term(machine_.protocol(), goal, situations_.space().unpack(all[k]));
-    }
   }
 
   // The situations that are asked, and from which no short way is found.
@@ -170,6 +171,29 @@ class TrapSearch {
     found.at_bound = open_.size();
     found.failing = traps_.size();
     return std::nullopt;
+  }
+
+  // Where no tables have room for the one term more that a leader needs, the plain rules do.
+  bool have_ways_a_term_later(Future& found) const {
+    const int last = kit::max_term_of(settings_.values);
+    if (is_relative_ || last != asked_.terms || last == 0 || last == kit::terms_max) return false;
+    std::uint32_t steps_at_most = found.steps_at_most;
+    try {
+      const Settings wide = with_values(settings_, kit::with_last_term(settings_.values, last + 1));
+      for (const Packed& one : open_) {
+        const State state =
+            moved(machine_.protocol(), situations_.space().unpack(one), *wide.rules);
+        const auto way = calm_future(wide, state, asked_.question, tried_states_max).way;
+        if (!way || effort_.is_over()) return false;
+        steps_at_most = std::max(steps_at_most, static_cast<std::uint32_t>(way->size()));
+      }
+    } catch (const SettingError&) {  // nor have the members of a node
+      return false;
+    } catch (const kit::RuleFault&) {
+      return false;
+    }
+    found.steps_at_most = steps_at_most;
+    return true;
   }
 
   void go_to_bound(Future& found) const {

@@ -80,7 +80,8 @@ ToldOutcome outcome_of(const Json& json, const SuiteRun& run) {
   }
   if (!is_lasting(outcome)) throw NotARecord("the search met a limit");
   const Json& kept = json.at("properties");
-  std::vector<PropertySummary> asked = run.protocol->asked(run.properties);
+  std::vector<PropertySummary> asked;
+  if (run.properties.has_search()) asked = run.protocol->asked(run.properties);
   if (kept.size() != asked.size()) throw NotARecord("the properties are others");
   for (std::size_t p = 0; p < asked.size(); ++p) {
     outcome.properties.push_back(property_of(kept[p], {std::move(asked[p]), nullptr}, run));

@@ -78,7 +78,11 @@ class RowCheck {
                const Name& name) const {
     for (std::size_t l = 0; l < locals_.size(); ++l) {
       const TermRange terms = terms_of(l);
-      if (terms.least < least_relative_term || terms.greatest >= rules_.extent().terms) continue;
+      if (terms.least < least_relative_term) continue;
+      // In the last term the bound may withhold a step; but one that is taken there is believed.
+      const bool is_idle = !effects[l].is_possible() ||
+                           (effects[l].next == l && tables_.gains()[effects[l].gain].sent.empty());
+      if (terms.greatest >= rules_.extent().terms && is_idle) continue;
       const auto row = [&] { return fmt::format("{} at {}", name(), text_of(l)); };
       if (effects[l].is_possible() && terms_of(effects[l].next).least < least_relative_term) {
         refuse_terms(fmt::format("{} goes back to {}", row(), text_of(effects[l].next)));

@@ -170,16 +170,43 @@ TEST_CASE("combinations: one that has no way and is out of reach leaves it to th
   CHECK(found.verdict == Verdict::holds);
 }
 
-TEST_CASE("combinations: a goal that names a term is refused, as it is by the search") {
-  for (const std::string reductions : {"symmetry", "none"}) {
-    for (const std::string pre_vote : {"pre_vote=false", "pre_vote=true"}) {
-      if (reductions == "none" && pre_vote == "pre_vote=true") continue;  // that takes long
+TEST_CASE("progress: a goal that names a term is refused, wherever the tables end") {
+  for (const Texts& question :
+       std::vector<Texts>{{"possible"},
+                          {"possible", "--set", "pre_vote=true"},
+                          {"possible", "--no-reduction"},
+                          {"settle"},
+                          {"settle", "--again", "--fairness", "delivery"}}) {
+    for (const std::string term : {"< max_term", "== max_term", "<= term_0 + 1 + 1 + 1 + 1"}) {
+      CAPTURE(question.back());
+      CAPTURE(term);
       const ProgramResult told =
-          run_inside({"possible", "raft", "--servers", "2", "--set", "max_lag=1", "--set", pre_vote,
-                      "--reaches", "a.term < max_term", "--reduction", reductions});
-      CHECK_MESSAGE(told.err.find("the goal names one") != std::string::npos, told.out);
+          run_inside(with(question, {"raft", "--servers", "2", "--set", "max_lag=1", "--reaches",
+                                     "a.role == 'leader' and a.term " + term}));
+      CHECK_MESSAGE(told.err.find("the goal names one") != std::string::npos, told.out << told.err);
     }
   }
+}
+
+TEST_CASE("progress: a rule that names the last term of the tables is refused") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("last.lua", R"(
+protocol("last", "it wins in one term only")
+persistent { term = term }
+volatile { role = one_of("follower", "leader") }
+function input.Timeout(me) me.term = me.term + 1; me.role = "follower" end
+function input.Win(me) needs(me.term == max_term) me.role = "leader" end
+reachable("leader", "some server leads", function(a) return a.role == "leader" end)
+)");
+  const ProgramResult told = run_inside({"possible", file, "--servers", "2", "--set", "max_lag=1"});
+  CHECK_MESSAGE(told.err.find("Win at n1") != std::string::npos, told.out << told.err);
+}
+
+TEST_CASE("possible: what is too large with the terms that it needs is refused" *
+          doctest::test_suite("unsanitized")) {
+  const ProgramResult told =
+      run_inside({"possible", "skip-log-check", "--servers", "4", "--set", "max_lag=2"});
+  CHECK_MESSAGE(told.exit_status == 65, told.err);
 }
 
 }  // namespace scrutineer::test

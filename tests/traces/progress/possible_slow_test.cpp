@@ -13,18 +13,20 @@
 
 namespace scrutineer::test {
 
-TEST_CASE("possible (slow): no two halves refuse each other where the term is told, nor of three") {
+TEST_CASE(
+    "possible (slow): no two halves refuse each other where the term is told, nor of 3 or 5") {
   if (is_sanitized) return;
   const ProtocolServices& file =
       *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/openraft-1796.lua");
-  for (const auto& [servers, tells_term] : {std::pair("4", "true"), {"3", "false"}}) {
+  for (const auto& [servers, tells_term] :
+       {std::pair("4", "true"), {"3", "false"}, {"5", "false"}}) {
     const auto& servers_here = servers;  // clang 14 captures no structured binding
     CAPTURE(servers_here);
     Settings settings(file.settings());
     assign_text(settings, "servers", servers);
     if (settings["servers"] == 3) assign_text(settings, "max_term", "3");
     assign_text(settings, "guards.tell_the_term", tells_term);
-    CHECK(foreseen(file, settings, {FutureKind::possible, "leader"}).failing == 0);
+    CHECK(foreseen(file, settings, {FutureKind::possible, "leader"}).verdict == Verdict::holds);
   }
 }
 

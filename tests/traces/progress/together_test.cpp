@@ -72,6 +72,13 @@ TEST_CASE("together: a question that has no meaning is refused before any search
             .err.find("a checkpoint is of one search") != std::string::npos);
 }
 
+TEST_CASE("together: random walks do not pass over such a question in silence") {
+  const ProgramResult told = run_inside(
+      {"simulate", "raft", "--property", "election_safety", "--property", "leader_possible"});
+  CHECK(told.exit_status == 64);
+  CHECK(told.err.find("say nothing of 'leader_possible'") != std::string::npos);
+}
+
 TEST_CASE("together: a suite has them in one run, and from its cache as they were") {
   const TemporaryFolder folder;
   const std::string suite = folder.write("suite.toml", R"(
@@ -84,6 +91,10 @@ name = "duel"
 servers = 2
 properties = ["election_safety", "leader_eventually if delivery and timers", "leader_stays"]
 expect.verdict = "violated"
+[[run]]
+name = "alone"
+servers = 2
+properties = ["leader_possible"]
 )");
   std::vector<nlohmann::json> runs;
   for (const bool is_cached : {false, true}) {
