@@ -209,10 +209,24 @@ std::vector<FutureQuestion> loop_questions(bool has_suspicion) {
   return all;
 }
 
-// `fewest`: for loops. With faults or three servers there are too many states if dead messages
-// stay.
-void compare_reductions(const std::vector<std::string>& bounds, const ReductionNames& fewest,
-                        std::map<Verdict, int>& seen) {
+// Without reductions; but where dead messages make more states of a loop than `states_max`, without
+// these. `unreduced` counts the others.
+Future least_reduced(const Settings& values, const FutureQuestion& question,
+                     std::uint64_t states_max, int& unreduced) {
+  CheckOptions options;
+  if (question.is_of_end()) options.search.limits.states_max = states_max;
+  Future plain = foreseen(raft::services(), values, question, ReductionNames{}, options);
+  if (plain.stop == StopReason::state_limit) {
+    return foreseen(raft::services(), values, question, ReductionNames{"dead-parts"});
+  }
+  ++unreduced;
+  return plain;
+}
+
+// Returns how many questions were asked without any reduction.
+int compare_reductions(const std::vector<std::string>& bounds, std::uint64_t states_max,
+                       std::map<Verdict, int>& seen) {
+  int unreduced = 0;
   const ProtocolServices& raft = raft::services();
   for (const std::string& guard : each_guard_off(raft)) {
     std::vector<std::string> changes = bounds;
@@ -231,8 +245,7 @@ void compare_reductions(const std::vector<std::string>& bounds, const ReductionN
           question.assumes(Assumption::alone) ? kit::with_last_term(values, 1) : values;
       if (may_go_back && question.is_of_end()) continue;  // refused
       const Future reduced = foreseen(raft, asked, question);
-      const Future plain =
-          foreseen(raft, asked, question, question.is_of_end() ? fewest : ReductionNames{});
+      const Future plain = least_reduced(asked, question, states_max, unreduced);
       CHECK(reduced.verdict == plain.verdict);
       ++seen[plain.verdict];
       if (!question.is_of_end() && reduced.trace && plain.trace) {
@@ -240,6 +253,7 @@ void compare_reductions(const std::vector<std::string>& bounds, const ReductionN
       }
     }
   }
+  return unreduced;
 }
 
 }  // namespace
@@ -278,18 +292,18 @@ TEST_CASE("any order: small elections have as many bad beginnings as a plain gra
 TEST_CASE("any order: reductions keep every verdict about progress, with each guard off" *
           doctest::test_suite("unsanitized")) {
   std::map<Verdict, int> seen;
-  compare_reductions({"servers=2"}, {}, seen);
-  compare_reductions({"servers=2", "max_crashes=1", "max_cuts=1", "timeouts=suspect"},
-                     {"dead-parts"}, seen);
-  compare_reductions({"max_term=1"}, {"dead-parts"}, seen);
+  CHECK(compare_reductions({"servers=2"}, UINT32_MAX, seen) == 135);
+  (void)compare_reductions({"servers=2", "max_crashes=1", "max_cuts=1", "timeouts=suspect"}, 1,
+                           seen);
+  CHECK(compare_reductions({"max_term=1"}, 150'000, seen) == 107);
   CHECK(seen[Verdict::holds] >= 50);
   CHECK(seen[Verdict::violated] >= 50);
 }
 
 TEST_CASE("preservation (long): verdicts about the progress of three servers" * doctest::skip()) {
   std::map<Verdict, int> seen;
-  compare_reductions({"max_term=2"}, {"dead-parts"}, seen);
-  compare_reductions({"max_term=1", "max_cuts=1", "timeouts=suspect"}, {"dead-parts"}, seen);
+  (void)compare_reductions({"max_term=2"}, 1, seen);
+  (void)compare_reductions({"max_term=1", "max_cuts=1", "timeouts=suspect"}, 1, seen);
 }
 
 TEST_CASE("any order: candidates duel unless one is left alone, and has the patience") {
