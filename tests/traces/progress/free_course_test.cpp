@@ -300,10 +300,25 @@ TEST_CASE("any order: reductions keep every verdict about progress, with each gu
   CHECK(seen[Verdict::violated] >= 50);
 }
 
-TEST_CASE("preservation (long): verdicts about the progress of three servers" * doctest::skip()) {
-  std::map<Verdict, int> seen;
-  (void)compare_reductions({"max_term=2"}, 1, seen);
-  (void)compare_reductions({"max_term=1", "max_cuts=1", "timeouts=suspect"}, 1, seen);
+// Without facts and symmetry many broken guards make more states than any test has time for.
+TEST_CASE("preservation (long): loops of three servers, where dead-parts alone makes them fit" *
+          doctest::skip()) {
+  const ProtocolServices& raft = raft::services();
+  CheckOptions options;
+  options.search.limits.states_max = 200'000;
+  int compared = 0;
+  for (const std::string& guard : each_guard_off(raft)) {
+    if (guard == "guards.check_heartbeat_term=false") continue;  // refused
+    const Settings values = settings_with(raft, {"max_term=2", guard});
+    for (const FutureQuestion& question : loop_questions(false)) {
+      CAPTURE(fmt::format("{}: {}", guard, question.name()));
+      const Future plain = foreseen(raft, values, question, ReductionNames{"dead-parts"}, options);
+      if (plain.stop == StopReason::state_limit) continue;
+      CHECK(foreseen(raft, values, question).verdict == plain.verdict);
+      ++compared;
+    }
+  }
+  CHECK(compared == 24);  // of 96
 }
 
 TEST_CASE("any order: candidates duel unless one is left alone, and has the patience") {
