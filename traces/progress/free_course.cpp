@@ -171,8 +171,29 @@ class FreeCourse final : public Course {
     return true;
   }
 
+  // The names of servers in a representative follow the numbers of local states, which nobody may
+  // see. So steps are taken, and faults end, under those names that make its values least.
+  [[nodiscard]] Packed troubled_state(Node k) const {
+    const auto nodes_of = [&](const Packed& state) {
+      std::array<kit::Value, servers_max + 1> nodes{};
+      for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
+        nodes[at(i)] = tables_->locals(i)[tables_->layout().node[at(i)].read(state)];
+      }
+      return nodes;
+    };
+    Packed least = troubled_.state(k);
+    for (std::size_t r = 1; reduced_.symmetry && r < reduced_.symmetry->count(); ++r) {
+      Packed other{};
+      reduced_.symmetry->rename(r, troubled_.state(k), other);
+      if (nodes_of(least) < nodes_of(other)) continue;
+      other = reduced_.simplified(other);
+      if (other != least && space_.unpack(other) < space_.unpack(least)) least = other;
+    }
+    return least;
+  }
+
   void expand_troubled(Node k, Graph::Expansion& found) const {
-    const Packed& state = troubled_.state(k);
+    const Packed state = troubled_state(k);
     auto note = [&](const kit::PackedAction&, Packed next) {
       terms_.forget_history(next);
       if (next == state) return;
@@ -187,7 +208,7 @@ class FreeCourse final : public Course {
   }
 
   void add_begins(Node k) {
-    const State state = space_.unpack(troubled_.state(k));
+    const State state = space_.unpack(troubled_state(k));
     if (!demands_.may_stay_calm(state)) return;
     const std::size_t before = begins_.size();
     const auto add = [&](ServerId chosen) {

@@ -1,6 +1,7 @@
 #include "model/kit/reduction/relative_terms.h"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 #include <tuple>
 
@@ -29,7 +30,14 @@ bool has_terms(std::span<const FieldPlace> fields) {
 class RowCheck {
  public:
   RowCheck(const Tables& tables, ServerId i)
-      : tables_(tables), rules_(tables.protocol()), i_(i), locals_(tables.locals(i)) {}
+      : tables_(tables),
+        rules_(tables.protocol()),
+        i_(i),
+        locals_(tables.locals(i)),
+        by_value_(locals_.size()) {
+    std::iota(by_value_.begin(), by_value_.end(), 0);
+    std::ranges::sort(by_value_, {}, [&](std::size_t l) { return locals_[l]; });
+  }
 
   void run() const {
     const ActionKinds& kinds = tables_.kinds();
@@ -76,7 +84,7 @@ class RowCheck {
   template <class Effects, class Name>
   void compare(const Effects& effects, const Effects& lower, bool is_in_reach,
                const Name& name) const {
-    for (std::size_t l = 0; l < locals_.size(); ++l) {
+    for (const std::size_t l : by_value_) {
       const TermRange terms = terms_of(l);
       if (terms.least < least_relative_term) continue;
       // In the last term the bound may withhold a step; but one that is taken there is believed.
@@ -116,6 +124,7 @@ class RowCheck {
   const Protocol& rules_;
   ServerId i_;
   std::span<const Value> locals_;
+  std::vector<std::size_t> by_value_;  // the row that is named must not depend on numbers
 };
 
 // Whom a node hears has to be the same too.
