@@ -35,6 +35,12 @@ endforeach()
 find_path(PEGTL_INCLUDE_DIR tao/pegtl.hpp REQUIRED)
 find_path(LUA_INCLUDE_DIR lua.hpp PATH_SUFFIXES lua5.4 REQUIRED)
 find_library(LUA_LIBRARY NAMES liblua5.4.a lua5.4 REQUIRED)
+find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
+find_library(RE2_LIBRARY NAMES libre2.a re2 REQUIRED)
+find_path(ZLIB_INCLUDE_DIR zlib.h REQUIRED)
+find_library(ZLIB_LIBRARY NAMES libz.a z REQUIRED)
+find_path(ZSTD_INCLUDE_DIR zstd.h REQUIRED)
+find_library(ZSTD_LIBRARY NAMES libzstd.a zstd REQUIRED)
 
 add_library(scrutineer_warnings INTERFACE)
 target_compile_options(scrutineer_warnings INTERFACE
@@ -62,80 +68,12 @@ if(SCRUTINEER_SANITIZE)
   add_link_options(-fsanitize=${SCRUTINEER_SANITIZE})
 endif()
 
-# With CMAKE_UNITY_BUILD the files of a folder are compiled together, some two dozen at a time. That
-# halves the time of a first build, most of which goes into reading headers. What takes long by
-# itself stays apart, and so do tests that give one name to different things.
-function(group_by_folder target)
-  get_target_property(sources ${target} SOURCES)
-  foreach(source ${sources})
-    if(source MATCHES "packed/(check|walks)|embedded_texts|prelude|functions" OR
-       source MATCHES "templates|tests/(bench|oracle|properties)/")
-      continue()
-    endif()
-    get_filename_component(folder ${source} DIRECTORY)
-    string(REPLACE "${PROJECT_SOURCE_DIR}/" "" folder "${folder}")
-    string(REGEX REPLACE "^(cli|explorer|model/kit)/.*" "\\1" folder "${folder}")
-    math(EXPR count_${folder} "0${count_${folder}} + 1")
-    math(EXPR part "${count_${folder}} / 24")
-    string(MAKE_C_IDENTIFIER "${folder}_${part}" group)
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-  endforeach()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-endfunction()
-
-# ---- the library: model, properties, explorer, traces
-# What only prints or parses is run once, and compiles faster with less optimisation.
-file(GLOB words CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     traces/*.cpp traces/explain/*.cpp traces/formats/*.cpp traces/progress/*.cpp
-     traces/raft/*.cpp traces/reports/*.cpp traces/served/*.cpp traces/suite/*.cpp)
-# (These search.)
-list(FILTER words EXCLUDE REGEX
-     "progress/(combinations|free_course|possible|settle|situations)")
-list(FILTER words EXCLUDE REGEX
-     "explain/outlook|raft/(guard|remarks|search)|traces/(kit_reductions|tidiest_trace)")
-add_library(scrutineer_words OBJECT
-  ${words}
-  ${PROJECT_BINARY_DIR}/embedded_texts.cpp)
-target_compile_options(scrutineer_words PRIVATE $<$<CONFIG:Release>:-O1>)
-group_by_folder(scrutineer_words)
-set_target_properties(scrutineer_words PROPERTIES POSITION_INDEPENDENT_CODE ON)
-target_include_directories(scrutineer_words PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_definitions(scrutineer_words PRIVATE SCRUTINEER_VERSION="${PROJECT_VERSION}")
-target_link_libraries(scrutineer_words PRIVATE Boost::headers TBB::tbb fmt::fmt scrutineer_warnings
-                                               nlohmann_json::nlohmann_json)
-
-add_subdirectory(traces/audit)
-# The layers below `traces`, and nothing else: tests and fuzzers are linked to these alone too, so
-# that what reaches upwards is found.
-file(GLOB_RECURSE core CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     model/*.cpp properties/*.cpp explorer/*.cpp)
-list(REMOVE_ITEM core model/script/compile_prelude.cpp)
-add_library(scrutineer_core OBJECT ${core}
-  ${PROJECT_BINARY_DIR}/functions.cpp ${PROJECT_BINARY_DIR}/prelude.cpp)
-add_library(scrutineer_library STATIC
-  traces/explain/outlook.cpp
-  traces/kit_reductions.cpp
-  traces/packed/check.cpp
-  traces/packed/check_narrow.cpp
-  traces/packed/check_wide.cpp
-  traces/packed/space.cpp
-  traces/packed/walks.cpp
-  traces/progress/combinations.cpp
-  traces/progress/free_course.cpp
-  traces/progress/possible.cpp
-  traces/progress/settle.cpp
-  traces/progress/situations.cpp
-  traces/raft/guard_standing.cpp
-  traces/raft/remarks.cpp
-  traces/raft/search.cpp
-  traces/tidiest_trace.cpp
-  $<TARGET_OBJECTS:scrutineer_audit>
-  $<TARGET_OBJECTS:scrutineer_core>
-  $<TARGET_OBJECTS:scrutineer_words>)
-# Style sheets, scripts and protocol files become string literals, so that the program needs no file
-# beside it.
+# ---- texts that are compiled in
+# Pages, protocol files and formats of logs become string literals, so that the program needs no
+# file beside it.
 file(GLOB texts CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     traces/formats/report/* model/script/functions.lua examples/protocols/*.lua)
+     traces/formats/report/* model/script/functions.lua examples/protocols/*.lua
+     traces/audit/formats/*.toml traces/audit/page.html)
 foreach(text ${texts})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${text})
   get_filename_component(name ${text} NAME)
@@ -143,8 +81,11 @@ foreach(text ${texts})
   file(READ ${text} ${variable})
   if(text MATCHES "^examples/protocols/(.*)[.]lua$")
     string(APPEND protocol_files "    {\"${CMAKE_MATCH_1}\", R\"~~~(${${variable}})~~~\"},\n")
+  elseif(text MATCHES "^traces/audit/formats/(.*)[.]toml$")
+    string(APPEND log_formats "    {\"${CMAKE_MATCH_1}\", R\"~~~(${${variable}})~~~\"},\n")
   endif()
 endforeach()
+configure_file(traces/audit/format_texts.cpp.in format_texts.cpp @ONLY)
 configure_file(traces/formats/embedded_texts.cpp.in embedded_texts.cpp @ONLY)
 configure_file(model/script/functions.cpp.in functions.cpp @ONLY)
 configure_file(cli/templates.cpp.in templates.cpp @ONLY)
@@ -160,27 +101,88 @@ add_custom_command(
   COMMAND scrutineer_compile_prelude prelude.cpp ${prelude_parts}
   DEPENDS scrutineer_compile_prelude ${prelude_parts}
   VERBATIM)
-# GCC 12 takes Boost.Graph's edge iterators for uninitialised; it is the only code concerned.
-set_source_files_properties(
-  explorer/graph/components.cpp explorer/graph/state_graph.cpp traces/graph_file.cpp PROPERTIES
-  COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+
+# ---- the library: model, properties, explorer, traces
+add_library(scrutineer_needs INTERFACE)
+target_include_directories(scrutineer_needs INTERFACE ${PROJECT_SOURCE_DIR})
+target_include_directories(scrutineer_needs SYSTEM INTERFACE
+  ${CLI11_INCLUDE_DIR} ${EDIT_INCLUDE_DIR} ${LUA_INCLUDE_DIR} ${PEGTL_INCLUDE_DIR}
+  ${RE2_INCLUDE_DIR} ${TOMLPLUSPLUS_INCLUDE_DIR} ${ZLIB_INCLUDE_DIR} ${ZSTD_INCLUDE_DIR})
+target_compile_definitions(scrutineer_needs INTERFACE SCRUTINEER_VERSION="${PROJECT_VERSION}")
+target_link_libraries(scrutineer_needs INTERFACE
+  Boost::headers TBB::tbb fmt::fmt nlohmann_json::nlohmann_json scrutineer_warnings)
+
+# A first build spends its time on the templates of libraries, anew for each file, and on optimising
+# what runs once. So the files are sorted into a few parts, by how often they run. With
+# CMAKE_UNITY_BUILD a part is compiled in one piece. A new file needs no line here.
+set(each_state -O2 -fno-semantic-interposition)  # of a search
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  list(APPEND each_state -fpeel-loops)  # those over the words of a state
+endif()
+set(each_case -O1)  # of a protocol, a trace or a log
+set(each_run -Og)   # what prints or parses
+
+# A part takes up to 2 GB to compile, and a machine may have more processors than room for that.
+if(CMAKE_UNITY_BUILD AND PROJECT_IS_TOP_LEVEL)
+  cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
+  math(EXPR at_once "1 + ${mebibytes} / 3000")
+  set_property(GLOBAL APPEND PROPERTY JOB_POOLS parts=${at_once})
+  set(CMAKE_JOB_POOL_COMPILE parts)
+endif()
+
+# Makes a part of those files in `unsorted` whose paths begin as one of the patterns.
+macro(add_part name how_often)
+  string(JOIN "|" pattern ${ARGN})
+  set(sources ${unsorted})
+  list(FILTER sources INCLUDE REGEX "^(${pattern})")
+  list(REMOVE_ITEM unsorted ${sources})
+  add_library(scrutineer_${name} OBJECT ${sources})
+  set_target_properties(scrutineer_${name} PROPERTIES
+    POSITION_INDEPENDENT_CODE ON UNITY_BUILD_BATCH_SIZE 0)
+  target_compile_options(scrutineer_${name} PRIVATE "$<$<CONFIG:Release>:${${how_often}}>")
+  target_link_libraries(scrutineer_${name} PRIVATE scrutineer_needs)
+  list(APPEND parts_of_${how_often} $<TARGET_OBJECTS:scrutineer_${name}>)
+endmacro()
+
+file(GLOB_RECURSE unsorted CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
+     model/*.cpp properties/*.cpp explorer/*.cpp traces/*.cpp)
+list(REMOVE_ITEM unsorted model/script/compile_prelude.cpp)
+add_part(engine each_state
+  explorer/store/ "explorer/graph/(fair_loops|step_graph)" explorer/ranks/owners
+  "model/kit/reduction/(dead_messages|facts|least_renaming|relative_terms|symmetry)"
+  model/raft/reduction/)
+add_part(search each_state traces/packed/)
+add_part(analyses each_case
+  "traces/(explain/outlook|kit_reductions|tidiest_trace)"
+  "traces/progress/(combinations|free_course|possible|settle|situations)"
+  "traces/raft/(guard_standing|remarks|search)")
+add_part(documents each_run  # what reads or writes JSON
+  "traces/.*json" "traces/(reports|suite)/" explorer/checkpoint/manifest
+  "traces/(own_services|replay|saved_check|sequel|simulation_report|story_head)"
+  "traces/audit/(audit_gates|audit_page|run_trace)" "traces/formats/(itf|tlc)"
+  traces/progress/futures "traces/served/(services|story)")
+add_part(stories each_run
+  "traces/[a-z_]*[.]" "traces/(explain|formats|progress|raft|served)/"
+  "traces/audit/(audit_|log_format|timeline|trace_terms)" "model/kit/(changes|why)")
+add_part(audit each_case traces/)
+add_part(models each_case model/ properties/ explorer/)
+target_sources(scrutineer_models PRIVATE
+  ${PROJECT_BINARY_DIR}/functions.cpp ${PROJECT_BINARY_DIR}/prelude.cpp)
+target_sources(scrutineer_documents PRIVATE
+  ${PROJECT_BINARY_DIR}/embedded_texts.cpp ${PROJECT_BINARY_DIR}/format_texts.cpp)
 if(SCRUTINEER_SHUFFLE_NUMBERS)
   string(RANDOM LENGTH 8 ALPHABET 123456789 seed)
   message(STATUS "Local states are numbered by the seed ${seed}")
   set_source_files_properties(model/kit/survey.cpp PROPERTIES
     COMPILE_DEFINITIONS SCRUTINEER_NUMBER_SEED=${seed} SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
-group_by_folder(scrutineer_core)
-set_target_properties(scrutineer_core PROPERTIES POSITION_INDEPENDENT_CODE ON)
-target_include_directories(scrutineer_core PUBLIC ${PROJECT_SOURCE_DIR})
-target_include_directories(scrutineer_core SYSTEM PUBLIC ${PEGTL_INCLUDE_DIR} ${LUA_INCLUDE_DIR})
-target_compile_definitions(scrutineer_core PUBLIC SCRUTINEER_VERSION="${PROJECT_VERSION}")
-target_link_libraries(scrutineer_core PUBLIC Boost::headers TBB::tbb fmt::fmt ${LUA_LIBRARY}
-                                             scrutineer_warnings)
-group_by_folder(scrutineer_library)
+
+# Of a template that several parts have, the linker keeps the first copy. So the fastest come first.
+set(parts ${parts_of_each_state} ${parts_of_each_case} ${parts_of_each_run})
+add_library(scrutineer_library STATIC ${parts})
 add_library(scrutineer::scrutineer ALIAS scrutineer_library)
 set_target_properties(scrutineer_library PROPERTIES
-  OUTPUT_NAME scrutineer EXPORT_NAME scrutineer POSITION_INDEPENDENT_CODE ON)
+  OUTPUT_NAME scrutineer EXPORT_NAME scrutineer LINKER_LANGUAGE CXX)
 target_compile_features(scrutineer_library PUBLIC cxx_std_20)
 # Installed headers are reached as <scrutineer/explorer/search.h>; among themselves they include
 # each other from the root of the tree.
@@ -190,8 +192,7 @@ target_include_directories(scrutineer_library PUBLIC
 target_compile_definitions(scrutineer_library PUBLIC SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_library
   PUBLIC Boost::headers TBB::tbb fmt::fmt
-  PRIVATE $<BUILD_INTERFACE:scrutineer_warnings> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
-          ${LUA_LIBRARY} ${RE2_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY})
+  PRIVATE ${LUA_LIBRARY} ${RE2_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY})
 
 # ---- the program; all but main() is a library of its own, so that tests can call it, and programs
 # for protocols of their own
@@ -199,16 +200,12 @@ file(GLOB cli CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      cli/*.cpp cli/commands/*.cpp cli/suite/*.cpp)
 list(REMOVE_ITEM cli cli/main.cpp)
 add_library(scrutineer_cli STATIC ${cli} ${PROJECT_BINARY_DIR}/templates.cpp)
-group_by_folder(scrutineer_cli)
-target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:-O1>)
-target_include_directories(scrutineer_cli PRIVATE ${PROJECT_SOURCE_DIR})
-target_include_directories(scrutineer_cli SYSTEM PRIVATE
-  ${CLI11_INCLUDE_DIR} ${TOMLPLUSPLUS_INCLUDE_DIR} ${EDIT_INCLUDE_DIR})
+target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:${each_run}>)
 target_link_libraries(scrutineer_cli PUBLIC scrutineer_library
-  PRIVATE $<BUILD_INTERFACE:scrutineer_warnings> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
-          ${EDIT_LIBRARIES})
+  PRIVATE $<BUILD_INTERFACE:scrutineer_needs> ${EDIT_LIBRARIES})
 add_library(scrutineer::program ALIAS scrutineer_cli)
-set_target_properties(scrutineer_cli PROPERTIES OUTPUT_NAME scrutineer_program EXPORT_NAME program)
+set_target_properties(scrutineer_cli PROPERTIES
+  OUTPUT_NAME scrutineer_program EXPORT_NAME program UNITY_BUILD_BATCH_SIZE 0)
 # By its build ID a program knows which results and checkpoints are its own: program_identity.h.
 target_link_options(scrutineer_cli INTERFACE "LINKER:--build-id=sha1")
 
@@ -219,6 +216,7 @@ if(SCRUTINEER_MPI OR (SCRUTINEER_TESTS AND NOT SCRUTINEER_SANITIZE))
 endif()
 if(NOT SCRUTINEER_MPI)
   target_sources(scrutineer_cli PRIVATE cli/launch/no_mpi.cpp)
+  set_source_files_properties(cli/launch/no_mpi.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 elseif(MPI_FOUND)
   target_sources(scrutineer_cli PRIVATE cli/launch/mpi.cpp)
   target_link_libraries(scrutineer_cli PRIVATE MPI::MPI_CXX)
@@ -226,7 +224,7 @@ else()
   message(FATAL_ERROR "SCRUTINEER_MPI needs an MPI: install libopenmpi-dev and openmpi-bin")
 endif()
 
-add_executable(scrutineer_program cli/main.cpp)
+add_executable(scrutineer_program cli/main.cpp ${parts})  # not by the library, for their order
 set_target_properties(scrutineer_program PROPERTIES OUTPUT_NAME scrutineer)
 target_link_libraries(scrutineer_program PRIVATE scrutineer_cli scrutineer_warnings)
 

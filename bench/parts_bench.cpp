@@ -10,11 +10,10 @@
 #include "model/kit/packed/model.h"
 #include "model/kit/packed/world.h"
 #include "model/raft/packed_layout.h"
-#include "model/raft/packed_view.h"
 #include "model/raft/reduction/reducer.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
-#include "properties/rebound.h"
+#include "traces/kit_properties.h"
 #include "traces/raft/search.h"
 
 namespace scrutineer {
@@ -117,9 +116,10 @@ void represent(benchmark::State& state) {
 BENCHMARK(represent);
 
 void default_invariants(benchmark::State& state) {
-  const auto properties = rebound<Model::State>(
-      raft::packed_properties(raft::choose_properties({})),
-      [](const Model::State& words) { return raft::PackedView(layout(), words); });
+  const auto properties =
+      on_packed<2>(layout().tables, nullptr,
+                   raft::cluster_properties(layout().settings, layout().codec.extent(),
+                                            raft::choose_properties({})));
   std::size_t k = 0;
   for (auto _ : state) {
     for (const auto& property : properties) {

@@ -21,7 +21,7 @@ constexpr const char* effort = "Limits and resources";
 constexpr const char* results = "Results";
 constexpr const char* telling = "How a trace is told";
 
-constexpr std::array rows = {
+constexpr std::array option_rows = {
     Row{"--servers", "N", what_is_checked},
     Row{"--max-term", "N", what_is_checked},
     Row{"--set", "KEY=VALUE", what_is_checked},
@@ -145,19 +145,26 @@ std::vector<std::string> words_of(const std::string& option) {
   return keys;
 }
 
+// Without its words.
+OptionKind label_of(const std::string& option, const std::string& command) {
+  const auto find = [](const std::string& name) {
+    return std::find_if(option_rows.begin(), option_rows.end(),
+                        [&](const Row& one) { return one.option == name; });
+  };
+  const auto* const own = find(command + " " + option);
+  const auto* const row = own == option_rows.end() ? find(option) : own;
+  if (row == option_rows.end()) return {};
+  return {std::string(row->value), std::string(row->group), {}};
+}
+
 }  // namespace
 
 bool OptionKind::is_file() const { return value == "FILE" || value == "FOLDER"; }
 
 OptionKind kind_of(const std::string& option, const std::string& command) {
-  const auto find = [](const std::string& name) {
-    return std::find_if(rows.begin(), rows.end(),
-                        [&](const Row& one) { return one.option == name; });
-  };
-  const auto* const own = find(command + " " + option);
-  const auto* const row = own == rows.end() ? find(option) : own;
-  if (row == rows.end()) return {"", "", words_of(option)};
-  return {std::string(row->value), std::string(row->group), words_of(option)};
+  OptionKind kind = label_of(option, command);
+  kind.words = words_of(option);
+  return kind;
 }
 
 void label_options(CLI::App& command) {
@@ -167,7 +174,7 @@ void label_options(CLI::App& command) {
       continue;
     }
     if (option->get_lnames().empty()) continue;
-    const OptionKind kind = kind_of("--" + option->get_lnames().front(), command.get_name());
+    const OptionKind kind = label_of("--" + option->get_lnames().front(), command.get_name());
     const bool takes_value = option->get_items_expected_max() > 0;
     if (takes_value && !kind.value.empty()) option->type_name(kind.value);
     if (!kind.group.empty()) option->group(kind.group);

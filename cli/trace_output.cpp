@@ -46,7 +46,7 @@ void write_traces(const TraceTargets& targets, const ReportSubject& subject,
     return;
   }
   const Story story = told_trace(subject, *traced);
-  if (!file.empty()) write_text(file, story.document, streams);
+  if (!file.empty()) write_text(file, story.document(), streams);
   if (!is_viewed(view)) return;
   const Terminal& terminal = streams.out_terminal;
   const RenderOptions options =

@@ -47,7 +47,7 @@ class Bytes {
   [[nodiscard]] std::span<const char> view() const { return {data_, size_}; }
 
   /// Adds `count` bytes of any value, and returns the first.
-  char* extend(std::size_t count) {
+  __attribute__((always_inline)) char* extend(std::size_t count) {
     if (size_ + count + slack >= capacity_) [[unlikely]]
       grow(size_ + count + slack);
     return data_ + std::exchange(size_, size_ + count);

@@ -44,6 +44,8 @@
 #include <type_traits>
 #include <vector>
 
+#include "model/function_ref.h"
+
 namespace scrutineer {
 
 /// A packed state: a fixed number of machine words, compared as a sequence of numbers.
@@ -109,6 +111,19 @@ concept HasSleepSets = IsWords<typename Model::State>::value &&
   { model.sleep_bits() } -> std::same_as<typename Model::State>;
   model.for_each_awake(words, words, counts, sink);
 };
+
+/// The sink of every caller that is not the search. `for_each_successor` is a template over its
+/// sink, so that the search has it inlined. A packed model's enumeration is long, and every other
+/// caller's lambda would compile it anew. A call through a pointer costs a nanosecond or two.
+template <class State, class Action>
+using SuccessorSink = FunctionRef<void(const Action&, const State&)>;
+
+/// Calls sink(action, next) for every successor of `state`, in the model's order.
+template <class Model>
+void visit_successors(const Model& model, const typename Model::State& state,
+                      SuccessorSink<typename Model::State, typename Model::Action> sink) {
+  model.for_each_successor(state, sink);
+}
 
 /// The representative of `state`; the state itself in a model that has none.
 template <class Model>

@@ -2,6 +2,28 @@
 # files *_slow_test.cpp: part of `./bootstrap test`, not of the quick suite.
 find_package(doctest REQUIRED)
 
+# With CMAKE_UNITY_BUILD the tests of a folder are compiled together, two dozen files at a time.
+# Those stay apart that give one name to different things.
+function(group_by_folder target)
+  get_target_property(sources ${target} SOURCES)
+  list(FILTER sources EXCLUDE REGEX "tests/(bench|oracle|properties)/")
+  foreach(source ${sources})
+    get_filename_component(folder ${source} DIRECTORY)
+    string(REPLACE "${PROJECT_SOURCE_DIR}/" "" folder "${folder}")
+    math(EXPR count_${folder} "0${count_${folder}} + 1")
+    math(EXPR part "${count_${folder}} / 24")
+    string(MAKE_C_IDENTIFIER "${folder}_${part}" group)
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+endfunction()
+
+# The layers below `traces`, and nothing else: what is linked to these alone shows that none of them
+# reaches upwards.
+add_library(scrutineer_core STATIC $<TARGET_OBJECTS:scrutineer_engine>
+  $<TARGET_OBJECTS:scrutineer_models> ../explorer/checkpoint/manifest.cpp)
+target_link_libraries(scrutineer_core PUBLIC scrutineer_needs ${LUA_LIBRARY})
+
 file(GLOB_RECURSE test_sources CONFIGURE_DEPENDS
      ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp ${CMAKE_CURRENT_SOURCE_DIR}/election/*.cpp)
 # The tests of the engine are a program of their own too, linked to the layers that they test and no
@@ -14,7 +36,7 @@ add_library(scrutineer_engine_cases OBJECT main.cpp run_program.cpp ${engine_sou
 group_by_folder(scrutineer_engine_cases)
 target_compile_definitions(scrutineer_engine_cases PRIVATE
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>")
-target_link_libraries(scrutineer_engine_cases PUBLIC scrutineer_core doctest::doctest)
+target_link_libraries(scrutineer_engine_cases PUBLIC scrutineer_needs doctest::doctest)
 add_executable(scrutineer_engine_tests)
 target_link_libraries(scrutineer_engine_tests PRIVATE scrutineer_engine_cases scrutineer_core)
 
@@ -24,7 +46,6 @@ group_by_folder(scrutineer_tests)
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/include)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/include/scrutineer SYMBOLIC)
 target_include_directories(scrutineer_tests PRIVATE ${PROJECT_BINARY_DIR}/include)
-target_include_directories(scrutineer_tests SYSTEM PRIVATE ${LUA_INCLUDE_DIR})
 target_compile_definitions(scrutineer_tests PRIVATE
   SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
@@ -36,8 +57,7 @@ target_compile_definitions(scrutineer_tests PRIVATE
 foreach(target scrutineer_engine_cases scrutineer_tests)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
-target_link_libraries(scrutineer_tests PRIVATE
-  scrutineer_engine_cases scrutineer_cli scrutineer_warnings nlohmann_json::nlohmann_json)
+target_link_libraries(scrutineer_tests PRIVATE scrutineer_engine_cases scrutineer_cli)
 add_dependencies(scrutineer_tests scrutineer_program scrutineer_exhausted)
 
 add_executable(scrutineer_exhausted exhausted_program.cpp)
@@ -45,7 +65,7 @@ target_link_libraries(scrutineer_exhausted PRIVATE scrutineer_cli scrutineer_war
 
 # The program as SCRUTINEER_MPI builds it: the linker prefers this transport to that of the library.
 if(MPI_FOUND)
-  add_executable(scrutineer_mpi ../cli/main.cpp ../cli/launch/mpi.cpp)
+  add_executable(scrutineer_mpi ../cli/main.cpp ../cli/launch/mpi.cpp ${parts})
   set_target_properties(scrutineer_mpi PROPERTIES UNITY_BUILD OFF OUTPUT_NAME scrutineer
                                                   RUNTIME_OUTPUT_DIRECTORY mpi)
   target_link_libraries(scrutineer_mpi PRIVATE scrutineer_cli scrutineer_warnings MPI::MPI_CXX)
@@ -108,15 +128,11 @@ if(SCRUTINEER_SANITIZE)
     file(GLOB judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/traces/audit/*.cpp)
     list(FILTER judging_sources EXCLUDE REGEX
          "/(audit_[a-z]+|timeline|run_trace|trace_terms)\\.cpp")
-    get_target_property(audit_includes scrutineer_audit INCLUDE_DIRECTORIES)
     add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp ${judging_sources}
                    ${PROJECT_SOURCE_DIR}/cli/toml_fault.cpp
                    ${PROJECT_SOURCE_DIR}/traces/amounts.cpp
-                   ${PROJECT_BINARY_DIR}/traces/audit/format_texts.cpp)
+                   ${PROJECT_BINARY_DIR}/format_texts.cpp)
     group_by_folder(scrutineer_log_fuzz)
-    set_source_files_properties(${PROJECT_BINARY_DIR}/traces/audit/format_texts.cpp
-                                PROPERTIES GENERATED ON)
-    target_include_directories(scrutineer_log_fuzz SYSTEM PRIVATE ${audit_includes})
     target_link_libraries(scrutineer_log_fuzz PRIVATE ${RE2_LIBRARY} ${ZLIB_LIBRARY}
                                                       ${ZSTD_LIBRARY})
     foreach(target scrutineer_fuzz scrutineer_log_fuzz)

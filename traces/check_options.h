@@ -1,6 +1,8 @@
 // What a caller may ask of a check.
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <optional>
 
@@ -17,6 +19,17 @@ struct CheckOptions {
   std::size_t others_max = 0;
   /// Without them only verdicts are found.
   bool has_traces = true;
+
+  /// For a further search of a check that began then: with the time that is left, if it is limited.
+  [[nodiscard]] CheckOptions left_since(std::chrono::steady_clock::time_point begin) const {
+    using std::chrono::milliseconds;
+    CheckOptions left = *this;
+    if (auto& time_max = left.search.limits.time_max) {
+      const auto spent = duration_cast<milliseconds>(std::chrono::steady_clock::now() - begin);
+      time_max = std::max(*time_max - spent, milliseconds(1));
+    }
+    return left;
+  }
 };
 
 }  // namespace scrutineer

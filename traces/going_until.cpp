@@ -10,7 +10,7 @@
 namespace scrutineer {
 namespace {
 
-constexpr std::uint64_t states_max = 2'000'000;  // some seconds
+constexpr std::uint64_t states_sought_max = 2'000'000;  // some seconds
 
 ToldOutcome search_from(const ProtocolServices& from, const Settings& values,
                         const std::string& expression) {
@@ -19,7 +19,7 @@ ToldOutcome search_from(const ProtocolServices& from, const Settings& values,
   const Settings settings = moved_to(asked.settings(), values);
   const PropertyChoice choice = asked.choose(settings, question);
   CheckOptions options;
-  options.search.limits.states_max = states_max;
+  options.search.limits.states_max = states_sought_max;
   ReductionPlan plan = asked.plan(settings, choice, all_reductions(asked));
   return planned_check(asked, settings, choice, options, plan);
 }

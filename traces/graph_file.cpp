@@ -1,15 +1,13 @@
+// Rejected: the writers of Boost.Graph. They need a copy of the graph, no fewer lines than these,
+// and ten seconds of every first build.
 #include "traces/graph_file.h"
 
 #include <ostream>
 #include <string>
 
 #include <fmt/format.h>
-#include <boost/graph/graphml.hpp>
-#include <boost/graph/graphviz.hpp>
-#include <boost/graph/property_maps/constant_property_map.hpp>
-#include <boost/property_map/dynamic_property_map.hpp>
 
-#include "explorer/graph/state_graph.h"
+#include "traces/formats/markup.h"
 
 namespace scrutineer {
 namespace {
@@ -44,38 +42,52 @@ std::string violation_label(const std::string& violated) {
 }
 
 void write_dot(std::ostream& out, const ReachedGraph& reached) {
-  const StateGraph graph = state_graph(reached);
-  const auto write_vertex = [&](std::ostream& o, StateGraph::vertex_descriptor v) {
-    const ReachedState& state = graph[v];
+  out << fmt::format("digraph G {{\nlabel=\"{}\";\nnode [shape=box, fontname=monospace];\n",
+                     caption(reached));
+  for (std::size_t k = 0; k < reached.states.size(); ++k) {
+    const ReachedState& state = reached.states[k];
     const bool is_bad = !state.violated.empty();
     std::string attributes = state.level == 0 ? ", style=bold" : "";
     if (is_bad) attributes = state.level == 0 ? ", style=\"bold,filled\"" : ", style=filled";
-    o << fmt::format("[label=\"{}{}\"{}{}]", violation_label(state.violated),
-                     box_label(state.label), attributes, is_bad ? violation_colors : "");
-  };
-  const auto write_edge = [&](std::ostream& o, const StateGraph::edge_descriptor& e) {
-    const ReachedTransition& transition = graph[e];
-    o << fmt::format("[label=\"{}{}\"{}]", violation_label(transition.violated),
-                     box_label(transition.label),
-                     transition.violated.empty() ? "" : violation_colors);
-  };
-  const auto write_graph = [&](std::ostream& o) {
-    o << fmt::format("label=\"{}\";\nnode [shape=box, fontname=monospace];\n", caption(reached));
-  };
-  boost::write_graphviz(out, graph, write_vertex, write_edge, write_graph);
+    out << fmt::format("{}[label=\"{}{}\"{}{}];\n", k, violation_label(state.violated),
+                       box_label(state.label), attributes, is_bad ? violation_colors : "");
+  }
+  for (const ReachedTransition& one : reached.transitions) {
+    out << fmt::format("{}->{} [label=\"{}{}\"{}];\n", one.from, one.to,
+                       violation_label(one.violated), box_label(one.label),
+                       one.violated.empty() ? "" : violation_colors);
+  }
+  out << "}\n";
 }
 
 void write_graphml_file(std::ostream& out, const ReachedGraph& reached) {
-  StateGraph graph = state_graph(reached);
-  const std::string text = caption(reached);
-  boost::dynamic_properties properties;
-  properties.property("caption", boost::make_constant_property<StateGraph*>(text));
-  properties.property("label", boost::get(&ReachedState::label, graph));
-  properties.property("level", boost::get(&ReachedState::level, graph));
-  properties.property("violated", boost::get(&ReachedState::violated, graph));
-  properties.property("action", boost::get(&ReachedTransition::label, graph));
-  properties.property("violated", boost::get(&ReachedTransition::violated, graph));
-  boost::write_graphml(out, graph, properties, true);
+  using markup::escaped;
+  out << R"(<?xml version="1.0" encoding="UTF-8"?>
+<graphml xmlns="http://graphml.graphdrawing.org/xmlns">
+  <key id="key0" for="edge" attr.name="action" attr.type="string" />
+  <key id="key1" for="graph" attr.name="caption" attr.type="string" />
+  <key id="key2" for="node" attr.name="label" attr.type="string" />
+  <key id="key3" for="node" attr.name="level" attr.type="int" />
+  <key id="key4" for="node" attr.name="violated" attr.type="string" />
+  <key id="key5" for="edge" attr.name="violated" attr.type="string" />
+  <graph id="G" edgedefault="directed">
+)";
+  const auto data = [](int key, const std::string& text) {
+    return fmt::format("      <data key=\"key{}\">{}</data>\n", key, escaped(text));
+  };
+  out << data(1, caption(reached));
+  std::size_t number = 0;
+  for (const ReachedState& one : reached.states) {
+    out << fmt::format("    <node id=\"n{}\">\n", number++) << data(2, one.label)
+        << data(3, std::to_string(one.level)) << data(4, one.violated) << "    </node>\n";
+  }
+  number = 0;
+  for (const ReachedTransition& one : reached.transitions) {
+    out << fmt::format("    <edge id=\"e{}\" source=\"n{}\" target=\"n{}\">\n", number++, one.from,
+                       one.to)
+        << data(0, one.label) << data(5, one.violated) << "    </edge>\n";
+  }
+  out << "  </graph>\n</graphml>\n";
 }
 
 }  // namespace

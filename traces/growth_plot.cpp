@@ -11,7 +11,7 @@
 namespace scrutineer {
 namespace {
 
-constexpr double left = 70, right = 610, top = 50, bottom = 370;
+constexpr double plot_left = 70, plot_right = 610, plot_top = 50, plot_bottom = 370;
 // To be told apart in grey and by those who see no red or no green (Okabe and Ito).
 constexpr std::array colours = {"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00"};
 
@@ -31,12 +31,12 @@ class Plot {
         "font-family=\"sans-serif\" font-size=\"13\">\n"
         "<rect width=\"760\" height=\"420\" fill=\"#ffffff\"/>\n"
         "<text x=\"{}\" y=\"28\" font-size=\"15\">{}</text>\n",
-        left, markup::escaped(title));
+        plot_left, markup::escaped(title));
     for (int decade = 0; decade <= static_cast<int>(decades_); ++decade) draw_decade(decade);
     for (int value = first_; value <= last_; ++value) {
-      add_text(x_of(value), bottom + 20, "middle", fmt::format("{}", value));
+      add_text(x_of(value), plot_bottom + 20, "middle", fmt::format("{}", value));
     }
-    add_text((left + right) / 2, bottom + 42, "middle", bound);
+    add_text((plot_left + plot_right) / 2, plot_bottom + 42, "middle", bound);
     std::size_t colour = 0;
     for (std::size_t k = 0; k < searches_.size(); ++colour) k = draw_line(k, colour);
     return text_ + "</svg>\n";
@@ -44,11 +44,12 @@ class Plot {
 
  private:
   [[nodiscard]] double x_of(int value) const {
-    return first_ == last_ ? (left + right) / 2
-                           : left + (right - left) * (value - first_) / (last_ - first_);
+    return first_ == last_
+               ? (plot_left + plot_right) / 2
+               : plot_left + (plot_right - plot_left) * (value - first_) / (last_ - first_);
   }
   [[nodiscard]] double y_of(double states) const {
-    return bottom - (bottom - top) * std::log10(states) / decades_;
+    return plot_bottom - (plot_bottom - plot_top) * std::log10(states) / decades_;
   }
 
   void add_text(double x, double y, const char* anchor, const std::string& text) {
@@ -59,11 +60,11 @@ class Plot {
     const double y = y_of(std::pow(10, decade));
     text_ +=
         fmt::format("<line x1=\"{}\" y1=\"{:.1f}\" x2=\"{}\" y2=\"{:.1f}\" stroke=\"#dddddd\"/>\n",
-                    left, y, right, y);
+                    plot_left, y, plot_right, y);
     static constexpr std::array units = {"", "k", "M", "G", "T", "P"};
     const auto unit = std::min(static_cast<std::size_t>(decade) / 3, units.size() - 1);
     add_text(
-        left - 8, y + 4, "end",
+        plot_left - 8, y + 4, "end",
         fmt::format("{:.0f} {}", std::pow(10, decade - 3 * static_cast<int>(unit)), units[unit]));
   }
 

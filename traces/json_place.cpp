@@ -84,7 +84,7 @@ class Watch : public nlohmann::json_sax<nlohmann::json> {
   std::vector<std::set<std::string>> names_;  // of the members, by object or array that is open
 };
 
-std::string escaped(std::string_view name) {
+std::string pointer_token(std::string_view name) {
   std::string result;
   for (const char c : name.substr(0, 60)) {
     if (c == '~') {
@@ -136,7 +136,7 @@ void JsonPlace::reject(std::string_view accepted) const {
 JsonPlace JsonPlace::member(std::string_view name) const {
   if (value_ == nullptr || !value_->is_object()) reject("an object");
   const auto found = value_->find(std::string(name));
-  return {found == value_->end() ? nullptr : &*found, pointer_ + "/" + escaped(name)};
+  return {found == value_->end() ? nullptr : &*found, pointer_ + "/" + pointer_token(name)};
 }
 
 void JsonPlace::allow_members(std::span<const std::string_view> names) const {
@@ -144,7 +144,7 @@ void JsonPlace::allow_members(std::span<const std::string_view> names) const {
   for (const auto& member : value_->items()) {
     const std::string& name = member.key();
     if (std::find(names.begin(), names.end(), name) != names.end()) continue;
-    throw NotATrace(fmt::format("{}/{} is unknown{}; accepted: {}", pointer_, escaped(name),
+    throw NotATrace(fmt::format("{}/{} is unknown{}; accepted: {}", pointer_, pointer_token(name),
                                 did_you_mean(name.substr(0, 60), names), fmt::join(names, ", ")));
   }
 }

@@ -3,15 +3,12 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cstdlib>
 #include <functional>
 #include <memory>
-#include <new>
 #include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -23,6 +20,7 @@
 #include "model/kit/reading.h"
 #include "model/kit/reduction/symmetry.h"
 #include "model/kit/suspect_steps.h"
+#include "model/zeroed.h"
 #include "properties/rebound.h"
 
 namespace scrutineer {
@@ -31,23 +29,6 @@ namespace scrutineer {
 class TellsServersApart : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
-};
-
-/// An array of values whose members are all zero at first. The system gives such memory out page by
-/// page, so a small search, which uses few of them, pays for few.
-template <class T, std::size_t Size>
-class Zeroed {
- public:
-  static_assert(std::is_trivially_copyable_v<T> && std::is_trivially_destructible_v<T>);
-
-  Zeroed() : values_(static_cast<T*>(std::calloc(Size, sizeof(T))), std::free) {
-    if (values_ == nullptr) throw std::bad_alloc();
-  }
-  [[nodiscard]] static constexpr std::size_t size() { return Size; }
-  [[nodiscard]] T& operator[](std::size_t k) { return values_.get()[k]; }
-
- private:
-  std::unique_ptr<T, void (*)(void*)> values_;
 };
 
 /// The answers to properties, by what these may read of a state.
@@ -217,16 +198,6 @@ class KeyedAnswers {
   std::uint64_t number_;  // in all of the program
 };
 
-/// The variables of these names; nothing if the protocol does not know them all.
-template <std::size_t Count>
-[[nodiscard]] kit::Reading<Count> reading_for(const kit::Tables& tables,
-                                              std::span<const std::string_view> names) {
-  for (const std::string_view& name : names) {
-    if (kit::reading_of<Count>(tables, {&name, 1}).is_empty()) return {};
-  }
-  return kit::reading_of<Count>(tables, names);
-}
-
 /// The properties as a search of packed states asks them; they must not outlive `tables`.
 /// `symmetry`: null if each state is searched as it is. Else they throw TellsServersApart.
 template <std::size_t Count>
@@ -248,7 +219,7 @@ template <std::size_t Count>
       };
     }
     const typename Answers<Count>::Asked asked{k, one.name, one.is_symmetric, one.tells_names};
-    const kit::Reading<Count> reading = reading_for<Count>(*tables, one.reads);
+    const auto reading = kit::Reading::of_all(*tables, one.reads);
     const bool names_variables = !reading.is_empty() && !one.reads_messages;
     if (one.holds && names_variables) {
       kit::Projection read(*tables, one.reads);
@@ -276,6 +247,10 @@ template <std::size_t Count>
   }
   return all;
 }
+
+extern template std::vector<Property<Words<kit::state_words_max>>> on_packed<kit::state_words_max>(
+    const std::shared_ptr<const kit::Tables>&, const std::shared_ptr<const kit::Symmetry>&,
+    const std::vector<Property<kit::Cluster>>&);
 
 /// Whether all of these, which have no steps, hold in this state.
 template <class State>

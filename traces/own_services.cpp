@@ -183,7 +183,7 @@ Story tell_explained(const TraceFile& trace) {
     story.moments.push_back(std::move(moment));
     before = &state;
   }
-  story.document = trace_file_text(trace);
+  story.document = [trace] { return trace_file_text(trace); };
   return story;
 }
 

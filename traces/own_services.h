@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "traces/own_model.h"
+#include "traces/own_description.h"
 #include "traces/protocol_services.h"
 
 namespace scrutineer::own {

@@ -72,15 +72,7 @@ ToldOutcome planned_check(const ProtocolServices& protocol, const Settings& sett
     trial.search.stop_requested = &at_once;
     (void)answer_to(question, protocol, settings, trial, plans.back());
   }
-  const auto in_time_left = [&] {
-    CheckOptions left = options;
-    if (auto& time_max = left.search.limits.time_max; time_max && !is_alone) {
-      const auto spent =
-          std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begin);
-      time_max = std::max(*time_max - spent, std::chrono::milliseconds(1));
-    }
-    return left;
-  };
+  const auto in_time_left = [&] { return is_alone ? options : options.left_since(begin); };
   ToldOutcome outcome;
   outcome.verdict = Verdict::holds;
   if (properties.has_search()) {

@@ -6,6 +6,8 @@
 #include "traces/amounts.h"
 #include "traces/trace_file.h"
 
+#include "traces/field_json.h"
+
 namespace scrutineer {
 
 std::string_view replay_fault_kind_name(ReplayFaultKind kind) {

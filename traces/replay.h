@@ -9,10 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "model/kit/changes.h"
 #include "model/kit/condition.h"
 #include "properties/property.h"
-#include "traces/field_json.h"
 #include "traces/sequel.h"
 
 namespace scrutineer {
@@ -54,10 +55,10 @@ struct Replay {
 [[nodiscard]] std::string differences_text(const std::vector<kit::Change>& differences);
 
 /// `text`, `denial`, `holds`, `is_waived`, and the `setting` behind it or null, of each.
-[[nodiscard]] Json conditions_json(const std::vector<kit::Condition>& conditions);
+[[nodiscard]] nlohmann::ordered_json conditions_json(const std::vector<kit::Condition>& conditions);
 
 /// `what`, and the two values under the names given.
-[[nodiscard]] Json changes_json(const std::vector<kit::Change>& changes, const char* before,
-                                const char* after);
+[[nodiscard]] nlohmann::ordered_json changes_json(const std::vector<kit::Change>& changes,
+                                                  const char* before, const char* after);
 
 }  // namespace scrutineer

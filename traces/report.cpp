@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "explorer/graph/state_graph.h"
+#include "explorer/graph/components.h"
 #include "model/kit/surroundings.h"
 #include "traces/amounts.h"
 #include "traces/formats/text.h"

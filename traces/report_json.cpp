@@ -4,6 +4,7 @@
 
 #include "model/version.h"
 #include "properties/script/question_text.h"
+#include "traces/plan_json.h"
 #include "traces/protocol_services.h"
 #include "traces/settings_json.h"
 
@@ -148,11 +149,7 @@ std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
   json["limits"] = limits_json(subject.limits, outcome.stop);
-  json["reductions"] = subject.reductions.in_force;
-  json["reductions_off"] = Json::array();
-  for (const SwitchedOff& off : subject.reductions.switched_off) {
-    json["reductions_off"].push_back({{"name", off.name}, {"reason", off.reason}});
-  }
+  add_plan(json, subject.reductions);
   json["storage"] = "exact";
   json["seconds"] = outcome.seconds;
   json["memory_bytes"] = subject.peak_memory_bytes;

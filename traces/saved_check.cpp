@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "properties/script/question_text.h"
+#include "traces/plan_json.h"
 #include "traces/protocol_services.h"
 
 namespace scrutineer {
@@ -61,12 +62,8 @@ Limits limits_of(const Json& json) {
 }
 
 ReductionPlan plan_of(const Json& json, const ProtocolServices& protocol) {
-  ReductionPlan plan;
-  const auto names = json.at("reductions").get<std::vector<std::string>>();
-  if (!names.empty()) plan.in_force = protocol.choose_reductions(names);
-  for (const Json& off : json.at("reductions_off")) {
-    plan.switched_off.push_back({off.at("name"), off.at("reason")});
-  }
+  ReductionPlan plan = read_plan(json);
+  if (!plan.in_force.empty()) plan.in_force = protocol.choose_reductions(plan.in_force);
   return plan;
 }
 
@@ -109,11 +106,7 @@ std::string saved_check_json(const SavedCheck& check) {
   }
   json["companions_stop"] = check.properties.companions_stop;
   json["continue"] = check.continue_after_violation;
-  json["reductions"] = subject.reductions.in_force;
-  json["reductions_off"] = Json::array();
-  for (const SwitchedOff& off : subject.reductions.switched_off) {
-    json["reductions_off"].push_back({{"name", off.name}, {"reason", off.reason}});
-  }
+  add_plan(json, subject.reductions);
   json["another"] = subject.others_max;
   json["allowed"] = subject.allowed;
   json["limits"] = limits_json(subject.limits);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -118,8 +119,8 @@ struct Story {
   Explanation explanation;
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
-  /// The trace file that `replay` reads back; see docs/json-schema.md.
-  std::string document;
+  /// Writes the trace file that `replay` reads back; see docs/json-schema.md. Most forms need none.
+  std::function<std::string()> document;
 
   [[nodiscard]] std::size_t length() const { return moments.size() - 1; }
   [[nodiscard]] bool repeats(std::size_t moment) const { return loop && moment > loop->from; }

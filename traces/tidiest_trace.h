@@ -9,11 +9,14 @@
 #include <memory>
 #include <optional>
 
-#include "explorer/paths/tidiest_path.h"
+#include "explorer/paths/walk_limits.h"
 #include "traces/packed/check.h"
 #include "traces/packed/space.h"
 
 namespace scrutineer {
+
+template <class Model>
+struct ActionTerms;
 
 /// For one check, which must outlive it. One call at a time.
 class TidiestTraces {

@@ -4,29 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "explorer/checkpoint/checkpoint.h"
+#include "explorer/checkpoint/note.h"
 
 namespace scrutineer {
-namespace {
-
-void tell_of_graphs(const SearchOptions& options, std::chrono::duration<double> seconds,
-                    bool is_last) {
-  if (!options.on_checkpoint) return;
-  const Checkpoint& folder = *options.checkpoint;
-  CheckpointNote note;
-  note.states = folder.position() ? folder.position()->states_found() : 0;
-  note.bytes = folder.states_bytes();
-  note.seconds = seconds;
-  note.is_last = is_last;
-  note.failure = folder.failure();
-  options.on_checkpoint(note);
-}
-
-}  // namespace
 
 void complete(const SearchOptions& options) {
   if (options.checkpoint != nullptr && !options.checkpoint->complete())
-    tell_of_graphs(options, {}, true);
+    tell_of_checkpoint(options, {}, true);
 }
 
 // All is read before any of it is believed.
@@ -82,7 +66,7 @@ void GraphCheckpoint::write_if_due(bool is_last) {
     for (Graph& graph : graphs_) graph.written = graph.found->graph().size();
   }
   last_attempt_ = Clock::now();
-  tell_of_graphs(options_, last_attempt_ - begin, is_last);
+  tell_of_checkpoint(options_, last_attempt_ - begin, is_last);
 }
 
 }  // namespace scrutineer

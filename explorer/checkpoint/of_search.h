@@ -28,12 +28,12 @@
 
 #include <fmt/format.h>
 
-#include "explorer/checkpoint/checkpoint.h"
+#include "explorer/checkpoint/note.h"
 #include "explorer/options.h"
 #include "explorer/search/property_watch.h"
 #include "explorer/search/result.h"
 #include "explorer/store/state_store.h"
-#include "explorer/successor_sink.h"
+#include "model/transition_system.h"
 #include "properties/property.h"
 
 namespace scrutineer {
@@ -94,7 +94,7 @@ class SearchCheckpoint {
       });
     });
     last_attempt_ += Clock::now() - begin;
-    tell(Clock::now() - begin);
+    tell_of_checkpoint(options_, Clock::now() - begin, has_ended_);
   }
   /// Keeps the levels from taking the room that the next checkpoint needs.
   void reserve_disk(Store& store) const {
@@ -107,7 +107,7 @@ class SearchCheckpoint {
     if (is_limit(stop)) {
       write(store, elapsed);
     } else if (!folder().complete()) {
-      tell({});
+      tell_of_checkpoint(options_, {}, true);
     }
   }
 
@@ -245,17 +245,6 @@ class SearchCheckpoint {
                       folder().folder()));
     }
     return finding;
-  }
-
-  void tell(Seconds seconds) const {
-    if (!options_.on_checkpoint) return;
-    CheckpointNote note;
-    note.states = saved_states();
-    note.bytes = folder().states_bytes();
-    note.seconds = seconds;
-    note.is_last = has_ended_;
-    note.failure = folder().failure();
-    options_.on_checkpoint(note);
   }
 
   const Model& model_;

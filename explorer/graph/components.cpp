@@ -1,5 +1,6 @@
 #include "explorer/graph/components.h"
 
+#include <algorithm>
 #include <atomic>
 #include <numeric>
 
@@ -8,6 +9,15 @@
 
 namespace scrutineer {
 namespace {
+
+using BareGraph = boost::adjacency_list<boost::vecS, boost::vecS, boost::directedS>;
+
+// Tarjan 1972. Gives each vertex the number of its component, and returns how many there are.
+std::size_t number_components(const BareGraph& graph, std::vector<StepGraph::Node>& number) {
+  number.resize(boost::num_vertices(graph));
+  if (number.empty()) return 0;
+  return boost::strong_components(graph, number.data());
+}
 
 class Components {
  public:
@@ -110,14 +120,12 @@ class Components {
       place[k] = static_cast<Node>(rest.size());
       if (is_left_[k]) rest.push_back(k);
     }
-    boost::adjacency_list<boost::vecS, boost::vecS, boost::directedS> steps(rest.size());
+    BareGraph steps(rest.size());
     for (const Node k : rest) {
       for_each_next(k, true, [&](Node to) { boost::add_edge(place[k], place[to], steps); });
     }
-    std::vector<Node> number(rest.size());
-    const std::size_t count = boost::strong_components(
-        steps,
-        boost::make_iterator_property_map(number.begin(), boost::get(boost::vertex_index, steps)));
+    std::vector<Node> number;
+    const std::size_t count = number_components(steps, number);
     std::vector<Node> least(count, StepGraph::never);
     for (const Node k : rest) {
       Node& first = least[number[place[k]]];
@@ -136,6 +144,18 @@ class Components {
 std::vector<StepGraph::Node> strong_components(const StepGraph& graph,
                                                const std::vector<bool>& inside, Workers& workers) {
   return Components(graph, inside, workers).found();
+}
+
+GraphAnalysis analyse(const ReachedGraph& reached) {
+  BareGraph graph(reached.states.size());
+  std::vector<bool> leads_away(reached.states.size());
+  for (const ReachedTransition& one : reached.transitions) {
+    boost::add_edge(one.from, one.to, graph);
+    if (one.from != one.to) leads_away[one.from] = true;
+  }
+  std::vector<StepGraph::Node> number;
+  return {number_components(graph, number),
+          static_cast<std::size_t>(std::count(leads_away.begin(), leads_away.end(), false))};
 }
 
 }  // namespace scrutineer

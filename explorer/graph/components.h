@@ -11,6 +11,7 @@
 
 #include <vector>
 
+#include "explorer/graph/reached_graph.h"
 #include "explorer/graph/step_graph.h"
 #include "explorer/workers.h"
 
@@ -22,5 +23,13 @@ namespace scrutineer {
 [[nodiscard]] std::vector<StepGraph::Node> strong_components(const StepGraph& graph,
                                                              const std::vector<bool>& inside,
                                                              Workers& workers);
+
+struct GraphAnalysis {
+  std::size_t strong_components = 0;
+  std::size_t terminal_states = 0;  // no transition to another state
+};
+
+/// Of a graph that is small enough to be drawn. Any thread.
+[[nodiscard]] GraphAnalysis analyse(const ReachedGraph& reached);
 
 }  // namespace scrutineer

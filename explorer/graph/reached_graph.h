@@ -1,7 +1,6 @@
 // The reached states and transitions with readable labels, to be drawn and analysed.
 //
-// Plain lists; `reached_states.h` takes them from a search, `state_graph.h` makes a Boost.Graph of
-// them.
+// Plain lists; `reached_states.h` takes them from a search.
 #pragma once
 
 #include <cstddef>

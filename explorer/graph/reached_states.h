@@ -13,7 +13,7 @@
 #include "explorer/graph/reached_graph.h"
 #include "explorer/state_hash.h"
 #include "explorer/store/state_store.h"
-#include "explorer/successor_sink.h"
+#include "model/transition_system.h"
 #include "properties/property.h"
 
 namespace scrutineer {

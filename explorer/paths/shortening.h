@@ -31,7 +31,6 @@
 
 #include "explorer/path.h"
 #include "explorer/state_hash.h"
-#include "explorer/successor_sink.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 

@@ -27,8 +27,8 @@
 
 #include "explorer/graph/state_index.h"
 #include "explorer/store/state_store.h"
-#include "explorer/successor_sink.h"
 #include "explorer/workers.h"
+#include "model/transition_system.h"
 #include "properties/property.h"
 
 namespace scrutineer {
@@ -59,11 +59,11 @@ template <class State>
 namespace detail {
 
 // The states of a level that are wanted; empty if there are more than `room`.
-template <class State, class IsWanted>
+template <class State>
 std::optional<StateIndex<State>> wanted_of_level(const StateStore<State>& store, Workers& workers,
                                                  std::size_t level, std::uint64_t room,
                                                  const GraphLimits& limits,
-                                                 const IsWanted& is_wanted) {
+                                                 FunctionRef<bool(const State&)> is_wanted) {
   const std::vector<SlabRange> slabs = own_slabs(store, level);
   std::vector<std::vector<State>> wanted(slabs.size());
   std::atomic<std::uint64_t> total{0};
@@ -115,7 +115,7 @@ std::optional<ShortestGraph<typename Model::State>> shortest_graph(
   ShortestGraph<State> graph;
   graph.length = length;
   std::uint64_t room = limits.states_max;
-  const auto add = [&](std::size_t level, const auto& is_wanted) {
+  const auto add = [&](std::size_t level, FunctionRef<bool(const State&)> is_wanted) {
     auto wanted = detail::wanted_of_level<State>(store, workers, level, room, limits, is_wanted);
     if (!wanted) return false;
     room -= wanted->size();

@@ -18,8 +18,8 @@
 
 #include "explorer/path.h"
 #include "explorer/store/state_store.h"
-#include "explorer/successor_sink.h"
 #include "explorer/workers.h"
+#include "model/transition_system.h"
 
 namespace scrutineer {
 

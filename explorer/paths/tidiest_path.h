@@ -36,7 +36,8 @@
 #include "explorer/paths/graph.h"
 #include "explorer/paths/shortest_graph.h"
 #include "explorer/paths/shortest_path.h"
-#include "explorer/successor_sink.h"
+#include "explorer/paths/walk_limits.h"
+#include "model/transition_system.h"
 
 namespace scrutineer {
 
@@ -84,13 +85,6 @@ struct TidiestPath {
   Path<Model> path;
   PathCount paths;               // all of this length
   PathCount paths_up_to_naming;  // equal to `paths` in a model without renamings
-};
-
-struct WalkLimits {
-  std::uint64_t nodes_max = 100'000;
-  std::uint64_t edges_max = 2'000'000;
-  std::size_t others_max = 0;  // how many paths are wanted beside the tidiest
-  const std::atomic<bool>* stop_requested = nullptr;
 };
 
 namespace detail {

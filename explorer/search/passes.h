@@ -8,7 +8,7 @@
 // order stays that of generation.
 //
 // Rejected: one function that takes a successor all the way. It is shorter, and
-// `explorer/search/round.h` has it for models whose states are costly to copy, or cheap to handle.
+// `explorer/search/round.h` has it for models whose states may be costly to copy.
 #pragma once
 
 #include <algorithm>
@@ -90,8 +90,9 @@ void expand_in_passes(const Model& model, const StateStore<typename Model::State
   if (has_representatives) recent_successors.clear(to - from);
   auto simplifier = model.simplifier();
   Selection<Action> actions;
-  Selection<State> steps;    // of one state
-  Selection<State> waiting;  // simplified, of several
+  Selection<State> steps;       // of one state; of several where they need no more than the filter
+  Selection<State> simplified;  // of several
+  Selection<State>& waiting = has_representatives ? simplified : steps;
 
   const auto send_waiting = [&] {
     if (has_representatives) {
@@ -108,17 +109,22 @@ void expand_in_passes(const Model& model, const StateStore<typename Model::State
     const auto see = [&](const Action& action, const State& next) __attribute__((always_inline)) {
       ++slab.actions.at(model.kind(action));
       const bool is_step = !simplifier.is_idle(state, next);
-      actions.add_if(is_step, action);
+      if (watches_steps) actions.add_if(is_step, action);
       steps.add_if(is_step, next);
     };
     actions.clear();
-    steps.clear();
+    const std::size_t first = steps.size();
     simplifier.begin(state);
     model.for_each_successor(state, see);
-    for (std::size_t k = 0; k < steps.size(); ++k) {
-      if (watches_steps) slab.watch.see_step(state, place, actions[k], steps[k]);
-      const State simple = simplifier.simplified(state, steps[k]);
-      waiting.add_if(!simplifier.is_idle(state, simple), simple);
+    for (std::size_t k = 0; k < actions.size(); ++k) {
+      slab.watch.see_step(state, place, actions[k], steps[first + k]);
+    }
+    if (has_representatives) {
+      for (std::size_t k = 0; k < steps.size(); ++k) {
+        const State simple = simplifier.simplified(state, steps[k]);
+        simplified.add_if(!simplifier.is_idle(state, simple), simple);
+      }
+      steps.clear();
     }
     if (waiting.size() >= waiting_max) send_waiting();
     ++slab.expanded;

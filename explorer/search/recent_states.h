@@ -38,12 +38,14 @@ class RecentStates {
   /// Whether `state` was noted since; notes it. REQUIRES: `clear` was called.
   [[nodiscard]] bool note(const Words<Count>& state) { return note(state, place_of(state)); }
   /// The same in two parts, so that the entry has time to come from the cache.
-  [[nodiscard]] std::size_t ask_for(const Words<Count>& state) const {
+  [[nodiscard]] __attribute__((always_inline)) std::size_t ask_for(
+      const Words<Count>& state) const {
     const std::size_t place = place_of(state);
     for (std::size_t w = 0; w < Count; w += 8) __builtin_prefetch(&entries_[place][w]);
     return place;
   }
-  [[nodiscard]] bool note(const Words<Count>& state, std::size_t place) {
+  [[nodiscard]] __attribute__((always_inline)) bool note(const Words<Count>& state,
+                                                         std::size_t place) {
     Words<Count>& entry = entries_[place];
     const bool is_known = is_same_state(entry, state);
     entry = state;
@@ -55,7 +57,8 @@ class RecentStates {
   static constexpr std::uint64_t entries_max = std::bit_floor(bytes / sizeof(Words<Count>));
 
   // The products do not wait for each other, as those of `state_hash` do.
-  [[nodiscard]] std::size_t place_of(const Words<Count>& state) const {
+  [[nodiscard]] __attribute__((always_inline)) std::size_t place_of(
+      const Words<Count>& state) const {
     std::uint64_t sum = 0;
     for (std::size_t w = 0; w < Count; ++w) {
       sum += detail::fold_multiply(state[w], detail::hash_factor + 2 * w * detail::hash_seed);

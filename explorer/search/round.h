@@ -62,11 +62,10 @@ void expand(const Model& model, const StateStore<typename Model::State>& store, 
     if (store.keeps_sleep()) return expand_awake(model, store, level, from, to, slab);
   }
   if constexpr (HasSimplifier<Model>) {
-    // Two words that need no representative are a sixth faster without passes.
-    constexpr bool is_wide = sizeof(typename Model::State) > 2 * sizeof(std::uint64_t);
-    if (is_wide || is_reduced(model)) return expand_in_passes(model, store, level, from, to, slab);
+    expand_in_passes(model, store, level, from, to, slab);
+  } else {
+    expand_all(model, store, level, from, to, slab);
   }
-  expand_all(model, store, level, from, to, slab);
 }
 
 }  // namespace scrutineer

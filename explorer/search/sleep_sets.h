@@ -44,7 +44,6 @@
 #include "explorer/search/slab.h"
 #include "explorer/state_hash.h"
 #include "explorer/store/state_store.h"
-#include "explorer/successor_sink.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {

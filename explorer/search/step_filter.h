@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "explorer/successor_sink.h"
+#include "model/transition_system.h"
 #include "properties/property.h"
 
 namespace scrutineer {

@@ -19,8 +19,11 @@ class MappedPages {
 
   /// Throws std::bad_alloc. REQUIRES: bytes > 0.
   explicit MappedPages(std::size_t bytes) : mapped_bytes_(bytes < huge ? bytes : bytes + huge) {
+    // Small tables get all pages at once. One that is read before it is written would fault twice,
+    // and interrupt the other processors the second time.
+    const int when = bytes < huge ? MAP_POPULATE : MAP_NORESERVE;
     void* const place = mmap(nullptr, mapped_bytes_, PROT_READ | PROT_WRITE,
-                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+                             MAP_PRIVATE | MAP_ANONYMOUS | when, -1, 0);
     if (place == MAP_FAILED) throw std::bad_alloc();
     data_ = begin_ = static_cast<char*>(place);
     if (bytes < huge) return;

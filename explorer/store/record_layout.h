@@ -48,7 +48,7 @@ class RecordLayout {
 
   /// Throws std::logic_error for a state with a bit that is not significant: it would be stored as
   /// another one.
-  void require_fit(const Words<Count>& state) const {
+  __attribute__((always_inline)) void require_fit(const Words<Count>& state) const {
     std::uint64_t stray = 0;
     for (std::size_t w = 0; w < Count; ++w) stray |= state[w] & ~significant_[w];
     if (stray != 0) [[unlikely]]

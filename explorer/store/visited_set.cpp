@@ -84,8 +84,13 @@ void VisitedSet::sort(std::size_t number, const Lot& lot) {
   unsorted.reset(lot.count * sizeof(Image));
   Image* const images = images_in(unsorted);
   std::array<std::size_t, shard_count + 1> next{};
+  Sorted& sorted = sorted_[number];
+  sorted.images.reset(unsorted.size());
+  Image* const by_shard = images_in(sorted.images);
   Image* last = images;
   const auto add = [&](detail::Wide key) {
+    // That place will be written at 64 points at once, which no processor fetches ahead.
+    __builtin_prefetch(by_shard + (last - images), 1);
     *last = image_of(key);
     ++next[last++->shard + 1];
   };
@@ -100,10 +105,7 @@ void VisitedSet::sort(std::size_t number, const Lot& lot) {
     }
   }
   std::partial_sum(next.begin(), next.end(), next.begin());
-  Sorted& sorted = sorted_[number];
   sorted.begin = next;
-  sorted.images.reset(unsorted.size());
-  Image* const by_shard = images_in(sorted.images);
   for (std::uint32_t k = 0; images + k != last; ++k) {
     by_shard[next[images[k].shard]++] = {images[k].rest, images[k].address, k};
   }

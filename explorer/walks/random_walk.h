@@ -24,7 +24,6 @@
 #include <vector>
 
 #include "explorer/state_hash.h"
-#include "explorer/successor_sink.h"
 #include "explorer/walks/random_source.h"
 #include "model/transition_system.h"
 

@@ -274,14 +274,6 @@ constexpr void for_each_field(F&& f) {
   std::apply([&](const auto&... field) { (f(field), ...); }, field_list<T>);
 }
 
-/// The same without those that are structs with members of their own.
-template <class T, class F>
-constexpr void for_each_own_field(F&& f) {
-  for_each_field<T>([&](const auto& field) {
-    if constexpr (!detail::is_part<std::remove_cvref_t<decltype(field)>>) f(field);
-  });
-}
-
 /// Calls f(field, member) for each member of `value`, and in place of a part for its members.
 template <class T, class F>
 constexpr void for_each_member(T& value, const F& f) {

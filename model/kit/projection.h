@@ -23,7 +23,7 @@ namespace scrutineer::kit {
 /// Immutable; any thread.
 class Projection {
  public:
-  /// `names`: see `reading_of`. The key also has the services, what was seen, the links, and who is
+  /// `names`: see `Reading`. The key also has the services, what was seen, the links, and who is
   /// up, because a property may depend on these without naming them. It never has messages.
   Projection(const Tables& tables, std::span<const std::string_view> names);
 

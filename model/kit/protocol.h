@@ -163,6 +163,11 @@ class Protocol {
   [[nodiscard]] virtual std::string_view signaller() const = 0;
   /// Whether it matters to a delivery of this type that its receiver hears such a signal.
   [[nodiscard]] virtual bool listens(unsigned type) const = 0;
+  [[nodiscard]] bool listens_to_any() const {
+    unsigned type = 0;
+    while (type < types().size() && !listens(type)) ++type;
+    return type < types().size();
+  }
   /// With how many live nodes, itself included, a node has to be linked both ways. Where timeouts
   /// need a suspicion, an input that waits for isolation is possible only with fewer.
   [[nodiscard]] virtual int company(Value node) const = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <numeric>
 
 #include <fmt/format.h>
 
@@ -183,6 +184,13 @@ std::optional<std::uint32_t> Tables::number_in(const Numbered& known, Value valu
   if (found == known.number.end()) return std::nullopt;
   return found->second;
 }
+std::vector<std::uint32_t> Tables::locals_by_value(ServerId i) const {
+  std::vector<std::uint32_t> numbers(locals(i).size());
+  std::iota(numbers.begin(), numbers.end(), 0);
+  std::ranges::sort(numbers, {}, [&](std::uint32_t l) { return locals(i)[l]; });
+  return numbers;
+}
+
 std::optional<std::uint32_t> Tables::local_of(ServerId i, Value value) const {
   return number_in(node(i), value);
 }

@@ -135,6 +135,8 @@ class Tables {
 
   /// The local states of a node by number; the first is the initial one.
   [[nodiscard]] std::span<const Value> locals(ServerId i) const { return node(i).values; }
+  /// Their numbers in the order of their values: the order for whatever a user gets to see.
+  [[nodiscard]] std::vector<std::uint32_t> locals_by_value(ServerId i) const;
   /// The number of a local state; nothing for one that the node cannot have.
   [[nodiscard]] std::optional<std::uint32_t> local_of(ServerId i, Value value) const;
 

@@ -71,14 +71,9 @@ PackedLayout::PackedLayout(const Settings& s, const mitigations::History& h)
     }
   }
   if (!is_surrounded(s, h)) return;
-  const auto read = [&]<class Service>(std::size_t k, std::vector<Service>& all) {
-    for (const kit::Value one : tables->service_states(k)) {
-      all.push_back(codec.service<Service>(one));
-    }
-  };
-  read(0, locks);
-  read(1, stores);
-  read(2, operators);
+  for (const kit::Value one : tables->service_states(0)) {
+    locks.push_back(codec.service<mitigations::Lock>(one));
+  }
 }
 
 int packed_bits(const Settings& settings) { return PackedLayout(settings).bits().bit_count(); }

@@ -35,10 +35,8 @@ struct PackedLayout {
   std::array<std::vector<mitigations::Member>, servers_max + 1> members;  // by local state
   std::vector<Message> messages;  // by number, ascending; then come writes
   std::vector<mitigations::Write> writes;
-  // The states of what stands around, by number; empty for an election alone.
+  // The states of the lock service, by number; empty for an election alone.
   std::vector<mitigations::Lock> locks;
-  std::vector<mitigations::Store> stores;
-  std::vector<mitigations::Operator> operators;
 
   [[nodiscard]] bool is_alone() const { return locks.empty(); }
   [[nodiscard]] const BitLayout& bits() const { return tables->layout().bits; }

@@ -113,11 +113,6 @@ struct Settings {
   return settings;
 }
 
-/// The greatest mark of a write: the number of a lease, or a term.
-[[nodiscard]] constexpr int token_max(const Settings& s) {
-  return s.mitigations.leases ? s.mitigations.max_grants : s.max_term;
-}
-
 /// What surrounds the servers.
 [[nodiscard]] constexpr kit::Bounds surroundings_of(const Settings& s) {
   return {s.servers,

@@ -1,14 +1,11 @@
-// What a property may read of a state, whichever form the state has.
-//
-// A property is written once, as a template over a view; the search evaluates it on packed states,
-// the judge on those of the kit. Both views have the same members:
+// What a property of Raft may read of a state:
 //   servers(), max_term()          the bounds
 //   role(i), term(i), voted_for(i) of server i in 1..servers(); voted_for is 0 for nobody
 //   leads(i)                       it is a leader, and not down
 //   removed(i)                     the peers that it has heard are no members any more
 //   elected_count(t)               how many servers were ever leader of term t
 //   is_up(i)                       whether server i runs
-//   is_cut(i, j)                   whether the link from i to j fails (slow: it decodes)
+//   is_cut(i, j)                   whether the link from i to j fails
 //   is_suspect_only()              the setting timeouts = suspect
 // and of what stands around the election, all as in the beginning where nothing does:
 //   believes(i)                    server i leads and believes that it holds the lease
@@ -16,7 +13,7 @@
 //   has_two_marks()                writes in flight and the highest one taken have two marks
 //   may_repair()                   the operator has a repair left
 //   is_stale(), is_misrepaired(), is_alerted()   the history variables of Mitigations.tla
-// and of all of Raft, which a search reads as the judge does:
+// and of all of Raft:
 //   log(i), commit(i)              of server i
 //   decided()                      what leaders took for decided, in any order
 //   has(i, decided)                whether the entry is in the log of server i
@@ -29,6 +26,7 @@
 
 #include "model/kit/machine.h"
 #include "model/raft/codec.h"
+#include "model/zeroed.h"
 
 namespace scrutineer::raft {
 
@@ -50,7 +48,7 @@ class WorldView {
         kit::Value node = 0;
         mitigations::Member member;
       };
-      thread_local std::vector<Known> all(4096);
+      thread_local Zeroed<Known, 4096> all;
       Known& known = all[(node * 0x9e3779b97f4a7c15ULL) >> 52U];
       if (known.number != number || known.node != node) {
         known = {number, node, codec.member(node)};

@@ -25,8 +25,7 @@ struct AlarmCatches {
   static constexpr std::array<std::string_view, 2> reads = {"elected", "alerted"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const raft::WorldView& state) {
     return !is_election_broken(state) || state.is_alerted();
   }
 };

@@ -1,21 +1,20 @@
 // The alerts of the write-up's monitoring advice, as the properties about them evaluate them.
 #pragma once
 
+#include "model/raft/world_view.h"
 #include "model/servers.h"
 
 namespace scrutineer::mitigations {
 
 /// "More than one node reports that it is leader."
-template <class View>
-[[nodiscard]] bool alerts_multiple_leaders(const View& state) {
+[[nodiscard]] inline bool alerts_multiple_leaders(const raft::WorldView& state) {
   int leaders = 0;
   for (ServerId i = 1; i <= state.servers(); ++i) leaders += state.leads(i) ? 1 : 0;
   return leaders >= 2;
 }
 
 /// "A term has jumped": some live server is two terms or more beyond some leader.
-template <class View>
-[[nodiscard]] bool alerts_term_jump(const View& state) {
+[[nodiscard]] inline bool alerts_term_jump(const raft::WorldView& state) {
   for (ServerId l = 1; l <= state.servers(); ++l) {
     if (!state.leads(l)) continue;
     for (ServerId i = 1; i <= state.servers(); ++i) {
@@ -26,8 +25,7 @@ template <class View>
 }
 
 /// Two servers were elected in one term: what the alerts are meant to tell.
-template <class View>
-[[nodiscard]] bool is_election_broken(const View& state) {
+[[nodiscard]] inline bool is_election_broken(const raft::WorldView& state) {
   for (int t = 1; t <= state.max_term(); ++t) {
     if (state.elected_count(t) > 1) return true;
   }

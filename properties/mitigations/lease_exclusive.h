@@ -32,8 +32,7 @@ struct LeaseExclusive {
     return settings.leases ? "" : "mitigations.leases = true";
   }
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const raft::WorldView& state) {
     int believers = 0;
     for (ServerId i = 1; i <= state.servers(); ++i) believers += state.believes(i) ? 1 : 0;
     return believers <= 1;

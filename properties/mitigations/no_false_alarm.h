@@ -23,8 +23,7 @@ struct NoFalseAlarm {
   static constexpr std::array<std::string_view, 3> reads = {"role", "up", "elected"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const raft::WorldView& state) {
     return !alerts_multiple_leaders(state) || is_election_broken(state);
   }
 };

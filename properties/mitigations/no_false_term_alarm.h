@@ -23,8 +23,7 @@ struct NoFalseTermAlarm {
   static constexpr std::array<std::string_view, 4> reads = {"role", "up", "term", "elected"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const raft::WorldView& state) {
     return !alerts_term_jump(state) || is_election_broken(state);
   }
 };

@@ -36,10 +36,7 @@ struct NoStaleWrite {
     return settings.max_writes >= 2 ? "" : "mitigations.max_writes to 2 or more";
   }
 
-  template <class View>
-  static bool holds(const View& state) {
-    return !state.is_stale();
-  }
+  static bool holds(const raft::WorldView& state) { return !state.is_stale(); }
 };
 
 }  // namespace scrutineer::mitigations

@@ -17,10 +17,7 @@ struct TermJump : raft::WitnessBasics {
   static constexpr std::string_view sentence = "a live server is two terms or more beyond a leader";
   static constexpr std::array<std::string_view, 3> reads = {"role", "up", "term"};
 
-  template <class View>
-  static bool holds(const View& state) {
-    return alerts_term_jump(state);
-  }
+  static bool holds(const raft::WorldView& state) { return alerts_term_jump(state); }
 };
 
 struct BrokenElection : raft::WitnessBasics {
@@ -28,10 +25,7 @@ struct BrokenElection : raft::WitnessBasics {
   static constexpr std::string_view sentence = "two servers were elected in one term";
   static constexpr std::array<std::string_view, 1> reads = {"elected"};
 
-  template <class View>
-  static bool holds(const View& state) {
-    return is_election_broken(state);
-  }
+  static bool holds(const raft::WorldView& state) { return is_election_broken(state); }
 };
 
 // -- of what stands beside it
@@ -43,8 +37,7 @@ struct TwoGrants : raft::WitnessBasics {
   static constexpr std::array<std::string_view, 4> reads = {"role", "up", "reply_epoch",
                                                             "lease_epoch"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const raft::WorldView& state) {
     return raft::count_servers(state, [&](ServerId i) { return state.was_granted_lease(i); }) >= 2;
   }
 };
@@ -54,11 +47,9 @@ struct TwoMarks : raft::WitnessBasics {
   static constexpr std::string_view sentence =
       "the writes in flight and the last one taken come from two leaderships";
   static constexpr std::array<std::string_view, 3> reads = {"write_from", "write_token", "highest"};
+  static constexpr bool reads_messages = true;  // writes only, which no reduction drops
 
-  template <class View>
-  static bool holds(const View& state) {
-    return state.has_two_marks();
-  }
+  static bool holds(const raft::WorldView& state) { return state.has_two_marks(); }
 };
 
 /// Several leaders, and later ones may have been superseded or be so: with a single term there is
@@ -69,8 +60,7 @@ struct RepairAcrossTerms : raft::WitnessBasics {
       "the operator may stop leaders after elections in two terms";
   static constexpr std::array<std::string_view, 4> reads = {"role", "up", "elected", "repairs"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const raft::WorldView& state) {
     int terms = 0;
     for (int t = 1; t <= state.max_term(); ++t) terms += state.elected_count(t) > 0 ? 1 : 0;
     return terms >= 2 && state.may_repair() && alerts_multiple_leaders(state);

@@ -30,10 +30,7 @@ struct RepairKeepsNewest {
     return settings.max_repairs >= 1 ? "" : "mitigations.max_repairs to 1 or more";
   }
 
-  template <class View>
-  static bool holds(const View& state) {
-    return !state.is_misrepaired();
-  }
+  static bool holds(const raft::WorldView& state) { return !state.is_misrepaired(); }
 };
 
 }  // namespace scrutineer::mitigations

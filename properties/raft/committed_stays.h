@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -22,8 +22,7 @@ struct CommittedStays {
   static constexpr std::array<std::string_view, 2> reads = {"log", "decided"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     for (const Decided& one : state.decided()) {
       int count = 0;
       for (ServerId i = 1; i <= state.servers(); ++i) count += state.has(i, one) ? 1 : 0;

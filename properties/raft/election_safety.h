@@ -25,8 +25,7 @@ struct ElectionSafety {
   static constexpr std::array<std::string_view, 1> reads = {"elected"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     for (int t = 1; t <= state.max_term(); ++t) {
       if (state.elected_count(t) > 1) return false;
     }

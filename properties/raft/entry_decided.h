@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -21,10 +21,7 @@ struct EntryDecided {
   static constexpr std::array<std::string_view, 1> reads = {"decided"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
-    return !state.decided().empty();
-  }
+  static bool holds(const WorldView& state) { return !state.decided().empty(); }
 };
 
 }  // namespace scrutineer::raft

@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -22,8 +22,7 @@ struct LeaderAppendOnly {
   static constexpr bool is_symmetric = true;
   static constexpr bool judges_nodes_alone = true;
 
-  template <class View>
-  static bool holds_on_step(const View& before, const View& after) {
+  static bool holds_on_step(const WorldView& before, const WorldView& after) {
     for (ServerId i = 1; i <= before.servers(); ++i) {
       if (before.role(i) != Role::leader || after.term(i) != before.term(i)) continue;
       const kit::Entries log = before.log(i);

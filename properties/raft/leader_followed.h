@@ -5,7 +5,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -21,8 +21,7 @@ struct LeaderFollowed {
   static constexpr std::array<std::string_view, 4> reads = {"role", "term", "up", "cut"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     for (ServerId i = 1; i <= state.servers(); ++i) {
       if (state.role(i) != Role::leader) continue;  // a crashed server is a follower
       int followers = 0;

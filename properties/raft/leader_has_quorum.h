@@ -7,7 +7,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 #include "properties/raft/witnesses.h"
 
@@ -25,8 +25,7 @@ struct LeaderHasQuorum {
   static constexpr std::array<std::string_view, 3> reads = {"role", "term", "voted_for"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     for (ServerId i = 1; i <= state.servers(); ++i) {
       if (state.role(i) == Role::leader && supporters(state, i) < state.servers() / 2 + 1) {
         return false;
@@ -36,8 +35,7 @@ struct LeaderHasQuorum {
   }
 
  private:
-  template <class View>
-  static int supporters(const View& state, ServerId leader) {
+  static int supporters(const WorldView& state, ServerId leader) {
     const int term = state.term(leader);
     int count = 0;
     for (ServerId j = 1; j <= state.servers(); ++j) {

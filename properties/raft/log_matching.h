@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -22,8 +22,7 @@ struct LogMatching {
   static constexpr std::array<std::string_view, 1> reads = {"log"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     for (ServerId i = 1; i <= state.servers(); ++i) {
       for (ServerId j = 1; j < i; ++j) {
         if (!are_matching(state.log(i), state.log(j))) return false;

@@ -8,7 +8,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -24,8 +24,7 @@ struct N1GivesWay {
   static constexpr std::array<std::string_view, 4> reads = {"role", "term", "up", "cut"};
   static constexpr bool is_symmetric = false;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     constexpr ServerId n1 = 1;
     if (state.role(n1) != Role::leader) return true;
     for (ServerId j = 2; j <= state.servers(); ++j) {

@@ -224,20 +224,19 @@ PropertyChoice choose_properties(std::span<const std::string> names) {
 
 namespace {
 
-template <class View, class... Types>
+template <class... Types>
 void add_chosen(const std::tuple<Types...>*, const std::vector<std::string_view>& names,
-                bool companions_stop, std::vector<Property<View>>& chosen) {
+                bool companions_stop, std::vector<Property<WorldView>>& chosen) {
   const auto add = [&]<class Type>(const Type*) {
     for (const std::string_view name : names) {
-      if (name == Type::name) chosen.push_back(property_on<Type, View>(companions_stop));
+      if (name == Type::name) chosen.push_back(property_on<Type>(companions_stop));
     }
   };
   (add(static_cast<const Types*>(nullptr)), ...);
 }
 
-template <class View>
-std::vector<Property<View>> properties_on(const PropertyChoice& choice) {
-  std::vector<Property<View>> chosen;
+std::vector<Property<WorldView>> on_views(const PropertyChoice& choice) {
+  std::vector<Property<WorldView>> chosen;
   const auto add_all = [&]<class Types>(const Types* types, const auto& names, bool stop) {
     add_chosen(types, names, stop, chosen);
   };
@@ -245,9 +244,7 @@ std::vector<Property<View>> properties_on(const PropertyChoice& choice) {
   add_all(static_cast<const PropertyTypes*>(nullptr), choice.names, companions_stop);
   add_all(static_cast<const NamedPropertyTypes*>(nullptr), choice.names, companions_stop);
   add_all(static_cast<const EnvironmentPropertyTypes*>(nullptr), choice.names, companions_stop);
-  if constexpr (requires(const View& view) { view.log(1); }) {
-    add_all(static_cast<const LogPropertyTypes*>(nullptr), choice.names, companions_stop);
-  }
+  add_all(static_cast<const LogPropertyTypes*>(nullptr), choice.names, companions_stop);
   add_all(static_cast<const WitnessTypes*>(nullptr), choice.witnesses, false);
   add_all(static_cast<const EnvironmentWitnessTypes*>(nullptr), choice.witnesses, false);
   return chosen;
@@ -259,9 +256,9 @@ std::vector<Property<kit::Cluster>> cluster_properties(const Settings& settings,
                                                        const kit::Extent& extent,
                                                        const PropertyChoice& choice) {
   const auto reader = std::make_shared<const WorldView::Reader>(settings, extent);
-  return rebound<kit::Cluster>(
-      properties_on<WorldView>(choice),
-      [reader](const kit::Cluster& cluster) { return WorldView(cluster, *reader); });
+  return rebound<kit::Cluster>(on_views(choice), [reader](const kit::Cluster& cluster) {
+    return WorldView(cluster, *reader);
+  });
 }
 
 std::vector<Property<kit::Cluster>> cluster_properties(const kit::Extent& extent) {
@@ -274,10 +271,6 @@ std::vector<Property<kit::Cluster>> cluster_properties(const kit::Extent& extent
     if (is_there) all.names.push_back(text.name);
   }
   return cluster_properties({}, extent, all);
-}
-
-std::vector<Property<PackedView>> packed_properties(const PropertyChoice& choice) {
-  return properties_on<PackedView>(choice);
 }
 
 }  // namespace scrutineer::raft

@@ -12,7 +12,8 @@
 #include <vector>
 
 #include "model/mitigations/environment.h"
-#include "model/raft/packed_view.h"
+
+#include "model/kit/machine.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/settings.h"
 #include "properties/property.h"
@@ -79,8 +80,5 @@ void require_available(const PropertyChoice& choice, const Settings& settings);
                                                                      const PropertyChoice& choice);
 /// All properties that speak of states with this extent.
 [[nodiscard]] std::vector<Property<kit::Cluster>> cluster_properties(const kit::Extent& extent);
-
-/// The chosen properties and witnesses of an election, as a search of packed states asks them.
-[[nodiscard]] std::vector<Property<PackedView>> packed_properties(const PropertyChoice& choice);
 
 }  // namespace scrutineer::raft

@@ -5,7 +5,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 #include "properties/raft/witnesses.h"
 
@@ -23,8 +23,7 @@ struct SingleLeader {
   static constexpr std::array<std::string_view, 1> reads = {"role"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     int leaders = 0;
     for (ServerId i = 1; i <= state.servers(); ++i) {
       if (state.role(i) == Role::leader) ++leaders;  // a crashed server is a follower

@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -22,8 +22,7 @@ struct StateMachineSafety {
   static constexpr std::array<std::string_view, 3> reads = {"log", "commit", "decided"};
   static constexpr bool is_symmetric = true;
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     const auto& decided = state.decided();
     for (std::size_t k = 0; k < decided.size(); ++k) {
       for (std::size_t other = 0; other < k; ++other) {

@@ -5,7 +5,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 #include "properties/raft/witnesses.h"
 
@@ -23,8 +23,7 @@ struct TermMonotonic {
   static constexpr bool is_symmetric = true;
   static constexpr bool judges_nodes_alone = true;
 
-  template <class View>
-  static bool holds_on_step(const View& before, const View& after) {
+  static bool holds_on_step(const WorldView& before, const WorldView& after) {
     for (ServerId i = 1; i <= before.servers(); ++i) {
       if (after.term(i) < before.term(i)) return false;
     }

@@ -9,7 +9,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 #include "properties/raft/witnesses.h"
 
@@ -28,8 +28,7 @@ struct VoteOnce {
   static constexpr bool is_symmetric = true;
   static constexpr bool judges_nodes_alone = true;
 
-  template <class View>
-  static bool holds_on_step(const View& before, const View& after) {
+  static bool holds_on_step(const WorldView& before, const WorldView& after) {
     for (ServerId i = 1; i <= before.servers(); ++i) {
       const bool has_voted = before.voted_for(i) != no_server;
       const bool is_same_term = after.term(i) == before.term(i);

@@ -12,7 +12,7 @@
 #include <array>
 #include <string_view>
 
-#include "model/raft/state.h"
+#include "model/raft/world_view.h"
 #include "properties/property.h"
 
 namespace scrutineer::raft {
@@ -24,8 +24,8 @@ struct WitnessBasics {
   static constexpr bool is_symmetric = true;
 };
 
-template <class View, class Predicate>
-[[nodiscard]] int count_servers(const View& state, const Predicate& predicate) {
+template <class Predicate>
+[[nodiscard]] int count_servers(const WorldView& state, const Predicate& predicate) {
   int count = 0;
   for (ServerId i = 1; i <= state.servers(); ++i) count += predicate(i) ? 1 : 0;
   return count;
@@ -36,8 +36,7 @@ struct TwoCandidacies : WitnessBasics {
   static constexpr std::string_view sentence = "two servers have stood for election in one term";
   static constexpr std::array<std::string_view, 2> reads = {"term", "voted_for"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     for (int t = 1; t <= state.max_term(); ++t) {
       const auto has_stood = [&](ServerId i) {
         return state.term(i) == t && state.voted_for(i) == i;
@@ -53,8 +52,7 @@ struct SomeLeader : WitnessBasics {
   static constexpr std::string_view sentence = "a server leads";
   static constexpr std::array<std::string_view, 1> reads = {"role"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     return count_servers(state, [&](ServerId i) { return state.leads(i); }) >= 1;
   }
 };
@@ -64,8 +62,7 @@ struct TwoLeaders : WitnessBasics {
   static constexpr std::string_view sentence = "two servers lead at once";
   static constexpr std::array<std::string_view, 2> reads = {"role", "up"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     return count_servers(state, [&](ServerId i) { return state.leads(i); }) >= 2;
   }
 };
@@ -75,8 +72,7 @@ struct SomeTerm : WitnessBasics {
   static constexpr std::string_view sentence = "a server has left term 0";
   static constexpr std::array<std::string_view, 1> reads = {"term"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     return count_servers(state, [&](ServerId i) { return state.term(i) > 0; }) >= 1;
   }
 };
@@ -86,8 +82,7 @@ struct SomeVote : WitnessBasics {
   static constexpr std::string_view sentence = "a server has voted for another";
   static constexpr std::array<std::string_view, 1> reads = {"voted_for"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     const auto has_voted = [&](ServerId i) {
       return state.voted_for(i) != no_server && state.voted_for(i) != i;
     };
@@ -101,8 +96,7 @@ struct TimeoutCut : WitnessBasics {
   static constexpr std::string_view sentence = "a timeout is forbidden by max_term alone";
   static constexpr std::array<std::string_view, 4> reads = {"role", "term", "up", "cut"};
 
-  template <class View>
-  static bool holds(const View& state) {
+  static bool holds(const WorldView& state) {
     const auto is_cut = [&](ServerId i) {
       return state.is_up(i) && state.role(i) != Role::leader && state.term(i) == state.max_term() &&
              !(state.is_suspect_only() && trusts(state, i));
@@ -112,8 +106,7 @@ struct TimeoutCut : WitnessBasics {
 
  private:
   // Whether i is connected to a live leader of its own term or a later one.
-  template <class View>
-  static bool trusts(const View& state, ServerId i) {
+  static bool trusts(const WorldView& state, ServerId i) {
     const auto is_heard = [&](ServerId leader) {
       return leader != i && state.leads(leader) && state.term(leader) >= state.term(i) &&
              !state.is_cut(leader, i);

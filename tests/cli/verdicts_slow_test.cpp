@@ -46,6 +46,28 @@ TEST_CASE("cli: --continue goes to the end of single_leader's and the fix's stat
   CHECK(property_in(fix, "term_monotonic").at("verdict") == "holds");
 }
 
+TEST_CASE("cli: the bully algorithm has the verdicts and lengths of the table in docs/model.md") {
+  for (const int servers : {2, 3, 4}) {
+    for (const std::string network : {"duplicating", "at-most-once", "rpc", "fifo"}) {
+      const auto length = [&](const std::string& more) {
+        const std::string line = "bully --servers " + std::to_string(servers) +
+                                 " --set network=" + network +
+                                 (network == "fifo" ? " --set max_queue=1 " : " ") + more;
+        CAPTURE(line);
+        const auto json = check_json(line);
+        if (json.at("verdict") == "holds") return 0;
+        return property_in(json, "one_coordinator").at("length").get<int>();
+      };
+      const bool outlives_crash = network == "duplicating" || network == "at-most-once";
+      CHECK(length("") == 4);
+      CHECK(length("--set max_crashes=1") == 4);
+      CHECK(length("--set timeouts=suspect") == 0);
+      CHECK(length("--set timeouts=suspect --set max_crashes=1") ==
+            (outlives_crash ? 4 * servers : 0));
+    }
+  }
+}
+
 // As a user sees it: traces included, which the judge has replayed with the rules.
 TEST_CASE("cli: every variant has the same verdicts and lengths with reductions and without") {
   for (const raft::Variant& variant : raft::variants()) {

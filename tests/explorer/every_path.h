@@ -11,7 +11,7 @@
 #include <boost/container_hash/hash.hpp>
 
 #include "explorer/paths/shortest_path.h"
-#include "explorer/successor_sink.h"
+#include "model/transition_system.h"
 #include "properties/property.h"
 
 namespace scrutineer::test {

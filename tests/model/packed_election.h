@@ -12,10 +12,9 @@
 #include "model/kit/packed/world.h"
 #include "model/kit/reduction/sleeping.h"
 #include "model/raft/packed_layout.h"
-#include "model/raft/packed_view.h"
 #include "model/raft/reduction/reducer.h"
-#include "properties/rebound.h"
 #include "tests/election/readable_model.h"
+#include "traces/kit_properties.h"
 
 namespace scrutineer::raft {
 
@@ -106,9 +105,9 @@ class ReducedModel : public SleepingModel<Count> {
 template <std::size_t Count>
 [[nodiscard]] std::vector<Property<Words<Count>>> bind_properties(const PackedModel<Count>& model,
                                                                   const PropertyChoice& choice) {
-  return rebound<Words<Count>>(packed_properties(choice), [&model](const Words<Count>& state) {
-    return PackedView(model.layout(), state);
-  });
+  const PackedLayout& layout = model.layout();
+  return on_packed<Count>(layout.tables, nullptr,
+                          cluster_properties(layout.settings, layout.codec.extent(), choice));
 }
 
 }  // namespace scrutineer::raft

@@ -292,8 +292,7 @@ TEST_CASE("reductions: every name that a reduction hides is a field of the state
       const auto fields = layout.bits().fields();
       bool is_there = std::any_of(fields.begin(), fields.end(),
                                   [&](const auto& field) { return field.name == hidden; });
-      kit::for_each_own_field<raft::Server>(
-          [&](const auto& member) { is_there = is_there || member.name == hidden; });
+      for (const auto& member : layout.codec.node_fields()) is_there |= member.name == hidden;
       CHECK_MESSAGE(is_there, hidden);
     }
   }

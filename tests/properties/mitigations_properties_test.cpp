@@ -128,7 +128,7 @@ TEST_CASE("properties: every variable that an environment's property reads is a 
     CHECK_FALSE(property.reads.empty());
     for (const std::string_view name : property.reads) {
       const std::array<std::string_view, 1> one = {name};
-      CHECK_FALSE(model.reading_of(one).is_empty());
+      CHECK_FALSE(kit::Reading(model.tables(), one).is_empty());
     }
   }
 }

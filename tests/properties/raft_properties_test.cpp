@@ -133,7 +133,7 @@ TEST_CASE("properties: every variable that a property reads is a field of the la
     CHECK_FALSE(property.reads.empty());
     for (const std::string_view name : property.reads) {
       const std::array<std::string_view, 1> one = {name};
-      CHECK_FALSE(model.reading_of(one).is_empty());
+      CHECK_FALSE(kit::Reading(model.tables(), one).is_empty());
     }
   }
 }

@@ -14,6 +14,7 @@
 #include "tests/configurations.h"
 #include "tests/traces/guild.h"
 #include "tests/traces/trace_mutations.h"
+#include "traces/json_place.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {
@@ -108,11 +109,11 @@ TEST_CASE("protocols: every trace is written, read back, replayed, told and made
       CHECK(story.length() == one.length());
       CHECK(story.property == one.name);
       CHECK_FALSE(story.explanation.proof.empty());
-      const auto opened = protocol->open(parse_strictly(story.document), "");
+      const auto opened = protocol->open(parse_strictly(story.document()), "");
       CHECK(opened->subject().settings == settings);
       const Replay replay = opened->replay(true);
       CHECK_MESSAGE(!replay.fault, replay_text(replay));
-      CHECK(opened->tell().document == story.document);
+      CHECK(opened->tell().document() == story.document());
       const TracePointer again =
           protocol->replayed(settings, properties, one.name, one.trace->actions());
       CHECK(protocol->trace_json(settings, one.name, *again) ==
@@ -130,7 +131,7 @@ TEST_CASE("protocols: every small change to a trace file is seen, at the right s
     for (const ToldProperty& one : found.outcome.properties) {
       if (!one.trace) continue;
       const TraceSubject subject{std::string(protocol->name()), "", settings, one.name};
-      const std::string text = protocol->tell(subject, *one.trace, std::nullopt).document;
+      const std::string text = protocol->tell(subject, *one.trace, std::nullopt).document();
       CHECK(expect_changes_rejected(*protocol, text).changes > 100);
     }
   }

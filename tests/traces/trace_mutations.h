@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/traces/raft_subjects.h"
+#include "traces/json_place.h"
 
 namespace scrutineer::test {
 

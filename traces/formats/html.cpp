@@ -115,7 +115,7 @@ std::string below(const Story& story) {
       "<section class=\"below\"><h2>The trace file</h2>\n<p class=\"aside\">Saved as FILE, it is "
       "what the command <code>replay</code> reads.</p>\n<details><summary>Show it</summary>"
       "<pre>{}</pre></details></section>\n",
-      html::changes_table(story), escaped(story.brief_key), settings, escaped(story.document));
+      html::changes_table(story), escaped(story.brief_key), settings, escaped(story.document()));
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
 #include "traces/formats/html_parts.h"
 
 #include <map>
-#include <regex>
 #include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include "traces/formats/markup.h"
 #include "traces/formats/notes.h"
@@ -18,8 +18,8 @@ using markup::escaped;
 // The sentence with every step that it cites as a link: "step 5", "steps 2, 3 and 7". Steps that it
 // cites without a name follow.
 std::string sentence_text(const Sentence& sentence, const std::string& page) {
-  static const std::regex list_form(R"(\bsteps? \d+(, \d+)*( and \d+)?)");
-  static const std::regex number_form(R"(\d+)");
+  static const RE2 list_form(R"((?s)(.*?)(\bsteps? \d+(?:, \d+)*(?: and \d+)?))", RE2::Latin1);
+  static const RE2 number_form(R"((\D*)(\d+))");
   std::set<std::string> unnamed;
   for (const std::size_t step : sentence.steps) unnamed.insert(fmt::format("{}", step));
   const std::set<std::string> cited = unnamed;
@@ -29,17 +29,16 @@ std::string sentence_text(const Sentence& sentence, const std::string& page) {
     return fmt::format("<a href=\"{}#step-{}\">{}</a>", escaped(page), step, text);
   };
   std::string result;
-  std::string rest = sentence.text;
-  for (std::smatch list; std::regex_search(rest, list, list_form); rest = list.suffix()) {
-    result += escaped(list.prefix().str());
-    std::string names = list.str();
-    for (std::smatch n; std::regex_search(names, n, number_form); names = n.suffix()) {
-      const std::string before = n.prefix();
+  re2::StringPiece rest = sentence.text;
+  for (std::string before, list; RE2::Consume(&rest, list_form, &before, &list);) {
+    result += escaped(before);
+    re2::StringPiece names = list;
+    for (std::string step; RE2::Consume(&names, number_form, &before, &step);) {
       const bool is_one = before == "step ";  // then the word is a part of the link
-      result += is_one ? link(n.str(), before + n.str()) : before + link(n.str(), n.str());
+      result += is_one ? link(step, before + step) : before + link(step, step);
     }
   }
-  result += escaped(rest);
+  result += escaped(std::string(rest));
   while (!unnamed.empty()) {
     const std::string step = *unnamed.begin();
     result += " " + link(step, "step " + step);

@@ -22,7 +22,7 @@
 namespace scrutineer {
 namespace {
 
-using Clock = std::map<std::string, std::size_t>;
+using VectorClock = std::map<std::string, std::size_t>;
 
 // A word: what `\S+` of the expression takes.
 std::string word_of(std::string text) {
@@ -30,7 +30,7 @@ std::string word_of(std::string text) {
   return text.empty() ? "-" : text;
 }
 
-std::string clock_text(const Clock& clock) {
+std::string clock_text(const VectorClock& clock) {
   std::vector<std::string> parts;
   for (const auto& [host, count] : clock) parts.push_back(fmt::format("\"{}\":{}", host, count));
   return fmt::format("{{{}}}", fmt::join(parts, ","));
@@ -72,7 +72,7 @@ class Execution {
   void add_event(std::size_t k, std::optional<std::size_t> lane) {
     const Moment& moment = story_.moments[k];
     const std::string host = lane ? word_of(story_.lanes[*lane].name) : "network";
-    Clock& clock = clocks_[host];
+    VectorClock& clock = clocks_[host];
     for (const std::size_t t : moment.delivered) {
       for (const auto& [other, count] : sendings_[t]) {
         clock[other] = std::max(clock[other], count);
@@ -98,8 +98,8 @@ class Execution {
 
   const Story& story_;
   const std::vector<std::string>& fields_;
-  std::map<std::string, Clock> clocks_;
-  std::map<std::size_t, Clock> sendings_;  // by transit
+  std::map<std::string, VectorClock> clocks_;
+  std::map<std::size_t, VectorClock> sendings_;  // by transit
   std::string text_;
 };
 

@@ -17,9 +17,6 @@
 
 namespace scrutineer {
 
-/// The words of a packed state, however many.
-using PackedState = std::span<const std::uint64_t>;
-
 /// What is searched, and what is known of it. The lists have the same properties in the same order.
 struct PackedCheck {
   /// The judge replays with it.
@@ -29,10 +26,8 @@ struct PackedCheck {
   std::shared_ptr<const kit::Tables> tables = {};  // of the model's machine
   kit::Reductions reductions = {};                 // not of walks, which store nothing
 
-  /// What a search asks. Of the cluster, for properties in the author's terms: they are asked once
-  /// and their answers kept. Or of the words, where a protocol reads these itself.
+  /// What a search asks. Their answers are kept: see `traces/kit_properties.h`.
   std::vector<Property<kit::Cluster>> of_clusters = {};
-  std::vector<Property<PackedState>> of_words = {};
 
   /// Under which names `of_clusters` are asked; null: under those of the symmetry in force.
   std::shared_ptr<const kit::Symmetry> names = {};
@@ -49,12 +44,6 @@ struct PackedCheck {
 /// TraceRejected on a fault of this program, and what rules and properties throw.
 [[nodiscard]] Outcome<kit::ReadableModel> run(const PackedCheck& check,
                                               const CheckOptions& options);
-
-/// The same on states of `Count` words, with room for all of theirs. Instantiated for 2, 4, 8 and
-/// 16, in files of their own because each takes half a minute to compile.
-template <std::size_t Count>
-[[nodiscard]] Outcome<kit::ReadableModel> run_of_width(const PackedCheck& check,
-                                                       const CheckOptions& options);
 
 /// Walks at random. REQUIRES and throws as `run`.
 [[nodiscard]] SimulationOutcome<kit::ReadableModel> walk(const PackedCheck& check,

@@ -15,8 +15,7 @@ std::vector<PackedSpace::State> PackedSpace::initial_states() const {
   return model_->initial_states();
 }
 
-void PackedSpace::for_each_successor(const State& state,
-                                     const SuccessorSink<PackedSpace>& sink) const {
+void PackedSpace::for_each_successor(const State& state, SuccessorSink<State, Action> sink) const {
   model_->for_each_successor(state, sink);
 }
 

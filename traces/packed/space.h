@@ -8,9 +8,9 @@
 #include <memory>
 #include <vector>
 
-#include "explorer/successor_sink.h"
 #include "model/kit/packed/world.h"
 #include "model/kit/reduction/represented_model.h"
+#include "model/transition_system.h"
 
 namespace scrutineer {
 
@@ -28,7 +28,7 @@ class PackedSpace {
   ~PackedSpace();
 
   [[nodiscard]] std::vector<State> initial_states() const;
-  void for_each_successor(const State& state, const SuccessorSink<PackedSpace>& sink) const;
+  void for_each_successor(const State& state, SuccessorSink<State, Action> sink) const;
   [[nodiscard]] State representative(const State& state) const {
     return reductions_.represented(state);
   }

@@ -28,8 +28,7 @@ class Combinations {
         shifted_goal_(asked.settings, asked.question),
         plain_goal_(goal_of(asked.settings, asked.question)),
         goal_(on_packed<kit::state_words_max>(tables_, nullptr, {plain_goal_}).front()) {
-    const bool says_what_it_reads =
-        !reading_for<kit::state_words_max>(*tables_, plain_goal_.reads).is_empty();
+    const bool says_what_it_reads = !kit::Reading::of_all(*tables_, plain_goal_.reads).is_empty();
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
       auto& groups = groups_.emplace_back(kit::local_groups(*tables_, i, plain_goal_.reads));
       if (!says_what_it_reads) std::iota(groups.begin(), groups.end(), 0);
@@ -42,18 +41,18 @@ class Combinations {
     // Terms are lowered only once every node has left the first ones behind.
     const Product late = in_terms(kit::least_relative_term, span_ + 1);
     const Product early = in_terms(0, span_);
-    if (size_of(late, true) + size_of(early, true) > cases_max) return false;
+    if (size_as_read(late) + size_as_read(early) > cases_max) return false;
     std::vector<Product> rest = {late};
     split(early, rest,
           [&](std::size_t n, Local l) { return term_of(n, l) >= kit::least_relative_term; });
     double all = 0;
-    for (const Product& one : rest) all += size_of(one, false);
+    for (const Product& one : rest) all += size_of(one);
     if (all >= 0x1p53) return false;  // too many to be counted
     found.combinations = static_cast<std::uint64_t>(all);
     while (!rest.empty()) {
       Product product = std::move(rest.back());
       rest.pop_back();
-      if (size_of(product, false) == 0) continue;
+      if (size_of(product) == 0) continue;
       if (++found.situations > cases_max || effort.is_over()) return false;
       Combination first;
       for (const std::vector<Local>& locals : product) first.push_back(locals.front());
@@ -113,25 +112,27 @@ class Combinations {
   [[nodiscard]] Product in_terms(int least, int greatest) const {
     Product product(groups_.size());
     for (std::size_t n = 0; n < groups_.size(); ++n) {
-      for (Local l = 0; l < groups_[n].size(); ++l) {
+      for (const Local l : tables_->locals_by_value(id_of(n))) {  // the cases follow this order
         const int term = term_of(n, l);
         if (is_up(n, l) && term >= least && term <= greatest) product[n].push_back(l);
       }
-      // The cases follow this order, so it is that of values: numbers are never seen.
-      std::ranges::sort(product[n], {}, [&](Local l) { return tables_->locals(id_of(n))[l]; });
     }
     return product;
   }
 
-  // `is_as_read`: those count once that the goal does not tell apart.
-  [[nodiscard]] double size_of(const Product& product, bool is_as_read) const {
+  [[nodiscard]] static double size_of(const Product& product) {
+    double size = 1;
+    for (const std::vector<Local>& locals : product) size *= static_cast<double>(locals.size());
+    return size;
+  }
+
+  // Those count once that the goal does not tell apart.
+  [[nodiscard]] double size_as_read(const Product& product) const {
     double size = 1;
     for (std::size_t n = 0; n < product.size(); ++n) {
       std::set<Local> groups;
-      for (std::size_t k = 0; is_as_read && k < product[n].size(); ++k) {
-        groups.insert(groups_[n][product[n][k]]);
-      }
-      size *= static_cast<double>(is_as_read ? groups.size() : product[n].size());
+      for (const Local l : product[n]) groups.insert(groups_[n][l]);
+      size *= static_cast<double>(groups.size());
     }
     return size;
   }
@@ -180,7 +181,7 @@ class Combinations {
         terms_.forget_history(next);
         sink(action, next);
       };
-      space_.for_each_successor(state, SuccessorSink<PackedSpace>(note));
+      space_.for_each_successor(state, note);
     };
     std::optional<std::vector<kit::PackedAction>> actions(std::in_place);
     if (!goal_.holds(packed(from))) actions = ShortWays::nearest(steps, goal_.holds, packed(from));

@@ -204,7 +204,7 @@ class FreeCourse final : public Course {
       reduced_.rename(next);
       found.reach(next);
     };
-    space_.for_each_successor(state, SuccessorSink<PackedSpace>(note));
+    space_.for_each_successor(state, note);
   }
 
   void add_begins(Node k) {
@@ -336,7 +336,7 @@ class FreeCourse final : public Course {
       one.next.back() = marked.back();
       all.push_back(one);
     };
-    space_.for_each_successor(state, SuccessorSink<PackedSpace>(note));
+    space_.for_each_successor(state, note);
     return all;
   }
 

@@ -125,10 +125,7 @@ void refuse_named_term() {
 }
 
 bool can_tell_links(const kit::Machine& machine) {
-  const kit::Protocol& rules = machine.protocol();
-  bool can_tell = machine.bounds().needs_suspicion;
-  for (unsigned type = 0; type < rules.types().size(); ++type) can_tell |= rules.listens(type);
-  return can_tell;
+  return machine.bounds().needs_suspicion || machine.protocol().listens_to_any();
 }
 
 bool has_majority(const kit::Machine& machine, const State& state) {
@@ -260,13 +257,15 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
                            question.steps_max == 0 && !reductions.empty() &&
                            start_.actions.empty() && span > 1 && span <= kit::span_max;
   std::optional<Future> proved;
+  CheckOptions left = options;
   if (may_combine) {
+    const auto begin = std::chrono::steady_clock::now();
     proved = judge_combinations(
         {is_lowered ? settings : lowering(), question, options, reductions, span});
+    left = options.left_since(begin);
   }
-  Future found = proved
-                     ? *std::move(proved)
-                     : find_traps({settings, question, options, reductions, terms}, visit, widened);
+  Future found = proved ? *std::move(proved)
+                        : find_traps({settings, question, left, reductions, terms}, visit, widened);
   if (is_relative) found.span = span;
   found.is_cut = is_relative;
 

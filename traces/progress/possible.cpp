@@ -90,7 +90,7 @@ class TrapSearch {
       }
       sink(action, simple);
     };
-    situations_.space().for_each_successor(state, SuccessorSink<PackedSpace>(note));
+    situations_.space().for_each_successor(state, note);
   }
 
   // The situations that are asked, and from which no short way is found.

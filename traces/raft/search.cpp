@@ -12,7 +12,6 @@
 #include "model/raft/reduction/reducer.h"
 #include "model/raft/reduction/relative_terms.h"
 #include "model/raft/setting_table.h"
-#include "properties/rebound.h"
 #include "traces/packed/check.h"
 #include "traces/protocol_check.h"
 
@@ -24,21 +23,16 @@ class Searched {
  public:
   Searched(const Settings& settings, const PropertyChoice& properties)
       : layout_(checked(settings, history_for(properties.names)), history_for(properties.names)) {
-    const kit::Extent& extent = layout_.codec.extent();
-    check_.properties = on_worlds(cluster_properties(settings, extent, properties));
+    ask(cluster_properties(settings, layout_.codec.extent(), properties), false);
     check_.tables = layout_.tables;
-    check_.of_words =
-        rebound<PackedState>(packed_properties(properties),
-                             [this](PackedState words) { return PackedView(layout_, words); });
     // (Whoever removed peers is no longer like the others.)
     if (settings.mitigations.max_removals > 0) return;
     check_.orbits = std::make_shared<const Reducer>(layout_, ReductionChoice{.symmetry = true});
   }
-  void ask(std::vector<Property<kit::Cluster>> properties, bool is_symmetric) {
+  void ask(std::vector<Property<kit::Cluster>> properties, bool compares_names) {
     check_.properties = on_worlds(properties);
     check_.of_clusters = std::move(properties);
-    check_.of_words.clear();
-    if (is_symmetric) check_.names = std::make_shared<const kit::Symmetry>(layout_.tables);
+    if (compares_names) check_.names = std::make_shared<const kit::Symmetry>(layout_.tables);
   }
   Searched(const Searched&) = delete;
   Searched& operator=(const Searched&) = delete;

@@ -1,5 +1,4 @@
-// Searches and walks of an election, which brings its own reductions and reads its properties off
-// packed states.
+// Searches and walks of an election, which brings its own reductions.
 //
 // The search is that of every protocol (`traces/packed/check.h`).
 #pragma once

@@ -218,10 +218,10 @@ class Services final : public served::Services {
   }
   [[nodiscard]] std::vector<PropertySummary> asked(const PropertyChoice& choice) const override {
     std::vector<PropertySummary> all = served::Services::asked(choice);
-    PropertyChoice witnesses;
-    witnesses.witnesses = choice.witnesses;
-    for (PropertySummary& one : summaries_of(packed_properties(witnesses))) {
-      all.push_back(std::move(one));
+    for (const WitnessText& one : witness_texts()) {
+      if (std::ranges::count(choice.witnesses, one.name) == 0) continue;
+      all.push_back({std::string(one.name), PropertyKind::reachable, std::string(one.sentence),
+                     PropertyVerdict::undecided, false, std::nullopt});
     }
     return all;
   }

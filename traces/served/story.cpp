@@ -358,7 +358,7 @@ Story tell(const TraceFile& trace) {
   MessageFates fates = std::move(messages).finished();
   close_ranks(settings, fates.transits);
   tell_messages(story, std::move(fates));
-  story.document = trace_file_text(trace);
+  story.document = [trace] { return trace_file_text(trace); };
   return story;
 }
 

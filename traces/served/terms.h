@@ -15,14 +15,14 @@
 #include "properties/property.h"
 #include "traces/explain/trial.h"
 #include "traces/explanation.h"
-#include "traces/field_json.h"
 #include "traces/outcome.h"
 #include "traces/story.h"
 #include "traces/trace_file.h"
 
 namespace scrutineer {
+class JsonPlace;
 class ProtocolServices;
-}
+}  // namespace scrutineer
 
 namespace scrutineer::served {
 
@@ -72,8 +72,8 @@ using TraceFile = TraceFileOf<Model>;
 [[nodiscard]] std::string describe(const Action& action, const Settings& settings);
 [[nodiscard]] std::string lines_of(const State& state, const Settings& settings);
 
-[[nodiscard]] Json state_json(const State& state, const Settings& settings);
-[[nodiscard]] Json action_json(const Action& action, const Settings& settings);
+[[nodiscard]] nlohmann::ordered_json state_json(const State& state, const Settings& settings);
+[[nodiscard]] nlohmann::ordered_json action_json(const Action& action, const Settings& settings);
 /// Both throw NotATrace.
 [[nodiscard]] State read_state(const JsonPlace& place, const Settings& settings);
 [[nodiscard]] Action read_action(const JsonPlace& place, const Settings& settings);

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "traces/json_place.h"
+#include "traces/plan_json.h"
 #include "traces/protocol_services.h"
 #include "traces/suite/outcome_record.h"
 #include "traces/trace_file.h"
@@ -33,11 +34,7 @@ nlohmann::ordered_json future_record(const Future& future) {
   }
   visit_numbers(future, [&](const char* name, const auto& value) { json[name] = value; });
   json["is_asked"] = future.stop != StopReason::violation;
-  json["reductions"] = future.reductions.in_force;
-  json["reductions_off"] = nlohmann::ordered_json::array();
-  for (const SwitchedOff& one : future.reductions.switched_off) {
-    json["reductions_off"].push_back({one.name, one.reason});
-  }
+  add_plan(json, future.reductions);
   if (future.trace == nullptr) return json;
   json["trace"] = future.trace->actions();
   json["sequel"] = sequel_json(future.sequel, future.trace->length());
@@ -58,10 +55,7 @@ std::shared_ptr<const Future> read_future_record(const nlohmann::ordered_json& j
     throw NotARecord(error.what());
   }
   visit_numbers(*future, [&](const char* name, auto& value) { json.at(name).get_to(value); });
-  json.at("reductions").get_to(future->reductions.in_force);
-  for (const auto& one : json.at("reductions_off")) {
-    future->reductions.switched_off.push_back({one.at(0), one.at(1)});
-  }
+  future->reductions = read_plan(json);
   if (!json.at("is_asked").get<bool>()) {
     future->stop = StopReason::violation;
     return future;

@@ -32,7 +32,7 @@ Json number_of(Enum value) {
 }
 
 // As text: the numbers may be larger than those of JSON.
-Json shortest_json(const std::optional<ShortestCount>& shortest) {
+Json shortest_record(const std::optional<ShortestCount>& shortest) {
   if (!shortest) return {};
   return {shortest->paths, shortest->paths_up_to_naming};
 }
@@ -135,7 +135,7 @@ std::string outcome_record(const std::string& key, const ToldOutcome& whole) {
     json["properties"].push_back({{"name", one.name},
                                   {"verdict", number_of(one.verdict)},
                                   {"trace", one.trace ? Json(one.trace->actions()) : Json()},
-                                  {"shortest", shortest_json(one.shortest)}});
+                                  {"shortest", shortest_record(one.shortest)}});
   }
   for (const auto& one : answers) json["futures"].push_back(future_record(*one));
   const std::string body = json.dump() + "\n";

@@ -40,8 +40,7 @@ void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) con
 }
 
 template <std::size_t Count>
-template <class Sink>
-void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, Sink& sink) const {
+void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, AnySink sink) const {
   const BitField& crashes = tables_->layout().crashes;
   const auto count = crashes.read(s);
   if (count >= static_cast<std::uint64_t>(tables_->bounds().max_crashes)) return;

@@ -44,8 +44,7 @@ void PackedModel<Count>::index_shared() {
 }
 
 template <std::size_t Count>
-template <class Sink>
-void PackedModel<Count>::shared_inputs(const State& s, const Parent& p, Sink& sink) const {
+void PackedModel<Count>::shared_inputs(const State& s, const Parent& p, AnySink sink) const {
   const ActionKinds& kinds = tables_->kinds();
   std::uint64_t possible = 0;
   for (std::size_t k = 0; k < tables_->protocol().services().size(); ++k) {
@@ -73,10 +72,9 @@ void PackedModel<Count>::shared_inputs(const State& s, const Parent& p, Sink& si
 }
 
 template <std::size_t Count>
-template <class Sink>
 void PackedModel<Count>::shared(const State& s, const Parent& p, std::size_t i, int service,
                                 const SharedEffects& effects, const Action& action,
-                                Sink& sink) const {
+                                AnySink sink) const {
   const BitField place =
       service < 0 ? BitField{} : tables_->layout().service[static_cast<std::size_t>(service)];
   const SharedEffect& effect = effects[place.read(s)][p.local[i]];
@@ -87,9 +85,8 @@ void PackedModel<Count>::shared(const State& s, const Parent& p, std::size_t i, 
 }
 
 template <std::size_t Count>
-template <class Sink>
 void PackedModel<Count>::common_input(const State& s, const Parent& p, unsigned input,
-                                      Sink& sink) const {
+                                      AnySink sink) const {
   const InputText& text = tables_->protocol().inputs()[input];
   if (text.chooses_one) {
     for (std::size_t k = 1; k <= servers_; ++k) {
@@ -116,9 +113,8 @@ void PackedModel<Count>::common_input(const State& s, const Parent& p, unsigned 
 }
 
 template <std::size_t Count>
-template <class Sink>
 void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned input,
-                                      ServerSet chosen, int signal, Sink& sink) const {
+                                      ServerSet chosen, int signal, AnySink sink) const {
   State next = s;
   bool is_wanted = false;
   for (std::size_t i = 1; i <= servers_; ++i) {
@@ -143,8 +139,7 @@ void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned 
 }
 
 template <std::size_t Count>
-template <class Sink>
-void PackedModel<Count>::post_deliveries(const State& s, const Parent& p, Sink& sink) const {
+void PackedModel<Count>::post_deliveries(const State& s, const Parent& p, AnySink sink) const {
   for (std::size_t w = 0; w < Count; ++w) {
     for (std::uint64_t rest = s[w] & all_posts_[w]; rest != 0; rest &= rest - 1) {
       const Delivery& delivery =

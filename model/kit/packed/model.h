@@ -24,7 +24,6 @@
 #include <boost/container/small_vector.hpp>
 
 #include "model/kit/packed/world.h"
-#include "model/kit/reading.h"
 #include "model/kit/state_bits.h"
 #include "model/kit/texts.h"
 #include "model/transition_system.h"
@@ -37,6 +36,7 @@ class PackedModel {
  public:
   using State = Words<Count>;
   using Action = PackedAction;
+  using AnySink = SuccessorSink<State, Action>;
 
   /// Throws std::logic_error if a state has too few words.
   explicit PackedModel(std::shared_ptr<const Tables> tables);
@@ -69,11 +69,6 @@ class PackedModel {
   }
   [[nodiscard]] State significant_bits() const;
 
-  /// The variables with these names, those of other models left out.
-  [[nodiscard]] Reading<Count> reading_of(std::span<const std::string_view> names) const {
-    return kit::reading_of<Count>(*tables_, names);
-  }
-
  protected:
   struct NodePlace {
     std::uint32_t word = 0;
@@ -87,13 +82,6 @@ class PackedModel {
     State lost{};    // those among them that cannot be sent: all or none
   };
 
-  /// Whether any delivery depends on what its receiver hears.
-  [[nodiscard]] static bool is_any_heard(const Tables& tables) {
-    const Protocol& protocol = tables.protocol();
-    unsigned type = 0;
-    while (type < protocol.types().size() && !protocol.listens(type)) ++type;
-    return type < protocol.types().size();
-  }
   [[nodiscard]] static ServerId id(std::size_t i) { return static_cast<ServerId>(i); }
   [[nodiscard]] Parent parent_of(const State& s) const;
   void set_links(const State& s, State& failed, State& lost) const;
@@ -157,22 +145,16 @@ class PackedModel {
   [[nodiscard]] State without_head(State s, const Head& head) const;
   template <class Sink>
   void queue_deliveries(const State& s, const Parent& p, Sink& sink) const;
-  /// Events in which others take part.
-  template <class Sink>
-  void shared_inputs(const State& s, const Parent& p, Sink& sink) const;
-  template <class Sink>
+  /// Events in which others take part. These and the following are few, so they are compiled once.
+  void shared_inputs(const State& s, const Parent& p, AnySink sink) const;
   void shared(const State& s, const Parent& p, std::size_t i, int service,
-              const SharedEffects& effects, const Action& action, Sink& sink) const;
-  template <class Sink>
-  void common_input(const State& s, const Parent& p, unsigned input, Sink& sink) const;
-  template <class Sink>
+              const SharedEffects& effects, const Action& action, AnySink sink) const;
+  void common_input(const State& s, const Parent& p, unsigned input, AnySink sink) const;
   void taken_by_all(const State& s, const Parent& p, unsigned input, ServerSet chosen, int signal,
-                    Sink& sink) const;
-  template <class Sink>
-  void post_deliveries(const State& s, const Parent& p, Sink& sink) const;
+                    AnySink sink) const;
+  void post_deliveries(const State& s, const Parent& p, AnySink sink) const;
   /// Deliveries during which the receiver crashes.
-  template <class Sink>
-  void torn_deliveries(const State& s, const Parent& p, Sink& sink) const;
+  void torn_deliveries(const State& s, const Parent& p, AnySink sink) const;
   /// Crashes, restarts, and links that fail or heal.
   template <class Sink>
   void all_faults(const State& s, const Parent& p, Sink& sink) const;
@@ -208,10 +190,12 @@ class PackedModel {
   std::shared_ptr<const Tables> tables_;
   std::size_t servers_;
   bool is_duplicating_, has_calls_, has_queues_, has_sights_, has_faults_;
-  bool has_listeners_;
+  bool has_listeners_ = tables_->protocol().listens_to_any();
+  bool has_services_ = !tables_->protocol().services().empty();
   std::array<NodePlace, servers_max + 1> places_{};
   std::vector<State> gains_;
   std::vector<std::array<const Effect*, servers_max + 1>> inputs_;
+  std::span<const InputText> input_texts_ = tables_->protocol().inputs();
   std::vector<Delivery> delivery_at_bit_;
   State all_messages_{};  // but those to services
   State all_posts_{};     // these
@@ -250,8 +234,7 @@ PackedModel<Count>::PackedModel(std::shared_ptr<const Tables> tables)
       has_calls_(tables_->bounds().network == Network::rpc),
       has_queues_(tables_->bounds().has_queues()),
       has_sights_(!tables_->protocol().sights().empty()),
-      has_faults_(false),
-      has_listeners_(is_any_heard(*tables_)) {
+      has_faults_(false) {
   const Layout& layout = tables_->layout();
   if (layout.bits.word_count() > Count) throw std::logic_error("PackedModel: too few words");
   const std::span<const Letter> messages = tables_->messages();
@@ -353,9 +336,9 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
   if (within_ && !within_(s)) return;
   const Parent p = parent_of(s);
   for (unsigned k = 0; k < inputs_.size(); ++k) {
-    const InputText& input = tables_->protocol().inputs()[k];
-    const bool waits = tables_->bounds().needs_suspicion && input.waits_for_silence;
-    const bool is_together = tables_->bounds().needs_suspicion && input.waits_for_isolation;
+    const bool waits = tables_->bounds().needs_suspicion && input_texts_[k].waits_for_silence;
+    const bool is_together =
+        tables_->bounds().needs_suspicion && input_texts_[k].waits_for_isolation;
     for (std::size_t i = 1; i <= servers_; ++i) {
       const Effect& effect = inputs_[k][i][p.local[i]];
       if (!effect.is_possible() || (waits && hears(s, p, i))) continue;
@@ -372,7 +355,7 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
   }
   if (has_faults_) all_faults(s, p, sink);
   if (tables_->kinds().first_shared < tables_->kinds().first_post) shared_inputs(s, p, sink);
-  if (!tables_->protocol().services().empty()) post_deliveries(s, p, sink);
+  if (has_services_) post_deliveries(s, p, sink);
   if (tables_->kinds().torn < tables_->kinds().count) torn_deliveries(s, p, sink);
 }
 

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "model/kit/packed/model.h"
+#include "model/kit/reading.h"
 
 namespace scrutineer::kit {
 
@@ -66,7 +67,7 @@ class EventSets : public Base {
   [[nodiscard]] Changes changes_of(std::span<const std::string_view> names) const {
     Changes changes;
     if (!has_sets()) return changes;
-    const auto reading = this->reading_of(names);
+    const Reading reading(this->tables(), names);
     for (std::size_t i = 1; i <= this->servers_; ++i) {
       changes.of[i].resize(locals(i));
       for (const Event& event : events_of(i)) {
@@ -84,7 +85,7 @@ class EventSets : public Base {
   /// Calls sink(action, next) for the steps by these events, and for every fault.
   template <class Sink>
   void for_each_change(const State& state, const Changes& changes, const Sink& sink) const {
-    if (!has_sets()) return this->for_each_successor(state, sink);
+    if (!has_sets()) return visit_successors<Base>(*this, state, sink);
     const typename Base::Parent parent = this->parent_of(state);
     const State enabled = enabled_in<word_count>(state, parent);
     State wanted{};
@@ -111,7 +112,7 @@ class EventSets : public Base {
     const bool may_hang_up = bounds.are_messages_lost_in_crash() && tables.may_stop_alone();
     return !bounds.needs_suspicion && !bounds.has_queues() && !may_hang_up &&
            tables.protocol().sights().empty() && kinds.first_shared == kinds.count &&
-           !Base::is_any_heard(tables);
+           !tables.protocol().listens_to_any();
   }
 
  protected:

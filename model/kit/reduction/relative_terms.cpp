@@ -34,10 +34,7 @@ class RowCheck {
         rules_(tables.protocol()),
         i_(i),
         locals_(tables.locals(i)),
-        by_value_(locals_.size()) {
-    std::iota(by_value_.begin(), by_value_.end(), 0);
-    std::ranges::sort(by_value_, {}, [&](std::size_t l) { return locals_[l]; });
-  }
+        by_value_(tables.locals_by_value(i)) {}
 
   void run() const {
     const ActionKinds& kinds = tables_.kinds();
@@ -124,7 +121,7 @@ class RowCheck {
   const Protocol& rules_;
   ServerId i_;
   std::span<const Value> locals_;
-  std::vector<std::size_t> by_value_;  // the row that is named must not depend on numbers
+  std::vector<std::uint32_t> by_value_;  // the row that is named must not depend on numbers
 };
 
 // Whom a node hears has to be the same too.

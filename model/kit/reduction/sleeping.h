@@ -167,7 +167,7 @@ class Sleeping : public EventSets<Base> {
   // Every step, and nothing asleep after it.
   template <class Sink>
   void take_all(const State& state, std::span<std::uint64_t> counts, Sink& sink) const {
-    this->for_each_successor(state, [&](const Action& action, const State& next) {
+    visit_successors<Base>(*this, state, [&](const Action& action, const State& next) {
       ++counts[action.kind];
       if (next != state) sink(next, State{});
     });

@@ -72,10 +72,11 @@ std::string without_drawings(std::string page) {
 std::string rendered(const TraceFormat& format, const std::string& name_of_story) {
   const Story& story = golden_story(name_of_story);
   std::string text = format.render(story, {});
-  for (const auto& [name, part] : {std::pair("diagram.css", std::string(diagram_style())),
-                                   std::pair("report.css", std::string(report_style())),
-                                   std::pair("report.js", std::string(report_script())),
-                                   std::pair("the trace file", markup::escaped(story.document))}) {
+  for (const auto& [name, part] :
+       {std::pair("diagram.css", std::string(diagram_style())),
+        std::pair("report.css", std::string(report_style())),
+        std::pair("report.js", std::string(report_script())),
+        std::pair("the trace file", markup::escaped(story.document()))}) {
     const std::size_t at = text.find(part);
     if (at != std::string::npos) text.replace(at, part.size(), fmt::format("({})\n", name));
   }

@@ -143,7 +143,7 @@ inline Story split_brain_story() {
   Story story = std::move(maker.story());
   story.variant = "split-brain";
   story.description = "leads without waiting for votes: the incident";
-  story.document = "{\"property\": \"election_safety\"}\n";
+  story.document = [] { return "{\"property\": \"election_safety\"}\n"; };
   story.explanation.proof = {{"n1 became leader of term 1 without a vote of another server.", {1}},
                              {"n2 became leader of term 1 as well.", {2}}};
   story.explanation.is_needed = {true, true};
