@@ -15,6 +15,7 @@
 
 #include "model/kit/guard.h"
 #include "model/kit/serve.h"
+#include "model/settings.h"
 
 namespace scrutineer::bully {
 
@@ -22,9 +23,9 @@ enum class Stage : std::uint8_t { normal, election, reorganisation };
 inline constexpr std::array<std::string_view, 3> stage_names = {"normal", "election",
                                                                 "reorganisation"};
 
-enum class MessageType : std::uint8_t { election, answer, coordinator };
-inline constexpr std::array<std::string_view, 3> message_names = {"Election", "Answer",
-                                                                  "Coordinator"};
+enum class MessageType : std::uint8_t { election, answer, coordinator, probe };
+inline constexpr std::array<std::string_view, 4> message_names = {"Election", "Answer",
+                                                                  "Coordinator", "Probe"};
 
 struct Message {
   MessageType type = MessageType::election;
@@ -69,6 +70,14 @@ class Bully {
         Guard{"await_answers", "a node is in office when the lower ones have answered"}};
   }
 
+  enum Number : unsigned { probes };
+  static auto settings() {
+    return std::array{integer_setting("probes", 0, 1, 0, "1: a coordinator asks who follows it")};
+  }
+  static bool is_used(unsigned type, const kit::GuardList& set) {
+    return static_cast<MessageType>(type) != MessageType::probe || set.settings.at(probes) != 0;
+  }
+
   /// What a node does by itself; `true`: only when it hears nothing from those whom it `heeds`, if
   /// timeouts are to imply a crash.
   static auto inputs() { return std::array{kit::Input<Bully>{"Timeout", &Bully::time_out, true}}; }
@@ -101,6 +110,9 @@ class Bully {
         me.coordinator = m.from;
         send(t, MessageType::answer, m.from);
         return;
+      case MessageType::probe:
+        if (me.stage == Stage::normal && me.coordinator != m.from) hold_election(t);
+        return;
     }
   }
 
@@ -110,6 +122,7 @@ class Bully {
  private:
   void time_out(Turn& t) const {
     const bool is_in_office = t.node().coordinator == t.me();
+    if (is_in_office && t.setting(probes) != 0) return probe(t);
     if (!t.needs({t.that(!is_in_office, "n{} is [not|] in office", t.me())})) return;
     switch (t.node().stage) {
       case Stage::normal: return hold_election(t);
@@ -118,6 +131,12 @@ class Bully {
     }
   }
 
+  // So the groups of a partition find each other again.
+  static void probe(Turn& t) {
+    for (ServerId to = 1; to <= t.servers(); ++to) {
+      if (to != t.me()) send(t, MessageType::probe, to);
+    }
+  }
   void hold_election(Turn& t) const {
     t.node() = Node{};
     t.node().stage = Stage::election;

@@ -286,7 +286,7 @@ TEST_CASE("kit reductions: a protocol or a property that tells servers apart is 
   };
   kit::Bounds bounds;
   bounds.servers = 3;
-  const kit::ReadableModel bully(kit::serve(bully::Bully{}, {{3, 0}}), bounds);
+  const kit::ReadableModel bully(kit::serve(bully::Bully{}, {{3, 0}, {{}, 0, {0}}}), bounds);
   CHECK(reason(bully, on_clusters(bully::properties(), {3, 0})) == "the rules tell servers apart");
 
   const kit::ReadableModel election = model_of(test::settings_of("max_term=1"));

@@ -13,7 +13,7 @@ namespace scrutineer {
 namespace {
 
 kit::ReadableModel bully_under(const kit::Bounds& bounds) {
-  return {kit::serve(bully::Bully{}, {{bounds.servers, 0}}), bounds};
+  return {kit::serve(bully::Bully{}, {{bounds.servers, 0}, {{}, 0, {0}}}), bounds};
 }
 
 std::vector<Property<kit::Cluster>> properties_for(const kit::Bounds& bounds) {
