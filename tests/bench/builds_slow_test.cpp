@@ -27,6 +27,12 @@ TEST_CASE("builds: a build is compared with itself in eight searches") {
         std::string::npos);
 }
 
+TEST_CASE("builds: --reach compares searches with reductions") {
+  const ProgramResult run = compare("'" + ours + "' '" + ours + "' --reach --quick --pairs 1");
+  REQUIRE_MESSAGE(run.exit_status == 0, run.err);
+  CHECK(run.out.find("--servers 7 --max-term 1 ") != std::string::npos);
+}
+
 TEST_CASE("builds: one that counts otherwise, or fails, is not compared") {
   const TemporaryFolder folder;
   const auto forged = [&](const std::string& body) {
