@@ -73,7 +73,7 @@ endif()
 # file beside it.
 file(GLOB texts CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      traces/formats/report/* model/script/functions.lua examples/protocols/*.lua
-     traces/audit/formats/*.toml traces/audit/page.html)
+     traces/audit/formats/*.toml traces/audit/reports/page.html)
 foreach(text ${texts})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${text})
   get_filename_component(name ${text} NAME)
@@ -147,28 +147,15 @@ endmacro()
 file(GLOB_RECURSE unsorted CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      model/*.cpp properties/*.cpp explorer/*.cpp traces/*.cpp)
 list(REMOVE_ITEM unsorted model/script/compile_prelude.cpp)
-add_part(engine each_state
-  explorer/store/ "explorer/graph/(fair_loops|step_graph)" explorer/ranks/owners
-  "model/kit/reduction/(dead_messages|facts|least_renaming|relative_terms|symmetry)"
-  model/raft/reduction/)
+add_part(engine each_state explorer/store/ explorer/graph/ explorer/ranks/ "model/[a-z]+/reduction/")
 add_part(search each_state traces/packed/)
 add_part(analyses each_case
-  "traces/(explain/outlook|kit_reductions|tidiest_trace)"
-  "traces/progress/(combinations|free_course|possible|settle|situations)"
-  "traces/raft/(guard_standing|remarks|search)")
-add_part(documents each_run  # what reads or writes JSON
-  "traces/.*json" "traces/(reports|suite)/" explorer/checkpoint/manifest
-  "traces/(own_services|replay|saved_check|sequel|simulation_report|story_head)"
-  "traces/audit/(audit_gates|audit_page|run_trace)" "traces/formats/(itf|tlc)"
-  traces/progress/futures "traces/served/(services|story)")
-add_part(stories each_run
-  "traces/[a-z_]*[.]" "traces/(explain|formats|progress|raft|served)/"
-  "traces/audit/(audit_|log_format|timeline|trace_terms)" "model/kit/(changes|why)")
-add_part(audit each_case traces/)
+  "traces/([a-z]+/)?check/" traces/progress/ "traces/audit/(reading|cluster|model)/")
+add_part(words each_run traces/ explorer/checkpoint/manifest)  # the one file of JSON down there
 add_part(models each_case model/ properties/ explorer/)
 target_sources(scrutineer_models PRIVATE
   ${PROJECT_BINARY_DIR}/functions.cpp ${PROJECT_BINARY_DIR}/prelude.cpp)
-target_sources(scrutineer_documents PRIVATE
+target_sources(scrutineer_words PRIVATE
   ${PROJECT_BINARY_DIR}/embedded_texts.cpp ${PROJECT_BINARY_DIR}/format_texts.cpp)
 if(SCRUTINEER_SHUFFLE_NUMBERS)
   string(RANDOM LENGTH 8 ALPHABET 123456789 seed)
@@ -196,9 +183,8 @@ target_link_libraries(scrutineer_library
 
 # ---- the program; all but main() is a library of its own, so that tests can call it, and programs
 # for protocols of their own
-file(GLOB cli CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     cli/*.cpp cli/commands/*.cpp cli/suite/*.cpp)
-list(REMOVE_ITEM cli cli/main.cpp)
+file(GLOB_RECURSE cli CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} cli/*.cpp)
+list(REMOVE_ITEM cli cli/main.cpp cli/launch/mpi.cpp cli/launch/no_mpi.cpp)
 add_library(scrutineer_cli STATIC ${cli} ${PROJECT_BINARY_DIR}/templates.cpp)
 target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:${each_run}>)
 target_link_libraries(scrutineer_cli PUBLIC scrutineer_library

@@ -13,8 +13,8 @@
 #include "model/raft/reduction/reducer.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
-#include "traces/kit_properties.h"
-#include "traces/raft/search.h"
+#include "traces/check/kit_properties.h"
+#include "traces/raft/check/search.h"
 
 namespace scrutineer {
 namespace {

@@ -1,17 +1,17 @@
 #include "cli/arguments.h"
+#include "cli/options/quantities.h"
 #include "cli/protocols.h"
-#include "cli/quantities.h"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
 #include "cli/command.h"
 #include "cli/errors.h"
-#include "cli/option_kinds.h"
-#include "cli/property_options.h"
-#include "cli/search_arguments.h"
+#include "cli/options/kinds.h"
+#include "cli/options/properties.h"
+#include "cli/options/search.h"
+#include "cli/options/usage_fault.h"
 #include "cli/subject.h"
-#include "cli/usage_fault.h"
 #include "model/version.h"
 
 namespace scrutineer::cli {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "cli/command.h"
-#include "cli/progress_report.h"
-#include "cli/view_options.h"
+#include "cli/options/view.h"
+#include "cli/terminal/progress_report.h"
 #include "explorer/options.h"
 
 namespace scrutineer::cli {

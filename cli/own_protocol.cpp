@@ -7,7 +7,7 @@
 #include "cli/protocols.h"
 #include "cli/run.h"
 #include "traces/exit_status.h"
-#include "traces/own_services.h"
+#include "traces/own/services.h"
 #include "traces/served/services.h"
 
 namespace scrutineer {

@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "cli/errors.h"
-#include "cli/input_file.h"
+#include "cli/files/input.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
 #include "properties/bully/properties.h"

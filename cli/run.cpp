@@ -18,15 +18,15 @@
 #include "cli/commands/check.h"
 #include "cli/commands/list.h"
 #include "cli/errors.h"
-#include "cli/job.h"
+#include "cli/launch/job.h"
 #include "cli/launch/launch.h"
 #include "cli/protocols.h"
 #include "cli/signals.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/rule_fault.h"
+#include "traces/check/kit_properties.h"
 #include "traces/exit_status.h"
-#include "traces/kit_properties.h"
-#include "traces/printable.h"
+#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <iosfwd>
 
-#include "cli/terminal.h"
+#include "cli/terminal/terminal.h"
 #include "explorer/ranks/ranks.h"
 
 namespace scrutineer::cli {

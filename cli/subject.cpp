@@ -7,15 +7,15 @@
 #include <fmt/ranges.h>
 
 #include "cli/errors.h"
+#include "cli/files/question_table.h"
+#include "cli/files/settings_file.h"
+#include "cli/files/trace_source.h"
 #include "cli/protocols.h"
-#include "cli/question_table.h"
-#include "cli/settings_file.h"
-#include "cli/trace_source.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
 #include "properties/script/question_text.h"
-#include "traces/judge.h"
-#include "traces/trace_file.h"
+#include "traces/check/judge.h"
+#include "traces/json/trace_file.h"
 
 namespace scrutineer::cli {
 namespace {

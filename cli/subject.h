@@ -7,7 +7,7 @@
 
 #include "cli/streams.h"
 #include "traces/protocol_services.h"
-#include "traces/report.h"
+#include "traces/text/report.h"
 
 namespace scrutineer::cli {
 

@@ -125,12 +125,11 @@ if(SCRUTINEER_SANITIZE)
   if(SCRUTINEER_SANITIZE MATCHES "fuzzer")
     add_executable(scrutineer_fuzz EXCLUDE_FROM_ALL fuzz/protocol_file_fuzz.cpp)
     # Of the audit what reads and judges; its reports need the rest of the program.
-    file(GLOB judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/traces/audit/*.cpp)
-    list(FILTER judging_sources EXCLUDE REGEX
-         "/(audit_[a-z]+|timeline|run_trace|trace_terms)\\.cpp")
+    file(GLOB_RECURSE judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/traces/audit/*.cpp)
+    list(FILTER judging_sources EXCLUDE REGEX /audit/reports/)
     add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp ${judging_sources}
-                   ${PROJECT_SOURCE_DIR}/cli/toml_fault.cpp
-                   ${PROJECT_SOURCE_DIR}/traces/amounts.cpp
+                   ${PROJECT_SOURCE_DIR}/cli/files/toml_fault.cpp
+                   ${PROJECT_SOURCE_DIR}/traces/text/amounts.cpp
                    ${PROJECT_BINARY_DIR}/format_texts.cpp)
     group_by_folder(scrutineer_log_fuzz)
     target_link_libraries(scrutineer_log_fuzz PRIVATE ${RE2_LIBRARY} ${ZLIB_LIBRARY}

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "defined_names.h"
+#include "reached_headers.h"
 #include "source_tree.h"
 
 namespace scrutineer::tidy {
@@ -71,6 +72,16 @@ TEST_CASE("tidy: no function is longer than 70 lines") {
 }
 
 TEST_CASE("tidy: includes go only down the layers") { expect_clean(check_includes); }
+
+TEST_CASE("tidy: the search and what prints or parses do not include each other") {
+  for (const Finding& finding : check_search_apart(real_tree())) FAIL_CHECK(to_text(finding));
+  const Findings found = check_search_apart({{"cli/a.cpp", "#include \"explorer/search.h\"\n"},
+                                             {"explorer/a.h", "#include \"model/b.h\"\n"},
+                                             {"model/b.h", "#include <nlohmann/json.hpp>\n"}});
+  REQUIRE(found.size() == 2);
+  CHECK(to_text(found[0]) == "cli/a.cpp: includes explorer/search.h");
+  CHECK(to_text(found[1]) == "explorer/a.h: includes model/b.h > nlohmann/json.hpp");
+}
 
 TEST_CASE("tidy: no two headers define a type of the same name") {
   for (const Finding& finding : check_defined_once(real_tree())) FAIL_CHECK(to_text(finding));

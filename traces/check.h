@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "traces/check_translated.h"
-#include "traces/shortest.h"
+#include "traces/check/shortest.h"
+#include "traces/check/translated.h"
 
 namespace scrutineer {
 

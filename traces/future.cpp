@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/amounts.h"
+#include "traces/json/trace_file.h"
 #include "traces/protocol_services.h"
-#include "traces/trace_file.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {

@@ -1,5 +1,5 @@
-// The reached graph as Graphviz DOT or GraphML, by Boost.Graph's writers. One line in `formats`
-// and one function are a new format.
+// The reached graph as Graphviz DOT or GraphML. One line in `formats` and one function are a new
+// format.
 #pragma once
 
 #include <iosfwd>

@@ -35,17 +35,34 @@ struct PropertySummary {
   std::optional<ShortestCount> shortest;
 };
 
+/// What is known of a property before its check.
+template <class State>
+[[nodiscard]] PropertySummary summary_of(const Property<State>& property) {
+  return {property.name,         property.kind, property.sentence, PropertyVerdict::undecided,
+          property.stops_search, std::nullopt};
+}
+
 template <class Model>
 struct PropertyOutcome : PropertySummary {
   /// The shortest counterexample, or the shortest way to a witness; replayed by the judge. The
   /// tidiest of them where `shortest` is known.
-  std::optional<Path<Model>> trace;
+  std::optional<Path<Model>> trace = {};
   /// Further ones of the same length, as CheckOptions asks for them.
   std::vector<Path<Model>> others = {};
 
   /// Steps of the trace. REQUIRES: trace.
   [[nodiscard]] std::size_t length() const { return trace->steps.size(); }
 };
+
+/// The same behaviour in another form of its model: `translate(x)` maps states and actions.
+template <class Told, class Model, class Translate>
+[[nodiscard]] Path<Told> translate_path(const Path<Model>& path, const Translate& translate) {
+  Path<Told> told{translate(path.initial), {}};
+  for (const auto& [action, state] : path.steps) {
+    told.steps.emplace_back(translate(action), translate(state));
+  }
+  return told;
+}
 
 /// The same in the terms of another model: `tell(path)` makes a path of that one.
 template <class Told, class Model, class Tell>

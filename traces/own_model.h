@@ -37,11 +37,11 @@
 #include "explorer/state_hash.h"
 #include "model/settings.h"
 #include "properties/rebound.h"
-#include "traces/asked_properties.h"
 #include "traces/check.h"
-#include "traces/own_description.h"
-#include "traces/settings_text.h"
+#include "traces/check/asked_properties.h"
+#include "traces/own/description.h"
 #include "traces/simulate.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer {
 

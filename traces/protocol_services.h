@@ -24,9 +24,9 @@
 #include "model/settings.h"
 #include "properties/property_choice.h"
 #include "properties/script/reading.h"
-#include "traces/check_options.h"
-#include "traces/exploration.h"
+#include "traces/check/options.h"
 #include "traces/future.h"
+#include "traces/replay/exploration.h"
 #include "traces/story.h"
 #include "traces/trace.h"
 

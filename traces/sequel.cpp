@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "properties/future_question.h"
-#include "traces/json_place.h"
+#include "traces/json/place.h"
 
 namespace scrutineer {
 

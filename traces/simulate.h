@@ -11,7 +11,7 @@
 #include "explorer/paths/shortening.h"
 #include "explorer/verdict.h"
 #include "explorer/walks/simulation.h"
-#include "traces/judge.h"
+#include "traces/check/judge.h"
 #include "traces/outcome.h"
 
 namespace scrutineer {
@@ -41,19 +41,6 @@ struct SimulationOutcome : SimulationSummary {
   std::vector<PropertyOutcome<Model>> properties;
 };
 
-namespace detail {
-
-template <class Told, class Walked, class Translate>
-Path<Told> told_path(Path<Walked> path, const Translate& translate) {
-  Path<Told> told{translate(path.initial), {}};
-  for (const auto& [action, state] : path.steps) {
-    told.steps.emplace_back(translate(action), translate(state));
-  }
-  return told;
-}
-
-}  // namespace detail
-
 /// Walks through `walked` and tells the outcome in the terms of `told`, another form of the same
 /// model: `translate(x)` maps states and actions of the first to the second. Both property lists
 /// are the same properties in the same order. Throws as `simulate_walks` does, and TraceRejected if
@@ -72,16 +59,12 @@ SimulationOutcome<Told> simulate_translated(
   ShorteningLimits limits;
   limits.stop_requested = options.stop_requested;
   for (std::size_t p = 0; p < properties.size(); ++p) {
-    PropertyOutcome<Told> one;
-    one.name = properties[p].name;
-    one.kind = properties[p].kind;
-    one.sentence = properties[p].sentence;
-    one.stops_search = properties[p].stops_search;
+    PropertyOutcome<Told> one{summary_of(properties[p])};
     std::optional<WalkEvidence> evidence;
     if (const auto& found = result.findings[p]) {
-      auto shortened =
+      const auto shortened =
           shorten(walked, walked_properties[p], walked_path(walked, options.seed, *found), limits);
-      one.trace = detail::told_path<Told>(std::move(shortened.path), translate);
+      one.trace = translate_path<Told>(shortened.path, translate);
       judge(told, properties[p], *one.trace);
       evidence = {*found, shortened.is_single_minimal, shortened.is_pair_minimal};
       const bool is_witness = one.kind == PropertyKind::reachable;

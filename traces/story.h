@@ -14,7 +14,7 @@
 
 #include "properties/property.h"
 #include "traces/explanation.h"
-#include "traces/value.h"
+#include "traces/story/value.h"
 
 namespace scrutineer {
 

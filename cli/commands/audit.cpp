@@ -17,22 +17,22 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
-#include "cli/input_file.h"
-#include "cli/output_file.h"
+#include "cli/files/input.h"
+#include "cli/files/output.h"
+#include "cli/files/settings_file.h"
+#include "cli/files/toml_fault.h"
+#include "cli/files/trace_output.h"
 #include "cli/protocols.h"
-#include "cli/settings_file.h"
 #include "cli/signals.h"
-#include "cli/toml_fault.h"
-#include "cli/trace_output.h"
 #include "model/nearest_name.h"
-#include "traces/audit/audit_report.h"
-#include "traces/audit/file_server.h"
-#include "traces/audit/log_follower.h"
-#include "traces/audit/model_variants.h"
-#include "traces/audit/run_trace.h"
+#include "traces/audit/model/file_server.h"
+#include "traces/audit/model/variants.h"
+#include "traces/audit/reading/follower.h"
+#include "traces/audit/reports/report.h"
+#include "traces/audit/reports/run_trace.h"
 #include "traces/exit_status.h"
 #include "traces/formats/format_list.h"
-#include "traces/printable.h"
+#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/streams.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "properties/property_choice.h"
-#include "traces/report.h"
+#include "traces/text/report.h"
 
 namespace scrutineer::cli {
 

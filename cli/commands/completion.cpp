@@ -6,8 +6,8 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/command_tree.h"
-#include "cli/option_kinds.h"
+#include "cli/options/command_tree.h"
+#include "cli/options/kinds.h"
 #include "traces/exit_status.h"
 
 namespace scrutineer::cli {

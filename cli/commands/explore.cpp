@@ -9,14 +9,14 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
-#include "cli/explore_session.h"
-#include "cli/line_editor.h"
+#include "cli/files/trace_source.h"
 #include "cli/protocols.h"
 #include "cli/subject.h"
-#include "cli/trace_source.h"
+#include "cli/terminal/explore_session.h"
+#include "cli/terminal/line_editor.h"
 #include "traces/exit_status.h"
-#include "traces/printable.h"
-#include "traces/trace_file.h"
+#include "traces/json/trace_file.h"
+#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

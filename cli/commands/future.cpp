@@ -8,11 +8,11 @@
 
 #include "cli/commands/check.h"
 #include "cli/errors.h"
+#include "cli/options/quantities.h"
+#include "cli/options/search.h"
 #include "cli/protocols.h"
-#include "cli/quantities.h"
-#include "cli/search_arguments.h"
 #include "cli/subject.h"
-#include "traces/formats/text_line.h"
+#include "traces/formats/text/line.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -11,22 +11,22 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/errors.h"
-#include "cli/growing_search.h"
+#include "cli/files/output.h"
+#include "cli/files/output_names.h"
+#include "cli/files/trace_output.h"
+#include "cli/growth/growing_search.h"
 #include "cli/memory.h"
-#include "cli/output_file.h"
-#include "cli/output_names.h"
-#include "cli/progress_line.h"
-#include "cli/property_options.h"
+#include "cli/options/properties.h"
+#include "cli/options/quantities.h"
+#include "cli/options/search.h"
 #include "cli/protocols.h"
-#include "cli/quantities.h"
-#include "cli/search_arguments.h"
 #include "cli/signals.h"
 #include "cli/subject.h"
-#include "cli/trace_output.h"
+#include "cli/terminal/progress_line.h"
 #include "model/nearest_name.h"
-#include "traces/amounts.h"
 #include "traces/exit_status.h"
-#include "traces/growth_plot.h"
+#include "traces/growth/plot.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::cli {
 namespace {

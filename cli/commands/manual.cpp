@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/command_tree.h"
+#include "cli/options/command_tree.h"
 #include "model/version.h"
 #include "traces/exit_status.h"
 

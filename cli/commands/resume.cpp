@@ -3,14 +3,14 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/allowed_remarks.h"
-#include "cli/checkpoint_folder.h"
 #include "cli/commands/check.h"
 #include "cli/errors.h"
+#include "cli/files/checkpoint_folder.h"
+#include "cli/options/allowed_remarks.h"
+#include "cli/options/search.h"
 #include "cli/program_identity.h"
 #include "cli/protocols.h"
-#include "cli/search_arguments.h"
-#include "traces/saved_check.h"
+#include "traces/json/saved_check.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -6,13 +6,13 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
-#include "cli/output_file.h"
-#include "cli/trace_output.h"
-#include "cli/trace_source.h"
-#include "cli/view_options.h"
+#include "cli/files/output.h"
+#include "cli/files/trace_output.h"
+#include "cli/files/trace_source.h"
+#include "cli/options/view.h"
 #include "traces/exit_status.h"
-#include "traces/shown_values.h"
-#include "traces/trace_file.h"
+#include "traces/json/trace_file.h"
+#include "traces/replay/shown_values.h"
 
 namespace scrutineer::cli {
 namespace {

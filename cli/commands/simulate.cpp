@@ -9,21 +9,21 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
-#include "cli/fitted_text.h"
-#include "cli/output_file.h"
-#include "cli/output_names.h"
-#include "cli/progress_line.h"
-#include "cli/property_options.h"
+#include "cli/files/output.h"
+#include "cli/files/output_names.h"
+#include "cli/files/trace_output.h"
+#include "cli/options/properties.h"
+#include "cli/options/quantities.h"
+#include "cli/options/search.h"
+#include "cli/options/view.h"
 #include "cli/protocols.h"
-#include "cli/quantities.h"
-#include "cli/search_arguments.h"
 #include "cli/signals.h"
 #include "cli/subject.h"
-#include "cli/trace_output.h"
-#include "cli/view_options.h"
-#include "traces/amounts.h"
+#include "cli/terminal/fitted_text.h"
+#include "cli/terminal/progress_line.h"
 #include "traces/exit_status.h"
-#include "traces/simulation_report.h"
+#include "traces/text/amounts.h"
+#include "traces/text/simulation_report.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -10,15 +10,15 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
-#include "cli/fitted_text.h"
+#include "cli/files/result_cache.h"
 #include "cli/memory.h"
-#include "cli/progress_line.h"
-#include "cli/quantities.h"
-#include "cli/result_cache.h"
-#include "cli/search_arguments.h"
+#include "cli/options/quantities.h"
+#include "cli/options/search.h"
 #include "cli/signals.h"
 #include "cli/suite/file.h"
 #include "cli/suite/output.h"
+#include "cli/terminal/fitted_text.h"
+#include "cli/terminal/progress_line.h"
 #include "traces/exit_status.h"
 #include "traces/suite/suite_search.h"
 

@@ -8,10 +8,10 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
-#include "cli/trace_source.h"
+#include "cli/files/trace_source.h"
 #include "model/kit/action_words.h"
 #include "traces/exit_status.h"
-#include "traces/printable.h"
+#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

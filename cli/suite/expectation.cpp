@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/toml_file.h"
+#include "cli/files/toml_file.h"
 #include "model/nearest_name.h"
 
 namespace scrutineer::cli {

@@ -6,20 +6,20 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/allowed_remarks.h"
 #include "cli/errors.h"
+#include "cli/files/question_table.h"
+#include "cli/files/settings_file.h"
+#include "cli/files/toml_file.h"
+#include "cli/options/allowed_remarks.h"
+#include "cli/options/quantities.h"
+#include "cli/options/view.h"
 #include "cli/protocols.h"
-#include "cli/quantities.h"
-#include "cli/question_table.h"
-#include "cli/settings_file.h"
 #include "cli/suite/expectation.h"
 #include "cli/suite/matrix.h"
-#include "cli/toml_file.h"
-#include "cli/view_options.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
 #include "properties/script/question_text.h"
-#include "traces/printable.h"
+#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -8,10 +8,10 @@
 #include <fmt/ranges.h>
 
 #include "cli/errors.h"
+#include "cli/files/settings_file.h"
+#include "cli/files/toml_file.h"
 #include "cli/protocols.h"
-#include "cli/settings_file.h"
 #include "cli/subject.h"
-#include "cli/toml_file.h"
 #include "model/nearest_name.h"
 
 namespace scrutineer::cli {

@@ -8,7 +8,7 @@
 
 #include <toml++/toml.h>
 
-#include "cli/question_table.h"
+#include "cli/files/question_table.h"
 #include "traces/protocol_services.h"
 #include "traces/suite/suite.h"
 

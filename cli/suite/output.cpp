@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "cli/errors.h"
-#include "cli/input_file.h"
-#include "cli/output_file.h"
-#include "cli/output_names.h"
+#include "cli/files/input.h"
+#include "cli/files/output.h"
+#include "cli/files/output_names.h"
 
 namespace scrutineer::cli {
 namespace {

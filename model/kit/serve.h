@@ -14,8 +14,8 @@
 //                         some input waits for silence
 //   listens(type), company(const Node&)   see Protocol; only where something depends on them
 //   tears(type), torn_name, receive_torn(Turn&, const Message&)   the same of crashes in the middle
-//   is_used(type), type_names(), service_count()   if they are not the same under all settings;
-//                         a static is_used gets the GuardList too
+//   is_used(type, const GuardList&), type_names(), service_count()   if they are not the same under
+//                         all settings
 // A Turn may have a third type, of marks: a struct with fields() and a static `name`.
 #pragma once
 
@@ -169,9 +169,8 @@ class Served final : public Protocol {
     return {};
   }
   [[nodiscard]] bool is_used(unsigned type) const override {
-    if constexpr (requires { protocol_.is_used(type); }) return protocol_.is_used(type);
-    if constexpr (requires { P::is_used(type, bounds_.guards); }) {
-      return P::is_used(type, bounds_.guards);
+    if constexpr (requires { protocol_.is_used(type, bounds_.guards); }) {
+      return protocol_.is_used(type, bounds_.guards);
     }
     return true;
   }

@@ -1,6 +1,7 @@
 #include "model/raft/packed_layout.h"
 
 #include <algorithm>
+#include <array>
 #include <mutex>
 #include <string>
 #include <utility>
@@ -58,11 +59,6 @@ PackedLayout::PackedLayout(const Settings& s, const mitigations::History& h)
       history(h),
       tables(tables_of(s, h)),
       codec(tables->machine().protocol().extent()) {
-  for (ServerId i = 1; i <= s.servers; ++i) {
-    for (const kit::Value node : tables->locals(i)) {
-      members[at(i)].push_back(codec.member(node));
-    }
-  }
   for (const kit::Letter& letter : tables->messages()) {
     if (const auto write = codec.write(letter.value)) {
       writes.push_back(*write);

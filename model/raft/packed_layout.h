@@ -2,7 +2,6 @@
 // numbers mean, in readable terms.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -32,7 +31,6 @@ struct PackedLayout {
   mitigations::History history;
   std::shared_ptr<const kit::Tables> tables;
   Codec codec;
-  std::array<std::vector<mitigations::Member>, servers_max + 1> members;  // by local state
   std::vector<Message> messages;  // by number, ascending; then come writes
   std::vector<mitigations::Write> writes;
   // The states of the lock service, by number; empty for an election alone.

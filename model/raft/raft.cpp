@@ -37,7 +37,7 @@ std::span<const std::string_view> Raft::type_names() const {
   return is_full_ ? names : names.first(of_election);
 }
 
-bool Raft::is_used(unsigned type) const {
+bool Raft::is_used(unsigned type, const kit::GuardList&) const {
   switch (static_cast<MessageType>(type)) {
     case MessageType::append_reply: return settings_.max_entries > 0;
     case MessageType::request_pre_vote:

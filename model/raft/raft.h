@@ -51,7 +51,7 @@ class Raft {
   static auto orders() { return std::array{kit::Order<Raft>{&Raft::lose_votes}}; }
   [[nodiscard]] std::size_t service_count() const { return settings_.max_transfers > 0 ? 1 : 0; }
   [[nodiscard]] std::span<const std::string_view> type_names() const;
-  [[nodiscard]] bool is_used(unsigned type) const;
+  [[nodiscard]] bool is_used(unsigned type, const kit::GuardList&) const;
 
   void time_out(Turn& t) const;
   void send_heartbeats(Turn& t) const { send_append(t, 0); }

@@ -2,7 +2,6 @@
 //   servers(), max_term()          the bounds
 //   role(i), term(i), voted_for(i) of server i in 1..servers(); voted_for is 0 for nobody
 //   leads(i)                       it is a leader, and not down
-//   removed(i)                     the peers that it has heard are no members any more
 //   elected_count(t)               how many servers were ever leader of term t
 //   is_up(i)                       whether server i runs
 //   is_cut(i, j)                   whether the link from i to j fails
@@ -73,7 +72,6 @@ class WorldView {
   [[nodiscard]] int term(ServerId i) const { return server(i).term; }
   [[nodiscard]] ServerId voted_for(ServerId i) const { return server(i).voted_for; }
   [[nodiscard]] bool leads(ServerId i) const { return is_up(i) && role(i) == Role::leader; }
-  [[nodiscard]] ServerSet removed(ServerId i) const { return server(i).removed; }
   [[nodiscard]] int elected_count(int t) const {
     int count = 0;
     for (const std::uint32_t records : cluster_.records) count += ((records >> (t - 1)) & 1U) != 0;

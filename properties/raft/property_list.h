@@ -1,9 +1,6 @@
 // The properties of Raft, with those of what stands around its election. Their list is in
 // `property_list.cpp`: a new property is a file beside it (or in `properties/mitigations/`) and a
 // line there.
-//
-// Each is compiled once for states as the kit has them, and once for packed ones, whatever the
-// width of these.
 #pragma once
 
 #include <span>
@@ -11,9 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "model/mitigations/environment.h"
-
 #include "model/kit/machine.h"
+#include "model/mitigations/environment.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/settings.h"
 #include "properties/property.h"

@@ -2,7 +2,7 @@
 // every command and every option, because they come from the parser itself.
 #include <doctest/doctest.h>
 
-#include "cli/command_tree.h"
+#include "cli/options/command_tree.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

@@ -1,13 +1,13 @@
 // What progress tells beyond counts: rates, trend, growth, the time to the memory limit, and a
 // range for the end only where there is ground for one.
-#include "cli/forecast.h"
+#include "cli/growth/forecast.h"
 
 #include <sstream>
 
 #include <doctest/doctest.h>
 
-#include "cli/progress_line.h"
-#include "cli/progress_report.h"
+#include "cli/terminal/progress_line.h"
+#include "cli/terminal/progress_report.h"
 #include "tests/cli/running_program.h"
 
 namespace scrutineer::test {

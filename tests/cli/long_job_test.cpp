@@ -5,7 +5,7 @@
 #include <fstream>
 #include <set>
 
-#include "cli/checkpoint_folder.h"
+#include "cli/files/checkpoint_folder.h"
 #include "cli/program_identity.h"
 #include "tests/cli/running_program.h"
 

@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <iterator>
 
-#include "cli/output_file.h"
-#include "cli/progress_line.h"
+#include "cli/files/output.h"
 #include "cli/run.h"
+#include "cli/terminal/progress_line.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

@@ -1,5 +1,5 @@
 // Counts, sizes and durations as people type them.
-#include "cli/quantities.h"
+#include "cli/options/quantities.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Settings files: what they hold, on top of what, and below what.
-#include "cli/settings_file.h"
+#include "cli/files/settings_file.h"
 
 #include <doctest/doctest.h>
 

@@ -4,11 +4,11 @@
 
 #include <sstream>
 
-#include "cli/line_editor.h"
-#include "cli/progress_line.h"
 #include "cli/run.h"
+#include "cli/terminal/line_editor.h"
+#include "cli/terminal/progress_line.h"
 #include "tests/cli/json_run.h"
-#include "traces/formats/text_line.h"
+#include "traces/formats/text/line.h"
 
 namespace scrutineer::test {
 namespace {

@@ -2,7 +2,7 @@
 // nothing of the kind. And what help and completion offer.
 #include <doctest/doctest.h>
 
-#include "cli/command_tree.h"
+#include "cli/options/command_tree.h"
 #include "model/raft/setting_table.h"
 #include "tests/cli/json_run.h"
 

@@ -6,7 +6,7 @@
 
 #include "cli/protocols.h"
 #include "tests/cli/json_run.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::test {
 namespace {

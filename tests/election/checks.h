@@ -11,7 +11,7 @@
 #include "tests/election/readable_model.h"
 #include "traces/explain/trial.h"
 #include "traces/outcome.h"
-#include "traces/raft/search.h"
+#include "traces/raft/check/search.h"
 #include "traces/served/terms.h"
 
 namespace scrutineer::raft {

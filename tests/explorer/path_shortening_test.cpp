@@ -6,7 +6,7 @@
 #include "explorer/search.h"
 #include "explorer/walks/simulation.h"
 #include "tests/explorer/toy_models.h"
-#include "traces/judge.h"
+#include "traces/check/judge.h"
 
 namespace scrutineer {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "tests/configurations.h"
 #include "tests/traces/random_path.h"
-#include "traces/raft/remarks.h"
+#include "traces/raft/check/remarks.h"
 
 namespace scrutineer::test {
 

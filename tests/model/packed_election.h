@@ -14,7 +14,7 @@
 #include "model/raft/packed_layout.h"
 #include "model/raft/reduction/reducer.h"
 #include "tests/election/readable_model.h"
-#include "traces/kit_properties.h"
+#include "traces/check/kit_properties.h"
 
 namespace scrutineer::raft {
 

@@ -9,7 +9,7 @@
 #include "explorer/search/reference.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
-#include "traces/protocol_check.h"
+#include "traces/check/of_protocols.h"
 #include "traces/raft/services.h"
 
 namespace scrutineer::test {

@@ -1,5 +1,5 @@
 // What smaller searches and first levels say of a search, against the search.
-#include "traces/growth.h"
+#include "traces/growth/growth.h"
 
 #include <algorithm>
 #include <cmath>
@@ -9,7 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/run_program.h"
-#include "traces/growth_plot.h"
+#include "traces/growth/plot.h"
 
 namespace scrutineer::test {
 namespace {

@@ -1,6 +1,6 @@
 // A search keeps the answers of properties, by what these say that they read. A variable that is
 // missing there would give one state the answer of another.
-#include "traces/kit_properties.h"
+#include "traces/check/kit_properties.h"
 
 #include <doctest/doctest.h>
 

@@ -13,9 +13,9 @@
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
-#include "traces/kit_properties.h"
-#include "traces/kit_reductions.h"
-#include "traces/protocol_check.h"
+#include "traces/check/kit_properties.h"
+#include "traces/check/kit_reductions.h"
+#include "traces/check/of_protocols.h"
 
 namespace scrutineer {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "cli/protocols.h"
 #include "tests/run_program.h"
-#include "traces/planned_check.h"
+#include "traces/check/planned.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {

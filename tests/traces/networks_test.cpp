@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "properties/served_protocol.h"
-#include "traces/protocol_check.h"
+#include "traces/check/of_protocols.h"
 
 namespace scrutineer {
 namespace {

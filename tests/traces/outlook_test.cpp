@@ -1,5 +1,5 @@
 // The outlook of a trace, against the whole state space by the readable rules.
-#include "traces/explain/outlook.h"
+#include "traces/check/outlook.h"
 
 #include <map>
 #include <set>

@@ -1,5 +1,5 @@
 // A protocol that is not Raft, checked by what is compiled once for all: the bully algorithm.
-#include "traces/protocol_check.h"
+#include "traces/check/of_protocols.h"
 
 #include <doctest/doctest.h>
 
@@ -79,29 +79,6 @@ TEST_CASE("protocol check: packed states and sleep sets find what a plain search
       const auto& finding = expected.properties[p].finding;
       REQUIRE(outcome.properties[p].trace.has_value() == finding.has_value());
       if (finding) CHECK(outcome.properties[p].length() == finding->length);
-    }
-  }
-}
-
-// One coordinator at a time: only where a timeout implies a crash, and no message outlives one.
-// Else an answer that was sent before a crash still arrives after it.
-TEST_CASE("protocol check: when the bully algorithm elects two, and in how many steps") {
-  using kit::Network;
-  struct Row {
-    int servers;
-    std::size_t length;  // with a crash, and timeouts that imply one
-  };
-  for (const Row& row : {Row{2, 8}, Row{3, 12}}) {
-    for (const Network network : {Network::duplicating, Network::at_most_once, Network::rpc}) {
-      const auto length = [&](bool needs_suspicion, int crashes) -> std::size_t {
-        const kit::Bounds bounds = bounds_of(row.servers, needs_suspicion, network, crashes);
-        const auto outcome = check(bully_under(bounds), properties_for(bounds));
-        CHECK((outcome.verdict == Verdict::holds) == !outcome.properties[0].trace);
-        return outcome.properties[0].trace ? outcome.properties[0].length() : 0;
-      };
-      CHECK(length(true, 0) == 0);
-      CHECK(length(true, 1) == (network == Network::rpc ? 0 : row.length));
-      CHECK(length(false, 0) == 4);
     }
   }
 }

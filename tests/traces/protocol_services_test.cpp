@@ -14,7 +14,7 @@
 #include "tests/configurations.h"
 #include "tests/traces/guild.h"
 #include "tests/traces/trace_mutations.h"
-#include "traces/json_place.h"
+#include "traces/json/place.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {

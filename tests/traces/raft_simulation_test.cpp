@@ -5,7 +5,7 @@
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/traces/raft_subjects.h"
-#include "traces/simulation_report.h"
+#include "traces/text/simulation_report.h"
 
 namespace scrutineer::test {
 namespace {

@@ -9,7 +9,7 @@
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "traces/raft/services.h"
-#include "traces/report.h"
+#include "traces/text/report.h"
 
 namespace scrutineer::test {
 

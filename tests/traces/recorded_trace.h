@@ -10,10 +10,10 @@
 
 #include "tests/election/checks.h"
 #include "tests/traces/raft_subjects.h"
-#include "traces/exploration.h"
-#include "traces/json_place.h"
+#include "traces/json/place.h"
+#include "traces/json/trace_file_definitions.h"
+#include "traces/replay/exploration.h"
 #include "traces/served/terms.h"
-#include "traces/trace_file_definitions.h"
 
 namespace scrutineer::test {
 

@@ -1,6 +1,6 @@
 // What `replay` finds in a trace that is no behaviour. (That it finds every small change is tested
 // for all protocols: `protocol_services_test.cpp`.)
-#include "traces/replay.h"
+#include "traces/replay/replay.h"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

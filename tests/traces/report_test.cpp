@@ -1,11 +1,11 @@
-#include "traces/report.h"
+#include "traces/text/report.h"
 
 #include <doctest/doctest.h>
 
 #include "tests/configurations.h"
 #include "tests/explorer/toy_models.h"
 #include "tests/traces/raft_subjects.h"
-#include "traces/amounts.h"
+#include "traces/text/amounts.h"
 #include "traces/text_trace.h"
 
 namespace scrutineer::test {

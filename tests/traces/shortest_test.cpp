@@ -1,6 +1,6 @@
 // The tidiest counterexample of the election and the number of all shortest ones, against every
 // path there is. The oracle reads actors, faults and names off the texts of the actions.
-#include "traces/tidiest_trace.h"
+#include "traces/check/tidiest_trace.h"
 
 #include <algorithm>
 #include <map>
@@ -16,7 +16,7 @@
 #include "tests/election/checks.h"
 #include "tests/explorer/every_path.h"
 #include "tests/model/packed_election.h"
-#include "traces/cycle_types.h"
+#include "traces/check/cycle_types.h"
 
 namespace scrutineer::raft {
 namespace {

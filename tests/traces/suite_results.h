@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tests/traces/raft_subjects.h"
-#include "traces/raft/remarks.h"
+#include "traces/raft/check/remarks.h"
 #include "traces/reports/suite_report.h"
 #include "traces/suite/suite_search.h"
 

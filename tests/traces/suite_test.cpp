@@ -6,8 +6,8 @@
 
 #include "tests/sanitized.h"
 #include "tests/traces/suite_results.h"
-#include "traces/planned_check.h"
-#include "traces/raft/remarks.h"
+#include "traces/check/planned.h"
+#include "traces/raft/check/remarks.h"
 #include "traces/suite/comparison.h"
 #include "traces/suite/fingerprint.h"
 

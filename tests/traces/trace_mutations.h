@@ -12,7 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/traces/raft_subjects.h"
-#include "traces/json_place.h"
+#include "traces/json/place.h"
 
 namespace scrutineer::test {
 

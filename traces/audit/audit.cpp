@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "traces/audit/clocks.h"
-#include "traces/audit/common_order.h"
-#include "traces/audit/judgement.h"
-#include "traces/audit/log_years.h"
-#include "traces/audit/new_servers.h"
-#include "traces/audit/unsaved_steps.h"
+#include "traces/audit/cluster/clocks.h"
+#include "traces/audit/cluster/common_order.h"
+#include "traces/audit/cluster/judgement.h"
+#include "traces/audit/cluster/new_servers.h"
+#include "traces/audit/model/unsaved_steps.h"
+#include "traces/audit/reading/years.h"
 
 namespace scrutineer::audit {
 namespace {

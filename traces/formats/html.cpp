@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/formats/diagram.h"
-#include "traces/formats/diagram_svg.h"
+#include "traces/formats/diagram/diagram.h"
+#include "traces/formats/diagram/svg.h"
 #include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
 #include "traces/formats/html_parts.h"

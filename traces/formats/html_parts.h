@@ -1,7 +1,7 @@
 // The parts of the HTML report: why, a card a step, the table of changes.
 //
 // What belongs to a lane bears `data-lane`, what belongs to a moment `data-moment`, as in the
-// diagram (`diagram_svg.h`): the filter and the script of the page go by these.
+// diagram (`traces/formats/diagram/svg.h`): the filter and the script of the page go by these.
 #pragma once
 
 #include <cstddef>

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string>
 
-#include "traces/utf8.h"
+#include "traces/text/utf8.h"
 
 namespace scrutineer::markup {
 namespace {

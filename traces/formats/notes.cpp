@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/amounts.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {

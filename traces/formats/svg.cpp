@@ -2,8 +2,8 @@
 // from elsewhere, in the colors (light or dark) that its reader prefers.
 #include <fmt/format.h>
 
-#include "traces/formats/diagram.h"
-#include "traces/formats/diagram_svg.h"
+#include "traces/formats/diagram/diagram.h"
+#include "traces/formats/diagram/svg.h"
 #include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
 #include "traces/formats/markup.h"

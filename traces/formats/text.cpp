@@ -7,8 +7,8 @@
 
 #include "traces/formats/notes.h"
 #include "traces/formats/table_rows.h"
-#include "traces/formats/text_line.h"
-#include "traces/formats/text_table.h"
+#include "traces/formats/text/line.h"
+#include "traces/formats/text/table.h"
 
 namespace scrutineer {
 namespace {

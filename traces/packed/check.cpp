@@ -6,9 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "traces/check_translated.h"
-#include "traces/kit_properties.h"
-#include "traces/tidiest_trace.h"
+#include "traces/check/kit_properties.h"
+#include "traces/check/of_protocols.h"
+#include "traces/check/tidiest_trace.h"
+#include "traces/check/translated.h"
 
 namespace scrutineer {
 namespace {
@@ -17,7 +18,7 @@ namespace {
 template <std::size_t Count>
 std::vector<Property<Words<Count>>> asked_of_packed(const PackedCheck& check) {
   return on_packed<Count>(check.tables, check.names ? check.names : check.reductions.symmetry,
-                          check.of_clusters);
+                          check.properties);
 }
 
 // Tells what was found on packed states in readable terms.
@@ -80,7 +81,7 @@ Outcome<kit::ReadableModel> run_of_width(const PackedCheck& check, const CheckOp
   }
   const kit::RepresentedModel<Count> packed(check.tables, check.reductions, is_expanded);
   auto outcome = check_translated(packed, asked_of_packed<Count>(check), check.model,
-                                  check.properties, Unpacked<Count>(packed, check), own);
+                                  on_worlds(check.properties), Unpacked<Count>(packed, check), own);
   if (options.search.ranks->any(is_any_outside.load())) admit_constraint(outcome);
   return outcome;
 }
@@ -94,8 +95,8 @@ SimulationOutcome<kit::ReadableModel> walk_of_width(const PackedCheck& check,
     packed.constrain([&within](const Words<Count>& state) { return holds_all(within, state); });
   }
   const auto unpack = [&check](const auto& thing) { return kit::unpack(*check.tables, thing); };
-  return simulate_translated(packed, asked_of_packed<Count>(check), check.model, check.properties,
-                             unpack, options);
+  return simulate_translated(packed, asked_of_packed<Count>(check), check.model,
+                             on_worlds(check.properties), unpack, options);
 }
 
 }  // namespace

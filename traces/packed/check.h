@@ -11,25 +11,23 @@
 #include "model/kit/readable_model.h"
 #include "model/kit/reduction/represented_model.h"
 #include "properties/property.h"
-#include "traces/check_options.h"
+#include "traces/check/options.h"
 #include "traces/outcome.h"
 #include "traces/simulate.h"
 
 namespace scrutineer {
 
-/// What is searched, and what is known of it. The lists have the same properties in the same order.
+/// What is searched, and what is known of it.
 struct PackedCheck {
   /// The judge replays with it.
   kit::ReadableModel model;
-  std::vector<Property<kit::World>> properties = {};
+  /// A search keeps their answers (`traces/check/kit_properties.h`); the judge asks anew.
+  std::vector<Property<kit::Cluster>> properties = {};
 
   std::shared_ptr<const kit::Tables> tables = {};  // of the model's machine
   kit::Reductions reductions = {};                 // not of walks, which store nothing
 
-  /// What a search asks. Their answers are kept: see `traces/kit_properties.h`.
-  std::vector<Property<kit::Cluster>> of_clusters = {};
-
-  /// Under which names `of_clusters` are asked; null: under those of the symmetry in force.
+  /// Under which names the properties are asked; null: under those of the symmetry in force.
   std::shared_ptr<const kit::Symmetry> names = {};
 
   /// States of which one of these is false are not expanded.

@@ -6,7 +6,7 @@
 
 #include "explorer/checkpoint/of_graphs.h"
 #include "model/kit/reduction/relative_terms.h"
-#include "traces/kit_properties.h"
+#include "traces/check/kit_properties.h"
 #include "traces/progress/shifted_goal.h"
 #include "traces/progress/short_ways.h"
 

@@ -9,13 +9,13 @@
 // that only exchanges two names is no loop.
 #include "model/kit/orderly.h"
 #include "model/kit/reduction/relative_terms.h"
-#include "traces/kit_properties.h"
-#include "traces/kit_reductions.h"
+#include "traces/check/kit_properties.h"
+#include "traces/check/kit_reductions.h"
+#include "traces/check/of_protocols.h"
 #include "traces/packed/space.h"
 #include "traces/progress/course.h"
 #include "traces/progress/demands.h"
 #include "traces/progress/shifted_goal.h"
-#include "traces/protocol_check.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::served {

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "model/kit/reduction/relative_terms.h"
+#include "properties/script/question_text.h"
+#include "traces/check/of_protocols.h"
 #include "traces/progress/combinations.h"
-#include "traces/protocol_check.h"
-#include "traces/replay_definitions.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::served {
@@ -159,11 +159,6 @@ State moved(const kit::Protocol& from, State state, const kit::Protocol& to) {
   for (kit::Value& one : state.marks) move(from.mark_fields(), one, to.mark_fields());
   for (kit::Value& one : state.messages) move(from.message_fields(), one, to.message_fields());
   return state;
-}
-
-Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
-  const auto trace = replayed_trace(model, std::vector<Property<State>>{}, no_property, actions);
-  return path_of<Model>(*trace);
 }
 
 bool extend(const kit::Machine& machine, Path<Model>& path, const StepCondition& is_right) {

@@ -10,7 +10,7 @@
 #include "explorer/options.h"
 #include "explorer/verdict.h"
 #include "model/kit/term_shift.h"
-#include "traces/check_options.h"
+#include "traces/check/options.h"
 #include "traces/future.h"
 #include "traces/served/terms.h"
 
@@ -95,8 +95,6 @@ inline constexpr std::string_view held_back_text =
 /// fit.
 [[nodiscard]] State moved(const kit::Protocol& from, State state, const kit::Protocol& to);
 
-/// The path with these actions, which must be legal. Throws TraceRejected.
-[[nodiscard]] Path<Model> path_after(const Model& model, const std::vector<std::string>& actions);
 [[nodiscard]] inline const State& end_of(const Path<Model>& path) {
   return state_after(path, path.steps.size());
 }

@@ -61,7 +61,8 @@ inline constexpr std::size_t tried_states_max = 5000;
 /// Of either kind. REQUIRES: `is_answerable`.
 [[nodiscard]] std::optional<Objection> objection_to(const TraceFile& trace);
 
-/// Adds to the story of such a trace what it claims, and why that is so (`sequel_story.cpp`).
+/// Adds to the story of such a trace what it claims, and why that is so
+/// (`traces/served/sequel_story.cpp`).
 void tell_sequel(Story& story, const TraceFile& trace);
 void explain_sequel(Story& story, const TraceFile& trace);
 

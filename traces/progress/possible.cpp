@@ -12,8 +12,8 @@
 
 #include "explorer/graph/grown_graph.h"
 #include "model/kit/rule_fault.h"
-#include "traces/judge.h"
-#include "traces/kit_properties.h"
+#include "traces/check/judge.h"
+#include "traces/check/kit_properties.h"
 #include "traces/progress/judges.h"
 #include "traces/progress/shifted_goal.h"
 #include "traces/progress/short_ways.h"

@@ -16,7 +16,7 @@
 #include "explorer/graph/components.h"
 #include "explorer/graph/fair_loops.h"
 #include "model/kit/surroundings.h"
-#include "traces/judge.h"
+#include "traces/check/judge.h"
 #include "traces/progress/course.h"
 #include "traces/progress/judges.h"
 

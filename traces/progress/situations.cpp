@@ -5,10 +5,10 @@
 #include <set>
 
 #include "explorer/graph/state_index.h"
-#include "traces/kit_reductions.h"
+#include "traces/check/kit_reductions.h"
+#include "traces/check/of_protocols.h"
 #include "traces/packed/check.h"
 #include "traces/progress/judges.h"
-#include "traces/protocol_check.h"
 
 namespace scrutineer::served {
 namespace {
@@ -121,15 +121,14 @@ Outcome<kit::ReadableModel> Situations::search(
     const CheckOptions& options, std::function<bool(const kit::Cluster&)> within) const {
   const kit::Machine machine(asked_.settings.rules, bounds, machine_.initial());
   const bool is_own = bounds == machine_.bounds();
-  PackedCheck check{kit::ReadableModel(machine), on_worlds(sought),
+  PackedCheck check{kit::ReadableModel(machine), std::move(sought),
                     is_own ? tables_ : kit::tables_of(machine)};
   check.reductions = keeps_messages_ ? reduced_ : find_reductions(check.tables, asked_.reductions);
-  if (terms_ && sought.empty()) {
+  if (terms_ && check.properties.empty()) {
     auto own = std::make_shared<Lowering>(check.tables, check.reductions);
     check.reductions = {};
     check.reductions.own = std::move(own);
   }
-  check.of_clusters = std::move(sought);
   Property<kit::Cluster>& constraint = check.within.emplace_back();
   constraint.name = "within";
   constraint.is_symmetric = true;

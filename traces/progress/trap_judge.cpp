@@ -7,11 +7,11 @@
 
 #include "explorer/graph/state_index.h"
 #include "properties/script/question_text.h"
-#include "traces/amounts.h"
 #include "traces/progress/futures.h"
 #include "traces/progress/judges.h"
 #include "traces/progress/term_bound.h"
 #include "traces/served/services.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::served {
 namespace {

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/amounts.h"
 #include "traces/raft/election_text.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::raft {
 namespace {

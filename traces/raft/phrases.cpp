@@ -9,13 +9,13 @@
 
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
-#include "traces/field_values.h"
 #include "traces/raft/difference.h"
 #include "traces/raft/proof.h"
 #include "traces/raft/rule_text.h"
 #include "traces/raft/server_text.h"
-#include "traces/raft/surroundings_text.h"
-#include "traces/settings_text.h"
+#include "traces/raft/surroundings/text.h"
+#include "traces/story/field_values.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::raft {
 namespace {

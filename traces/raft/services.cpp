@@ -12,11 +12,11 @@
 #include "model/raft/variants.h"
 #include "properties/raft/progress_questions.h"
 #include "properties/raft/property_list.h"
-#include "traces/asked_properties.h"
+#include "traces/check/asked_properties.h"
 #include "traces/raft/bounds_text.h"
+#include "traces/raft/check/remarks.h"
+#include "traces/raft/check/search.h"
 #include "traces/raft/phrases.h"
-#include "traces/raft/remarks.h"
-#include "traces/raft/search.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::raft {

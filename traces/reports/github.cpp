@@ -2,10 +2,10 @@
 // at the line that is to blame: of a settings file, or of the run in the suite's file.
 #include <fmt/format.h>
 
-#include "traces/report.h"
 #include "traces/reports/markup.h"
 #include "traces/reports/source_place.h"
 #include "traces/reports/suite_report.h"
+#include "traces/text/report.h"
 
 namespace scrutineer {
 namespace {

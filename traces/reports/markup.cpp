@@ -2,8 +2,8 @@
 
 #include <cstddef>
 
-#include "traces/printable.h"
-#include "traces/utf8.h"
+#include "traces/text/printable.h"
+#include "traces/text/utf8.h"
 
 namespace scrutineer {
 namespace {

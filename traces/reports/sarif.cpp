@@ -10,11 +10,11 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "traces/amounts.h"
 #include "traces/protocol_services.h"
 #include "traces/reports/sarif_document.h"
 #include "traces/reports/source_place.h"
 #include "traces/reports/suite_report.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {

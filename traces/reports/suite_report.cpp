@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/amounts.h"
 #include "traces/formats/text.h"
 #include "traces/protocol_services.h"
-#include "traces/report.h"
+#include "traces/text/amounts.h"
+#include "traces/text/report.h"
 
 namespace scrutineer {
 namespace {

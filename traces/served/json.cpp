@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "model/kit/action_words.h"
-#include "traces/field_json.h"
+#include "traces/json/fields.h"
 #include "traces/served/services.h"
 #include "traces/served/terms.h"
 

@@ -1,5 +1,5 @@
 // The outlook (`explain/outlook.h`) on traces of any protocol of the kit.
-#include "traces/explain/outlook.h"
+#include "traces/check/outlook.h"
 
 #include <memory>
 #include <optional>
@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "traces/kit_properties.h"
-#include "traces/kit_reductions.h"
+#include "traces/check/kit_properties.h"
+#include "traces/check/kit_reductions.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::served {

@@ -8,7 +8,7 @@
 
 #include "model/kit/texts.h"
 #include "traces/served/services.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::served {
 namespace {

@@ -20,7 +20,7 @@ namespace scrutineer::served {
 namespace {
 
 // What a server has to do with the property: the members of its state that matter, as a mask.
-struct Standing {
+struct Lasting {
   ServerId server;
   kit::Value members;
 };
@@ -48,7 +48,7 @@ std::vector<Member> members_for(const Trial& trial) {
 // The servers without whose present state the property would be as yet undecided; if no single one
 // is to blame and `or_changed`, all that ever changed. Of a server's members those that matter by
 // themselves; all if none does.
-std::vector<Standing> deciding(const Trial& trial, const WorldPath& path, bool or_changed) {
+std::vector<Lasting> deciding(const Trial& trial, const WorldPath& path, bool or_changed) {
   constexpr kit::Value all = ~kit::Value{0};
   const State& end = state_after(path, path.steps.size());
   const auto matters = [&](ServerId i, kit::Value members) {
@@ -58,8 +58,8 @@ std::vector<Standing> deciding(const Trial& trial, const WorldPath& path, bool o
     return !trial.decides(state_after(path, path.steps.size() - 1), other);
   };
   const std::vector<Member> all_members = members_for(trial);
-  std::vector<Standing> alone;
-  std::vector<Standing> changed;
+  std::vector<Lasting> alone;
+  std::vector<Lasting> changed;
   for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
     if (end.node[at(i)] == path.initial.node[at(i)]) continue;
     changed.push_back({i, all});
@@ -105,22 +105,22 @@ std::vector<Turn> deciding_turns(const Trial& trial, const WorldPath& path) {
 }
 
 // The members that matter beside these changes: what stayed as it was.
-std::vector<Standing> without_turns(std::vector<Standing> standings,
+std::vector<Lasting> without_turns(std::vector<Lasting> standings,
                                     const std::vector<Turn>& turns) {
-  for (Standing& one : standings) {
+  for (Lasting& one : standings) {
     for (const Turn& turn : turns) {
       if (one.server != turn.server) continue;
       one.members = one.members == ~kit::Value{0} ? 0 : one.members & ~turn.member;
     }
   }
-  std::erase_if(standings, [](const Standing& one) { return one.members == 0; });
+  std::erase_if(standings, [](const Lasting& one) { return one.members == 0; });
   return standings;
 }
 
 // The changes of members that no standing speaks of: they are again as in the beginning.
-std::vector<Turn> beside(std::vector<Turn> turns, const std::vector<Standing>& standings) {
+std::vector<Turn> beside(std::vector<Turn> turns, const std::vector<Lasting>& standings) {
   std::erase_if(turns, [&](const Turn& turn) {
-    return std::any_of(standings.begin(), standings.end(), [&](const Standing& one) {
+    return std::any_of(standings.begin(), standings.end(), [&](const Lasting& one) {
       return one.server == turn.server && (one.members & turn.member) != 0;
     });
   });
@@ -207,7 +207,7 @@ class Teller {
 
   // "n1: coordinator n1 since step 7, ReceiveAnswer(n3>n1), which n3 sent at step 5; before
   // that came ReceiveAnswer(n2>n1) at step 6, which n2 sent at step 3."
-  [[nodiscard]] Sentence sentence_on(const Standing& standing) {
+  [[nodiscard]] Sentence sentence_on(const Lasting& standing) {
     constexpr std::size_t earlier_max = 2;  // a longer list is the table again
     const auto [i, members] = standing;
     const auto members_after = [&, i = i, members = members](std::size_t k) {
@@ -326,13 +326,13 @@ std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& tria
   for (const Record& one : records) proof.push_back(teller.sentence_on(one));
   std::vector<Turn> turns = deciding_turns(trial, path);
   const bool is_of_step = trial.property().kind == PropertyKind::step_invariant;
-  std::vector<Standing> standings = deciding(trial, path, records.empty() && turns.empty());
+  std::vector<Lasting> standings = deciding(trial, path, records.empty() && turns.empty());
   if (is_of_step) {
     standings = without_turns(std::move(standings), turns);
   } else {
     turns = beside(std::move(turns), standings);
   }
-  for (const Standing& one : standings) proof.push_back(teller.sentence_on(one));
+  for (const Lasting& one : standings) proof.push_back(teller.sentence_on(one));
   for (const Turn& one : turns) proof.push_back(teller.sentence_on(one));
   for (const kit::Value mark : deciding_marks(trial, path)) {
     proof.push_back(teller.sentence_on(mark));

@@ -10,11 +10,12 @@
 #include "model/kit/tables.h"
 #include "model/nearest_name.h"
 #include "properties/script/questions.h"
+#include "traces/check/kit_reductions.h"
+#include "traces/check/of_protocols.h"
 #include "traces/progress/futures.h"
-#include "traces/protocol_check.h"
-#include "traces/replay_definitions.h"
+#include "traces/replay/replay_definitions.h"
 #include "traces/served/phrases.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::served {
 namespace {
@@ -152,6 +153,8 @@ Settings Services::configured(const scrutineer::Settings& values,
   auto machine = std::make_shared<const kit::Machine>(rules, bounds);
   return {this, values, std::move(asked), std::move(rules), std::move(machine)};
 }
+
+std::span<const ReductionText> Services::reductions() const { return kit_reductions(); }
 
 std::vector<std::string> Services::remark_subjects() const {
   std::vector<std::string> subjects;

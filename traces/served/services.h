@@ -7,12 +7,11 @@
 #include <vector>
 
 #include "properties/served_protocol.h"
-#include "traces/asked_properties.h"
-#include "traces/kit_reductions.h"
+#include "traces/check/asked_properties.h"
 #include "traces/progress/futures.h"
 #include "traces/protocol_services.h"
 #include "traces/served/terms.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::served {
 
@@ -69,9 +68,7 @@ class Services : public ProtocolServices {
   [[nodiscard]] std::span<const NamedQuestion> questions() const override {
     return protocol_.questions;
   }
-  [[nodiscard]] std::span<const ReductionText> reductions() const override {
-    return kit_reductions();
-  }
+  [[nodiscard]] std::span<const ReductionText> reductions() const override;
   [[nodiscard]] std::vector<std::string> remark_subjects() const override;
 
   [[nodiscard]] PropertyChoice choose(const scrutineer::Settings& settings,

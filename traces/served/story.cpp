@@ -9,12 +9,12 @@
 #include <fmt/ranges.h>
 
 #include "model/kit/texts.h"
-#include "traces/field_values.h"
-#include "traces/message_fates.h"
+#include "traces/json/trace_file_definitions.h"
 #include "traces/progress/judges.h"
-#include "traces/standings.h"
-#include "traces/story_head.h"
-#include "traces/trace_file_definitions.h"
+#include "traces/story/field_values.h"
+#include "traces/story/head.h"
+#include "traces/story/message_fates.h"
+#include "traces/story/standings.h"
 
 namespace scrutineer::served {
 namespace {

@@ -8,7 +8,8 @@
 #include "model/kit/action_words.h"
 #include "model/kit/tables.h"
 #include "model/nearest_name.h"
-#include "traces/protocol_check.h"
+#include "traces/check/of_protocols.h"
+#include "traces/replay/replay_definitions.h"
 #include "traces/served/phrases.h"
 #include "traces/served/services.h"
 
@@ -286,6 +287,11 @@ Property<State> property_named(const Model& model, std::string_view name) {
   std::erase_if(all, [&](const auto& one) { return one.name != name; });
   if (all.empty()) throw UnknownProperty(fmt::format("no property {} here", name));
   return on_worlds(all).front();
+}
+
+Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
+  const auto trace = replayed_trace(model, std::vector<Property<State>>{}, no_property, actions);
+  return path_of<Model>(*trace);
 }
 
 std::vector<PropertyOutcome<Model>> of_model(

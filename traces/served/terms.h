@@ -1,5 +1,5 @@
-// A protocol of the kit in the terms of `traces/readable_terms.h`: what follows of its traces from
-// the lists of its members.
+// A protocol of the kit in the terms of `traces/replay/readable_terms.h`: what follows of its
+// traces from the lists of its members.
 #pragma once
 
 #include <memory>
@@ -15,9 +15,9 @@
 #include "properties/property.h"
 #include "traces/explain/trial.h"
 #include "traces/explanation.h"
+#include "traces/json/trace_file.h"
 #include "traces/outcome.h"
 #include "traces/story.h"
-#include "traces/trace_file.h"
 
 namespace scrutineer {
 class JsonPlace;
@@ -104,6 +104,9 @@ using TraceFile = TraceFileOf<Model>;
                                                            std::string_view property);
 /// Throws UnknownProperty.
 [[nodiscard]] Property<State> property_named(const Model& model, std::string_view name);
+
+/// The path with these actions, which must be legal. Throws TraceRejected.
+[[nodiscard]] Path<Model> path_after(const Model& model, const std::vector<std::string>& actions);
 
 /// The same behaviours, as those of the model that knows its settings.
 [[nodiscard]] std::vector<PropertyOutcome<Model>> of_model(

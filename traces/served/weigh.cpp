@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "traces/advice.h"
-#include "traces/planned_check.h"
+#include "traces/check/advice.h"
+#include "traces/check/planned.h"
 #include "traces/served/idle_guards.h"
 #include "traces/served/services.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::served {
 namespace {

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/amounts.h"
-#include "traces/report.h"
+#include "traces/text/amounts.h"
+#include "traces/text/report.h"
 
 namespace scrutineer {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "traces/json_place.h"
-#include "traces/plan_json.h"
+#include "traces/json/place.h"
+#include "traces/json/plan.h"
+#include "traces/json/trace_file.h"
 #include "traces/protocol_services.h"
 #include "traces/suite/outcome_record.h"
-#include "traces/trace_file.h"
 
 namespace scrutineer {
 namespace {

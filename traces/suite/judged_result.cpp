@@ -3,14 +3,14 @@
 
 #include <fmt/format.h>
 
-#include "traces/amounts.h"
+#include "traces/check/planned.h"
 #include "traces/future.h"
-#include "traces/planned_check.h"
 #include "traces/protocol_services.h"
-#include "traces/shown_values.h"
+#include "traces/replay/shown_values.h"
 #include "traces/suite/comparison.h"
 #include "traces/suite/fingerprint.h"
 #include "traces/suite/suite_search.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {

@@ -4,8 +4,8 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "traces/check/judge.h"
 #include "traces/future.h"
-#include "traces/judge.h"
 #include "traces/protocol_services.h"
 #include "traces/suite/fingerprint.h"
 #include "traces/suite/future_record.h"

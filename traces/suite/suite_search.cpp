@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "model/kit/rule_fault.h"
-#include "traces/planned_check.h"
+#include "traces/check/planned.h"
 #include "traces/protocol_services.h"
 
 namespace scrutineer {

@@ -55,7 +55,8 @@ void SnapshotCodec::index_servers() {
     const std::size_t keys = std::size_t{1}
                              << (2 + term_bits_ + server_bits_ + layout_.settings.servers + 1);
     locals_[i].assign(keys, no_local);
-    for (const mitigations::Member& member : layout_.members[i]) {
+    for (const kit::Value node : layout_.tables->locals(static_cast<ServerId>(i))) {
+      const mitigations::Member member = layout_.codec.member(node);
       const Server& s = member.server;
       const std::tuple own(member.reply, member.lease, member.token_left);
       const auto found = std::find(known.begin(), known.end(), own);

@@ -12,7 +12,7 @@
 #include <tuple>
 #include <vector>
 
-#include "traces/audit/judgement.h"
+#include "traces/audit/cluster/judgement.h"
 
 namespace scrutineer::test {
 

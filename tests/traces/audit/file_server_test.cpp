@@ -1,5 +1,5 @@
 // One's own protocol file explains what Raft does, as long as it allows that.
-#include "traces/audit/file_server.h"
+#include "traces/audit/model/file_server.h"
 #include "properties/script/protocol_file.h"
 #include "tests/traces/audit/simulated_logs.h"
 

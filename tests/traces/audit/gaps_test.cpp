@@ -2,7 +2,7 @@
 #include <random>
 
 #include "tests/traces/audit/log_runs.h"
-#include "traces/audit/audit_report.h"
+#include "traces/audit/reports/report.h"
 
 namespace scrutineer::test {
 namespace {

@@ -2,7 +2,7 @@
 #include <fstream>
 
 #include "tests/traces/audit/log_runs.h"
-#include "traces/audit/log_follower.h"
+#include "traces/audit/reading/follower.h"
 
 namespace scrutineer::test {
 namespace {

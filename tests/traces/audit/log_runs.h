@@ -13,7 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/run_program.h"
-#include "traces/audit/audit_report.h"
+#include "traces/audit/reports/report.h"
 
 namespace scrutineer::test {
 

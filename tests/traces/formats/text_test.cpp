@@ -4,8 +4,8 @@
 
 #include "tests/traces/variant_stories.h"
 #include "traces/formats/format_list.h"
-#include "traces/formats/text_line.h"
-#include "traces/formats/text_table.h"
+#include "traces/formats/text/line.h"
+#include "traces/formats/text/table.h"
 
 namespace scrutineer::test {
 namespace {

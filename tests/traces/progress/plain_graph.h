@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "model/kit/orderly.h"
-#include "traces/check_options.h"
+#include "traces/check/options.h"
 #include "traces/future.h"
 #include "traces/protocol_services.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::test {
 

@@ -12,7 +12,7 @@
 #include "model/raft/setting_table.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
-#include "traces/raft/guard_standing.h"
+#include "traces/raft/check/guard_standing.h"
 
 namespace scrutineer::test {
 namespace {

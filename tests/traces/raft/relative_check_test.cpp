@@ -4,7 +4,7 @@
 #include "cli/protocols.h"
 #include "tests/configurations.h"
 #include "tests/run_program.h"
-#include "traces/raft/search.h"
+#include "traces/raft/check/search.h"
 
 namespace scrutineer::test {
 namespace {

@@ -6,7 +6,7 @@
 #include "properties/script/protocol_file.h"
 #include "tests/run_program.h"
 #include "traces/served/services.h"
-#include "traces/settings_text.h"
+#include "traces/text/settings.h"
 
 namespace scrutineer::test {
 namespace {

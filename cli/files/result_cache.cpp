@@ -1,0 +1,79 @@
+#include "cli/files/result_cache.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <ostream>
+#include <system_error>
+
+#include <fmt/format.h>
+
+#include "cli/errors.h"
+#include "cli/files/output.h"
+#include "cli/program_identity.h"
+#include "explorer/checkpoint/durable_file.h"
+#include "traces/suite/fingerprint.h"
+#include "traces/text/printable.h"
+
+namespace scrutineer::cli {
+
+ResultCache::ResultCache(std::string folder, std::ostream& warnings)
+    : folder_(std::move(folder)), warnings_(warnings), program_(program_identity()) {
+  if (folder_.empty() || !program_.empty()) return;
+  warnings_ << "scrutineer: results are not cached: this program has no build ID, so it cannot "
+               "know its own\n";
+  folder_.clear();
+}
+
+std::string ResultCache::file_of(const std::string& key) const {
+  return fmt::format("{}/{:016x}.result", folder_, text_hash(key));
+}
+
+std::optional<ToldOutcome> ResultCache::recall(const SuiteRun& run, const ReductionPlan& plan) {
+  if (folder_.empty()) return std::nullopt;
+  const std::string key = record_key(program_, run, plan.in_force);
+  const std::string path = file_of(key);
+  const auto ignore = [&](std::string_view reason) {
+    warnings_ << fmt::format("scrutineer: the cached result {} is ignored: {}\n", path,
+                             printable(reason));
+  };
+  constexpr std::uint64_t bytes_max = std::uint64_t{16} << 20U;
+  try {
+    const auto text = read_if_there(path, bytes_max);
+    if (text) return read_outcome_record(*text, key, run);
+  } catch (const NotARecord& reason) {
+    ignore(reason.what());
+  } catch (const UnfitFile& reason) {
+    ignore(fmt::format("it {}", reason.what()));
+  } catch (const std::system_error& reason) {
+    // Without a folder there is nothing to ignore; `keep` says so.
+    if (reason.code() != std::errc::not_a_directory) ignore(reason.code().message());
+  }
+  return std::nullopt;
+}
+
+void ResultCache::keep(const SuiteRun& run, const ReductionPlan& plan, const ToldOutcome& outcome) {
+  if (folder_.empty()) return;
+  const std::string key = record_key(program_, run, plan.in_force);
+  try {
+    std::error_code error;  // write_file says what is wrong
+    std::filesystem::create_directories(folder_, error);
+    replace_file(file_of(key), outcome_record(key, outcome));
+  } catch (const OutputError& reason) {
+    if (std::exchange(has_warned_of_writing_, true)) return;
+    warnings_ << fmt::format("scrutineer: results are not cached: {}\n", reason.what());
+  }
+}
+
+std::string default_cache_folder() {
+  const auto variable = [](const char* name) {
+    const char* const value = std::getenv(name);
+    return value == nullptr ? std::string() : std::string(value);
+  };
+  // The XDG specification: a relative path is to be ignored.
+  const std::string cache = variable("XDG_CACHE_HOME");
+  if (cache.starts_with('/')) return cache + "/scrutineer";
+  const std::string home = variable("HOME");
+  return home.starts_with('/') ? home + "/.cache/scrutineer" : "";
+}
+
+}  // namespace scrutineer::cli

@@ -1,0 +1,111 @@
+#include "cli/files/trace_source.h"
+
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+#include <fmt/format.h>
+#include <CLI/CLI.hpp>
+
+#include "cli/errors.h"
+#include "cli/files/input.h"
+#include "cli/protocols.h"
+#include "traces/json/place.h"
+
+namespace scrutineer::cli {
+namespace {
+
+std::string text_of(const std::string& name, const Streams& streams) {
+  constexpr std::uint64_t bytes_max = std::uint64_t{64} << 20U;
+  if (name != "-") return read_input(name, "a trace file, or - for standard input", bytes_max);
+  if (streams.in == nullptr) return "";
+  return read_input(*streams.in, shown_name(name), "a trace", bytes_max);
+}
+
+// A protocol file as its trace names it: from here, else from where the trace is, else beside it.
+std::string place_of_protocol(const std::string& named, const std::string& trace) {
+  namespace fs = std::filesystem;
+  if (!is_protocol_file(named) || trace == "-") return named;
+  const fs::path folder = fs::path(trace).parent_path();
+  std::error_code ignored;  // a place that cannot be looked at has no such file
+  for (const fs::path& place :
+       {fs::path(named), folder / named, folder / fs::path(named).filename()}) {
+    if (fs::exists(place, ignored)) return place.string();
+  }
+  return named;
+}
+
+void require_known(const ProtocolServices& protocol, const std::string& property) {
+  try {
+    (void)choose_properties(protocol.properties(), std::vector<std::string>{property},
+                            protocol.questions());
+  } catch (const UnknownProperty& error) {
+    throw UsageError(error.what());
+  }
+}
+
+// Their names; among them may be questions, which are no property of the protocol itself.
+std::vector<std::string> properties_in(const nlohmann::json& document) {
+  std::vector<std::string> names;
+  const auto add = [&](const nlohmann::json& holder, const char* key) {
+    if (!holder.is_object() || !holder.contains(key) || !holder[key].is_string()) return;
+    names.push_back(holder[key].get<std::string>());
+  };
+  add(document, "property");
+  const auto add_sequel = [&](const nlohmann::json& holder) {
+    if (holder.is_object() && holder.contains("sequel")) add(holder["sequel"], "question");
+  };
+  add_sequel(document);
+  if (!document.is_object() || !document.contains("properties")) return names;
+  for (const nlohmann::json& one : document["properties"]) {
+    add(one, "name");
+    add(one, "question");
+    if (one.is_object() && one.contains("future")) add_sequel(one["future"]);
+  }
+  return names;
+}
+
+}  // namespace
+
+void add_trace_argument(CLI::App& command, std::string& trace) {
+  command
+      .add_option("TRACE", trace,
+                  "a trace file, or the result of check --json; - for standard input")
+      ->required();
+}
+
+void add_trace_property(CLI::App& command, std::string& property) {
+  command.add_option("--property", property,
+                     "which trace of a result; default: the first property that is violated");
+}
+
+bool is_trace_name(const std::string& target) {
+  if (target.ends_with(".toml") || is_protocol_file(target)) return false;
+  return target == "-" || target.ends_with(".json") || target.find('/') != std::string::npos;
+}
+
+std::string shown_name(const std::string& name) { return name == "-" ? "standard input" : name; }
+
+std::unique_ptr<OpenedTrace> read_trace(const std::string& name, const std::string& property,
+                                        const Streams& streams) {
+  return read_sourced_trace(name, property, streams).trace;
+}
+
+SourcedTrace read_sourced_trace(const std::string& name, const std::string& property,
+                                const Streams& streams) {
+  const std::string text = text_of(name, streams);
+  try {
+    const nlohmann::json document = parse_strictly(text);
+    const JsonPlace model = JsonPlace(document).member("model");
+    const ProtocolServices* protocol =
+        model.is_string() ? find_protocol(place_of_protocol(model.string(), name)) : nullptr;
+    if (protocol == nullptr) protocol = protocols().front();  // which says what is wrong
+    protocol = &protocol->asking(properties_in(document));
+    if (!property.empty()) require_known(*protocol, property);
+    return {protocol, protocol->open(document, property)};
+  } catch (const NotATrace& error) {
+    throw ConfigurationError(fmt::format("{}: {}", shown_name(name), error.what()));
+  }
+}
+
+}  // namespace scrutineer::cli

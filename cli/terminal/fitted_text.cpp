@@ -1,0 +1,51 @@
+#include "cli/terminal/fitted_text.h"
+
+#include <limits>
+#include <sstream>
+#include <string_view>
+
+#include "traces/formats/text/line.h"
+
+namespace scrutineer::cli {
+namespace {
+
+Ink ink_of(std::string_view line) {
+  if (line.starts_with("HOLDS")) return Ink::strong;
+  if (line.starts_with("VIOLATED")) return Ink::alarm;
+  const bool is_open = line.starts_with("INCOMPLETE") || line.starts_with("EXPECTATION NOT MET");
+  return is_open ? Ink::rising : Ink::plain;
+}
+
+// Where the lines that follow begin: below the value of "actions     BecomeLeader 4, ...".
+std::size_t hanging_of(std::string_view line, std::size_t indent, std::size_t columns) {
+  const std::size_t gap = line.find("  ", indent);
+  const std::size_t value = line.find_first_not_of(' ', gap);
+  const bool has_value = gap != std::string_view::npos && value != std::string_view::npos;
+  return has_value && value <= columns / 3 ? value : indent + 2;
+}
+
+}  // namespace
+
+std::string fitted(const std::string& text, std::size_t columns, bool use_color) {
+  if (columns == 0) columns = std::numeric_limits<std::size_t>::max();
+  std::string result;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    const Ink ink = use_color ? ink_of(line) : Ink::plain;
+    const std::size_t indent = line.find_first_not_of(' ');
+    const bool is_left = indent == std::string::npos || line.find('\x1b') != std::string::npos ||
+                         (ink == Ink::plain && columns_of(line) <= columns);
+    if (is_left) {
+      result += line + "\n";
+      continue;
+    }
+    const std::string_view words = std::string_view(line).substr(indent);
+    for (const TextLine& one :
+         wrapped(words, indent, hanging_of(line, indent, columns), columns, ink)) {
+      result += one.rendered(use_color);
+    }
+  }
+  return result;
+}
+
+}  // namespace scrutineer::cli

@@ -1,0 +1,104 @@
+// How a product says what happens in its elections: a list of lines, each with a regular expression
+// and the fact that it tells. A list is a TOML file; `formats/` has those of the program, and
+// `docs/log-format.md` says how to write one.
+//
+// The expressions are those of RE2, whose time is linear in the line: no file can hang the program.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "traces/audit/fact.h"
+
+namespace re2 {
+class RE2;
+}
+
+namespace scrutineer::audit {
+
+/// What a line can tell: the names of groups in an expression.
+enum class Field : std::uint8_t {
+  node,
+  self,
+  peer,
+  term,
+  index,
+  log_term,
+  peer_index,
+  peer_log_term,
+  tally,
+  needed,
+  members,
+  joins,
+  leaves,
+  address
+};
+inline constexpr std::array<std::string_view, 14> field_names = {
+    "node",          "self",  "peer",   "term",    "index", "log_term", "peer_index",
+    "peer_log_term", "tally", "needed", "members", "joins", "leaves",   "address"};
+using Values = std::array<std::string_view, field_names.size()>;
+
+/// One kind of line.
+struct LineRule {
+  std::optional<FactKind> kind;  // nothing: the line is understood, and is no fact
+  std::string text;              // every such line has it; the expression is tried on no other
+  std::string quoted;            // the same within a string of JSON, if that is another text
+  std::shared_ptr<const re2::RE2> pattern;
+  std::array<int, field_names.size()> groups = {};        // 0: the expression has no such group
+  std::array<std::string, field_names.size()> keys = {};  // of `key=value`; empty for none
+  bool is_remembered = false;  // its values are used by the lines that need them
+  bool needs_remembered = false;
+
+  [[nodiscard]] bool may_be(std::string_view line) const {
+    return line.find(text) != std::string_view::npos ||
+           (!quoted.empty() && line.find(quoted) != std::string_view::npos);
+  }
+  /// Whether the message is such a line; fills in what it tells.
+  [[nodiscard]] bool matches(std::string_view message, Values& values) const;
+};
+
+struct LogFormat {
+  std::string name;
+  std::string sentence;
+  bool has_all_votes = false;        // every voter logs every vote
+  bool has_all_terms = false;        // every node logs every change of its term
+  bool has_exact_steps = false;      // and every change of its role, with the term, in that order
+  bool has_late_start = false;       // the line of a start follows that of the state it begins in
+  bool has_late_vote = false;        // the vote that wins has its line right after that of the win
+  bool has_leader_entry = false;     // a new leader appends an entry to its log
+  bool has_named_lines = false;      // each line has the name of its node
+  bool has_decimal_members = false;  // the lists of members only; elsewhere names are hexadecimal
+  std::shared_ptr<const re2::RE2> member;  // one of a list: groups `id` and `address`
+  std::vector<LineRule> rules;
+};
+
+/// "FILE:LINE: what is wrong".
+class FormatFault : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+/// Reads a mapping file, whose name is for errors. Throws FormatFault.
+[[nodiscard]] LogFormat parse_log_format(std::string_view text, const std::string& file);
+
+/// The formats that the program has, in the order in which they are tried.
+[[nodiscard]] const std::vector<LogFormat>& known_log_formats();
+
+/// The text of such a mapping file.
+struct FormatText {
+  std::string_view name;
+  std::string_view text;
+};
+[[nodiscard]] std::span<const FormatText> format_texts();
+
+/// The text of `traces/audit/reports/page.html`.
+[[nodiscard]] std::string_view page_template();
+
+}  // namespace scrutineer::audit

@@ -1,0 +1,107 @@
+#include "traces/json/fields.h"
+
+#include <fmt/format.h>
+
+namespace scrutineer {
+
+using kit::FieldKind;
+
+Json number_json(const kit::FieldText& field, std::uint64_t number) {
+  switch (field.kind) {
+    case FieldKind::flag: return number != 0;
+    case FieldKind::choice: return field.words[number];
+    case FieldKind::server:
+      if (number == 0) return {};
+      break;
+    case FieldKind::servers: {
+      Json json = Json::array();
+      for (ServerId i = 1; i <= servers_max; ++i) {
+        if (ServerSet::from_mask(number).contains(i)) json.push_back(i);
+      }
+      return json;
+    }
+    case FieldKind::entries: {
+      Json json = Json::array();
+      const kit::Entries entries = kit::Entries::from_mask(number);
+      for (int k = 1; k <= entries.size(); ++k) {
+        json.push_back({{"term", entries[k].term}, {"writer", entries[k].writer}});
+      }
+      return json;
+    }
+    case FieldKind::counts: {
+      Json json = Json::array();
+      const kit::Counts counts = kit::Counts::from_mask(number);
+      for (ServerId i = 1; i <= servers_max; ++i) {
+        if (counts.of(i) > 0) json.push_back({{"server", i}, {"count", counts.of(i)}});
+      }
+      return json;
+    }
+    case FieldKind::term:
+    case FieldKind::number:
+    case FieldKind::peer: break;
+  }
+  return number;
+}
+
+namespace {
+
+std::uint64_t read_entries(const JsonPlace& place, const kit::Extent& extent) {
+  const std::string accepted =
+      fmt::format("an array of at most {} entries", kit::Entries::size_max);
+  if (place.size(accepted) > std::size_t{kit::Entries::size_max}) place.reject(accepted);
+  kit::Entries entries;
+  for (std::size_t k = 0; k < place.size(accepted); ++k) {
+    const JsonPlace entry = place.element(k);
+    entry.allow_members(std::vector<std::string_view>{"term", "writer"});
+    entries.push_back(
+        {static_cast<std::uint8_t>(entry.member("term").integer(0, extent.terms)),
+         static_cast<std::uint8_t>(entry.member("writer").integer(1, extent.servers))});
+  }
+  return entries.mask();
+}
+
+std::uint64_t read_counts(const JsonPlace& place, const kit::Extent& extent) {
+  kit::Counts counts;
+  place.for_each_sorted("an array of servers with counts", [&](const JsonPlace& element) {
+    element.allow_members(std::vector<std::string_view>{"server", "count"});
+    const ServerId i = element.member("server").integer(1, extent.servers);
+    counts.set(i, element.member("count").integer(1, kit::Counts::most));
+    return i;
+  });
+  return counts.mask();
+}
+
+}  // namespace
+
+std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
+                          const kit::Extent& extent) {
+  const auto integer = [](const JsonPlace& at, int min, int max) {
+    return static_cast<std::uint64_t>(at.integer(min, max));
+  };
+  switch (field.kind) {
+    case FieldKind::flag: return place.boolean() ? 1 : 0;
+    case FieldKind::choice: return place.choice(field.words_in(extent));
+    case FieldKind::server: {
+      const std::string accepted = fmt::format("null, or a server from 1 to {}", extent.servers);
+      if (place.is_missing()) place.reject(accepted);
+      return place.is_null() ? 0 : integer(place, 1, extent.servers);
+    }
+    case FieldKind::servers: {
+      ServerSet set;
+      place.for_each_sorted("an array of servers", [&](const JsonPlace& element) {
+        const ServerId i = element.integer(1, extent.servers);
+        set.insert(i);
+        return i;
+      });
+      return set.mask();
+    }
+    case FieldKind::peer: return integer(place, 1, extent.servers);
+    case FieldKind::number: return integer(place, 0, static_cast<int>(field.most));
+    case FieldKind::entries: return read_entries(place, extent);
+    case FieldKind::counts: return read_counts(place, extent);
+    case FieldKind::term: break;
+  }
+  return integer(place, 0, extent.terms);
+}
+
+}  // namespace scrutineer
