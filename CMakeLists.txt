@@ -147,7 +147,8 @@ endmacro()
 file(GLOB_RECURSE unsorted CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
      model/*.cpp properties/*.cpp explorer/*.cpp traces/*.cpp)
 list(REMOVE_ITEM unsorted model/script/compile_prelude.cpp)
-add_part(engine each_state explorer/store/ explorer/graph/ explorer/ranks/ "model/[a-z]+/reduction/")
+add_part(engine each_state
+  explorer/store/ explorer/graph/ explorer/ranks/ "model/[a-z]+/reduction/")
 add_part(search each_state traces/packed/)
 add_part(analyses each_case
   "traces/([a-z]+/)?check/" traces/progress/ "traces/audit/(reading|cluster|model)/")

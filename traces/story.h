@@ -1,8 +1,8 @@
 // A trace as something to be told: lanes, moments and messages, in no protocol's terms.
 //
 // Every format of `formats/format_list.h` renders a story and nothing else; what knows a protocol
-// (`raft_story.h`) makes one. So a new format is one file, and a new protocol, or a lock service
-// beside the servers, gets all formats at once.
+// (`traces/served/story.cpp`) makes one. So a new format is one file, and a new protocol, or a lock
+// service beside the servers, gets all formats at once.
 #pragma once
 
 #include <cstddef>

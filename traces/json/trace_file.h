@@ -9,7 +9,7 @@
 // Boost's bare SHA-1 is a detail of that library whose interface has changed.
 //
 // The functions are templates over the readable model, defined in `trace_file_definitions.h` for
-// the files that instantiate them: `raft_terms.cpp`, for one.
+// the files that instantiate them: `traces/served/services.cpp`, for one.
 #pragma once
 
 #include <cstddef>

@@ -7,6 +7,7 @@
 
 #include "model/kit/reduction/relative_terms.h"
 #include "properties/script/question_text.h"
+#include "traces/check/kit_reductions.h"
 #include "traces/check/of_protocols.h"
 #include "traces/progress/combinations.h"
 #include "traces/served/services.h"

@@ -58,10 +58,9 @@ struct SuiteRun {
   std::string description;
   std::string about;  // what a reader of the report should know of it; may be empty
   Settings settings;
-  SettingPlaces places;       // of those that a settings file gives, and the suite leaves so
-  PropertyChoice properties;  // with the protocol's witnesses_for(properties)
-  std::vector<std::string>
-      shown;  // expressions that traces tell, see `traces/replay/shown_values.h`
+  SettingPlaces places;            // of those that a settings file gives, and the suite leaves so
+  PropertyChoice properties;       // with the protocol's witnesses_for(properties)
+  std::vector<std::string> shown;  // expressions that traces tell, see `shown_values.h`
   bool continue_after_violation = false;
   std::optional<ReductionNames> reductions;  // asked for; none: all that there are
   Limits budget;

@@ -33,8 +33,7 @@ struct ReportSubject {
   /// What a settings file asks for where the user names no property, and its questions by name.
   std::vector<std::string> properties = {};
   QuestionTable questions = {};
-  std::vector<std::string> shown =
-      {};  // expressions that traces tell, see `traces/replay/shown_values.h`
+  std::vector<std::string> shown = {};  // expressions that traces tell, see `shown_values.h`
 };
 
 /// The trace of a property, told and explained. REQUIRES: it has one.
