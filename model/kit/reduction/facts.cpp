@@ -255,6 +255,9 @@ std::optional<Facts::Finding::Covered> Facts::Finding::covered(ServerId i) const
     all.relation.push_back(place->second);
   }
 
+  // The order decides how many relations there are on the way, and so whether there is room.
+  std::vector<std::uint32_t> order = tables_.locals_by_value(i);
+  std::ranges::reverse(order);
   const NextLocals next = next_locals(tables_, i);
   std::unordered_map<std::uint64_t, std::uint32_t> both;   // by numbers of two relations
   std::unordered_map<std::uint32_t, std::uint32_t> later;  // by number of a relation
@@ -270,7 +273,7 @@ std::optional<Facts::Finding::Covered> Facts::Finding::covered(ServerId i) const
       has_changed = has_changed || place->second != here;
       here = place->second;
     };
-    for (std::size_t l = locals; l-- > 0;) {
+    for (const std::uint32_t l : order) {
       if (bytes > relation_bytes_max) return std::nullopt;
       for (const std::uint32_t after : next[l]) meet(all.relation[l], all.relation[after]);
       const auto lower = tables_.lowered(i, l);

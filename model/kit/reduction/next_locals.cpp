@@ -34,7 +34,7 @@ NextLocals next_locals(const Tables& tables, ServerId i) {
     for (const SharedEffects& one : tables.of_shared(kinds.input_of(kind), i)) add_all(one);
   }
   for (auto& all : next) {
-    std::sort(all.begin(), all.end());
+    std::ranges::sort(all, {}, [&](std::uint32_t l) { return tables.locals(i)[l]; });
     all.erase(std::unique(all.begin(), all.end()), all.end());
   }
   return next;

@@ -9,7 +9,8 @@
 
 namespace scrutineer::kit {
 
-/// By local state of the node: those that one event may lead to, ascending, itself left out.
+/// By local state of the node: those that one event may lead to, in the order of their values,
+/// itself left out.
 using NextLocals = std::vector<std::vector<std::uint32_t>>;
 [[nodiscard]] NextLocals next_locals(const Tables& tables, ServerId i);
 

@@ -60,6 +60,16 @@ TEST_CASE("raft: questions have the same verdicts and lengths with its own reduc
   CHECK(5 * reduced_states < all_states);
 }
 
+// It can fail only where numbers are shuffled: in another order, facts took too much room here.
+TEST_CASE("raft: whether there is room for facts does not depend on the numbers of local states") {
+  const ProtocolServices& protocol = *cli::find_protocol("raft");
+  Settings values = cli::find_variant("compare-terms-only").variant->settings;
+  assign_text(values, "servers", "2");
+  assign_text(values, "max_term", "4");
+  const ReductionNames facts = {"facts"};
+  CHECK(protocol.plan(values, protocol.choose(values, {}), facts).in_force == facts);
+}
+
 TEST_CASE("raft: a question loses only the reductions that hide what it reads") {
   const auto reasons = [](const std::string& question, const std::string& network) {
     const std::vector<std::string> names = {question};
