@@ -111,7 +111,7 @@ class Search {
  private:
   // Enough for the threads of a workstation; what a round has in transit should stay in its caches.
   static constexpr std::uint64_t slabs_per_round = 32;  // for each rank
-  static constexpr std::uint64_t worth_threads = 512;   // states; below, one thread is faster
+  static constexpr std::uint64_t worth_threads = 512;   // of a level; below, one thread is faster
 
   // What a rank alone knows after a round.
   struct News {
@@ -194,7 +194,7 @@ class Search {
       note_position(current, from - begin);
       store_.retire_below(from);
       const std::uint64_t to = std::min(end, round_end(from));
-      run_round(store_.placement().slabs(from, to), to - from >= worth_threads, expand_slab);
+      run_round(store_.placement().slabs(from, to), end - begin >= worth_threads, expand_slab);
       // A search that has nothing left to do is complete, whatever the clock says.
       if (may_go_on() && result_.expanded < store_.size()) result_.stop = asked_stop_;
       if (may_go_on() && result_.expanded != to) throw std::logic_error("a slab was left out");

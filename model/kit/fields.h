@@ -376,7 +376,7 @@ class Packing {
     return value;
   }
 
-  [[nodiscard]] T unpack(Value value) const {
+  [[nodiscard, gnu::flatten]] T unpack(Value value) const {
     T to;
     std::size_t k = 0;
     for_each_member(

@@ -28,6 +28,7 @@ using NewNames = std::array<std::uint8_t, servers_max + 1>;
 
 [[nodiscard]] inline LinkSet renamed(const LinkSet& links, const NewNames& to) {
   LinkSet other;
+  if (links.is_empty()) return other;  // as of nearly all actions, which traces rename by thousands
   for (const auto& [from, end] : all_links(servers_max)) {
     if (!links.contains(from, end)) continue;
     other.insert(to[static_cast<std::size_t>(from)], to[static_cast<std::size_t>(end)]);
