@@ -67,6 +67,7 @@ inline raft::Settings random_full_settings(unsigned seed) {
   for (const raft::Setting& setting : raft::full_table()) {
     // These are for questions about progress, and a lag would take the place of max_term below.
     if (setting.key == "max_lag" || setting.key == "max_losses") continue;
+    if (setting.key == "close_calls") continue;  // last, so that seeds keep their settings
     const bool is_guard = setting.key.starts_with("guards.");
     if (setting.key.starts_with("mitigations.") || (is_guard && pick(6) != 0)) continue;
     setting.set(settings, setting.min + pick(setting.max - setting.min));
@@ -78,7 +79,9 @@ inline raft::Settings random_full_settings(unsigned seed) {
   settings.max_crashes = settings.max_entries == 0 ? pick(1) : 0;
   settings.max_cuts = settings.max_entries == 0 ? pick(1) : 0;
   settings.max_queue = 1;
+  settings.terms = raft::Terms::bounded;
   if (settings.max_term == 2 || pick(1) == 0) settings.network = raft::Network::fifo;
+  settings.close_calls = pick(3) == 0;
   return settings;
 }
 

@@ -16,6 +16,7 @@ unsigned parts_of_all(const Settings& s) {
   if (s.max_entries > 0) parts |= part::logs;
   if (s.pre_vote) parts |= part::pre_vote;
   if (s.max_transfers > 0) parts |= part::forced | part::targets;
+  if (s.close_calls) parts |= part::calls;
   return parts;
 }
 

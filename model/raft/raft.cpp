@@ -51,9 +51,9 @@ bool Raft::is_used(unsigned type, const kit::GuardList&) const {
   return true;
 }
 
-void Raft::send(Turn& t, MessageType type, ServerId to, bool granted) {
+void Raft::send(Turn& t, MessageType type, ServerId to, bool granted, const LogNews& news) {
   t.send({type, t.node().term, static_cast<std::uint8_t>(t.me()), static_cast<std::uint8_t>(to),
-          granted});
+          granted, news});
 }
 
 void Raft::broadcast(Turn& t, MessageType type, int term, const LogNews& news) {
@@ -124,7 +124,9 @@ void Raft::vote_for(Turn& t, ServerId whom) const {
 void Raft::receive(Turn& t, const Message& m) const {
   switch (m.type) {
     case MessageType::request_vote: return receive_request_vote(t, m);
-    case MessageType::vote: return receive_vote(t, m);
+    case MessageType::vote:
+      if (is_call_open(t, m)) receive_vote(t, m);
+      return;
     case MessageType::heartbeat: return receive_append(t, m);
     case MessageType::append_reply: return receive_append_reply(t, m);
     case MessageType::request_pre_vote: return receive_request_pre_vote(t, m);
@@ -172,7 +174,18 @@ void Raft::receive_request_vote(Turn& t, const Message& m) const {
                                         me.voted_for == m.from)},
                       "n{} grants its vote to n{}", j, m.from);
   if (grants) vote_for(t, m.from);
-  send(t, MessageType::vote, m.from, grants);
+  send(t, MessageType::vote, m.from, grants,
+       {.call = settings_.close_calls ? m.term : std::uint8_t{0}});
+}
+
+// As where each election has a channel or an inbox of its own for the replies: nobody reads those
+// of an earlier one, whatever term they tell. The request of a closed call may still arrive.
+bool Raft::is_call_open(Turn& t, const Message& m) const {
+  if (!settings_.close_calls) return true;
+  const kit::Condition is_open =
+      t.that(m.news.call == t.node().term, "the call of term {} is [open|closed] at n{}",
+             m.news.call, t.me());
+  return t.decides("reads", {Turn::by("close_calls", is_open)}, "n{} reads the vote", t.me());
 }
 
 // Raft section 5.2: a candidate wins with votes of a majority for the same term.

@@ -81,6 +81,7 @@ class Raft {
  private:
   void receive_request_vote(Turn& t, const Message& m) const;
   void receive_vote(Turn& t, const Message& m) const;
+  bool is_call_open(Turn& t, const Message& m) const;
   void receive_append(Turn& t, const Message& m) const;
 
   // log.cpp
@@ -107,7 +108,8 @@ class Raft {
   void transfer(Turn& t, Transfers& transfers, ServerId to) const;
   void receive_timeout_now(Turn& t, const Message& m) const;
 
-  static void send(Turn& t, MessageType type, ServerId to, bool granted = false);
+  static void send(Turn& t, MessageType type, ServerId to, bool granted = false,
+                   const LogNews& news = {});
   static void broadcast(Turn& t, MessageType type, int term, const LogNews& news);
   [[nodiscard]] ServerSet with_own_vote(Turn& t) const;
   void stand(Turn& t, const ServerSet& votes, bool is_forced) const;

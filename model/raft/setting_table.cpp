@@ -120,6 +120,8 @@ std::vector<Setting> further_table() {
            "a leader that does not hear from a quorum steps down"),
       part("sticky_votes", &S::sticky_votes,
            "whoever hears a leader ignores requests for votes, but those of a transfer's target"),
+      part("close_calls", &S::close_calls,
+           "a vote belongs to the call that asked for it, and a new term closes the old calls"),
       guard("guards.keep_vote_after_candidacy", &G::keep_vote_after_candidacy,
             "following a leader does not erase the vote of a former candidate"),
       guard("guards.step_down_on_request", &G::step_down_on_request,

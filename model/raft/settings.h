@@ -96,6 +96,7 @@ struct Settings {
   bool pre_vote = false;
   bool check_quorum = false;
   bool sticky_votes = false;
+  bool close_calls = false;  // not of Raft.tla
   Terms terms = Terms::bounded;
   int max_lag = 0;  // `settings_of` spells it out, in `terms` and `max_term`
   int max_losses = 1;

@@ -35,9 +35,10 @@ enum Bit : unsigned {
   full = 2,        // anything that Raft.tla has beside the election
   logs = 4,
   pre_vote = 8,
-  forced = 16,     // requests that nobody may ignore
-  targets = 32,    // whom one transferred to matters
-  last_votes = 64  // whom one voted for last, in any term, matters
+  forced = 16,      // requests that nobody may ignore
+  targets = 32,     // whom one transferred to matters
+  last_votes = 64,  // whom one voted for last, in any term, matters
+  calls = 128       // a vote says which request it answers
 };
 }
 
@@ -71,7 +72,8 @@ inline constexpr std::array<std::string_view, 2> vote_words = {"denied", "grante
 inline constexpr std::array<std::string_view, 2> force_words = {"plain", "forced"};
 inline constexpr std::array<std::string_view, 2> health_words = {"down", "up"};
 
-/// What a message says of logs; and whether a request may be ignored. Under the names of Raft.tla.
+/// What a message says of logs; whether a request may be ignored; and which call a vote belongs
+/// to. But for the last, under the names of Raft.tla.
 struct LogNews {
   std::uint8_t last_term = 0;   // of the last entry of whoever asks for a vote
   std::uint8_t last_index = 0;  // the length of its log
@@ -81,6 +83,7 @@ struct LogNews {
   kit::Entries entries = {};
   std::uint8_t commit = 0;
   std::uint8_t match = 0;  // how many entries the follower now has
+  std::uint8_t call = 0;   // the term of the request that a vote answers
   auto operator<=>(const LogNews&) const = default;
   static constexpr auto fields() {
     using enum MessageType;
@@ -117,7 +120,8 @@ struct LogNews {
         kit::number("match", &LogNews::match, kit::Entries::size_max)
             .quiet()
             .where(part::logs)
-            .only_of(append_reply));
+            .only_of(append_reply),
+        kit::term("call", &LogNews::call).called("for").quiet().where(part::calls).only_of(vote));
   }
 };
 

@@ -37,7 +37,7 @@ struct Row {
 };
 
 // The specification's three tables.
-const std::array<Row, 53> specified = {{
+const std::array<Row, 54> specified = {{
     {"servers", "an integer from 1 to 7", "3"},
     {"max_term", "an integer from 1 to 7", "2"},
     {"max_crashes", "an integer from 0 to 7", "0"},
@@ -76,6 +76,7 @@ const std::array<Row, 53> specified = {{
     {"pre_vote", "true or false", "false"},
     {"check_quorum", "true or false", "false"},
     {"sticky_votes", "true or false", "false"},
+    {"close_calls", "true or false", "false"},
     {"guards.keep_vote_after_candidacy", "true or false", "true"},
     {"guards.step_down_on_request", "true or false", "true"},
     {"guards.persist_together", "true or false", "true"},

@@ -10,6 +10,7 @@
 #include "model/raft/setting_table.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "traces/raft/services.h"
 
 namespace scrutineer::test {
 
@@ -27,9 +28,9 @@ inline void require_counts(const CountRow& row, const std::vector<unsigned>& thr
     CAPTURE(threads);
     CheckOptions options;
     options.search.threads = threads;
-    const auto outcome =
-        raft::check(settings_of(row.settings),
-                    raft::choose_properties(std::vector<std::string>{"none"}), options);
+    const auto outcome = raft::services().check(
+        raft::values_of(settings_of(row.settings)),
+        raft::choose_properties(std::vector<std::string>{"none"}), options, {});
     CHECK(outcome.verdict == Verdict::holds);
     CHECK(outcome.distinct == row.distinct);
     CHECK(outcome.generated == row.generated);

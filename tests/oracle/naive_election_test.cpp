@@ -3,7 +3,8 @@
 // calls and queues, and its counts are ours.
 //
 // A call is a request and its answer. It is over with the answer, when its link fails, and when one
-// of its ends crashes; nobody calls a server that is down.
+// of its ends crashes; nobody calls a server that is down. Where a new term closes calls, each
+// answer has the number of its call, which is the term of the request.
 #include <algorithm>
 #include <compare>
 #include <set>
@@ -22,6 +23,7 @@ enum class Net { duplicating, once, calls, queues };
 struct Mail {
   int from, to, kind, term;
   bool granted = false;
+  int call = 0;
   auto operator<=>(const Mail&) const = default;
 };
 
@@ -44,6 +46,7 @@ struct Cluster {
 struct Naive {
   Net net;
   int servers, terms, crashes, cuts, queue;
+  bool closes_calls = false;
 
   [[nodiscard]] bool is_linked(const Cluster& c, int a, int b) const {
     return c.group[index(a)] == c.group[index(b)];
@@ -87,6 +90,7 @@ struct Naive {
 
   void receive(Cluster& c, const Mail& m) const {
     Machine& me = c.machines[index(m.to)];
+    if (closes_calls && m.kind == answer && m.call != me.term) return;
     if (m.kind == heartbeat && m.term < me.term) {
       return send(c, {m.to, m.from, rejection, me.term});
     }
@@ -94,7 +98,7 @@ struct Naive {
     if (m.kind == request) {
       const bool grants = m.term == me.term && (me.vote == 0 || me.vote == m.from);
       if (grants) me.vote = m.from;
-      return send(c, {m.to, m.from, answer, me.term, grants});
+      return send(c, {m.to, m.from, answer, me.term, grants, closes_calls ? m.term : 0});
     }
     if (m.kind != answer || !m.granted || me.role != candidate || m.term != me.term) return;
     me.votes.insert(m.from);
@@ -213,6 +217,13 @@ TEST_CASE("oracle: a naive program has the same counts in every network") {
   compare({Net::calls, 3, 1, 0, 0, 0}, "max_term=1 network=rpc");
   compare({Net::calls, 3, 1, 1, 0, 0}, "max_term=1 max_crashes=1 network=rpc");
   compare({Net::calls, 3, 1, 0, 1, 0}, "max_term=1 max_cuts=1 network=rpc");
+  compare({Net::calls, 2, 3, 0, 0, 0, true}, "servers=2 max_term=3 network=rpc close_calls=true");
+  compare({Net::calls, 2, 3, 1, 0, 0, true},
+          "servers=2 max_term=3 max_crashes=1 network=rpc close_calls=true");
+  compare({Net::calls, 2, 2, 1, 2, 0, true},
+          "servers=2 max_crashes=1 max_cuts=2 network=rpc close_calls=true");
+  compare({Net::calls, 3, 1, 1, 0, 0, true},
+          "max_term=1 max_crashes=1 network=rpc close_calls=true");
   compare({Net::queues, 2, 2, 1, 0, 2}, "servers=2 max_crashes=1 network=fifo");
   compare({Net::queues, 2, 3, 0, 1, 1}, "servers=2 max_term=3 max_cuts=1 network=fifo max_queue=1");
   compare({Net::queues, 3, 1, 0, 0, 2}, "max_term=1 network=fifo");

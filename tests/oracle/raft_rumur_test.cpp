@@ -50,6 +50,7 @@ TEST_CASE("oracle: the Murphi twin of all of Raft agrees on random configuration
   const auto settings_of_seed = [](unsigned seed) -> std::optional<raft::Settings> {
     raft::Settings settings = random_full_settings(seed);
     if (settings.network == raft::Network::rpc) return {};  // the specification has no such network
+    settings.close_calls = false;                           // nor calls
     return settings;
   };
   require_random_agreement(raft_twin, settings_of_seed, 10, 100'000,

@@ -53,8 +53,8 @@ std::string mitigations_text(const Settings& settings) {
 // "; max_entries 1, pre_vote": what there is beside the election.
 std::string parts_text(const Settings& settings) {
   std::vector<std::string> parts;
-  for (const std::string_view key :
-       {"max_entries", "max_transfers", "pre_vote", "check_quorum", "sticky_votes"}) {
+  for (const std::string_view key : {"max_entries", "max_transfers", "pre_vote", "check_quorum",
+                                     "sticky_votes", "close_calls"}) {
     const Setting& setting = setting_named(key);
     if (setting.get(settings) == setting.usual) continue;
     parts.push_back(setting.type == SettingType::boolean
