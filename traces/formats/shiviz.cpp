@@ -4,7 +4,8 @@
 // that separates executions; then the log. Every lane begins with an event of its own, the initial
 // state, so that every host that a clock names has events. A clock is a vector clock: a lane counts
 // its own events, and a delivery takes over the clock of the sending. What happens to the network
-// itself, a partition say, is an event of a host "network".
+// itself, a partition say, is an event of a host "network". A step that changes further lanes (a
+// service, all clocks) is an event on each of them too, and whoever asks a service has heard of it.
 //
 // With two executions, counterexample and nearest passing run, ShiViz offers to compare them. (Its
 // rewriter breaks on literal parentheses in the expression; there are none.)
@@ -61,23 +62,41 @@ class Execution {
   Execution(const Story& story, const std::vector<std::string>& fields)
       : story_(story), fields_(fields) {
     for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) add_event(0, lane);
-    for (std::size_t k = 1; k < story.moments.size(); ++k) {
-      add_event(k, story.moments[k].actor);
-    }
+    for (std::size_t k = 1; k < story.moments.size(); ++k) add_step(k);
   }
 
   [[nodiscard]] const std::string& text() const { return text_; }
 
  private:
+  [[nodiscard]] std::string host_of(std::optional<std::size_t> lane) const {
+    return lane ? word_of(story_.lanes[*lane].name) : "network";
+  }
+  void hear(std::optional<std::size_t> lane, const VectorClock& heard) {
+    VectorClock& clock = clocks_[host_of(lane)];
+    for (const auto& [host, count] : heard) clock[host] = std::max(clock[host], count);
+  }
+
+  void add_step(std::size_t k) {
+    const Moment& moment = story_.moments[k];
+    std::vector<std::size_t> others;
+    for (std::size_t lane = 0; lane < moment.lanes.size(); ++lane) {
+      if (moment.lanes[lane].is_changed && lane != moment.actor) others.push_back(lane);
+    }
+    for (const std::size_t t : moment.delivered) hear(moment.actor, sendings_[t]);
+    for (const std::size_t lane : others) {
+      if (moment.actor) hear(moment.actor, clocks_[host_of(lane)]);
+    }
+    add_event(k, moment.actor);
+    for (const std::size_t lane : others) {
+      hear(lane, clocks_[host_of(moment.actor)]);
+      add_event(k, lane);
+    }
+  }
+
   void add_event(std::size_t k, std::optional<std::size_t> lane) {
     const Moment& moment = story_.moments[k];
-    const std::string host = lane ? word_of(story_.lanes[*lane].name) : "network";
+    const std::string host = host_of(lane);
     VectorClock& clock = clocks_[host];
-    for (const std::size_t t : moment.delivered) {
-      for (const auto& [other, count] : sendings_[t]) {
-        clock[other] = std::max(clock[other], count);
-      }
-    }
     ++clock[host];
     for (const std::size_t t : moment.sent) sendings_.emplace(t, clock);  // the first sending
     text_ += fmt::format("{} {} {}", k, host, clock_text(clock));

@@ -122,6 +122,7 @@ class Phrases final : public served::Phrases {
     if (!sentences.empty()) return sentences;
     return served::Phrases::proof(settings, trial, path, numbers);
   }
+  [[nodiscard]] bool tells_causes() const override { return true; }
 
   // Also with what stands around the election as it should be: clocks that do not lag, leases
   // counted from the request, tokens that only grow, nobody removed, the newest leader kept.

@@ -83,6 +83,10 @@ class Phrases {
                                                     const WorldPath& path,
                                                     const std::vector<std::size_t>& numbers) const;
 
+  /// Whether its proofs are complete as they are. Else the needed steps that they leave out are
+  /// told before their last sentence (`traces/explain/uncited_causes.h`).
+  [[nodiscard]] virtual bool tells_causes() const { return false; }
+
   /// The settings with every rule as it should be.
   [[nodiscard]] virtual scrutineer::Settings right(const scrutineer::Settings& values) const;
   /// A rule that is not, in words; `row`: its setting.

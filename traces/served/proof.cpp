@@ -11,6 +11,7 @@
 #include "model/kit/texts.h"
 #include "model/kit/why.h"
 #include "traces/explain/slice.h"
+#include "traces/explain/uncited_causes.h"
 #include "traces/explain/wording.h"
 #include "traces/served/contrast.h"
 #include "traces/served/phrases.h"
@@ -105,8 +106,7 @@ std::vector<Turn> deciding_turns(const Trial& trial, const WorldPath& path) {
 }
 
 // The members that matter beside these changes: what stayed as it was.
-std::vector<Lasting> without_turns(std::vector<Lasting> standings,
-                                    const std::vector<Turn>& turns) {
+std::vector<Lasting> without_turns(std::vector<Lasting> standings, const std::vector<Turn>& turns) {
   for (Lasting& one : standings) {
     for (const Turn& turn : turns) {
       if (one.server != turn.server) continue;
@@ -350,11 +350,16 @@ Explained explain(const Settings& settings, std::string_view property, const Pat
   if (path.steps.empty()) return explained;
   Explanation& explanation = explained.explanation;
   const Trial trial = trial_of(settings, property);
+  const Phrases& phrases = settings.services->phrases();
   Slice slice =
       slice_of(trial, path, [&](const WorldPath& part, const std::vector<std::size_t>& numbers) {
-        return settings.services->phrases().proof(settings, trial, part, numbers);
+        return phrases.proof(settings, trial, part, numbers);
       });
-  explanation.proof = std::move(slice.proof);
+  explanation.proof = slice.proof;
+  if (!phrases.tells_causes()) {
+    const std::vector<Sentence> more = uncited_causes(trial.machine(), path, slice);
+    explanation.proof.insert(explanation.proof.end() - 1, more.begin(), more.end());
+  }
   explanation.is_needed = std::move(slice.is_needed);
   explanation.causes = std::move(slice.causes);
   explanation.is_slice_verified = slice.grade != SliceGrade::whole;

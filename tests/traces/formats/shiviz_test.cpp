@@ -106,10 +106,21 @@ Log read_log(const std::string& text) {
 
 // A delivery has heard of the sending, and of nothing that the story does not let it hear of.
 void check_against(const Story& story, const std::vector<Event>& events) {
-  REQUIRE(events.size() == story.lanes.size() + story.length());
-  const auto event_of = [&](std::size_t moment) -> const Event& {
-    return events[story.lanes.size() + moment - 1];
+  const auto others_in = [&](const Moment& moment) {
+    std::vector<std::string> hosts;
+    for (std::size_t lane = 0; lane < moment.lanes.size(); ++lane) {
+      if (moment.lanes[lane].is_changed && lane != moment.actor) {
+        hosts.push_back(story.lanes[lane].name);
+      }
+    }
+    return hosts;
   };
+  std::vector<std::size_t> first = {0, story.lanes.size()};  // of the events of a moment
+  for (std::size_t k = 1; k <= story.length(); ++k) {
+    first.push_back(first.back() + 1 + others_in(story.moments[k]).size());
+  }
+  REQUIRE(events.size() == first.back());
+  const auto event_of = [&](std::size_t moment) -> const Event& { return events[first[moment]]; };
   for (std::size_t k = 1; k <= story.length(); ++k) {
     const Moment& moment = story.moments[k];
     CHECK(event_of(k).parts.at("step") == std::to_string(k));
@@ -120,7 +131,12 @@ void check_against(const Story& story, const std::vector<Event>& events) {
       heard += 1;
       CHECK(is_at_most(event_of(story.transits[t].sent).clock, event_of(k).clock));
     }
-    if (heard > 0 || !moment.actor) continue;
+    const std::vector<std::string> others = others_in(moment);
+    for (std::size_t j = 0; j < others.size(); ++j) {
+      CHECK(events[first[k] + 1 + j].host == others[j]);
+      CHECK(is_at_most(event_of(k).clock, events[first[k] + 1 + j].clock));
+    }
+    if (heard > 0 || !moment.actor || !others.empty()) continue;
     Clock own = event_of(k).clock;
     --own[event_of(k).host];
     bool is_known = false;
