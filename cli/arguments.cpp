@@ -23,15 +23,9 @@ constexpr const char* about =
 
 constexpr const char* examples = R"(
 Examples:
-  scrutineer check                                  correct Raft, 3 servers, 2 terms
-  scrutineer check split-brain                      the incident: two leaders in 2 steps
-  scrutineer check write-up-fix --trace fix.json
-  scrutineer replay fix.json                        is this a behaviour of the model?
-  scrutineer show fix.json --format mermaid         tell it in another form
-  scrutineer why-not fix.json --step 2 Timeout n1   which conditions of an action hold there
-  scrutineer explore split-brain                    step through the model
+  scrutineer check --trace found.json
   scrutineer list variants
-  scrutineer help check                             the options of a command
+  scrutineer help check    the options of a command
 
 Exit status:
   0 holds   1 violated   2 incomplete (a limit)   3 expectation not met
@@ -41,14 +35,9 @@ Exit status:
 
 constexpr const char* check_examples = R"(
 Examples:
-  scrutineer check write-up-fix --max-term 3        the proposed fix, with one term more
-  scrutineer check raft --property single_leader    what correct Raft does not promise
-  scrutineer check raft --holds 'a.role ~= "leader" or b.role ~= "leader"'
-  scrutineer check raft --set max_crashes=1 --set network=at-most-once
+  scrutineer check --continue --trace found.json
   scrutineer check my.toml --json result.json --time-limit 10m
-  scrutineer check my-election.lua                  rules of your own: scrutineer help init
-  scrutineer check raft --servers 5 --max-term 4 --estimate    how long would it take?
-  scrutineer check raft --servers 5 --checkpoint job    and after any end: scrutineer resume job
+  scrutineer check --checkpoint job    and after any end: scrutineer resume job
 
 On several machines: mpirun -n 8 scrutineer check ...; see docs/clusters.md
 
@@ -112,6 +101,22 @@ CheckArguments take_check(CheckArguments check, const RawCheck& raw) {
   return check;
 }
 
+// With the examples of the protocol where it has any, and under the name of this program.
+void suit_footer(CLI::App& command, std::string_view name) {
+  constexpr std::string_view heading = "\nExamples:";
+  std::string text = command.get_footer();
+  if (const std::string_view own = default_examples(name); !own.empty()) {
+    const std::size_t begin = text.find(heading) + heading.size();
+    text.replace(begin, text.find("\n\n", begin) - begin, own);
+  }
+  constexpr std::string_view usual = "scrutineer";
+  for (std::size_t at = text.find(usual); at != std::string::npos;) {
+    text.replace(at, usual.size(), program_name());
+    at = text.find(usual, at + program_name().size());
+  }
+  command.footer(text);
+}
+
 // Everything that there is to parse, and where its values go.
 struct Program {
   /// `has_all`: else it has `check` alone. Small checks are many, and the options of all commands
@@ -138,24 +143,22 @@ struct Program {
     app.add_subcommand("help", "Print this help, or that of a command")
         ->footer("\nExample:\n  scrutineer help check")
         ->add_option("COMMAND", help_topic, "the command; default: the program");
-    for (CLI::App* command : app.get_subcommands({})) label_options(*command);
+    suit_footer(app, "");
+    for (CLI::App* command : app.get_subcommands({})) {
+      label_options(*command);
+      suit_footer(*command, command->get_name());
+    }
     if (protocol_names().size() == 1) suit_the_only_protocol();
   }
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
 
-  // Examples are of the built-in protocols, and not every protocol has terms.
+  // Not every protocol has terms.
   void suit_the_only_protocol() {
     const bool has_terms = find_setting(protocols().front()->settings(), "max_term") != nullptr;
-    app.footer("");
     for (CLI::App* command : app.get_subcommands({})) {
       CLI::Option* const max_term = command->get_option_no_throw("--max-term");
       if (!has_terms && max_term != nullptr) command->remove_option(max_term);
-      std::string text = command->get_footer();
-      const std::size_t begin = text.find("\nExamples:");
-      if (begin == std::string::npos) continue;
-      const std::size_t end = std::min(text.find("\n\n", begin + 1), text.size());
-      command->footer(text.erase(begin, end - begin));
     }
   }
 

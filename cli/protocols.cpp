@@ -13,6 +13,7 @@
 #include "model/nearest_name.h"
 #include "properties/bully/properties.h"
 #include "properties/script/protocol_file.h"
+#include "traces/raft/examples.h"
 #include "traces/raft/services.h"
 #include "traces/served/services.h"
 
@@ -28,6 +29,7 @@ std::string& name() {
 struct Offer {
   std::string_view name;
   std::function<const ProtocolServices*()> services;
+  std::string_view (*examples)(std::string_view command) = nullptr;
 };
 template <class P>
 const ProtocolServices* services_of(auto properties) {
@@ -36,7 +38,7 @@ const ProtocolServices* services_of(auto properties) {
 }
 std::vector<Offer>& list() {
   static std::vector<Offer> all = {
-      {raft::protocol_name, [] { return &raft::services(); }},
+      {raft::protocol_name, [] { return &raft::services(); }, raft::examples_of},
       {bully::Bully::name, [] { return services_of<bully::Bully>(bully::properties); }},
   };
   return all;
@@ -78,6 +80,10 @@ void offer(const ProtocolServices& only, std::string program) {
 const std::string& program_name() { return name(); }
 
 std::string default_target() { return std::string(list().front().name); }
+
+std::string_view default_examples(std::string_view command) {
+  return list().front().examples == nullptr ? "" : list().front().examples(command);
+}
 
 bool is_protocol_file(std::string_view name) {
   return name.ends_with(".lua") || name.find(".lua:") != std::string_view::npos;

@@ -21,6 +21,10 @@ namespace scrutineer::cli {
 /// The name of the first one, which is that of its first variant.
 [[nodiscard]] std::string default_target();
 
+/// What the help of a command ("" for the program) shows of that one, each line after a newline;
+/// empty if it has no examples of its own.
+[[nodiscard]] std::string_view default_examples(std::string_view command);
+
 /// Takes the place of the built-in ones, in a program of this name. To be called before anything
 /// else, by one thread.
 void offer(const ProtocolServices& only, std::string program);

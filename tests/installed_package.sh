@@ -103,7 +103,12 @@ GATE
   example_exits 0 resume job
   example_exits 2 simulate --walks 5
   example_exits 64 check raft
-  example_exits 0 --help
+  example_exits 0 help check
+  example_said "^  ${program##*/} check --continue"
+  example_exits 0 completion bash
+  example_said "^complete .* ${program##*/}\$"
+  example_exits 0 manual
+  example_said "^.B ${program##*/} check"
   checked "$example: suite, replay, show, explore, resume and simulate"
 }
 
@@ -174,6 +179,10 @@ try_services two-phase-commit-without-needs-all-prepared \
   '{ consistency = "violated", stability = "violated" }' rms
 example_exits 0 why-not trace.json --step 0 TMCommit
 example_said '^TMCommit is enabled in the initial state$'
+example_exits 0 why-not trace.json --step 0 RMPrepare r1
+example_said '^RMPrepare(r1) is enabled in the initial state$'
+example_exits 0 show trace.json --format shiviz
+example_said '^3 state {'
 example_exits 65 possible two-phase-commit
 
 build_example ring
@@ -196,6 +205,10 @@ example_exits 0 check
 example_said '^HOLDS: one_leader; witnessed: some_leader$'
 example_exits 1 check --set deadline=3
 example_said '^one_leader is violated in 6 steps: '
+example_said 'Take(n2) at step 6 was made possible by Tick() at steps 3 and 4; by Tick(n1 late)'
+example_said 'All this was also made possible by Look(n2) at step 2'
+example_exits 0 check --set max_cuts=1
+example_said '^  failed links lose nothing: '
 checked "lease_lock: holds, and with too long a deadline it does not"
 try_services lease-lock-without-check-version '{ one_leader = "violated" }' servers
 example_exits 0 why-not trace.json --step 0 Renew n1

@@ -222,8 +222,7 @@ inline bool serves_every_protocol(const std::string& path) {
          path.starts_with("model/kit/");
 }
 
-// Rule 3: what serves every protocol does not name one, nor has its words, but in an example of a
-// command line.
+// Rule 3: what serves every protocol does not name one, nor has its words.
 inline Findings check_protocol_words(const SourceFile& file) {
   Findings found;
   if (!serves_every_protocol(file.path)) return found;
@@ -242,10 +241,11 @@ inline Findings check_protocol_words(const SourceFile& file) {
     found.push_back({file.path, 0, "the name of a protocol, in what serves every one"});
   }
   for (std::size_t at = 0; at < lines.size() && is_cpp(file.path); ++at) {
-    const bool is_example = lines[at].find("scrutineer ") != std::string::npos;
-    if (is_example) continue;
-    static const std::regex words("\\b(votes?|leaders?)\\b");
-    if (std::regex_search(lines[at], words)) {
+    // Also as a part of a name. (The search has candidates of its own: states that may be new.)
+    static const std::regex words("(^|[^a-z])(vote|leader)|Vote|Leader");
+    static const std::regex role("[Cc]andidate");
+    if (std::regex_search(lines[at], words) ||
+        (folder_of(file.path) == "traces" && std::regex_search(lines[at], role))) {
       found.push_back({file.path, at + 1, "a protocol's word, in what serves every one"});
     }
     if (!names_protocol(" " + lines[at])) continue;

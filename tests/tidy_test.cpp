@@ -94,8 +94,9 @@ TEST_CASE("tidy: no two headers define a type of the same name") {
 
 TEST_CASE("tidy: what serves every protocol names none, nor has its words") {
   expect_clean(check_protocol_words);
-  CHECK(check_protocol_words({"explorer/a.h", "int votes = 0;  // no vote\nint voter;\n"}).size() ==
-        1);
+  const std::string text = "int votes;\nint is_leader;\nOneVote a;\nint devoted;  // vote\n";
+  CHECK(check_protocol_words({"explorer/a.h", text + "int candidate;\n"}).size() == 3);
+  CHECK(check_protocol_words({"traces/a.h", text + "int candidate;\n"}).size() == 4);
 }
 
 TEST_CASE("tidy: only the command line prints or exits") { expect_clean(check_calls); }
@@ -261,7 +262,8 @@ TEST_CASE("tidy: the protocol rule finds a protocol's name where none belongs") 
     }
   }
   CHECK(found(check_protocol_words, "explorer/a.h", "// Raft\n/* raft */ draft, DRAFT\n") == "");
-  CHECK(found(check_protocol_words, "cli/a.cpp", "R\"(\n  scrutineer check raft\n)\"") == "");
+  CHECK(found(check_protocol_words, "cli/a.cpp", "R\"(\n  scrutineer check raft\n)\"") ==
+        "cli/a.cpp:2" + fault);
   CHECK(found(check_protocol_words, "explorer/raft.h", "") ==
         "explorer/raft.h: the name of a protocol, in what serves every one\n");
 }

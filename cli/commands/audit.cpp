@@ -40,8 +40,6 @@ namespace {
 constexpr const char* audit_examples = R"(
 Examples:
   scrutineer audit n1.log n2.log n3.log.gz
-  scrutineer audit examples/logs/paused-leader/*.log --from 04:27:39
-  scrutineer audit examples/logs/lost-disk/*.log --json -
   journalctl -u etcd -o cat | scrutineer audit -
 
 Exit status:

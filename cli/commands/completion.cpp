@@ -8,6 +8,7 @@
 
 #include "cli/options/command_tree.h"
 #include "cli/options/kinds.h"
+#include "cli/protocols.h"
 #include "traces/exit_status.h"
 
 namespace scrutineer::cli {
@@ -90,25 +91,26 @@ std::string bash_script(const std::vector<CommandText>& tree) {
     if (!command.name.empty()) cases += bash_command(command);
   }
   return fmt::format(
-      "# bash completion for scrutineer\n"
+      "# bash completion for {3}\n"
       "_scrutineer_words() {{ COMPREPLY+=($(compgen -W \"$1\" -- \"$current\")); }}\n"
       "_scrutineer_files() {{ COMPREPLY+=($(compgen -f -- \"$current\")); }}\n"
-      "_scrutineer() {{\n"
+      "_{3}() {{\n"
       "  local current=${{COMP_WORDS[COMP_CWORD]}} previous=${{COMP_WORDS[COMP_CWORD-1]}}\n"
       "  COMPREPLY=()\n"
       "  local key=\n"
       "  if [[ $current == = ]]; then key=$previous current=\n"
       "  elif [[ $previous == = ]]; then key=${{COMP_WORDS[COMP_CWORD-2]}}; fi\n"
       "  if [[ $key == --* ]]; then previous=$key\n"
-      "  elif [[ $key ]]; then\n    case $key in\n{}    esac\n    return\n  fi\n"
-      "  if ((COMP_CWORD == 1)); then\n    _scrutineer_words {}\n    return\n  fi\n"
-      "  case ${{COMP_WORDS[1]}} in\n{}  esac\n"
+      "  elif [[ $key ]]; then\n    case $key in\n{0}    esac\n    return\n  fi\n"
+      "  if ((COMP_CWORD == 1)); then\n    _scrutineer_words {1}\n    return\n  fi\n"
+      "  case ${{COMP_WORDS[1]}} in\n{2}  esac\n"
       "  if [[ ${{COMPREPLY[0]-}} == *= ]] && type compopt >/dev/null 2>&1; then\n"
       "    compopt -o nospace 2>/dev/null\n  fi\n"
       "  return 0\n}}\n"
-      "complete -o filenames -F _scrutineer scrutineer\n",
+      "complete -o filenames -F _{3} {3}\n",
       bash_settings(),
-      in_quotes(fmt::format("{} --help --version", fmt::join(names_of(tree), " "))), cases);
+      in_quotes(fmt::format("{} --help --version", fmt::join(names_of(tree), " "))), cases,
+      program_name());
 }
 
 // ---- zsh
@@ -148,23 +150,23 @@ std::string zsh_script(const std::vector<CommandText>& tree) {
     cases += zsh_command(command);
   }
   return fmt::format(
-      "#compdef scrutineer\n"
-      "_scrutineer() {{\n  local -a commands=(\n{}  )\n"
+      "#compdef {2}\n"
+      "_{2}() {{\n  local -a commands=(\n{0}  )\n"
       "  if ((CURRENT == 2)); then\n    _describe command commands\n    return\n  fi\n"
       "  local command=$words[2]\n  shift words\n  ((CURRENT--))\n"
-      "  case $command in\n{}  esac\n}}\n"
-      "if [[ $funcstack[1] == _scrutineer ]]; then _scrutineer \"$@\"\n"
-      "else compdef _scrutineer scrutineer; fi\n",
-      commands, cases);
+      "  case $command in\n{1}  esac\n}}\n"
+      "if [[ $funcstack[1] == _{2} ]]; then _{2} \"$@\"\n"
+      "else compdef _{2} {2}; fi\n",
+      commands, cases, program_name());
 }
 
 // ---- fish
 
 std::string fish_script(const std::vector<CommandText>& tree) {
-  std::string text = "# fish completion for scrutineer\ncomplete -c scrutineer -f\n";
+  std::string text = fmt::format("# fish completion for {0}\ncomplete -c {0} -f\n", program_name());
   for (const CommandText& command : tree) {
     if (command.name.empty()) continue;
-    text += fmt::format("complete -c scrutineer -n __fish_use_subcommand -a {} -d {}\n",
+    text += fmt::format("complete -c {} -n __fish_use_subcommand -a {} -d {}\n", program_name(),
                         command.name, in_quotes(command.sentence, "\\"));
     const std::string seen = in_quotes("__fish_seen_subcommand_from " + command.name);
     for (const OptionText& option : command.options) {
@@ -176,11 +178,11 @@ std::string fish_script(const std::vector<CommandText>& tree) {
       const std::string files = option.is_file ? " -F" : "";
       if (option.is_positional) {
         if (!words.empty() || option.is_file) {
-          text += fmt::format("complete -c scrutineer -n {}{}{}\n", seen, files, words);
+          text += fmt::format("complete -c {} -n {}{}{}\n", program_name(), seen, files, words);
         }
         continue;
       }
-      text += fmt::format("complete -c scrutineer -n {} -l {}{}{}{} -d {}\n", seen,
+      text += fmt::format("complete -c {} -n {} -l {}{}{}{} -d {}\n", program_name(), seen,
                           option.name.substr(2), option.takes_value ? " -r" : "", files, words,
                           in_quotes(option.sentence, "\\"));
     }

@@ -26,11 +26,8 @@ Type help for the commands; Tab completes, the arrows go back, Ctrl-C empties th
 Commands may come through a pipe; the end of input ends it.
 
 Examples:
-  scrutineer explore raft --servers 2
-  scrutineer check write-up-fix --trace fix.json --quiet
-  scrutineer explore fix.json
-  scrutineer explore --start fix.json --at 3 --set max_crashes=1
-  printf 'timeout n1\ntimeout n2\nproperties\nsave two.json\n' | scrutineer explore split-brain
+  scrutineer explore found.json
+  scrutineer explore --start found.json --at 1
 
 Exit status: 0 however it went; 64, 65 if it could not begin)";
 

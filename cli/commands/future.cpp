@@ -23,23 +23,13 @@ nothing fails any more: what is in flight is lost, then messages arrive, timers 
 restart and links heal.
 
 Examples:
-  scrutineer possible raft                          is there always a way to a leader?
-  scrutineer possible raft --set max_crashes=1 --set max_cuts=1 --max-term 3
-  scrutineer possible raft --set max_crashes=1 --no-repairs
-  scrutineer possible raft --within 10              and is the way there never longer?
-  scrutineer possible my-election.lua --reaches 'a.leads and a.up'
+  scrutineer possible --set max_crashes=1 --reaches 'a.up'
 
 Exit status: 0 always possible, 1 there is a trap, 2 incomplete; others: scrutineer help)";
 
 constexpr const char* settle_examples = R"(
 Examples:
-  scrutineer settle raft --set max_crashes=1
-  scrutineer settle raft --set cut=links --set max_cuts=2    two links fail for good
-  scrutineer settle raft --set cut=links --set max_cuts=2 --set pre_vote=true
-  scrutineer settle raft --set cut=links --set max_cuts=2 --again    is there ever one again?
-  scrutineer settle raft --fairness fast,timers,heartbeats   and without luck?
-  scrutineer settle raft --again --fairness delivery,timers  messages take any time: a duel
-  scrutineer settle raft --again --fairness delivery,quiet   what ends it
+  scrutineer settle --fairness delivery,timers
 
 Exit status: 0 elections come to an end, 1 they may go on for ever, or nothing happens any more,
 2 incomplete; others: scrutineer help)";

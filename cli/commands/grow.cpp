@@ -36,9 +36,7 @@ Runs the check with growing bounds, the cheapest next, until the time is spent. 
 foreseen from what was measured.
 
 Examples:
-  scrutineer grow raft                                servers and terms, for a minute
-  scrutineer grow raft --by servers,max_term,max_crashes --time-limit 10m
-  scrutineer grow raft --set max_entries=1 --plot growth.svg
+  scrutineer grow --time-limit 10m --plot growth.svg
 
 Exit status: 0 all that was searched holds, 1 something is violated, 2 no search came to its end;
 others: scrutineer help)";

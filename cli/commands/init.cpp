@@ -17,8 +17,7 @@ namespace {
 
 constexpr const char* init_examples = R"(
 Examples:
-  scrutineer init > my-election.lua            a page to begin with
-  scrutineer init raft > my-raft.lua           change what your code does otherwise
+  scrutineer init > my-election.lua
   scrutineer check my-election.lua)";
 
 class InitCommand final : public Command {

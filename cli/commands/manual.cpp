@@ -1,5 +1,6 @@
 #include "cli/commands/manual.h"
 
+#include <cctype>
 #include <ostream>
 #include <sstream>
 
@@ -7,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/options/command_tree.h"
+#include "cli/protocols.h"
 #include "model/version.h"
 #include "traces/exit_status.h"
 
@@ -73,13 +75,16 @@ std::unique_ptr<Command> make_manual_command() { return std::make_unique<ManualC
 
 std::string manual_page() {
   const std::vector<CommandText> tree = command_tree();
+  const std::string program = roff(program_name());
+  std::string title = program;
+  for (char& c : title) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   std::string text = fmt::format(
-      ".TH SCRUTINEER 1 \"\" \"scrutineer {}\" \"User Commands\"\n.SH NAME\n"
-      "scrutineer \\- check a leader election exhaustively\n.SH SYNOPSIS\n",
-      roff(std::string(version)));
+      ".TH {} 1 \"\" \"scrutineer {}\" \"User Commands\"\n.SH NAME\n"
+      "{} \\- check an election exhaustively\n.SH SYNOPSIS\n",
+      title, roff(std::string(version)), program);
   for (const CommandText& command : tree) {
     if (command.name.empty()) continue;
-    text += fmt::format(".B scrutineer {}\n[\\fIOPTION\\fR ...]", roff(command.name));
+    text += fmt::format(".B {} {}\n[\\fIOPTION\\fR ...]", program, roff(command.name));
     for (const OptionText& option : command.options) {
       if (option.is_positional) text += fmt::format(" \\fI{}\\fR", roff(option.name));
     }

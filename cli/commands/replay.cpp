@@ -15,10 +15,7 @@ namespace {
 
 constexpr const char* replay_examples = R"(
 Examples:
-  scrutineer check write-up-fix --trace fix.json --quiet
-  scrutineer replay fix.json
-  scrutineer check split-brain --json result.json
-  scrutineer replay result.json --property leader_elected
+  scrutineer replay found.json
 
 Exit status:
   0 it is a behaviour of the model, and its end decides the property

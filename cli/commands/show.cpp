@@ -19,12 +19,8 @@ namespace {
 
 constexpr const char* show_examples = R"(
 Examples:
-  scrutineer check write-up-fix --trace fix.json --quiet
-  scrutineer show fix.json --full
-  scrutineer show fix.json --server n1,n2 --from 3
-  scrutineer show fix.json --outlook
-  scrutineer show fix.json --format markdown
-  scrutineer show fix.json --format itf --output fix.itf.json
+  scrutineer show found.json --full
+  scrutineer show found.json --output found.html
   scrutineer list formats)";
 
 class ShowCommand : public Command {

@@ -30,11 +30,7 @@ namespace {
 
 constexpr const char* simulate_examples = R"(
 Examples:
-  scrutineer simulate raft --servers 7 --max-term 4 --walks 2000
-  scrutineer simulate write-up-fix --servers 5 --max-term 4 --seed 7
-  scrutineer simulate forget-vote --set servers=5 --seed 1 --trace found.json
-  scrutineer simulate --start found.json --at 4              each walk begins after its step 4
-  scrutineer replay found.json
+  scrutineer simulate --walks 2000 --seed 1 --trace found.json
 
 Exit status:
   1 violated; the trace is shortened, but not known to be a shortest one

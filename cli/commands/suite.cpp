@@ -27,9 +27,8 @@ namespace {
 
 constexpr const char* suite_examples = R"(
 Examples:
-  scrutineer suite examples/suites/raft.toml
   scrutineer suite gate.toml --deadline 10m --strict --junit junit.xml
-  scrutineer suite gate.toml --only 'split-brain/*' --html report
+  scrutineer suite gate.toml --html report
 
 Exit status:
   0 every expectation is met (or only bugs are found that the baseline knows)

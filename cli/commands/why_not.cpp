@@ -18,10 +18,7 @@ namespace {
 
 constexpr const char* why_not_examples = R"(
 Examples:
-  scrutineer check write-up-fix --trace fix.json --quiet
-  scrutineer why-not fix.json --step 2 'ReceiveVote(t1 n2>n1 granted)'
-  scrutineer why-not fix.json --step 4 timeout n1
-  scrutineer why-not fix.json --step 0 ReceiveRequestVote t1 'n1>n2'
+  scrutineer why-not found.json --step 0 ACTION    as a trace prints it
 
 Exit status: 0 answered, whatever the answer; 64 no such action or step; 65 no trace file)";
 

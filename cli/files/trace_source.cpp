@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
 #include "cli/errors.h"
@@ -99,7 +100,9 @@ SourcedTrace read_sourced_trace(const std::string& name, const std::string& prop
     const JsonPlace model = JsonPlace(document).member("model");
     const ProtocolServices* protocol =
         model.is_string() ? find_protocol(place_of_protocol(model.string(), name)) : nullptr;
-    if (protocol == nullptr) protocol = protocols().front();  // which says what is wrong
+    if (protocol == nullptr) {
+      model.reject(fmt::format("'{}', or a protocol file", fmt::join(protocol_names(), "', '")));
+    }
     protocol = &protocol->asking(properties_in(document));
     if (!property.empty()) require_known(*protocol, property);
     return {protocol, protocol->open(document, property)};

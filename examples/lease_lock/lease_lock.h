@@ -43,7 +43,7 @@ struct Client {
   static constexpr std::array<std::string_view, 2> roles = {"follower", "leader"};
   static constexpr std::array<std::string_view, 2> up_words = {"down", "up"};
   static constexpr auto fields() {
-    return std::tuple(kit::flag("leads", &Client::leads, roles),
+    return std::tuple(kit::flag("leads", &Client::leads, roles).called("role"),
                       kit::number("seen", &Client::seen, most).called("saw version"),
                       kit::number("elapsed", &Client::elapsed, most),
                       kit::number("missed", &Client::missed, most),

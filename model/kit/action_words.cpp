@@ -26,7 +26,8 @@ std::vector<std::string> tokens_of(std::string_view text) {
       end = k + 2;
     }
     const std::string token = lower(text.substr(k, end - k));
-    const bool is_blank = token == "," || std::isspace(static_cast<unsigned char>(token[0])) != 0;
+    const bool is_blank = token == "," || token == "(" || token == ")" ||
+                          std::isspace(static_cast<unsigned char>(token[0])) != 0;
     if (!is_blank) tokens.push_back(token == "->" ? ">" : token);
     k = end;
   }

@@ -18,7 +18,7 @@ class UnreadableAction : public std::runtime_error {
 [[nodiscard]] std::string lower(std::string_view text);
 
 /// What people type, taken apart: words of letters and digits, in small letters, and every other
-/// character but white space and commas alone; "->" is ">".
+/// character but white space, commas and parentheses alone; "->" is ">".
 [[nodiscard]] std::vector<std::string> tokens_of(std::string_view text);
 
 }  // namespace scrutineer::kit

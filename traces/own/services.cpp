@@ -102,7 +102,8 @@ kit::ActionConditions conditions_of(const Settings& settings, const std::string&
   const bool is_enabled = std::find(enabled.begin(), enabled.end(), action) != enabled.end();
   const std::string others =
       enabled.empty() ? "nothing is" : fmt::format("enabled are {}", fmt::join(enabled, ", "));
-  return {{kit::told("the model has it here", "the model has it not here; " + others, is_enabled)},
+  return {{kit::told("the model has this step here", "the model has no such step here; " + others,
+                     is_enabled)},
           {}};
 }
 

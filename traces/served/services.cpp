@@ -164,6 +164,7 @@ std::vector<std::string> Services::remark_subjects() const {
   }
   for (const PropertyText& text : properties_) subjects.emplace_back(text.name);
   const Settings usual = configured(variants_.front().settings);
+  if (usual.rules->types().empty()) subjects.emplace_back("max_cuts");
   const auto& actions = usual.machine->kinds().names;
   subjects.insert(subjects.end(), actions.begin(), actions.end());
   return subjects;

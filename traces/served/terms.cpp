@@ -46,7 +46,6 @@ Tokens groups_in(const Tokens& tokens) {
 // out. The groups of a partition have no order; what a message says has.
 Tokens essence_of(std::string_view words, const kit::ActionKinds& kinds) {
   Tokens tokens = kit::tokens_of(words);
-  std::erase_if(tokens, [](const std::string& token) { return token == "(" || token == ")"; });
   for (std::string& token : tokens) {
     const bool is_server =
         token.size() > 1 && token[0] == 'n' && token[1] >= '1' && token[1] <= '9';
@@ -240,9 +239,12 @@ Action action_of_words(std::string_view words, const Settings& settings) {
     throw kit::UnreadableAction(
         fmt::format("action '{}' is none of this configuration; accepted: as {}", words, example));
   }
-  throw kit::UnreadableAction(fmt::format("unknown action '{}'{}; accepted: {}", words,
-                                          did_you_mean(name, kinds.all_names()),
-                                          fmt::join(forms_of_actions(settings), ", ")));
+  const std::string fault =
+      is_named(kinds, name)
+          ? fmt::format("action '{}' never happens in this configuration", words)
+          : fmt::format("unknown action '{}'{}", words, did_you_mean(name, kinds.all_names()));
+  throw kit::UnreadableAction(
+      fmt::format("{}; accepted: {}", fault, fmt::join(forms_of_actions(settings), ", ")));
 }
 
 bool names_action(std::string_view words, const Settings& settings) {

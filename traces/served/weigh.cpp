@@ -107,6 +107,10 @@ void Services::weigh(ToldOutcome& outcome, const Question& question) const {
     if (has_to_say) one.verdict = PropertyVerdict::vacuous;
     add(one.name, fmt::format("{} says nothing here: {}", one.name, why), has_to_say);
   }
+  if (question.settings["max_cuts"] > 0 && settings.rules->types().empty()) {
+    add("max_cuts",
+        "failed links lose nothing: there are no messages, and a service is always reached");
+  }
   std::vector<std::size_t> unseen;
   for (std::size_t k = 0; k < outcome.actions.size(); ++k) {
     const auto& [name, count] = outcome.actions[k];
