@@ -114,7 +114,7 @@ class OpenedTrace {
 
   /// Told and explained.
   [[nodiscard]] virtual Story tell() const = 0;
-  /// By moment, see `explain/outlook.h`.
+  /// By moment, see `check/outlook.h`.
   [[nodiscard]] virtual std::vector<Outlook> outlook(std::uint64_t states_max) const = 0;
 
   /// The answer of `why_not.h` in the state after a step, for a person or as JSON. Throws

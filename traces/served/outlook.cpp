@@ -1,4 +1,4 @@
-// The outlook (`explain/outlook.h`) on traces of any protocol of the kit.
+// The outlook (`check/outlook.h`) on traces of any protocol of the kit.
 #include "traces/check/outlook.h"
 
 #include <memory>
