@@ -85,6 +85,14 @@ if(SCRUTINEER_SANITIZE)
   set(left_out --test-suite-exclude=unsanitized)
 endif()
 
+# ctest shows no output of a suite that passes. So skipped cases add a line to a list (skipping.h),
+# and ctest prints the list at its end.
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/CTestCustom.cmake @ONLY CONTENT [[
+set(ENV{SCRUTINEER_SKIPPED_LIST} "@CMAKE_CURRENT_BINARY_DIR@/skipped.txt")
+set(CTEST_CUSTOM_PRE_TEST "cp /dev/null \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
+set(CTEST_CUSTOM_POST_TEST "sort -u \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
+]])
+
 # A suite whose filter matches no case fails: doctest itself would call that a success.
 function(add_suite name label)
   add_test(NAME ${name} COMMAND scrutineer_tests ${ARGN} ${left_out})
@@ -97,6 +105,7 @@ foreach(folder model properties explorer traces cli docs)
 endforeach()
 add_suite(tidy quick --source-file=*tests/tidy_test.cpp)
 add_suite(oracle slow --source-file=*tests/oracle/* --source-file-exclude=*_slow_test.cpp)
+add_suite(released slow --source-file=*tests/released/* --source-file-exclude=*_slow_test.cpp)
 add_suite(counts slow --source-file=*_slow_test.cpp)
 set_tests_properties(oracle counts docs PROPERTIES COST 100)  # the longest begin first
 
@@ -117,6 +126,16 @@ add_test(NAME installed_package
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_package.sh
                  ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
 set_tests_properties(installed_package PROPERTIES LABELS slow TIMEOUT 600)
+# Each script there is a test with the same arguments.
+file(GLOB released_scripts CONFIGURE_DEPENDS released/*_test.sh)
+foreach(script ${released_scripts})
+  get_filename_component(name ${script} NAME_WE)
+  string(REGEX REPLACE "(.*)_test$" "released_\\1" name ${name})
+  add_test(NAME ${name}
+           COMMAND ${script} ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
+  set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 1800 SKIP_RETURN_CODE 77)
+  list(APPEND released_tests ${name})
+endforeach()
 add_test(NAME debian_package
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_package.sh ${PROJECT_BINARY_DIR}
                  ${CMAKE_CPACK_COMMAND})
@@ -140,5 +159,5 @@ if(SCRUTINEER_SANITIZE)
     endforeach()
   endif()
   # They need the same flags there.
-  set_tests_properties(installed_package debian_package PROPERTIES DISABLED ON)
+  set_tests_properties(installed_package debian_package ${released_tests} PROPERTIES DISABLED ON)
 endif()

@@ -10,12 +10,9 @@ if [ $# -ne 2 ]; then
 fi
 binary_dir=$1
 cpack=$2
-for tool in dpkg-deb dpkg-shlibdeps; do
-  if ! command -v "$tool" >/dev/null 2>&1; then
-    echo "skipped: no $tool here"
-    exit 77
-  fi
-done
+# shellcheck source=tests/skipping.sh
+. "$(dirname "$0")/skipping.sh"
+need_tools dpkg-deb dpkg-shlibdeps file
 
 scratch=
 trap 'rm -rf "$scratch"' EXIT
