@@ -238,7 +238,9 @@ TEST_CASE("honesty: the action of each step is the one that was taken (Staterigh
     if (check.exit_status != 1) continue;
     const served::TraceFile trace = read_trace_file(read_file(file));
     const kit::World* before = &trace.path.initial;
-    for (const auto& [action, after] : trace.path.steps) {
+    for (const auto& pair : trace.path.steps) {
+      const auto& action = pair.first;
+      const auto& after = pair.second;
       std::size_t found = 0;
       trace.settings.machine->for_each_step(
           *before, [&](const kit::Action& enabled, const kit::World& next) {

@@ -79,7 +79,9 @@ TEST_CASE("input: every file that a user names has to be a regular one that can 
       {"show " + at + "x.json", "x.json"},
       {"explore " + at + "x.json", "x.json"},
       {"why-not " + at + "x.json 1 Timeout n1", "x.json"}};
-  for (const auto& [words, name] : readers) {
+  for (const auto& pair : readers) {
+    const auto& words = pair.first;
+    const auto& name = pair.second;
     for (const Unfit& unfit : unfit_files) {
       CAPTURE(words);
       CAPTURE(unfit.what);

@@ -82,7 +82,9 @@ TEST_CASE("docs: the pictures are what the program draws") {
       {"write-up-fix.svg", {"check", "write-up-fix", "--format", "svg"}},
       {"incident-logs.svg",
        {"audit", logs + "n1.log", logs + "n2.log", logs + "n3.log", "--svg", "-"}}};
-  for (const auto& [name, words] : pictures) {
+  for (const auto& pair : pictures) {
+    const auto& name = pair.first;
+    const auto& words = pair.second;
     const ProgramResult result = run_inside(words);
     CHECK(result.exit_status == 1);
     CHECK_MESSAGE(result.out == read_file(root + "/docs/" + name), name);

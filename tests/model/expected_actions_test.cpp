@@ -17,7 +17,8 @@ TEST_CASE(
         seed % 2 == 0 ? random_mitigated_settings(seed) : random_settings(seed);
     const raft::ReadableModel model(settings);
     CAPTURE(raft::differences_from_default(settings));
-    for (const auto& [action, state] : random_path(model, seed, 60).steps) {
+    for (const auto& pair : random_path(model, seed, 60).steps) {
+      const auto& action = pair.first;
       const bool is_after_repair =
           action.kind == raft::ActionKind::restart && settings.mitigations.max_repairs > 0;
       CHECK_MESSAGE((is_after_repair || raft::is_expected(raft::action_name(action), settings)),

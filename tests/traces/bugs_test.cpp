@@ -217,7 +217,7 @@ TEST_CASE("suite: a record that lies about a violation is refused by the judge")
     return fmt::format("scrutineer-result 1 {:016x}\n{}", text_hash(text), text);
   };
   CHECK_NOTHROW((void)read_outcome_record(forged("Timeout(n1)", "Timeout(n1)"), key, run));
-  for (const auto& [from, to] : std::vector<std::pair<std::string, std::string>>{
+  for (const auto& pair : std::vector<std::pair<std::string, std::string>>{
            {"\"Timeout(n1)\",\"Timeout(n2)\"", "\"Timeout(n1)\""},
            {"Timeout(n2)", "Timeout(n9)"},
            {"\"name\":\"election_safety\"", "\"name\":\"single_leader\""},
@@ -225,6 +225,8 @@ TEST_CASE("suite: a record that lies about a violation is refused by the judge")
            {"\"verdict\":1", "\"verdict\":7"},
            {"scrutineer 1", "scrutineer 2"},
            {"\"depth\":2", "\"depth\":\"2\""}}) {
+    const auto& from = pair.first;
+    const auto& to = pair.second;
     CAPTURE(to);
     CHECK_THROWS_AS((void)read_outcome_record(forged(from, to), key, run), NotARecord);
   }

@@ -202,7 +202,7 @@ TEST_CASE("all of Raft: the lengths of the specification's counterexamples, redu
         const ToldProperty& one = outcome.properties[0];
         const bool is_right = one.trace ? one.trace->length() == steps
                                         : steps == 0 && one.verdict == PropertyVerdict::holds;
-        CHECK_MESSAGE(is_right, row.settings, ": ", property, ", threads ", threads);
+        CHECK_MESSAGE(is_right, row.settings, ": ", one.name, ", threads ", options.search.threads);
       }
     }
   }

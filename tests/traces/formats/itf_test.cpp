@@ -253,7 +253,9 @@ TEST_CASE("itf: the checker sees each rule broken") {
       {R"("granted":false)", R"("granted":"no")"},
       {R"("index":1)", R"("index":2)"},
   };
-  for (const auto& [from, to] : breaks) {
+  for (const auto& pair : breaks) {
+    const auto& from = pair.first;
+    const auto& to = pair.second;
     CAPTURE(from);
     CAPTURE(to);
     std::string wrong = right;

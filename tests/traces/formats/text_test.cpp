@@ -67,7 +67,9 @@ TEST_CASE("text: the key explains the signs of its table, and no others") {
       std::string text = find_trace_format("text")->render(named_story(name), options);
       text = std::regex_replace(text, std::regex("\n +"), " ");  // the key has several lines
       const std::string key = text.substr(text.find("\n("), text.find("\n\nWhy"));
-      for (const auto& [sign, sample] : signs) {
+      for (const auto& pair : signs) {
+        const auto& sign = pair.first;
+        const auto& sample = pair.second;
         if (!std::regex_search(table.text, sign)) continue;
         CHECK_MESSAGE(has(key, sample), sample);
       }

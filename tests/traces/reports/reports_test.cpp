@@ -227,7 +227,9 @@ TEST_CASE("reports: pages of HTML are well-formed, link to each other and need n
   for (const auto& name : names) {
     if (name != "index.html") CHECK(has(index, "href=\"" + name + "\""));
   }
-  for (const auto& [name, text] : pages) {
+  for (const auto& pair : pages) {
+    const auto& name = pair.first;
+    const auto& text = pair.second;
     CAPTURE(name);
     if (is_story(name)) continue;  // see tests/traces/formats/html_test.cpp
     CHECK_FALSE(has(text, "http"));
