@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <fstream>
 #include <limits>
-#include <string>
-#include <thread>
+
+#include "explorer/machine.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -20,26 +20,6 @@ std::uint64_t physical_bytes() {
   const long page = sysconf(_SC_PAGESIZE);
   if (pages <= 0 || page <= 0) return unlimited;
   return static_cast<std::uint64_t>(pages) * static_cast<std::uint64_t>(page);
-}
-
-// The least limit of the control group and of those above it; a batch system sets one there. In
-// version 2, and in version 1. "max" does not parse.
-std::uint64_t control_group_bytes() {
-  std::uint64_t least = unlimited;
-  std::ifstream groups("/proc/self/cgroup");
-  for (std::string line; std::getline(groups, line);) {
-    const bool is_old = line.find(":memory:") != std::string::npos;
-    if (!is_old && !line.starts_with("0::")) continue;
-    const std::string group = line.substr(line.find(':', line.find(':') + 1) + 1) + "/";
-    for (std::size_t end = 0; end != std::string::npos; end = group.find('/', end + 1)) {
-      const std::string path =
-          is_old ? "/sys/fs/cgroup/memory" + group.substr(0, end) + "/memory.limit_in_bytes"
-                 : "/sys/fs/cgroup" + group.substr(0, end) + "/memory.max";
-      std::uint64_t bytes = 0;
-      if (std::ifstream(path) >> bytes && bytes > 0) least = std::min(least, bytes);
-    }
-  }
-  return least;
 }
 
 // What a limit on the address space leaves to a search; `unlimited` without such a limit.
@@ -66,8 +46,8 @@ std::uint64_t peak_memory_bytes() {
 }
 
 std::optional<std::uint64_t> default_memory_limit(unsigned threads, unsigned processes) {
-  if (threads == 0) threads = std::thread::hardware_concurrency();
-  const std::uint64_t shared = std::min(physical_bytes(), control_group_bytes());
+  if (threads == 0) threads = default_threads(processes);
+  const std::uint64_t shared = std::min(physical_bytes(), control_group_limits().memory_bytes);
   const std::uint64_t least =
       std::min(shared == unlimited ? shared : shared / processes, address_space_bytes(threads));
   if (least == unlimited) return std::nullopt;

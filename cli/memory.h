@@ -10,8 +10,8 @@ namespace scrutineer::cli {
 [[nodiscard]] std::uint64_t peak_memory_bytes();
 
 /// Nine tenths of the memory that this process may use (the machine's or the control group's), and
-/// under a limit on its address space less than what that leaves beside `threads` threads (0: one a
-/// processor); empty if unknown. A search that would go beyond it ends as incomplete, where it
+/// under a limit on its address space less than what that leaves beside `threads` threads (0: the
+/// default); empty if unknown. A search that would go beyond it ends as incomplete, where it
 /// would otherwise be killed without a word. Under a limit on the address space it also keeps the C
 /// library from reserving 64 MiB of it for each thread. Call it before threads are started.
 /// `processes`: how many share the machine and the control group.

@@ -5,7 +5,6 @@
 // is not instrumented (`Piece`). Exceptions are carried over by `run` for the same reason.
 #include "explorer/workers.h"
 
-#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <exception>
@@ -19,6 +18,8 @@
 #include <oneapi/tbb/parallel_for.h>
 #include <oneapi/tbb/partitioner.h>
 #include <oneapi/tbb/task_arena.h>
+
+#include "explorer/machine.h"
 
 namespace scrutineer {
 namespace {
@@ -118,8 +119,7 @@ class Workers::Arena {
   std::exception_ptr failure_;  // the first one; guarded by the mutex
 };
 
-Workers::Workers(unsigned threads)
-    : threads_(threads != 0 ? threads : std::max(1U, std::thread::hardware_concurrency())) {}
+Workers::Workers(unsigned threads) : threads_(threads != 0 ? threads : default_threads()) {}
 
 Workers::~Workers() = default;
 

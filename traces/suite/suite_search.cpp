@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "explorer/machine.h"
 #include "model/kit/rule_fault.h"
 #include "traces/check/planned.h"
 #include "traces/protocol_services.h"
@@ -21,8 +22,7 @@ class SuiteSearch {
   SuiteSearch(const Suite& suite, const SuiteOptions& options)
       : suite_(suite),
         options_(options),
-        threads_(options.threads != 0 ? options.threads
-                                      : std::max(1U, std::thread::hardware_concurrency())),
+        threads_(options.threads != 0 ? options.threads : default_threads()),
         results_(suite.runs.size()),
         states_(suite.runs.size(), State::waiting) {}
 
