@@ -29,6 +29,9 @@ class Command {
   /// Whether several ranks can carry it out together.
   [[nodiscard]] virtual bool is_for_ranks() const { return false; }
 
+  /// Whether it may take the whole machine, so that nobody wants it repeated on every rank.
+  [[nodiscard]] virtual bool is_search() const { return is_for_ranks(); }
+
   /// Carries it out after parsing, and returns the exit status. Throws as `run` in `run.h` tells.
   virtual int run(const Streams& streams) = 0;
 };

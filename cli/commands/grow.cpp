@@ -91,6 +91,8 @@ class GrowCommand final : public Command {
     return command;
   }
 
+  [[nodiscard]] bool is_search() const override { return true; }
+
   int run(const Streams& streams) override {
     subject_ = subject_of(target_, typed_settings("", "", settings_));
     choice_ = chosen_properties(properties_.names(), subject_);

@@ -80,6 +80,8 @@ class SimulateCommand : public Command {
     return command;
   }
 
+  [[nodiscard]] bool is_search() const override { return true; }
+
   int run(const Streams& streams) override {
     const TypedSettings settings = typed_settings(servers_, max_term_, settings_);
     if (start_.empty() && !at_.empty()) throw UsageError("--at goes with --start");

@@ -72,6 +72,8 @@ class SuiteCommand : public Command {
     return command;
   }
 
+  [[nodiscard]] bool is_search() const override { return true; }
+
   int run(const Streams& streams) override {
     SuiteOptions options = options_from_words();
     SuiteReport report;

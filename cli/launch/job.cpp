@@ -1,30 +1,37 @@
 #include "cli/launch/job.h"
 
-#include <sched.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <thread>
+#include <filesystem>
 
 #include <fmt/format.h>
 
+#include "cli/arguments.h"
 #include "cli/errors.h"
 #include "cli/memory.h"
+#include "explorer/machine.h"
 #include "traces/text/amounts.h"
 #include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {
 
-// Launchers bind a rank to some of the processors.
-unsigned processors_for_one_of(unsigned ranks) {
-  unsigned count = std::thread::hardware_concurrency() / ranks;
-  cpu_set_t allowed;
-  if (sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
-    count = std::min(count, static_cast<unsigned>(CPU_COUNT(&allowed)));
+// `srun -n 4 --pty bash` makes the shell task 0 of four, and whatever is typed there inherits that.
+// A launcher that is typed there passes SLURM_PTY_PORT on in turn. But then the task has no
+// terminal (srun), or the launcher sets a variable of its own (MPICH's mpiexec).
+bool is_typed_in_slurm_shell() {
+  if (std::getenv("SLURM_PTY_PORT") == nullptr || std::getenv("MPI_LOCALNRANKS") != nullptr) {
+    return false;
   }
-  return std::max(count, 1U);
+  const char* const task = std::getenv("SLURM_TASK_PID");
+  if (task == nullptr) return true;
+  if (task == std::to_string(getpid())) return false;  // srun has started this very program
+  std::error_code error;
+  const auto input = std::filesystem::read_symlink(fmt::format("/proc/{}/fd/0", task), error);
+  return error || input.string().starts_with("/dev/pts/");
 }
 
 // What went wrong on this rank, as a line.
@@ -51,10 +58,22 @@ std::optional<Launch> launch() {
        {std::array{"OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"},
         std::array{"PMI_RANK", "PMI_SIZE"}, std::array{"SLURM_PROCID", "SLURM_STEP_NUM_TASKS"}}) {
     if (std::getenv(rank) == nullptr || std::getenv(count) == nullptr) continue;
-    return Launch{std::strtoul(std::getenv(rank), nullptr, 10),
-                  std::strtoul(std::getenv(count), nullptr, 10)};
+    const std::size_t own = std::strtoul(std::getenv(rank), nullptr, 10);
+    const bool may_be_of_srun = !std::string_view(rank).starts_with("OMPI");
+    if (own == 0 && may_be_of_srun && is_typed_in_slurm_shell()) break;
+    return Launch{own, std::strtoul(std::getenv(count), nullptr, 10)};
   }
   return std::nullopt;
+}
+
+bool asks_for_search(const std::vector<std::string>& words) {
+  try {
+    const Arguments arguments = parse_arguments(words);
+    const auto* call = std::get_if<CommandCall>(&arguments);
+    return call ? call->command->is_search() : std::holds_alternative<CheckArguments>(arguments);
+  } catch (const std::runtime_error&) {
+    return false;  // the run will report the mistake
+  }
 }
 
 void require_one_rank(const Ranks& ranks, const std::string& what) {
@@ -76,7 +95,7 @@ void require_same_check(Ranks& ranks, const std::string& check) {
 void share_machine(SearchOptions& options) {
   Ranks& ranks = *options.ranks;
   if (options.threads == 0 && !ranks.is_alone())
-    options.threads = processors_for_one_of(ranks.count_here());
+    options.threads = default_threads(ranks.count_here());
   auto& max = options.limits.memory_bytes_max;
   if (max) return;
   // States are spread evenly, so the smallest rank decides.

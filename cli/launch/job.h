@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "explorer/options.h"
 #include "traces/outcome.h"
@@ -16,8 +17,12 @@ struct Launch {
   std::size_t rank = 0;
   std::size_t count = 1;
 };
-/// Nothing if no such program has started this one.
+/// Nothing if no such program has started this one, as in the shell of `srun --pty`.
 [[nodiscard]] std::optional<Launch> launch();
+
+/// Whether the command line asks for a search. Anything else, such as --version, may simply run in
+/// each process that cannot join a job.
+[[nodiscard]] bool asks_for_search(const std::vector<std::string>& words);
 
 /// Throws UsageError on several ranks; `what` is an option or a command that only one can do.
 void require_one_rank(const Ranks& ranks, const std::string& what);

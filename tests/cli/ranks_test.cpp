@@ -4,6 +4,7 @@
 #include "cli/run.h"
 #include "tests/cli/rank_runs.h"
 #include "tests/cli/running_program.h"
+#include "tests/skipping.h"
 #include "tests/thread_ranks.h"
 
 namespace scrutineer::test {
@@ -112,6 +113,55 @@ TEST_CASE("ranks: a build without MPI says what to install, once") {
       "SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=8 '" SCRUTINEER_PROGRAM "' check";
   CHECK(run_shell(by_srun).err == run_as(0).err);
 }
+
+// Runs the program below a shell, as task 0 of four.
+ProgramResult run_in_task(const std::string& variables, const std::string& words) {
+  return run_shell(fmt::format("export SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=4 {}; '{}' {}; exit $?",
+                               variables, SCRUTINEER_PROGRAM, words));
+}
+
+TEST_CASE("ranks: what is typed in the shell of srun --pty runs as one process") {
+  for (const std::string more : {"", "PMI_RANK=0 PMI_SIZE=4", "PMIX_RANK=0"}) {
+    for (const char* words : {"--version", "check raft", "simulate split-brain --quiet"}) {
+      const ProgramResult result = run_in_task("SLURM_PTY_PORT=4711 " + more, words);
+      CHECK_MESSAGE(result.exit_status == run_scrutineer(words).exit_status, more, result.err);
+    }
+  }
+  if (!has_tool("script")) return;
+  const std::string typed = fmt::format(
+      "SLURM_TASK_PID=$$ SLURM_PTY_PORT=4711 SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=4 \"{}\" check",
+      SCRUTINEER_PROGRAM);
+  CHECK(run_shell("script -qec '" + typed + "; exit $?' /dev/null </dev/null").exit_status == 0);
+}
+
+TEST_CASE("ranks: a launcher that is typed in the shell of srun --pty starts ranks") {
+  for (const std::string more : {"OMPI_COMM_WORLD_RANK=0 OMPI_COMM_WORLD_SIZE=2",
+                                 "PMI_RANK=0 PMI_SIZE=2 MPI_LOCALNRANKS=2"}) {
+    CHECK(has(run_in_task("SLURM_PTY_PORT=4711 " + more, "check").err, "each of the 2 ranks"));
+  }
+  // srun starts the program itself, or a script without a terminal that starts it.
+  for (const char* start : {"exec", "exec </dev/null;"}) {
+    const ProgramResult result =
+        run_shell(fmt::format("SLURM_PTY_PORT=4711 SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=4 "
+                              "sh -c 'export SLURM_TASK_PID=$$; {} \"{}\" check; exit $?'",
+                              start, SCRUTINEER_PROGRAM));
+    CHECK_MESSAGE(has(result.err, "each of the 4 ranks"), start);
+  }
+}
+
+TEST_CASE("ranks: a command that searches nothing works under any launcher's variables") {
+  for (const char* words : {"--version", "--help", "help check", "check --help", "list variants",
+                            "completion bash", "manual", "init"}) {
+    for (const char* variables : {"", "PMI_RANK=3 PMI_SIZE=4"}) {
+      const ProgramResult result = run_in_task(variables, words);
+      CHECK_MESSAGE(result.exit_status == 0, words, result.err);
+      CHECK(result.out == run_scrutineer(words).out);
+    }
+  }
+  for (const char* words : {"raft", "resume job", "grow raft", "simulate raft", "suite a.toml"}) {
+    CHECK_MESSAGE(has(run_in_task("", words).err, "each of the 4 ranks"), words);
+  }
+}
 #endif
 
 TEST_CASE("spill: a full disk ends the search as incomplete, with a checkpoint to go on from") {
@@ -119,10 +169,7 @@ TEST_CASE("spill: a full disk ends the search as incomplete, with a checkpoint t
   const ProgramResult full =
       run_shell(fmt::format("ulimit -f 4000 && '{}' check --no-reduction --checkpoint {}{}",
                             SCRUTINEER_PROGRAM, folder.path(), spill));
-  if (has(full.err, "in memory itself")) {
-    MESSAGE("skipped: the build is not on a disk");
-    return;
-  }
+  if (has(full.err, "in memory itself")) return report_skipped("the build is not on a disk");
   CHECK(full.exit_status == 2);
   CHECK(has(full.out, "INCOMPLETE: the disk is full; nothing is proved"));
   CHECK(has(full.err, "scrutineer: no room for levels, "));
@@ -136,7 +183,7 @@ TEST_CASE("spill: levels in the file leave their memory to the trace" *
           doctest::test_suite("unsanitized")) {
   const std::string line = "check write-up-fix --servers 4 --no-reduction --progress none";
   const ProgramResult spilled = run_line(line + spill + " --max-memory 45M");
-  if (has(spilled.err, "in memory itself")) return;
+  if (has(spilled.err, "in memory itself")) return report_skipped("the build is not on a disk");
   CHECK(has(spilled.out, "There are 43008 shortest counterexamples"));
 }
 
