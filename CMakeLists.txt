@@ -17,9 +17,13 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
 endif()
+# A project that fetches us compiles us once, and that is fastest in a few large parts.
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
+  set(CMAKE_UNITY_BUILD ON)
+endif()
 
 # ---- dependencies, all from the distribution
-find_package(Boost 1.74 REQUIRED)
+find_package(Boost 1.74 REQUIRED CONFIG)
 find_package(TBB REQUIRED)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json 3.9 REQUIRED)
@@ -37,6 +41,20 @@ find_path(LUA_INCLUDE_DIR lua.hpp PATH_SUFFIXES lua5.4 REQUIRED)
 find_library(LUA_LIBRARY NAMES liblua5.4.a lua5.4 REQUIRED)
 find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
 find_library(RE2_LIBRARY NAMES libre2.a re2 REQUIRED)
+# Since 2023 RE2 needs dozens of Abseil's libraries, and a static one does not name them itself.
+# One question takes pkg-config two seconds there, and pkg_check_modules would ask twenty.
+find_package(PkgConfig REQUIRED)
+execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --libs-only-l re2
+                OUTPUT_VARIABLE re2_flags ERROR_QUIET)
+string(REGEX MATCHALL "(absl_|icu)[a-z0-9_]+" re2_needs "${re2_flags}")
+list(REMOVE_DUPLICATES re2_needs)
+foreach(name ${re2_needs})
+  find_library(${name}_library NAMES lib${name}.a ${name} REQUIRED)
+  list(APPEND RE2_LIBRARY ${${name}_library})
+endforeach()
+if(re2_needs)
+  set(RE2_LIBRARY -Wl,--start-group ${RE2_LIBRARY} -Wl,--end-group)
+endif()
 find_path(ZLIB_INCLUDE_DIR zlib.h REQUIRED)
 find_library(ZLIB_LIBRARY NAMES libz.a z REQUIRED)
 find_path(ZSTD_INCLUDE_DIR zstd.h REQUIRED)
@@ -50,6 +68,10 @@ target_compile_options(scrutineer_warnings INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
   # For some processors it also sees a read past the end of Boost's small_vector.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-error=stringop-overread>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  # It suspects every reference that a function returns if an argument was a temporary.
+  target_compile_options(scrutineer_warnings INTERFACE -Wno-error=dangling-reference)
+endif()
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-march=native SCRUTINEER_HAS_MARCH_NATIVE)
 if(SCRUTINEER_NATIVE AND SCRUTINEER_HAS_MARCH_NATIVE)
@@ -123,11 +145,11 @@ set(each_case -O1)  # of a protocol, a trace or a log
 set(each_run -Og)   # what prints or parses
 
 # A part takes up to 2 GB to compile, and a machine may have more processors than room for that.
-if(CMAKE_UNITY_BUILD AND PROJECT_IS_TOP_LEVEL)
+if(CMAKE_UNITY_BUILD)
   cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
   math(EXPR at_once "1 + ${mebibytes} / 3000")
-  set_property(GLOBAL APPEND PROPERTY JOB_POOLS parts=${at_once})
-  set(CMAKE_JOB_POOL_COMPILE parts)
+  set_property(GLOBAL APPEND PROPERTY JOB_POOLS scrutineer_parts=${at_once})
+  set(CMAKE_JOB_POOL_COMPILE scrutineer_parts)
 endif()
 
 # Makes a part of those files in `unsorted` whose paths begin as one of the patterns.
@@ -177,6 +199,19 @@ target_compile_features(scrutineer_library PUBLIC cxx_std_20)
 target_include_directories(scrutineer_library PUBLIC
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
   $<INSTALL_INTERFACE:include> $<INSTALL_INTERFACE:include/scrutineer>)
+# The tests, and a project that has our sources by FetchContent or add_subdirectory, include the
+# same names. A link to the whole tree would make a loop, since the tree may hold the build.
+set(linked_headers ${PROJECT_BINARY_DIR}/include)
+if(IS_SYMLINK ${linked_headers}/scrutineer)
+  file(REMOVE ${linked_headers}/scrutineer)  # or the links below would replace the sources
+endif()
+file(MAKE_DIRECTORY ${linked_headers}/scrutineer)
+foreach(layer model properties explorer traces cli)
+  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${layer} ${linked_headers}/scrutineer/${layer} SYMBOLIC)
+endforeach()
+if(NOT PROJECT_IS_TOP_LEVEL)
+  target_include_directories(scrutineer_library INTERFACE $<BUILD_INTERFACE:${linked_headers}>)
+endif()
 target_compile_definitions(scrutineer_library PUBLIC SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_library
   PUBLIC Boost::headers TBB::tbb fmt::fmt
@@ -230,7 +265,7 @@ install(EXPORT scrutineer_targets NAMESPACE scrutineer:: DESTINATION ${package_d
         FILE scrutineer-targets.cmake)
 file(CONFIGURE OUTPUT scrutineer-config.cmake @ONLY CONTENT
 "include(CMakeFindDependencyMacro)
-find_dependency(Boost 1.74)
+find_dependency(Boost 1.74 CONFIG)
 find_dependency(TBB)
 find_dependency(fmt)
 if(@SCRUTINEER_MPI@)
@@ -279,7 +314,7 @@ if(PROJECT_IS_TOP_LEVEL)
   set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
   # What a model of one's own is built with.
   set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libboost-dev, libtbb-dev, libfmt-dev, liblua5.4-dev, \
-libre2-dev, libzstd-dev, zlib1g-dev")
+libedit-dev, libre2-dev, libzstd-dev, zlib1g-dev")
   include(CPack)
 endif()
 

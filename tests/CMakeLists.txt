@@ -43,9 +43,7 @@ target_link_libraries(scrutineer_engine_tests PRIVATE scrutineer_engine_cases sc
 add_executable(scrutineer_tests source_tree.cpp run_inside.cpp chromium.cpp ${test_sources})
 group_by_folder(scrutineer_tests)
 # The examples include what is installed, as <scrutineer/...>.
-file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/include)
-file(CREATE_LINK ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/include/scrutineer SYMBOLIC)
-target_include_directories(scrutineer_tests PRIVATE ${PROJECT_BINARY_DIR}/include)
+target_include_directories(scrutineer_tests PRIVATE ${linked_headers})
 target_compile_definitions(scrutineer_tests PRIVATE
   SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
@@ -100,7 +98,7 @@ function(add_suite name label)
     LABELS ${label} TIMEOUT 2400 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
 endfunction()
 
-foreach(folder model properties explorer traces cli docs)
+foreach(folder model properties explorer traces cli docs setup)
   add_suite(${folder} quick --source-file=*tests/${folder}/* --source-file-exclude=*_slow_test.cpp)
 endforeach()
 add_suite(tidy quick --source-file=*tests/tidy_test.cpp)
@@ -126,6 +124,13 @@ add_test(NAME installed_package
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_package.sh
                  ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
 set_tests_properties(installed_package PROPERTIES LABELS slow TIMEOUT 600)
+# The example against our sources, which it fetches by git. Only the long run builds them again.
+set(fetched ${CMAKE_CURRENT_SOURCE_DIR}/fetched_package.sh
+            ${PROJECT_SOURCE_DIR} ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
+add_test(NAME fetched_package COMMAND ${fetched})
+set_tests_properties(fetched_package PROPERTIES LABELS slow TIMEOUT 600 SKIP_RETURN_CODE 77)
+add_test(NAME fetched_package_long CONFIGURATIONS long COMMAND ${fetched} --link)
+set_tests_properties(fetched_package_long PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77)
 # Each script there is a test with the same arguments.
 file(GLOB released_scripts CONFIGURE_DEPENDS released/*_test.sh)
 foreach(script ${released_scripts})

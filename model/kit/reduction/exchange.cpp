@@ -71,8 +71,8 @@ class Exchange {
       const bool is_of_links = tables_.bounds().cut == CutKind::links;
       const std::uint64_t code = is_of_links ? std::uint64_t{1} << c : c;
       const std::uint64_t other = cuts.encode(renamed(cuts.decode(code), renaming_.to));
-      renaming_.cut[c] =
-          static_cast<std::uint16_t>(is_of_links ? std::bit_width(other) - 1U : other);
+      const auto link = static_cast<std::uint64_t>(std::bit_width(other)) - 1;
+      renaming_.cut[c] = static_cast<std::uint16_t>(is_of_links ? link : other);
     }
     return true;
   }
