@@ -10,6 +10,8 @@
 #include <array>
 #include <stdexcept>
 
+#include "tests/skipping.h"
+
 namespace scrutineer::test {
 namespace {
 
@@ -39,6 +41,7 @@ std::optional<std::string> find_chromium() {
   for (const char* name : {"chromium", "chromium-browser", "google-chrome"}) {
     if (run_shell(std::string("command -v ") + name).exit_status == 0) return name;
   }
+  report_missing("Chromium");
   return std::nullopt;
 }
 
@@ -66,12 +69,15 @@ Chromium::Chromium(const std::string& program) {
   if (pipe2(commands.data(), O_CLOEXEC) != 0 || pipe2(answers.data(), O_CLOEXEC) != 0) {
     throw std::runtime_error("no pipe");
   }
-  // The sandbox needs rights that a container or root does not have; the pages are our own.
-  process_ = start(
-      {program, "--headless", "--no-sandbox", "--disable-gpu", "--hide-scrollbars",
-       "--disable-dev-shm-usage", "--no-first-run", "--disable-background-networking",
-       "--remote-debugging-pipe", "--window-size=1280,800", "--user-data-dir=" + profile_.path()},
-      commands[0], answers[1]);
+  std::vector<std::string> words = {program, "--headless", "--remote-debugging-pipe"};
+  words.insert(words.end(), {"--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
+                             "--window-size=1280,800", "--user-data-dir=" + profile_.path()});
+  // It opens local files only, and must not call its makers.
+  words.insert(words.end(), {"--no-first-run", "--disable-background-networking", "--disable-quic",
+                             "--disable-component-update", "--disable-sync",
+                             "--host-resolver-rules=MAP * ~NOTFOUND"});
+  if (geteuid() == 0) words.emplace_back("--no-sandbox");  // it does not start as root otherwise
+  process_ = start(std::move(words), commands[0], answers[1]);
   close(commands[0]);
   close(answers[1]);
   to_browser_ = commands[1];

@@ -12,7 +12,7 @@
 namespace scrutineer::test {
 
 /// The program to start: `chromium`, `chromium-browser` or `google-chrome`, the first that is
-/// installed; nothing if none is.
+/// installed. If none is, it reports that (skipping.h) and returns nothing.
 [[nodiscard]] std::optional<std::string> find_chromium();
 
 /// One browser with one window, of 1280 by 800 points. It speaks the DevTools protocol through two

@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "tests/run_program.h"
+#include "tests/skipping.h"
 
 namespace scrutineer::test {
 namespace {
@@ -19,11 +20,7 @@ ProgramResult compare(const std::string& words, const std::string& environment =
 }
 
 bool has_peers() {
-  const bool are_there =
-      run_shell("command -v rumur && command -v spin && command -v gcc && test -x /usr/bin/time")
-          .exit_status == 0;
-  if (!are_there) MESSAGE("rumur, spin, gcc or GNU time is missing; the peers are not compared");
-  return are_there;
+  return has_tool("rumur") && has_tool("spin") && has_tool("gcc") && has_tool("/usr/bin/time");
 }
 
 // An executable script of a temporary folder; returns its path.

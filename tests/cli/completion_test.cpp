@@ -4,15 +4,10 @@
 
 #include "cli/options/command_tree.h"
 #include "tests/cli/json_run.h"
+#include "tests/skipping.h"
 
 namespace scrutineer::test {
 namespace {
-
-bool has_program(const std::string& name) {
-  if (run_shell("command -v " + name).exit_status == 0) return true;
-  MESSAGE("skipped: no " << name << " here");
-  return false;
-}
 
 // What bash offers where the last of these words is being typed.
 std::vector<std::string> offered(const std::string& words) {
@@ -81,7 +76,7 @@ TEST_CASE("completion: every script has every command and every option") {
 
 TEST_CASE("completion: each shell takes its script") {
   for (const std::string shell : {"bash", "zsh", "fish"}) {
-    if (!has_program(shell)) continue;
+    if (!has_tool(shell)) continue;
     const TemporaryFolder folder;
     const std::string script = folder.write("script", run_line("completion " + shell).out);
     const auto result = run_shell(shell + " -n '" + script + "'");
@@ -92,7 +87,7 @@ TEST_CASE("completion: each shell takes its script") {
 TEST_CASE("manual: the page has every command and option, and man takes it without a warning") {
   const std::string page = run_line("manual").out;
   CHECK(page.starts_with(".TH SCRUTINEER 1 "));
-  if (!has_program("man")) return;
+  if (!has_tool("man")) return;
   const TemporaryFolder folder;
   const std::string file = folder.write("scrutineer.1", page);
   const auto result =

@@ -2,7 +2,6 @@
 #include <doctest/doctest.h>
 
 #include "tests/cli/json_run.h"
-#include "tests/sanitized.h"
 
 namespace scrutineer::test {
 
@@ -18,8 +17,8 @@ TEST_CASE("estimate: a search that comes to its end gives exact numbers, and no 
   CHECK(has(run_inside({"check", "raft", "--estimate"}).out, "states            161\n"));
 }
 
-TEST_CASE("estimate: a longer search is foreseen, with a range, and the limit that would end it") {
-  if (is_sanitized) return;  // too slow to see enough
+TEST_CASE("estimate: a longer search is foreseen, with a range, and the limit that would end it" *
+          doctest::test_suite("unsanitized")) {  // a sanitizer is too slow to see enough
   const auto result = run_inside({"check", "raft", "--servers", "5", "--max-term", "4",
                                   "--estimate", "--time-limit", "2s", "--json", "-"});
   CHECK(result.exit_status == 0);
@@ -35,8 +34,8 @@ TEST_CASE("estimate: a longer search is foreseen, with a range, and the limit th
   CHECK_FALSE(has(result.err, "holds"));
 }
 
-TEST_CASE("estimate: it says how many ranks would hold the search") {
-  if (is_sanitized) return;
+TEST_CASE("estimate: it says how many ranks would hold the search" *
+          doctest::test_suite("unsanitized")) {
   const auto result = run_line(
       "check --servers 5 --max-term 4 --estimate --time-limit 2s --max-memory 16M --json -");
   const auto json = parse_json(result.out);

@@ -7,6 +7,7 @@
 #include <regex>
 
 #include "tests/cli/json_run.h"
+#include "tests/skipping.h"
 
 namespace scrutineer::test {
 namespace {
@@ -92,7 +93,7 @@ TEST_CASE("cli: the whole graph as DOT has every state and every transition") {
   CHECK(count_lines(text, dot_edge) == 26);
   CHECK(count_lines(text, ".*style=bold.*") == 1);  // the initial state
   CHECK(lines_of(text).size() == 18 + 26 + 4);      // and nothing that is neither
-  if (run_shell("command -v dot").exit_status == 0) {
+  if (has_tool("dot")) {
     const ProgramResult drawn = run_shell("dot -Tsvg '" + file + "'");
     CHECK(drawn.exit_status == 0);
     CHECK(has(drawn.out, "</svg>"));

@@ -86,8 +86,8 @@ TEST_CASE("cli: --max-memory ends the search as incomplete, however small it is"
   CHECK(run_line("check " + crashes + " --quiet --max-memory 100M").exit_status == 0);
 }
 
-TEST_CASE("cli: the process stays near --max-memory, and uses it") {
-  if (is_sanitized) return;
+TEST_CASE("cli: the process stays near --max-memory, and uses it" *
+          doctest::test_suite("unsanitized")) {
   for (const std::uint64_t mib : {std::uint64_t{32}, std::uint64_t{100}}) {
     const ProgramResult result = run_scrutineer(big + " --quiet --json - --max-memory " +
                                                 std::to_string(mib) + "M --threads 2");
@@ -117,8 +117,8 @@ TEST_CASE("cli: --time-limit ends the search as incomplete in about that time") 
   CHECK(run_line("check " + crashes + " --quiet --time-limit 1h").exit_status == 0);
 }
 
-TEST_CASE("cli: an address space that is used up ends the search as incomplete") {
-  if (is_sanitized) return;
+TEST_CASE("cli: an address space that is used up ends the search as incomplete" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   for (const int kib : {60000, 200000, 500000}) {
@@ -138,8 +138,8 @@ TEST_CASE("cli: an address space that is used up ends the search as incomplete")
   }
 }
 
-TEST_CASE("cli: threads that cannot be started for want of memory do not crash the program") {
-  if (is_sanitized) return;
+TEST_CASE("cli: threads that cannot be started for want of memory do not crash the program" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   for (const std::string threads : {"2", "16", "64"}) {
@@ -156,8 +156,8 @@ TEST_CASE("cli: threads that cannot be started for want of memory do not crash t
   }
 }
 
-TEST_CASE("cli: memory that runs out while the graph is drawn does not cost the report") {
-  if (is_sanitized) return;
+TEST_CASE("cli: memory that runs out while the graph is drawn does not cost the report" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   const ProgramResult result = run_in_address_space(
@@ -199,8 +199,8 @@ TEST_CASE("cli: a violation wins over every limit") {
   CHECK(check_json("write-up-fix --no-reduction --max-states 50").at("verdict") == "incomplete");
 }
 
-TEST_CASE("cli: a violation wins over an address space that is used up") {
-  if (is_sanitized) return;
+TEST_CASE("cli: a violation wins over an address space that is used up" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   const ProgramResult result = run_in_address_space(

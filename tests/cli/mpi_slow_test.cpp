@@ -1,12 +1,13 @@
 // Jobs under the real mpirun, where MPI was found: results, signals, and ranks that die.
-#ifdef SCRUTINEER_MPI_FOLDER
 #include <doctest/doctest.h>
 
 #include <chrono>
 
 #include "tests/cli/rank_runs.h"
 #include "tests/docs/markdown.h"
+#include "tests/skipping.h"
 
+#ifdef SCRUTINEER_MPI_FOLDER
 namespace scrutineer::test {
 namespace {
 
@@ -156,4 +157,6 @@ TEST_CASE("mpi: the commands and scripts of the documents end as they say") {
 }
 
 }  // namespace scrutineer::test
+#else
+TEST_CASE("mpi: all cases under mpirun") { scrutineer::test::report_missing("MPI"); }
 #endif

@@ -8,6 +8,7 @@
 #include "cli/terminal/line_editor.h"
 #include "cli/terminal/progress_line.h"
 #include "tests/cli/json_run.h"
+#include "tests/skipping.h"
 #include "traces/formats/text/line.h"
 
 namespace scrutineer::test {
@@ -85,10 +86,7 @@ TEST_CASE("terminal: Tab goes as far as all that can be meant agree") {
 }
 
 TEST_CASE("terminal: explore completes, goes back in history, and Ctrl-C empties the line") {
-  if (run_shell("command -v script").exit_status != 0) {
-    MESSAGE("skipped: no script here");
-    return;
-  }
+  if (!has_tool("script")) return;
   // Ctrl-C before "state"; "hist" and Tab; the arrow up repeats it.
   const ProgramResult result = run_shell(
       "(sleep 2; printf 'nonsense\\003hist\\t\\n\\033[A\\nquit\\n'; sleep 1) | TERM=xterm script "

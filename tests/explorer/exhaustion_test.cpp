@@ -11,6 +11,7 @@
 #include "explorer/search.h"
 #include "tests/explorer/toy_models.h"
 #include "tests/run_program.h"
+#include "tests/skipping.h"
 
 namespace scrutineer {
 namespace {
@@ -82,15 +83,13 @@ TEST_CASE("exhaustion: without memory for the first state there is nothing, and 
 }
 
 TEST_CASE("level file: it leaves the room that a checkpoint on the same disk needs") {
-  const test::TemporaryFolder folder;
-  LevelFile file(folder.path());
-  if (!file.reserve(1)) {
-    MESSAGE("skipped: " << file.failure());
-    return;
-  }
+  // The temporary folder of many systems is in memory.
+  const std::string folder = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
+  LevelFile file(folder);
+  if (!file.reserve(1)) return test::report_skipped(file.failure());
   const HeldFolder elsewhere("/proc");
-  const HeldFolder beside(folder.path());
-  const std::uint64_t all = std::filesystem::space(folder.path()).capacity;
+  const HeldFolder beside(folder);
+  const std::uint64_t all = std::filesystem::space(folder).capacity;
   file.leave_room(elsewhere.descriptor(), all);
   CHECK(file.reserve(1) == 1);
   file.leave_room(beside.descriptor(), all);
@@ -99,10 +98,7 @@ TEST_CASE("level file: it leaves the room that a checkpoint on the same disk nee
 }
 
 TEST_CASE("level file: one in a file system that is memory itself is refused, with the reason") {
-  if (!std::filesystem::exists("/dev/shm")) {
-    MESSAGE("skipped: there is no /dev/shm here");
-    return;
-  }
+  if (!std::filesystem::exists("/dev/shm")) return test::report_skipped("there is no /dev/shm");
   LevelFile file("/dev/shm");
   CHECK_FALSE(file.reserve(1));
   CHECK(file.failure() == "its file system is in memory itself");

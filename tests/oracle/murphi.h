@@ -13,6 +13,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/run_program.h"
+#include "tests/skipping.h"
 
 namespace scrutineer::test {
 
@@ -66,10 +67,6 @@ inline MurphiCounts run_murphi(const std::string& model) {
   return counts;
 }
 
-inline bool has_rumur() {
-  const bool is_there = run_shell("command -v rumur && command -v cc").exit_status == 0;
-  if (!is_there) MESSAGE("rumur or cc is not installed; the live oracle is skipped");
-  return is_there;
-}
+inline bool has_rumur() { return has_tool("rumur") && has_tool("cc"); }
 
 }  // namespace scrutineer::test

@@ -16,14 +16,11 @@ constexpr int arrow_right = 39;
 constexpr int arrow_left = 37;
 constexpr int end_key = 35;
 
-// A browser with the page of a variant open in it; none, and a message, where none is installed.
+// A browser with the page of a variant open in it. Without a browser the case is skipped.
 struct OpenPage {
   explicit OpenPage(const std::string& variant) {
     const auto program = find_chromium();
-    if (!program) {
-      MESSAGE("Chromium is missing; the page is not opened. ./bootstrap test --all installs it");
-      return;
-    }
+    if (!program) return;
     const std::string page = find_trace_format("html")->render(named_story(variant), {});
     address = "file://" + folder.write("report.html", page);
     browser.emplace(*program);

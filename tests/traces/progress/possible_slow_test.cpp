@@ -7,15 +7,13 @@
 #include <fmt/format.h>
 
 #include "cli/protocols.h"
-#include "tests/sanitized.h"
 #include "tests/traces/progress/plain_graph.h"
 #include "traces/served/services.h"
 
 namespace scrutineer::test {
 
-TEST_CASE(
-    "possible (slow): no two halves refuse each other where the term is told, nor of 3 or 5") {
-  if (is_sanitized) return;
+TEST_CASE("possible (slow): no two halves refuse each other where the term is told, nor of 3 or 5" *
+          doctest::test_suite("unsanitized")) {
   const ProtocolServices& file =
       *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/openraft-1796.lua");
   for (const auto& [servers, tells_term] :
@@ -31,8 +29,8 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "possible (slow): in all of Raft two halves refuse each other where denials tell no term") {
-  if (is_sanitized) return;
+    "possible (slow): in all of Raft two halves refuse each other where denials tell no term" *
+    doctest::test_suite("unsanitized")) {
   StartPoint start{"the end of the story", {}};
   std::ifstream story(SCRUTINEER_SOURCE_DIR "/examples/two-halves.txt");
   for (std::string line; std::getline(story, line) && !line.starts_with("save");) {
