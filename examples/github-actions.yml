@@ -1,5 +1,6 @@
 # A gate for GitHub Actions. Copy it to .github/workflows/, your suite to election/gate.toml, and the
 # Debian package (cpack makes it, see docs/ci.md of Scrutineer) to a place that CI can reach.
+# Make the package on the system that the job runs on: it needs the libraries of that system.
 name: leader election
 
 on: [push, pull_request]
@@ -33,7 +34,7 @@ jobs:
           --junit junit.xml --sarif scrutineer.sarif --html report
 
       - if: always()
-        uses: github/codeql-action/upload-sarif@v3
+        uses: github/codeql-action/upload-sarif@v4
         with:
           sarif_file: scrutineer.sarif
           category: scrutineer

@@ -3,6 +3,8 @@
 #
 # FOLDER is for the checkpoint, on a file system that all machines share. Ten minutes before its
 # time is up the job writes one, and ends with status 2. Submit it again and it goes on.
+# Slurm sends that signal to the ranks. If you replace srun by MPICH's mpiexec, which dies of
+# SIGUSR2, ask for --signal=B:TERM@600.
 #SBATCH --nodes=4
 #SBATCH --ntasks-per-node=4
 #SBATCH --cpus-per-task=16

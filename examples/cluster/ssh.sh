@@ -4,6 +4,7 @@
 # The file HOSTS has a line for each machine, with its number of ranks: `host-a slots=2`. Each must
 # let you in by ssh without a password, and have the same program at the same place. FOLDER is for
 # the checkpoint, on a file system that all of them share. Run it again and it goes on.
+# SIGUSR2 stops it with a checkpoint. MPICH's mpiexec dies of that signal: send it SIGTERM.
 set -eu
 hosts=$1
 folder=${2%/}
