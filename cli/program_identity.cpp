@@ -64,7 +64,7 @@ std::string program_identity() {
 
 std::string identity_with(const ProtocolServices& protocol) {
   const std::string program = program_identity();
-  return protocol.edition().empty() || program.empty()
+  return protocol.edition().empty()
              ? program
              : fmt::format("{} with {} {}", program, protocol.reference(), protocol.edition());
 }

@@ -1,4 +1,4 @@
-// Which program this is: what it has written, only the same one may take up.
+// Which program this is: only the same one may take up its cached results.
 //
 // The version is the same for every build of a day's work. What tells builds apart is the build ID,
 // a hash of the program's content that the linker puts into it (`--build-id`): equal sources and

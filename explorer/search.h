@@ -136,7 +136,7 @@ class Search {
   }
 
   // Takes the search up where its checkpoint ends, if there is one: the states are inserted again,
-  // watched by no property. Returns how many states of the level were expanded.
+  // and the properties see them again. Returns how many states of the level were expanded.
   std::optional<std::uint64_t> resume() {
     if constexpr (can_be_saved<Model>) {
       if (!saved_.has_position()) return std::nullopt;
@@ -145,6 +145,8 @@ class Search {
       try {
         std::uint64_t done = 0;
         for (const std::uint64_t size : position.level_sizes) {
+          if (done > 0) take_findings();
+          watch_level();
           store_.begin_level();
           for (const std::uint64_t end = done + size; done < end;) {
             done = restore_round(done, end);
@@ -154,7 +156,6 @@ class Search {
       } catch (const std::bad_alloc&) {
         throw saved_.no_room(StopReason::memory_limit);
       }
-      watch_level();
       saved_.close(store_, found_);
       return position.level_expanded;
     }
@@ -303,13 +304,17 @@ class Search {
     for (auto& slab : slabs_) slab->watch = found_;
   }
 
-  // Takes what was found in the level, and decides whether the search stops for it.
-  void close_level() {
+  void take_findings() {
     for (std::size_t p = 0; p < properties_.size(); ++p) {
       if (result_.properties[p].finding || !found_.found(p)) continue;
       result_.properties[p].finding = found_.found(p);
       result_.properties[p].finding->length = static_cast<std::uint32_t>(level());
     }
+  }
+
+  // Takes what was found in the level, and decides whether the search stops for it.
+  void close_level() {
+    take_findings();
     if (options_.continue_after_violation || !may_go_on()) return;
     const auto reason = reason_to_stop(result_, properties_, static_cast<std::uint32_t>(level()));
     if (reason) result_.stop = *reason;

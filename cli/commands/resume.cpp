@@ -1,16 +1,18 @@
 #include "cli/commands/resume.h"
 
+#include <algorithm>
+#include <ostream>
+
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
 #include "cli/commands/check.h"
 #include "cli/errors.h"
-#include "cli/files/checkpoint_folder.h"
+#include "cli/files/stored_check.h"
 #include "cli/options/allowed_remarks.h"
 #include "cli/options/search.h"
-#include "cli/program_identity.h"
 #include "cli/protocols.h"
-#include "traces/json/saved_check.h"
+#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -19,23 +21,12 @@ constexpr const char* remarks = R"(
 What is searched stands in the folder and cannot be changed. Limits and --checkpoint-every are
 those of the check unless they are given; a limit of 'none' lifts one. Where results go is not
 kept: --json and the like have to be given again. A search that was complete ends again with the
-same result.)";
-
-// Another build of the same version may have other rules, or other bits for the same state.
-void require_own(const Checkpoint& checkpoint, const std::string& program) {
-  require_identity("resume");
-  if (program.starts_with(program_identity())) return;
-  throw ConfigurationError(fmt::format(
-      "{}/checkpoint.json was written by {}, this is {}; resume it with that program, or start "
-      "again with another folder",
-      checkpoint.folder(), program.empty() ? "another program" : program, program_identity()));
-}
+same result. If this program cannot use the stored states, it says so and searches again.)";
 
 SavedCheck check_of(const Checkpoint& checkpoint) {
-  require_own(checkpoint, saved_program_of(checkpoint.subject()));
   try {
     SavedCheck check = saved_check_of(checkpoint.subject(), find_protocol);
-    if (check.program == identity_with(*check.subject.protocol)) return check;
+    if (!has_changed_file(check)) return check;
     throw std::runtime_error(
         fmt::format("{} has changed since", check.subject.protocol->reference()));
   } catch (const std::exception& error) {
@@ -63,6 +54,9 @@ class ResumeCommand final : public Command {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
     SavedCheck check = check_of(checkpoint);
+    std::string obstacle = bring_up_to_date(check);
+    if (checkpoint.is_obsolete()) obstacle = "they have format 1";
+    checkpoint.set_subject(saved_check_json(check));
     arguments_.target = check.subject.variant;
     arguments_.limits = check.subject.limits;
     arguments_.others_max = check.subject.others_max;
@@ -80,8 +74,28 @@ class ResumeCommand final : public Command {
         shown_expressions(arguments_.view.shown, *check.subject.protocol, check.subject.settings);
     require_places(arguments_, check.subject, check.properties, streams);
     const SignalWatch signals(true);
-    return carry_out_check(arguments_, std::move(check.subject), check.properties, &checkpoint,
-                           signals, streams);
+    int status = 0;
+    const auto search = [&]() -> std::string {
+      try {
+        status = carry_out_check(arguments_, check.subject, check.properties, &checkpoint, signals,
+                                 streams);
+        return "";
+      } catch (const UnusableStates& reason) {  // perhaps on some ranks only
+        return reason.what();
+      }
+    };
+    if (obstacle.empty()) obstacle = std::ranges::max(streams.ranks->together(search));
+    if (obstacle.empty()) return status;
+    if (streams.ranks->is_first()) {
+      streams.err << fmt::format(
+                         "scrutineer: the states in {} cannot be used: {}; the stored check is "
+                         "searched again\n",
+                         printable(checkpoint.folder()), printable(obstacle))
+                  << std::flush;
+    }
+    checkpoint.begin_again();
+    return carry_out_check(arguments_, check.subject, check.properties, &checkpoint, signals,
+                           streams);
   }
 
  private:

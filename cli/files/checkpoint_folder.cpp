@@ -8,7 +8,7 @@
 #include "cli/errors.h"
 #include "cli/files/output.h"
 #include "cli/files/output_names.h"
-#include "cli/program_identity.h"
+#include "cli/files/stored_check.h"
 #include "cli/protocols.h"
 #include "traces/text/amounts.h"
 #include "traces/text/printable.h"
@@ -41,7 +41,9 @@ std::string resume_text(const std::string& folder) {
   const Checkpoint there = Checkpoint::open(folder);
   std::string difference;
   try {
-    difference = scrutineer::difference(saved_check_of(there.subject(), find_protocol), check);
+    const SavedCheck stored = saved_check_of(there.subject(), find_protocol);
+    difference = scrutineer::difference(stored, check);
+    if (difference.empty() && has_changed_file(stored)) difference = "the protocol file differs";
   } catch (const std::exception& error) {
     difference = fmt::format("this program understands nothing: {}", error.what());
   }
@@ -57,22 +59,14 @@ std::string resume_text(const std::string& folder) {
 
 }  // namespace
 
-void require_identity(std::string_view what) {
-  if (!program_identity().empty()) return;
-  throw ConfigurationError(
-      fmt::format("{} needs to know which program wrote a checkpoint, and this one has no build "
-                  "ID; accepted: a program linked with --build-id",
-                  what));
-}
-
-Checkpoint begin_checkpoint(const std::string& folder, const SavedCheck& check, Ranks& ranks) {
-  require_identity("--checkpoint");
+Checkpoint begin_checkpoint(const std::string& folder, SavedCheck check, Ranks& ranks) {
   if (ranks.is_first()) {
     const std::filesystem::path place = place_of(folder);
     std::error_code unknown;  // then it says itself what is wrong
     if (!std::filesystem::exists(place, unknown)) require_writable(place.string());
     if (is_checkpoint(folder)) refuse(folder, check);
   }
+  check.tables = tables_identity(check);
   return Checkpoint::begin(folder, saved_check_json(check), ranks);
 }
 

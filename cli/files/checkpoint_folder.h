@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 
 #include "explorer/checkpoint/checkpoint.h"
 #include "explorer/options.h"
@@ -11,13 +10,9 @@
 
 namespace scrutineer::cli {
 
-/// Throws ConfigurationError if this program cannot tell its own checkpoints from those of another
-/// build. `what` needs it.
-void require_identity(std::string_view what);
-
 /// Begins a checkpoint for the check. Throws ConfigurationError if the folder holds one already,
 /// saying of what, and CheckpointError for any other folder that is neither new nor empty.
-[[nodiscard]] Checkpoint begin_checkpoint(const std::string& folder, const SavedCheck& check,
+[[nodiscard]] Checkpoint begin_checkpoint(const std::string& folder, SavedCheck check,
                                           Ranks& ranks);
 
 /// What became of a check's checkpoints.

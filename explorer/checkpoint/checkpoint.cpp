@@ -23,36 +23,11 @@ constexpr std::uint64_t manifest_bytes_max = std::uint64_t{64} << 20U;
 std::string numbered(const char* name, std::size_t rank) {
   return rank == 0 ? name : fmt::format("{}.{}", name, rank);
 }
-std::string states_name(std::size_t file) { return numbered("states", file); }
+std::string states_name(bool is_second, std::size_t file) {
+  return numbered(is_second ? "states-b" : "states", file);
+}
 // Each rank has a lock: one may outlive the first rank of its job for a while.
 std::string lock_name(std::size_t rank) { return numbered("lock", rank); }
-
-// The bytes that count of a file of states.
-std::uint64_t counted_bytes(const CheckpointManifest& manifest, std::size_t file) {
-  std::uint64_t bytes = 0;
-  std::uint64_t begin = 0;
-  for (const auto& [end, ranks] : manifest.stretches) {
-    const std::uint64_t each = manifest.position->record_bytes;
-    const Placement placement(each, ranks);
-    if (file < ranks)
-      bytes += (placement.held_below(end, file) - placement.held_below(begin, file)) * each;
-    begin = end;
-  }
-  return bytes;
-}
-
-// The positions [from, to); the rank of a slab is that of its file.
-std::vector<SlabRange> written_slabs(const CheckpointManifest& manifest, std::uint64_t from,
-                                     std::uint64_t to) {
-  std::vector<SlabRange> all;
-  for (const auto& [end, ranks] : manifest.stretches) {
-    const auto some =
-        Placement(manifest.position->record_bytes, ranks).slabs(from, std::min(end, to));
-    all.insert(all.end(), some.begin(), some.end());
-    from = std::max(from, end);
-  }
-  return all;
-}
 
 std::string text_of(const std::system_error& error) { return error.code().message(); }
 
@@ -172,13 +147,6 @@ Checkpoint Checkpoint::open(const std::string& path, Ranks& ranks) {
   }
   Checkpoint checkpoint(held(path), ranks);
   checkpoint.read_manifest();
-  const CheckpointManifest& manifest = checkpoint.manifest_;
-  if (manifest.version != version) {
-    throw CheckpointError(
-        fmt::format("{} was written by version {}, this is {}; resume it with that version, or "
-                    "start again with another folder",
-                    checkpoint.manifest_path(), manifest.version, version));
-  }
   checkpoint.open_states();
   checkpoint.admit_others();
   return checkpoint;
@@ -195,6 +163,20 @@ void Checkpoint::open_states() {
       throw unreadable(file, error);
     }
   }
+}
+
+void Checkpoint::forget_states() {
+  states_.clear();
+  manifest_.position.reset();
+  manifest_.states_bytes = 0;
+  manifest_.states_checksums.clear();
+  manifest_.stretches.clear();
+}
+
+void Checkpoint::begin_again() {
+  if (position()) manifest_.has_second_name = !manifest_.has_second_name;
+  manifest_.is_complete = false;
+  forget_states();
 }
 
 void Checkpoint::read_manifest() {
@@ -216,18 +198,19 @@ void Checkpoint::read_manifest() {
 
 CheckpointError Checkpoint::damage(const std::string& reason, std::size_t file) const {
   return CheckpointError(fmt::format("{}/{} is damaged: {}; start again with another folder",
-                                     folder(), states_name(file), reason));
+                                     folder(), states_name(manifest_.has_second_name, file),
+                                     reason));
 }
 
 CheckpointError Checkpoint::unreadable(std::size_t file, const std::system_error& error) const {
-  return CheckpointError(
-      fmt::format("{}/{} cannot be read: {}", folder(), states_name(file), text_of(error)));
+  return CheckpointError(fmt::format("{}/{} cannot be read: {}", folder(),
+                                     states_name(manifest_.has_second_name, file), text_of(error)));
 }
 
 Checkpoint::StatesFile& Checkpoint::states(std::size_t file) {
   if (const auto open = states_.find(file); open != states_.end()) return open->second;
   // What is to be read is there; a file made here would only look like it.
-  const std::string name = states_name(file);
+  const std::string name = states_name(manifest_.has_second_name, file);
   if (counted_bytes(manifest_, file) > 0 && !folder_.has(name)) throw damage("it is missing", file);
   try {
     StatesFile opened{DurableFile(name, DurableFile::Mode::write, descriptor())};
@@ -243,27 +226,31 @@ std::vector<SlabRange> Checkpoint::slabs(std::uint64_t from, std::uint64_t to) c
   return all;
 }
 
-Bytes Checkpoint::read(const SlabRange& slab) {
-  const std::size_t number = written_slabs(manifest_, slab.from, slab.to).front().rank;
-  const std::size_t size = (slab.to - slab.from) * position()->record_bytes;
-  auto& [file, sum, read_bytes] = states(number);
-  Bytes records;
+Bytes Checkpoint::read_bytes(std::size_t file, std::uint64_t place, std::size_t size) {
+  Bytes bytes;
   try {
-    if (file.read(read_bytes, {records.extend(size), size}) != size)
-      throw damage("it ends early", number);
+    if (states(file).file.read(place, {bytes.extend(size), size}) == size) return bytes;
   } catch (const std::system_error& error) {
-    throw unreadable(number, error);
+    throw unreadable(file, error);
   }
-  read_bytes += size;
-  sum.add(records.view());
-  return records;
+  throw damage("it ends early", file);
 }
 
-void Checkpoint::require_intact() const {
-  for (const auto& [file, read] : states_) {
-    const bool is_whole = read.read_bytes == counted_bytes(manifest_, file);
-    if (is_whole && read.sum.value() == manifest_.states_checksums[file]) continue;
-    throw damage("its checksum does not fit", file);
+Bytes Checkpoint::read(const SlabRange& slab) {
+  const std::size_t file = written_slabs(manifest_, slab.from, slab.to).front().rank;
+  return read_bytes(file, counted_bytes(manifest_, file, slab.from),
+                    (slab.to - slab.from) * position()->record_bytes);
+}
+
+// A pass of its own: rules and properties must never see a damaged state.
+void Checkpoint::require_intact() {
+  constexpr std::uint64_t piece = std::uint64_t{1} << 20U;
+  for (auto& [file, one] : states_) {
+    const std::uint64_t size = counted_bytes(manifest_, file);
+    for (std::uint64_t place = 0; place < size; place += piece)
+      one.sum.add(read_bytes(file, place, std::min(piece, size - place)).view());
+    if (one.sum.value() != manifest_.states_checksums[file])
+      throw damage("its checksum does not fit", file);
   }
   (void)ranks_->gather("");  // nobody goes on while another rank may still find damage
 }
@@ -300,12 +287,14 @@ std::uint64_t Checkpoint::append(const std::function<void(const Sink&)>& records
 // Returns whether the new one is there. After a failure it may be, and not yet surely on the disk.
 // Either is whole, and `manifest_` is the one that is there.
 bool Checkpoint::replace_manifest(CheckpointManifest next) {
+  next.version = version;
   bool is_replaced = false;
   attempt([&] {
     if (!ranks_->is_first()) return;
     folder_.replace(manifest_name, manifest_text(next));
     is_replaced = true;
     folder_.sync();
+    for (std::size_t file = 0; folder_.remove(states_name(!next.has_second_name, file));) ++file;
   });
   if (!ranks_->any(is_replaced)) return false;
   manifest_ = std::move(next);
@@ -317,7 +306,8 @@ bool Checkpoint::replace_manifest(CheckpointManifest next) {
 bool Checkpoint::is_own() const {
   return lock_.is_named(lock_name(ranks_->rank()), descriptor()) &&
          std::all_of(states_.begin(), states_.end(), [&](const auto& one) {
-           return one.second.file.is_named(states_name(one.first), descriptor());
+           return one.second.file.is_named(states_name(manifest_.has_second_name, one.first),
+                                           descriptor());
          });
 }
 
@@ -344,12 +334,7 @@ bool Checkpoint::end_attempts() {
   is_lost_ = ranks_->any(!is_own() || (ranks_->is_first() && !folder_.has(manifest_name)));
   if (is_lost_) {
     failure_ = loss;
-    // Where some are left, the next one is written from the beginning.
-    states_.clear();
-    manifest_.position.reset();
-    manifest_.states_bytes = 0;
-    manifest_.states_checksums.clear();
-    manifest_.stretches.clear();
+    forget_states();  // where some are left, the next one is written from the beginning
   }
   if (failure_.empty()) return true;
   try {

@@ -17,10 +17,13 @@
 // The visited set is not written: it is made of the states again, at some millions a second, which
 // costs less than to write and read it, and takes no second format that could go wrong.
 //
-// What is refused rather than believed: a folder that holds something else, another version of the
-// program, another search, a file with a byte that is not as it was written (see `file_checksum.h`
-// for what that protects against), and a folder that another process works in (a lock of the
-// system, which ends with its process).
+// Any build can go on from the states if they mean the same to it. If they do not, the search
+// begins again. Its states then go to files of the other name (`states` or `states-b`), and the old
+// files are removed once the small file refers to the new ones.
+//
+// What is refused rather than believed: a folder that holds something else, a file with a byte that
+// is not as it was written (see `file_checksum.h` for what that protects against), and a folder
+// that another process works in (a lock of the system, which ends with its process).
 //
 // The folder is held open, not looked up again by its name. If it is moved, the search goes on
 // writing to it in its new place. If it or a file in it is deleted, nothing more is written, and
@@ -59,6 +62,12 @@ class CheckpointError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// The stored states are intact, but this search cannot go on from them; `what()` says why.
+class UnusableStates : public CheckpointError {
+ public:
+  using CheckpointError::CheckpointError;
+};
+
 /// Whether the folder holds a checkpoint, of whatever search and in whatever condition.
 [[nodiscard]] bool is_checkpoint(const std::string& folder);
 
@@ -83,17 +92,22 @@ class Checkpoint {
   /// Of the last checkpoint that was written or opened; none before the first, or if it is lost.
   [[nodiscard]] const std::optional<SearchPosition>& position() const { return manifest_.position; }
   [[nodiscard]] bool is_complete() const { return manifest_.is_complete; }
+  /// Whether it was opened in a format whose states cannot be read. It has no position then.
+  [[nodiscard]] bool is_obsolete() const { return manifest_.is_obsolete; }
   /// Whether the last write found its files deleted, or others in their place.
   [[nodiscard]] bool is_lost() const { return is_lost_; }
 
+  /// These two change the folder only with the next write. `begin_again` gives up the position.
+  void set_subject(std::string subject) { manifest_.subject = std::move(subject); }
+  void begin_again();
+
+  /// Call it before any `read`. Throws CheckpointError unless the states are as they were written.
+  void require_intact();
   /// The positions [from, to) of an opened checkpoint, each slab with the rank that is to read it.
   /// REQUIRES: they are there, by `position()`.
   [[nodiscard]] std::vector<SlabRange> slabs(std::uint64_t from, std::uint64_t to) const;
-  /// The records of this rank's next slab. REQUIRES: nothing was written yet. Throws
-  /// CheckpointError if they cannot be read.
+  /// The records of one of this rank's slabs. Throws CheckpointError if they cannot be read.
   [[nodiscard]] Bytes read(const SlabRange& slab);
-  /// After the last record. Throws CheckpointError unless all that was read is what was written.
-  void require_intact() const;
   /// A CheckpointError for states that cannot be what was written, for the reason given.
   [[nodiscard]] CheckpointError damage(const std::string& reason, std::size_t file = 0) const;
 
@@ -114,7 +128,6 @@ class Checkpoint {
   struct StatesFile {
     DurableFile file;
     FileChecksum sum = {};  // of the states read, or written
-    std::uint64_t read_bytes = 0;
   };
 
   Checkpoint(HeldFolder folder, Ranks& ranks);
@@ -127,6 +140,8 @@ class Checkpoint {
   void read_manifest();
   void open_states();
   [[nodiscard]] StatesFile& states(std::size_t file);
+  [[nodiscard]] Bytes read_bytes(std::size_t file, std::uint64_t place, std::size_t size);
+  void forget_states();
   [[nodiscard]] std::uint64_t append(const std::function<void(const Sink&)>& records,
                                      FileChecksum& sum);
   [[nodiscard]] bool replace_manifest(CheckpointManifest next);

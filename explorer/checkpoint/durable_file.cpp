@@ -199,6 +199,10 @@ void HeldFolder::replace(const std::string& name, const std::string& text) const
   }
 }
 
+bool HeldFolder::remove(const std::string& name) const {
+  return unlinkat(folder_, name.c_str(), 0) == 0;
+}
+
 void HeldFolder::sync() const {
   // EINVAL: a file system that does not have it.
   if (fsync(folder_) != 0 && errno != EINVAL) fail(errno);

@@ -84,6 +84,8 @@ class HeldFolder {
   /// Writes the text to `name`.tmp, forces it to the disk and renames it. After an error `name` is
   /// what it was. The name itself is on the disk only after `sync`.
   void replace(const std::string& name, const std::string& text) const;
+  /// Returns whether there was such a file and it is gone. Throws nothing.
+  [[nodiscard]] bool remove(const std::string& name) const;
   /// Returns when the names in it are on the disk.
   void sync() const;
 

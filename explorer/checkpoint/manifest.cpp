@@ -149,9 +149,9 @@ bool is_consistent(const CheckpointManifest& manifest) {
 
 CheckpointManifest manifest_from(const Json& json) {
   if (json.at("checkpoint") != what_it_is) throw ManifestError("is no checkpoint");
-  if (json.at("format") != format) {
+  if (json.at("format") != format && json.at("format") != 1) {
     throw ManifestError(
-        fmt::format("has format {}; accepted: {}", json.at("format").dump(), format));
+        fmt::format("has format {}; accepted: 1 or {}", json.at("format").dump(), format));
   }
   if (json.at("byte_order") != byte_order) {
     throw ManifestError(fmt::format("is of a machine with {} byte order; accepted: {}",
@@ -160,6 +160,9 @@ CheckpointManifest manifest_from(const Json& json) {
   CheckpointManifest manifest;
   json.at("version").get_to(manifest.version);
   manifest.subject = json.at("subject").dump();
+  manifest.is_obsolete = json.at("format") == 1;
+  manifest.has_second_name = json.value("has_second_name", manifest.is_obsolete);
+  if (manifest.is_obsolete) return manifest;
   json.at("is_complete").get_to(manifest.is_complete);
   json.at("states_bytes").get_to(manifest.states_bytes);
   for (const Json& checksum : json.at("states_checksums")) {
@@ -174,6 +177,33 @@ CheckpointManifest manifest_from(const Json& json) {
 
 }  // namespace
 
+std::uint64_t counted_bytes(const CheckpointManifest& manifest, std::size_t file,
+                            std::uint64_t limit) {
+  std::uint64_t bytes = 0;
+  std::uint64_t begin = 0;
+  for (const auto& [last, ranks] : manifest.stretches) {
+    const std::uint64_t end = std::min(last, limit);
+    const std::uint64_t each = manifest.position->record_bytes;
+    const Placement placement(each, ranks);
+    if (file < ranks)
+      bytes += (placement.held_below(end, file) - placement.held_below(begin, file)) * each;
+    begin = end;
+  }
+  return bytes;
+}
+
+std::vector<SlabRange> written_slabs(const CheckpointManifest& manifest, std::uint64_t from,
+                                     std::uint64_t to) {
+  std::vector<SlabRange> all;
+  for (const auto& [end, ranks] : manifest.stretches) {
+    const auto some =
+        Placement(manifest.position->record_bytes, ranks).slabs(from, std::min(end, to));
+    all.insert(all.end(), some.begin(), some.end());
+    from = std::max(from, end);
+  }
+  return all;
+}
+
 std::string manifest_text(const CheckpointManifest& manifest) {
   Json json = Json::object();
   json["checkpoint"] = what_it_is;
@@ -183,6 +213,7 @@ std::string manifest_text(const CheckpointManifest& manifest) {
   json["subject"] = Json::parse(manifest.subject, nullptr, false);
   if (json["subject"].is_discarded()) throw std::invalid_argument("the subject is no JSON");
   json["is_complete"] = manifest.is_complete;
+  if (manifest.has_second_name) json["has_second_name"] = true;
   json["states_bytes"] = manifest.states_bytes;
   json["states_checksums"] = Json::array();
   for (const std::uint64_t sum : manifest.states_checksums)

@@ -2,8 +2,6 @@
 
 #include <cstring>
 
-#include <fmt/format.h>
-
 #include "explorer/checkpoint/note.h"
 
 namespace scrutineer {
@@ -13,27 +11,23 @@ void complete(const SearchOptions& options) {
     tell_of_checkpoint(options, {}, true);
 }
 
-// All is read before any of it is believed.
 GraphCheckpoint::GraphCheckpoint(const SearchOptions& options) : options_(options) {
   Checkpoint* const folder = options.checkpoint;
   if (folder != nullptr && folder->position()) {
-    if (!folder->position()->graph_states) {
-      throw CheckpointError(fmt::format(
-          "{} is of another search; accepted: one of the same question", folder->folder()));
-    }
+    folder->require_intact();
+    if (!folder->position()->graph_states) throw UnusableStates("they are stored without steps");
     for (const SlabRange& slab : folder->slabs(0, folder->position()->states())) {
       const Bytes bytes = folder->read(slab);
       for (std::uint64_t k = 0; k < slab.to - slab.from; ++k) {
         std::memcpy(&unread_.emplace_back(), bytes.data() + k * sizeof(k), sizeof(k));
       }
     }
-    folder->require_intact();
   }
   last_attempt_ = Clock::now();
 }
 
 std::uint64_t GraphCheckpoint::next_word() {
-  if (unread_.empty()) throw options_.checkpoint->damage("it ends within a state");
+  if (unread_.empty()) throw UnusableStates("their steps are stored in another form");
   const std::uint64_t word = unread_.front();
   unread_.pop_front();
   return word;

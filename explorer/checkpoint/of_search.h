@@ -12,6 +12,10 @@
 // slabs and shards there were. So a search that goes on is the search that was never interrupted.
 // (Except where it ends at a limit on memory: how much a table takes depends on how it grew.)
 //
+// Another build may have written the states. So the first of them are found again and compared,
+// which shows other numbers of local states, another layout and other representatives. And all
+// properties of states are asked again, so a search may watch more of them than its checkpoint did.
+//
 // A step's action is of any type and is written as its place among the steps out of its state,
 // which is the same every time (R2). It costs nothing for each state, microseconds a round, and
 // nothing at all without a checkpoint.
@@ -29,6 +33,7 @@
 #include <fmt/format.h>
 
 #include "explorer/checkpoint/note.h"
+#include "explorer/graph/state_index.h"
 #include "explorer/options.h"
 #include "explorer/search/property_watch.h"
 #include "explorer/search/result.h"
@@ -113,17 +118,21 @@ class SearchCheckpoint {
 
   // ---- taking up; REQUIRES: has_position()
 
-  /// Sets what the result had. Throws CheckpointError if it is of another search, and for more
-  /// states than the limit on them.
+  /// Sets the counts and the violated step invariants that the result had. Throws UnusableStates,
+  /// and CheckpointError for damage and for more states than the limit on them.
   const SearchPosition& take_up(const Store& store, SearchResult<Model>& result) {
     const SearchPosition& position = *folder().position();
-    if (position.action_kinds != action_kinds() || position.properties != property_names() ||
+    folder().require_intact();
+    if (position.action_kinds != action_kinds() ||
         position.significant != words_of(store.significant()) ||
         position.record_bytes != store.record_bytes()) {
-      throw CheckpointError(fmt::format(
-          "{} is of another search; accepted: one of the same model, bounds and properties",
-          folder().folder()));
+      throw UnusableStates("this program lays them out differently");
     }
+    for (const auto& one : properties_) {
+      if (is_of_steps(one) && std::ranges::count(position.properties, one.name) == 0)
+        throw UnusableStates(fmt::format("their steps were not checked for {}", one.name));
+    }
+    require_same_beginning(store);
     const auto& states_max = options_.limits.states_max;
     if (states_max && position.states() > *states_max) {
       throw CheckpointError(fmt::format("{} has {} states, more than the limit of {}",
@@ -133,12 +142,11 @@ class SearchCheckpoint {
     result.actions = position.actions;
     for (const std::uint64_t count : position.actions) result.generated_before += count;
     result.seconds_before = seconds_before_ = position.seconds;
-    for (const SavedFinding& one : position.findings) {
-      result.properties[one.property].finding = finding_of(one);
-    }
+    for_each_step(position.findings,
+                  [&](std::size_t p, auto step) { result.properties[p].finding = step; });
     return position;
   }
-  /// Makes candidates of the states of one of `Checkpoint::slabs`; these in their order.
+  /// Makes candidates of the states of one of `Checkpoint::slabs`.
   void read(const Store& store, const SlabRange& slab, typename Store::Candidates& candidates) {
     const Bytes records = folder().read(slab);
     store.for_each({records.data(), slab.to - slab.from}, [&](const State& state) {
@@ -146,13 +154,11 @@ class SearchCheckpoint {
       store.push(candidates, state);
     });
   }
-  /// After the last of them: throws CheckpointError unless all were as they were written. `found`
-  /// gets the findings of the level that is being filled.
+  /// After the last of them. `found` gets the violating steps of the level that is being filled.
   void close(const Store& store, PropertyWatch<Model>& found) {
-    folder().require_intact();
     const SearchPosition& position = *folder().position();
     if (store.size() != position.states()) throw folder().damage("it has a state twice");
-    for (const SavedFinding& one : position.pending) found.offer(one.property, finding_of(one));
+    for_each_step(position.pending, [&](std::size_t p, auto step) { found.offer(p, step); });
   }
   [[nodiscard]] CheckpointError no_room(StopReason limit) const {
     return CheckpointError(
@@ -176,6 +182,40 @@ class SearchCheckpoint {
   [[nodiscard]] Checkpoint& folder() const { return *options_.checkpoint; }
   [[nodiscard]] std::uint64_t saved_states() const {
     return has_position() ? folder().position()->states() : 0;
+  }
+
+  void require_same_beginning(const Store& store) const {
+    const std::uint64_t count = std::min<std::uint64_t>(saved_states(), 16384);
+    StateIndex<State> first;
+    for (const State& state : model_.initial_states())
+      first.insert(representative_of(model_, state));
+    for (std::size_t k = 0; k < first.size() && first.size() < count; ++k) {
+      visit_successors(model_, State(first[k]), [&](const Action&, const State& next) {
+        first.insert(representative_of(model_, next));
+      });
+    }
+    for (SlabRange slab : folder().slabs(0, count)) {
+      if (slab.rank != options_.ranks->rank()) continue;
+      const Bytes records = folder().read(slab);
+      store.for_each({records.data(), slab.to - slab.from}, [&](const State& state) {
+        if (first.find(state) != slab.from++) throw UnusableStates("this program finds others");
+      });
+    }
+    (void)options_.ranks->gather("");  // nobody uses them while another rank may still object
+  }
+
+  [[nodiscard]] static bool is_of_steps(const Property<State>& property) {
+    return property.kind == PropertyKind::step_invariant;
+  }
+  // Calls take(p, finding) for each stored finding of a step invariant; p is its place today.
+  template <class Take>
+  void for_each_step(const std::vector<SavedFinding>& findings, const Take& take) const {
+    for (const SavedFinding& one : findings) {
+      const std::string& name = folder().position()->properties[one.property];
+      for (std::size_t p = 0; p < properties_.size(); ++p) {
+        if (properties_[p].name == name && is_of_steps(properties_[p])) take(p, finding_of(one));
+      }
+    }
   }
 
   [[nodiscard]] static std::vector<std::uint64_t> words_of(const State& state) {
@@ -234,16 +274,11 @@ class SearchCheckpoint {
   }
   [[nodiscard]] Finding<Model> finding_of(const SavedFinding& one) const {
     Finding<Model> finding{state_of(one.state), std::nullopt, one.length};
-    if (!one.action) return finding;
     std::uint64_t place = 0;
     visit_successors(model_, finding.state, [&](const Action& action, const State& next) {
-      if (place++ == *one.action && words_of(next) == one.next) finding.step.emplace(action, next);
+      if (place++ == one.action && words_of(next) == one.next) finding.step.emplace(action, next);
     });
-    if (!finding.step) {
-      throw CheckpointError(
-          fmt::format("{} has a step that the model does not have; start again with another folder",
-                      folder().folder()));
-    }
+    if (!finding.step) throw UnusableStates("one of their steps is not a step of this model");
     return finding;
   }
 

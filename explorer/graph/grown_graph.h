@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "explorer/checkpoint/checkpoint.h"
 #include "explorer/graph/state_index.h"
 #include "explorer/graph/step_graph.h"
 #include "explorer/verdict.h"
@@ -93,11 +94,19 @@ class GrownGraph : public FoundGraph {
 
   /// Calls expand(k, Expansion&), from any thread, for each state that is reached, and closes the
   /// graph. In between it asks limit(states, bytes) whether to end. Returns why it did not come to
-  /// its end; nothing if it did. Throws what `expand` throws.
+  /// its end; nothing if it did. Throws what `expand` throws, and UnusableStates if `expand`
+  /// contradicts what `read` took.
   template <class Expand, class Limit>
   std::optional<StopReason> follow(Workers& workers, const Expand& expand, const Limit& limit) {
     constexpr std::size_t at_once = 4096;
     constexpr std::size_t a_piece = 32;
+    // The first states of a checkpoint are all expanded again, and ever fewer of the later ones.
+    for (Node k = 0; k < graph_.size(); k += 1 + k / 512) {
+      Expansion again;
+      again.known_ = &states_;
+      expand(k, again);
+      if (!is_as_stored(k, again)) throw UnusableStates("this program finds other steps");
+    }
     while (graph_.size() < size()) {
       constexpr std::size_t state_bytes = 2 * sizeof(State) + 64;  // with what analyses need
       if (const auto stop = limit(size(), graph_.bytes() + size() * state_bytes)) return stop;
@@ -158,6 +167,13 @@ class GrownGraph : public FoundGraph {
   }
 
  private:
+  [[nodiscard]] bool is_as_stored(Node k, const Expansion& found) const {
+    StepGraph one;
+    one.add(found.steps_, found.ready);
+    return found.reached_.empty() && std::ranges::equal(one.steps(0), graph_.steps(k)) &&
+           std::ranges::equal(one.ready(0), graph_.ready(k)) && found.has_goal == has_goal_[k] &&
+           found.is_at_bound == is_at_bound_[k] && found.is_held_back == is_held_back_[k];
+  }
   Node number_of(const State& state, Node from, std::uint32_t depth) {
     const auto [number, is_new] = states_.insert(state);
     if (is_new) {

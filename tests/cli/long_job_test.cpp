@@ -6,7 +6,6 @@
 #include <set>
 
 #include "cli/files/checkpoint_folder.h"
-#include "cli/program_identity.h"
 #include "tests/cli/running_program.h"
 
 namespace scrutineer::test {
@@ -94,17 +93,40 @@ TEST_CASE("cli: results may not go into the folder of the checkpoint") {
   CHECK(read_file(job + "/checkpoint.json") == before);
 }
 
-TEST_CASE("cli: a checkpoint of another build is refused") {
+TEST_CASE("cli: another build goes on from a checkpoint, unless the model has other tables") {
   const TemporaryFolder folder;
   const std::string job = folder.path() + "/job";
   // The tests' own executable writes it, the program reads it: two builds of one version.
-  REQUIRE(run_inside({"check", "raft", "--quiet", "--max-states", "50", "--checkpoint", job})
+  REQUIRE(run_line("check raft --quiet --max-states 50 --checkpoint " + job).exit_status == 2);
+  const ProgramResult resumed = run_scrutineer("resume " + job + " --quiet --max-states 100");
+  CHECK(resumed.exit_status == 2);
+  CHECK(resumed.err.empty());
+  for (const char* states : {"states-b", "states"}) {
+    CheckpointManifest manifest = manifest_of(read_file(job + "/checkpoint.json"));
+    manifest.subject.insert(manifest.subject.find(R"("tables":")") + 10, "0");
+    std::ofstream(job + "/checkpoint.json", std::ios::binary) << manifest_text(manifest);
+    CHECK(run_scrutineer("resume " + job + " --quiet").err ==
+          "scrutineer: the states in " + job +
+              " cannot be used: the model has other tables; the stored check is searched again\n");
+    CHECK(names_in(job) == std::set<std::string>{"checkpoint.json", "lock", states});
+    CHECK(run_scrutineer("resume " + job + " --quiet").err.empty());
+  }
+  CHECK(result_of("resume " + job + " --max-states none") == result_of("check raft"));
+}
+
+TEST_CASE("cli: a stored check loses a reduction that is not sound for it, and begins again") {
+  const TemporaryFolder folder;
+  const std::string job = folder.path() + "/job";
+  const std::string target = "raft --max-term 1 --set mitigations.max_removals=1";
+  REQUIRE(run_line("check " + target + " --no-reduction --max-states 50 --checkpoint " + job)
               .exit_status == 2);
-  const ProgramResult refused = run_scrutineer("resume " + job);
-  CHECK(refused.exit_status == 65);
-  CHECK(has(refused.err, "was written by scrutineer "));
-  CHECK(has(refused.err, "resume it with that program, or start again with another folder"));
-  CHECK(run_inside({"resume", job, "--quiet", "--max-states", "none"}).exit_status == 0);
+  CheckpointManifest manifest = manifest_of(read_file(job + "/checkpoint.json"));
+  manifest.subject.insert(manifest.subject.find(R"("reductions":[)") + 14, R"("symmetry")");
+  std::ofstream(job + "/checkpoint.json", std::ios::binary) << manifest_text(manifest);
+  const ProgramResult resumed = run_line("resume " + job + " --max-states none --quiet --json -");
+  CHECK(has(resumed.err, "they rest on a reduction that this program does not use"));
+  CHECK(parse_json(resumed.out).at("distinct") ==
+        check_json(target + " --no-reduction").at("distinct"));
 }
 
 TEST_CASE("cli: a complete check says so, and can be had again in another form") {
@@ -187,9 +209,9 @@ TEST_CASE("cli: a folder that is not new is refused, with what to do") {
 
 TEST_CASE("cli: a checkpoint of a check that this program does not know is refused") {
   const TemporaryFolder folder;
-  const std::string own = R"({"program":")" + cli::program_identity() + R"(","model":)";
+  const std::string own = R"({"model":)";
   for (const auto& [subject, reason] : std::vector<std::pair<std::string, std::string>>{
-           {"{}", "/checkpoint.json was written by another program, this is scrutineer "},
+           {"{}", "/checkpoint.json is of no check that can be resumed: "},
            {own + "1}", "/checkpoint.json is of no check that can be resumed: model is 1;"},
            {own + R"("paxos"})", "model is \"paxos\"; accepted: a protocol"}}) {
     const std::string job = folder.path() + "/" + std::to_string(subject.size());
@@ -217,7 +239,6 @@ TEST_CASE("cli: two programs do not work in one folder") {
   }
   program.send(SIGTERM);
   CHECK(program.wait(is_sanitized ? 120 : 20).exit_status == 143);
-  // The same program, for these tests are another one.
   CHECK(run_scrutineer("resume " + job + " --quiet --time-limit 100ms").exit_status == 2);
 }
 
@@ -239,8 +260,8 @@ TEST_CASE("cli: options for long jobs are taken by their form") {
   CHECK_FALSE(fs::exists("x"));
 }
 
-TEST_CASE("cli: a full disk does not end a search, and the report tells of it") {
-  if (is_sanitized) return;
+TEST_CASE("cli: a full disk does not end a search, and the report tells of it" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string job = folder.path() + "/job";
   const std::string check =
@@ -295,8 +316,8 @@ TEST_CASE("cli: a folder that is deleted or moved meanwhile is told as such, not
   }
 }
 
-TEST_CASE("cli: a result that finds the disk full is had from the checkpoint") {
-  if (is_sanitized) return;
+TEST_CASE("cli: a result that finds the disk full is had from the checkpoint" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string job = folder.path() + "/job";
   const std::string json = folder.path() + "/result.json";

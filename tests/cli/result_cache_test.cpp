@@ -138,8 +138,9 @@ TEST_CASE("cache: whether a budget suffices does not depend on who asked first")
   }
 }
 
-TEST_CASE("cache: a program that cannot read its own file still knows what is its own") {
-  if (is_sanitized) return;  // a sanitizer has to read the program
+// A sanitizer has to read the program.
+TEST_CASE("cache: a program that cannot read its own file still knows what is its own" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   REQUIRE(chmod(folder.path().c_str(), 0777) == 0);
   const std::string one = copy_of_program(folder, "one", 'a');
@@ -151,14 +152,11 @@ TEST_CASE("cache: a program that cannot read its own file still knows what is it
   CHECK_FALSE(has(run_unread(other, suite).out, "from the cache"));
   const std::string job = folder.path() + "/job";
   REQUIRE(run_unread(one, "check raft --max-states 9 --checkpoint " + job).exit_status == 2);
-  const ProgramResult refused = run_unread(other, "resume " + job + " --max-states none");
-  CHECK(refused.exit_status == 65);
-  CHECK(has(refused.err, "/checkpoint.json was written by scrutineer "));
-  CHECK(run_unread(one, "resume " + job + " --max-states none").exit_status == 0);
+  CHECK(run_unread(other, "resume " + job + " --max-states none").exit_status == 0);
 }
 
-TEST_CASE("cache: a program without an identity has no cache and no checkpoints, and says so") {
-  if (is_sanitized) return;  // a sanitizer has to read the program
+TEST_CASE("cache: a program without an identity has no cache, and says so; it has checkpoints" *
+          doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   REQUIRE(chmod(folder.path().c_str(), 0777) == 0);
   const std::string program = copy_of_program(folder, "nobody", std::nullopt, false);
@@ -173,15 +171,10 @@ TEST_CASE("cache: a program without an identity has no cache and no checkpoints,
   CHECK_FALSE(fs::exists(folder.path() + "/cache"));
   CHECK(run_unread(program, "suite " + gate + " --no-cache").err.empty());
   const std::string job = folder.path() + "/job";
-  const ProgramResult begun = run_unread(program, "check raft --checkpoint " + job);
-  CHECK(begun.exit_status == 65);
-  CHECK(has(begun.err, "--checkpoint needs to know which program"));
-  CHECK_FALSE(fs::exists(job));
-  REQUIRE(run_scrutineer("check raft --max-states 9 --checkpoint " + job).exit_status == 2);
-  REQUIRE(run_shell("chmod -R a+rwX " + job).exit_status == 0);
-  const ProgramResult resumed = run_unread(program, "resume " + job);
-  CHECK(resumed.exit_status == 65);
-  CHECK(has(resumed.err, "resume needs to know which program"));
+  CHECK(run_unread(program, "check raft --max-states 9 --checkpoint " + job).exit_status == 2);
+  const ProgramResult resumed = run_unread(program, "resume " + job + " --max-states none");
+  CHECK(resumed.exit_status == 0);
+  CHECK(resumed.err.empty());
 }
 
 }  // namespace scrutineer::test

@@ -115,7 +115,7 @@ TEST_CASE("checkpoint: bytes behind those that count are overwritten, missing on
   CHECK_FALSE(fs::exists(states));
 }
 
-TEST_CASE("checkpoint: another search, another version and a lesser limit are refused") {
+TEST_CASE("checkpoint: another model and a lesser limit are refused, another version is not") {
   const PackedGraph model{600, 10, 3, true};
   const auto properties = properties_of(model, false);
   const TemporaryFolder folder;
@@ -124,10 +124,6 @@ TEST_CASE("checkpoint: another search, another version and a lesser limit are re
   const auto refused = [&](const PropertiesOf<PackedGraph>& others, const SearchOptions& options) {
     CHECK_THROWS_AS((void)told_after(place, model, others, options), CheckpointError);
   };
-  refused({}, small_rounds());
-  auto others = properties;
-  std::swap(others[0], others[1]);
-  refused(others, small_rounds());
   SearchOptions limited = small_rounds();
   limited.limits.states_max = 500;
   refused(properties, limited);
@@ -139,13 +135,35 @@ TEST_CASE("checkpoint: another search, another version and a lesser limit are re
     [[nodiscard]] State significant_bits() const { return {(std::uint64_t{1} << 40U) - 1, 0x70}; }
   };
   CHECK_THROWS_AS((void)told_after(place, Wider{{600, 10, 3, true}}, {}, small_rounds()),
-                  CheckpointError);
+                  UnusableStates);
+  CHECK_THROWS_AS((void)told_after(place, PackedGraph{600, 11, 3, true}, {}, small_rounds()),
+                  UnusableStates);
 
   CheckpointManifest manifest = manifest_of(test::read_file(place + "/checkpoint.json"));
   manifest.version = "0.0.7";
   std::ofstream(place + "/checkpoint.json", std::ios::binary) << manifest_text(manifest);
-  CHECK(refusal(place, model, properties, {}).find("was written by version 0.0.7, this is ") !=
-        std::string::npos);
+  CHECK(refusal(place, model, properties, told_by(model, properties, small_rounds())).empty());
+}
+
+TEST_CASE("checkpoint: a search may watch other properties of states than its checkpoint did") {
+  for (unsigned seed = 1; seed <= 4; ++seed) {
+    const PackedGraph model{600, seed, 3, true};
+    auto all = properties_of(model, true);
+    for (auto& one : all) one.stops_search = false;
+    const auto is_of_states = [](const auto& one) { return !one.holds_on_step; };
+    auto of_steps = all;
+    REQUIRE(std::erase_if(of_steps, is_of_states) > 0);
+    REQUIRE_FALSE(of_steps.empty());
+    std::reverse(all.begin(), all.end());
+    const auto whole = told_by(model, all, small_rounds());
+    const TemporaryFolder folder;
+    const std::size_t count = copy_checkpoints(folder.path(), model, of_steps, small_rounds());
+    for (std::size_t k = 1; k <= count; k += 3)
+      CHECK(refusal(folder.path() + "/" + std::to_string(k), model, all, whole).empty());
+    of_steps.front().name = "new";
+    CHECK(refusal(folder.path() + "/2", model, of_steps, whole) ==
+          "their steps were not checked for new");
+  }
 }
 
 TEST_CASE("checkpoint: a folder that holds something else, or is in use, is refused") {

@@ -34,7 +34,7 @@ Settings settings_of(const Json& json, const ProtocolServices& protocol) {
     }
   }
   for (const Setting& setting : settings.table()) {
-    if (!json.contains(setting.key)) {
+    if (!json.contains(setting.key) && !setting.is_optional) {
       throw std::runtime_error(fmt::format("{} is missing", setting.key));
     }
   }
@@ -93,6 +93,7 @@ std::string saved_check_json(const SavedCheck& check) {
   Json json = Json::object();
   json["model"] = subject.protocol->reference();
   json["program"] = check.program;
+  json["tables"] = check.tables;
   json["variant"] = subject.variant;
   json["description"] = subject.description;
   json["settings"] = texts_of(subject.settings);
@@ -128,24 +129,19 @@ SavedCheck saved_check_of(const std::string& text, const ProtocolFinder& find) {
   const ProtocolServices& protocol = check.subject.protocol->asking(asked);
   check.subject.protocol = &protocol;
   json.at("program").get_to(check.program);
+  check.tables = json.value("tables", "");
   json.at("variant").get_to(check.subject.variant);
   json.at("description").get_to(check.subject.description);
   check.subject.settings = settings_of(json.at("settings"), protocol);
   check.subject.reductions = plan_of(json, protocol);
-  json.at("another").get_to(check.subject.others_max);
-  json.at("allowed").get_to(check.subject.allowed);
+  check.subject.others_max = json.value("another", check.subject.others_max);
+  check.subject.allowed = json.value("allowed", check.subject.allowed);
   check.subject.limits = limits_of(json.at("limits"));
   check.properties = properties_of(json, protocol);
   json.at("continue").get_to(check.continue_after_violation);
   check.checkpoint_interval =
       std::chrono::milliseconds(json.at("checkpoint_milliseconds").get<std::int64_t>());
   return check;
-}
-
-std::string saved_program_of(const std::string& text) {
-  const Json json = Json::parse(text, nullptr, false);
-  if (!json.is_object() || !json.contains("program") || !json["program"].is_string()) return "";
-  return json["program"];
 }
 
 std::string difference(const SavedCheck& one, const SavedCheck& other) {
@@ -171,7 +167,6 @@ std::string difference(const SavedCheck& one, const SavedCheck& other) {
     text = differ("--continue", one.continue_after_violation ? "given" : "left out",
                   other.continue_after_violation ? "given" : "left out");
   }
-  if (text.empty()) text = differ("the program", one.program, other.program);
   return text;
 }
 

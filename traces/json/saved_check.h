@@ -13,11 +13,12 @@
 namespace scrutineer {
 
 struct SavedCheck {
-  std::string program;    // that wrote it; another one may mean something else by the same settings
+  std::string program;    // that wrote it, with the edition of a protocol file
   ReportSubject subject;  // its limits are those the user gave; without the peak of memory
   PropertyChoice properties;
   bool continue_after_violation = false;
   std::chrono::milliseconds checkpoint_interval{0};
+  std::string tables = {};  // see `cli/files/stored_check.h`; version 0.1.0 did not always store it
 };
 
 /// As one JSON object, for `Checkpoint::begin`.
@@ -30,11 +31,8 @@ using ProtocolFinder = std::function<const ProtocolServices*(std::string_view re
 /// does not understand.
 [[nodiscard]] SavedCheck saved_check_of(const std::string& json, const ProtocolFinder& find);
 
-/// The program that has written such an object; empty if it does not say.
-[[nodiscard]] std::string saved_program_of(const std::string& json);
-
 /// What makes the two different searches, "servers is 3, not 5" for the first; empty if nothing
-/// does. Names, limits and intervals do not.
+/// does. Names, limits, intervals and programs do not.
 [[nodiscard]] std::string difference(const SavedCheck& one, const SavedCheck& other);
 
 }  // namespace scrutineer
