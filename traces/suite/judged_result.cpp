@@ -44,6 +44,15 @@ std::string limit_reason(const SuiteRun& run, const RunResult& result, bool is_d
   return "";
 }
 
+bool is_in_baseline(const Bug& bug, const SuiteRun& run, const Baseline& baseline) {
+  if (baseline.has(bug.fingerprint)) return true;
+  if (find_setting(run.settings.table(), "mitigations.leases") == nullptr) return false;
+  return std::ranges::any_of(baseline.entries(), [&](const BaselineEntry& entry) {
+    return entry.run == run.name && entry.fingerprint.starts_with(bug.property + "-") &&
+           is_first_form_of(entry.slice, bug.property, bug.slice);
+  });
+}
+
 std::vector<Bug> bugs_of(const SuiteRun& run, const ToldOutcome& outcome,
                          const Baseline* baseline) {
   std::vector<Bug> bugs;
@@ -63,7 +72,7 @@ std::vector<Bug> bugs_of(const SuiteRun& run, const ToldOutcome& outcome,
     bug.fingerprint = fingerprint(one.name, bug.slice);
     if (is_expected_violation(run.expectation, one)) {
       bug.standing = BugStanding::expected;
-    } else if (baseline != nullptr && baseline->has(bug.fingerprint)) {
+    } else if (baseline != nullptr && is_in_baseline(bug, run, *baseline)) {
       bug.standing = BugStanding::known;
     }
     bugs.push_back(std::move(bug));
