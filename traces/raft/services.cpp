@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "model/kit/action_kinds.h"
 #include "model/raft/codec.h"
@@ -16,6 +17,7 @@
 #include "traces/raft/bounds_text.h"
 #include "traces/raft/check/remarks.h"
 #include "traces/raft/check/search.h"
+#include "traces/raft/first_format.h"
 #include "traces/raft/phrases.h"
 #include "traces/served/services.h"
 
@@ -141,6 +143,10 @@ class Services final : public served::Services {
       if (is_question) names.insert(names.begin(), text.name);
     }
     return names;
+  }
+  [[nodiscard]] std::unique_ptr<OpenedTrace> open(const nlohmann::json& document,
+                                                  std::string_view property) const override {
+    return served::Services::open(in_todays_form(document), property);
   }
   [[nodiscard]] const served::Phrases& phrases() const override { return raft::phrases(); }
   [[nodiscard]] std::string_view synonym_of(std::string_view name) const override {
