@@ -223,7 +223,7 @@ class SearchCheckpoint {
   }
   [[nodiscard]] static State state_of(const std::vector<std::uint64_t>& words) {
     State state{};
-    std::copy(words.begin(), words.end(), state.begin());
+    for (std::size_t k = 0; k < std::min(words.size(), state.size()); ++k) state[k] = words[k];
     return state;
   }
   [[nodiscard]] std::vector<std::string> action_kinds() const {
