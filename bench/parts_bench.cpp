@@ -59,7 +59,7 @@ void packed_successors(benchmark::State& state) {
   std::int64_t generated = 0;
   std::size_t k = 0;
   for (auto _ : state) {
-    model().for_each_successor(states()[k], [&](const auto&, const auto& next) {
+    model().for_each_successor(states()[k], [&](const auto&, auto next) {
       benchmark::DoNotOptimize(next);
       ++generated;
     });

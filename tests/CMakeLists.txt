@@ -49,6 +49,7 @@ target_compile_definitions(scrutineer_tests PRIVATE
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
   SCRUTINEER_EXHAUSTED_PROGRAM="$<TARGET_FILE:scrutineer_exhausted>"
   SCRUTINEER_HAS_MPI=$<BOOL:${SCRUTINEER_MPI}>
+  $<$<BOOL:${SCRUTINEER_SHUFFLE_NUMBERS}>:SCRUTINEER_SHUFFLED=1>
   SCRUTINEER_COMPILER="${CMAKE_CXX_COMPILER}"
   SCRUTINEER_ARTEFACTS="${CMAKE_CURRENT_BINARY_DIR}/artefacts")
 # The searches that tests run are in the library; what is compiled here is run once.
@@ -119,6 +120,11 @@ add_test(NAME kill_long CONFIGURATIONS long
 set_tests_properties(kill_long PROPERTIES
   LABELS long TIMEOUT 3600 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
 
+add_test(NAME released_long CONFIGURATIONS long
+         COMMAND scrutineer_tests --no-skip "--test-case=released (long)*")
+set_tests_properties(released_long PROPERTIES
+  LABELS long TIMEOUT 3600 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+
 # The program installed into a fresh folder, and a project outside of the tree built against it.
 add_test(NAME installed_package
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_package.sh
@@ -154,6 +160,7 @@ if(SCRUTINEER_SANITIZE)
     add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp ${judging_sources}
                    ${PROJECT_SOURCE_DIR}/cli/files/toml_fault.cpp
                    ${PROJECT_SOURCE_DIR}/traces/text/amounts.cpp
+                   ${PROJECT_SOURCE_DIR}/traces/text/decoding.cpp
                    ${PROJECT_BINARY_DIR}/format_texts.cpp)
     group_by_folder(scrutineer_log_fuzz)
     target_link_libraries(scrutineer_log_fuzz PRIVATE ${RE2_LIBRARY} ${ZLIB_LIBRARY}

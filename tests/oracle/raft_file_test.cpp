@@ -15,8 +15,8 @@
 namespace scrutineer::test {
 namespace {
 
-const ProtocolServices& file_called(const std::string& name) {
-  return *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/" + name);
+const ProtocolServices& file_called(std::string_view name) {
+  return *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/" + std::string(name));
 }
 
 // The setting of the file that has this key, or that of a guard without `guards.`: a file has rules

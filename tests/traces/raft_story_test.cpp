@@ -17,10 +17,10 @@ Story told(const Settings& settings, const Path<ReadableModel>& path) {
   return tell({"raft", "", settings, "election_safety"}, path, {});
 }
 
-const Transit& transit_named(const Story& story, const std::string& text) {
+const Transit& transit_named(const Story& story, std::string_view text) {
   const auto found = std::find_if(story.transits.begin(), story.transits.end(),
                                   [&](const Transit& transit) { return transit.text == text; });
-  REQUIRE_MESSAGE(found != story.transits.end(), text);
+  REQUIRE_MESSAGE(found != story.transits.end(), std::string(text));
   return *found;
 }
 
