@@ -22,7 +22,8 @@ LogVerdict verdict_of(const Audit& audit) {
   if (has(Standing::violated)) return LogVerdict::illegal;
   const bool is_safe = audit.judgements.front().standing == Standing::satisfied;
   const bool is_early = std::ranges::any_of(audit.history.wins, &Win::leads_early);
-  const bool is_legal = is_safe && !is_early && audit.run.unexplained.empty();
+  const bool is_legal =
+      is_safe && !is_early && audit.run.unexplained.empty() && audit.history.term_back.empty();
   return is_legal ? LogVerdict::legal : LogVerdict::unchecked;
 }
 
@@ -40,6 +41,12 @@ Audit audit_logs(Logs logs, const ModelRules& rules) {
   audit.cluster = find_cluster(audit.logs);
   compare_clocks(audit.cluster);
   find_new_servers(audit.logs, audit.cluster);
+  const std::vector<Place> restore = common_fresh_start(audit.cluster);
+  if (!restore.empty() && audit.cluster.confusion.empty()) {
+    audit.cluster.confusion =
+        "all servers began anew together in an earlier term, as after a restore from a snapshot (" +
+        audit.text_of(restore) + "); audit the lines before and after that separately";
+  }
   drop_unsaved_steps(audit.logs, audit.cluster);
   audit.order = common_order(audit.cluster);
   audit.history = tell_history(audit.logs, audit.cluster, audit.order);

@@ -78,7 +78,12 @@ TEST_CASE("audit: lines of a log that are in another file too count once") {
         const nlohmann::json found = audit_json_of(logs);
         CAPTURE(run.name);
         CAPTURE(part);
-        CHECK(found["verdict"] == usual["verdict"]);
+        // C-Raft lists no members, so a part without facts may be the log of another server.
+        const bool is_open = run.name.starts_with("craft/") &&
+                             std::any_of(found["files"].begin(), found["files"].end(),
+                                         [](const auto& file) { return file["facts"] == 0; });
+        CHECK(found["verdict"] ==
+              (is_open ? nlohmann::json("cannot be checked") : usual["verdict"]));
         CHECK(found["wins"].size() == usual["wins"].size());
       }
     }

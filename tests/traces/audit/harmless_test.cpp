@@ -62,9 +62,8 @@ TEST_CASE("audit: what it calls harmless in a small run, Raft has" *
     }
   }
   MESSAGE(harmless << " harmless changes; " << refuted << " that no run has");
-  const bool has_all_runs = all_log_runs().size() > example_log_runs().size();
   CHECK(refuted > 5);
-  if (has_all_runs) CHECK(harmless > 10);
+  CHECK(harmless > 10);
 }
 
 }  // namespace scrutineer::test

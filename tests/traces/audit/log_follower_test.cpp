@@ -1,6 +1,7 @@
 // Logs that grow, are rotated, emptied or packed while they are followed.
 #include <fstream>
 
+#include "tests/saved_text.h"
 #include "tests/traces/audit/log_runs.h"
 #include "traces/audit/reading/follower.h"
 
@@ -67,6 +68,22 @@ TEST_CASE("audit: a followed log is read on from where it was, line by line") {
   CHECK(folder.read(true));
   CHECK(folder.leaders() == "a1 a2 a3 a4");
   CHECK(folder.reader().copy().facts.back().place.line == 5);
+}
+
+TEST_CASE("audit: a followed log may have any encoding, and grow by any number of bytes") {
+  const std::string text = leader_line("a", 1) + leader_line("a", 2) + leader_line("a", 3);
+  for (const SavedText& saved : ways_to_save(text)) {
+    FollowedFolder folder({"a.log"});
+    constexpr std::size_t step = 43;
+    for (std::size_t at = 0; at < saved.bytes.size(); at += step) {
+      folder.add("a.log", saved.bytes.substr(at, step));
+      folder.read();
+    }
+    CHECK_MESSAGE(folder.leaders().starts_with("a1 a2"), saved.way);
+    folder.read(true);
+    CHECK_MESSAGE(folder.leaders() == "a1 a2 a3", saved.way);
+    CHECK_MESSAGE(folder.reader().copy().files[0].lines == 3, saved.way);
+  }
 }
 
 TEST_CASE("audit: a followed log that is rotated goes on in the new file") {

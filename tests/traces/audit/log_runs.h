@@ -1,6 +1,8 @@
-// Real runs of clusters with what is right to say of each: those of `../shared/logs` beside this
-// repository if they are there, and the four of `examples/logs` always.
+// Real runs of clusters with what is right to say of each: the packed runs in `runs/`, and the
+// short ones in `examples/logs`.
 #pragma once
+
+#include <zstd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -25,35 +27,45 @@ struct LogRun {
   nlohmann::json expected;
 };
 
-inline std::vector<LogRun> log_runs_in(const std::filesystem::path& root) {
+inline const std::filesystem::path audit_tests_folder = SCRUTINEER_SOURCE_DIR "/tests/traces/audit";
+
+/// The files of a folder, unpacked and without their ending ".zst".
+inline LogTexts unpacked_files(const std::filesystem::path& folder) {
+  LogTexts texts;
+  for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+    const std::string bytes = read_file(entry.path().string());
+    const bool is_packed = entry.path().extension() == ".zst";
+    std::string& text = texts[(is_packed ? entry.path().stem() : entry.path().filename()).string()];
+    text = bytes;
+    if (!is_packed) continue;
+    text.resize(ZSTD_getFrameContentSize(bytes.data(), bytes.size()));
+    REQUIRE(ZSTD_decompress(text.data(), text.size(), bytes.data(), bytes.size()) == text.size());
+  }
+  return texts;
+}
+
+inline std::vector<LogRun> log_runs_in(const std::filesystem::path& root, std::size_t count) {
   std::vector<LogRun> runs;
-  if (!std::filesystem::exists(root)) return runs;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(root)) {
-    if (entry.path().filename() != "expected.json") continue;
+    if (!entry.path().filename().string().starts_with("expected.json")) continue;
     const std::filesystem::path folder = entry.path().parent_path();
-    LogRun run{folder.lexically_relative(root).string(), {}, {}};
-    run.expected = nlohmann::json::parse(read_file(entry.path().string()));
-    for (const auto& log : std::filesystem::directory_iterator(folder)) {
-      if (log.path().extension() != ".log") continue;
-      run.logs[log.path().filename().string()] = read_file(log.path().string());
-    }
+    LogRun run{folder.lexically_relative(root).string(), unpacked_files(folder), {}};
+    run.expected = nlohmann::json::parse(run.logs.extract("expected.json").mapped());
     runs.push_back(std::move(run));
   }
+  REQUIRE(runs.size() == count);
   std::sort(runs.begin(), runs.end(),
             [](const LogRun& a, const LogRun& b) { return a.name < b.name; });
   return runs;
 }
 
 inline std::vector<LogRun> example_log_runs() {
-  return log_runs_in(std::filesystem::path(SCRUTINEER_SOURCE_DIR) / "examples" / "logs");
+  return log_runs_in(std::filesystem::path(SCRUTINEER_SOURCE_DIR) / "examples" / "logs", 5);
 }
 
 inline std::vector<LogRun> all_log_runs() {
-  const std::filesystem::path root = SCRUTINEER_SOURCE_DIR;
   std::vector<LogRun> runs = example_log_runs();
-  for (LogRun& run : log_runs_in((root / ".." / "shared" / "logs").lexically_normal())) {
-    runs.push_back(std::move(run));
-  }
+  for (LogRun& run : log_runs_in(audit_tests_folder / "runs", 20)) runs.push_back(std::move(run));
   return runs;
 }
 

@@ -1,42 +1,9 @@
-// Lines as those have them who collect logs: in records, several in one, with colors.
+// Lines that lost something on their way: their own line, or the fractions of their times.
 #include "tests/traces/audit/log_runs.h"
 
 namespace scrutineer::test {
-namespace {
 
 using audit::LogVerdict;
-
-// The same runs, each line in a record.
-template <class Wrap>
-void check_runs(const Wrap& wrap) {
-  for (const LogRun& run : all_log_runs()) {
-    LogTexts logs;
-    for (const auto& [name, text] : run.logs) {
-      for (const std::string& line : log_lines_of(text)) logs[name] += wrap(line) + "\n";
-    }
-    const audit::Audit usual = audit_of(run.logs);
-    const audit::Audit found = audit_of(logs);
-    CHECK_MESSAGE(found.verdict == usual.verdict, run.name << ": " << audit::audit_answer(found));
-    CHECK(found.history.wins.size() == usual.history.wins.size());
-  }
-}
-
-}  // namespace
-
-TEST_CASE("audit: a line says the same in a record of those who collect logs") {
-  check_runs([](const std::string& line) {
-    return nlohmann::json{{"_id", "x1"}, {"_source", {{"message", line}, {"offset", 12}}}}.dump();
-  });
-  check_runs([](const std::string& line) {
-    return nlohmann::json{{"insertId", "x1"}, {"textPayload", line}}.dump();
-  });
-}
-
-TEST_CASE("audit: a color at the end of a line is no part of its last value") {
-  check_runs([](const std::string& line) {
-    return line.empty() || line.front() == '{' ? line : "\x1b[34m" + line + "\x1b[0m";
-  });
-}
 
 TEST_CASE("audit: an answer with several messages in one line is not read as one") {
   const LogRun run = example_log_runs().front();

@@ -58,14 +58,16 @@ LogTexts cluster_log(const TimedLines& first, const TimedLines& third = {}) {
 
 }  // namespace
 
-TEST_CASE("audit: a term that a server was killed with, before anybody heard of it, never was") {
+TEST_CASE("audit: a term that a server forgot before anybody heard of it cannot be checked") {
   const TimedLines killed = {{5, "a1 became candidate at term 3"},
                              {5, "a1 received MsgVoteResp from a1 at term 3"},
                              {8, "a1 became follower at term 2"},
                              {8, started("a1", 2, 4)}};
   const audit::Audit unheard = audit_of(cluster_log(killed));
-  CHECK(unheard.verdict == LogVerdict::legal);
-  CHECK(judgement_in(unheard, "explained").standing == Standing::satisfied);
+  CHECK(unheard.verdict == LogVerdict::unchecked);
+  CHECK(judgement_in(unheard, "term_monotonic").reason.starts_with("a1.log:7 is left out"));
+  CHECK(audit_json_of(cluster_log(killed))["files"][0]["left_out"][0]["lines"] ==
+        nlohmann::json({7, 8}));
   const TimedLines heard = {
       {5.1, "a3 [term: 2] received a MsgVote message with higher term from a1 [term: 3]"},
       {5.1, "a3 became follower at term 3"}};
@@ -333,7 +335,7 @@ TEST_CASE("audit: a vote for 0 in a trace of etcd is none") {
   const std::string line =
       R"({"tag":"trace","event":{"name":"InitState","nid":"2","state":{"term":5,"vote":"0",)"
       R"("commit":3},"log":4,"conf":[["1","2"],[]]}})";
-  CHECK(audit_of({{"n2.ndjson", line + "\n"}}).cluster.nodes.size() == 1);
+  CHECK(audit_of({{"n2.ndjson", line + "\n"}}).cluster.nodes.size() == 2);
 }
 
 }  // namespace scrutineer::test

@@ -5,6 +5,7 @@
 #include <map>
 #include <numeric>
 #include <tuple>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -24,6 +25,7 @@ class ClusterFinder {
       : logs_(logs), members_(logs.members()), main_(logs.files.size()) {}
 
   Cluster find() {
+    forget_sole_speaker();
     first_of_ = drop_copies(logs_);
     find_main_names();
     assign_lines();
@@ -37,9 +39,9 @@ class ClusterFinder {
       order_files(logs_, node);
       order_sorted_lines(logs_, node);
       distrust_chosen_lines(logs_, node);
-      order_parts(node.facts);
-      drop_repeats(node.facts);
-      put_starts_first(node);
+      order_parts(logs_, node.facts);
+      drop_repeats(logs_, node.facts);
+      put_starts_first(logs_, node);
     }
     const Time candidacy = shortest_candidacy(cluster_.nodes);
     for (ClusterNode& node : cluster_.nodes) tell_terms(node, candidacy);
@@ -50,6 +52,16 @@ class ClusterFinder {
   }
 
  private:
+  // Several servers can run on one host: a name that all files have tells none from another.
+  void forget_sole_speaker() {
+    if (logs_.speakers.size() != 1 || logs_.files.size() == 1) return;
+    const auto plain = [&](Name name) { return logs_.speakers.contains(name) ? 0 : name; };
+    for (Fact& fact : logs_.facts) fact.node = plain(fact.node);
+    for (const OwnName& own : std::exchange(logs_.own_names, {})) {
+      logs_.own_names.insert({own.file, plain(own.node), own.own});
+    }
+  }
+
   // The name that most lines of a file have; 0 where lines have none, or those of several nodes.
   void find_main_names() {
     std::vector<std::map<Name, std::size_t>> counts(logs_.files.size());
@@ -71,7 +83,8 @@ class ClusterFinder {
       for (const auto& [name, count] : counts[file]) {
         // A line or two of another node among many are a fault to be shown, not a second log.
         const bool is_other = std::find(main_.begin(), main_.end(), name) != main_.end();
-        if (!is_other && (count >= 3 || count * 4 >= total)) is_shared_[file] = true;
+        const bool is_many = count >= 3 || count * 4 >= total || logs_.speakers.contains(name);
+        if (!is_other && is_many) is_shared_[file] = true;
       }
     }
   }
@@ -88,7 +101,9 @@ class ClusterFinder {
     const std::string stem = stem_of(path);
     if (main_[file] != 0) {
       const std::string& id = logs_.names.text_of(main_[file]);
-      return node_named("id " + id, path == "-" ? id : stem);
+      const std::size_t node = node_named("id " + id, path == "-" ? id : stem);
+      cluster_.nodes[node].is_nameless = logs_.speakers.contains(main_[file]);
+      return node;
     }
     const std::size_t node =
         node_named("file " + std::filesystem::path(path).parent_path().string() + "/" + stem,
@@ -105,9 +120,9 @@ class ClusterFinder {
       const std::uint32_t file = fact.place.file;
       if (k == 0 || logs_.facts[k - 1].place.file != file) before = 0;
       if (is_shared_[file]) {
-        // A line without a name belongs to the node that spoke last.
+        // All servers learn the same members, so such a line can go to the node that spoke last.
         if (fact.node != 0) before = fact.node;
-        if (before == 0) continue;
+        if (before == 0 || (fact.node == 0 && fact.kind != FactKind::members)) continue;
         const std::string& id = logs_.names.text_of(before);
         owners_[k] = node_named("id " + id, id) + 1;
         set_known(before, owners_[k]);
@@ -193,7 +208,33 @@ class ClusterFinder {
     const auto last = static_cast<std::size_t>(node);
     const NamesInUse names = names_in_use();
     if (names.says_other(last) || names.is_called_otherwise(last)) return;
-    set_known(nameless.front(), last);
+    if (!is_peer_of(cluster_.nodes[last - 1], nameless.front())) set_known(nameless.front(), last);
+  }
+
+  // Whether the log of `node` speaks of `name` as of another server.
+  [[nodiscard]] bool is_peer_of(const ClusterNode& node, Name name) const {
+    return std::ranges::any_of(node.files, [&](std::uint32_t file) {
+      return !is_shared_[file] && logs_.peers.contains({file, name});
+    });
+  }
+
+  // Without a list of members, a log that never names its server would count twice: as a file, and
+  // as a server that others speak of. As with a list, it is then no member of its own.
+  void discount_nameless_logs() {
+    for (const Fact& fact : logs_.facts) {
+      if (fact.peer != 0 && fact.node == 0) logs_.peers.insert({fact.place.file, fact.peer});
+    }
+    std::vector<bool> is_named(cluster_.nodes.size() + 1);
+    for (const OwnName& own : logs_.own_names) is_named[known_[own.own]] = true;
+    for (const auto& [file, peer] : logs_.peers) is_named[known_[peer]] = true;
+    for (std::size_t k = 0; k < cluster_.nodes.size(); ++k) {
+      ClusterNode& node = cluster_.nodes[k];
+      if (!node.is_nameless || is_named[k + 1]) continue;
+      node.is_member = std::ranges::none_of(logs_.peers, [&](const auto& peer) {
+        return cluster_.nodes[known_[peer.second] - 1].files.empty() &&
+               !is_peer_of(node, peer.second);
+      });
+    }
   }
 
   [[nodiscard]] NamesInUse names_in_use() const {
@@ -236,7 +277,7 @@ class ClusterFinder {
     for (Fact& fact : logs_.facts) {
       if (fact.peer != 0 && known_[fact.peer] == 0) fact.peer = 0;
     }
-    if (logs_.member_lists.size() < 2) return;
+    if (logs_.member_lists.size() < 2) return discount_nameless_logs();
     for (std::size_t node = 0; node < cluster_.nodes.size(); ++node) {
       cluster_.nodes[node].is_member = is_listed[node + 1];
     }
@@ -253,6 +294,8 @@ class ClusterFinder {
       fact.peer = static_cast<Name>(known_[fact.peer]);
       if (owners_[k] == 0) {
         cluster_.strays.push_back(fact);
+        logs_.leave_out(fact, "its server is unknown, or not that of the other lines",
+                        fact.kind != FactKind::members);
         continue;
       }
       fact.node = static_cast<Name>(owners_[k]);
@@ -290,40 +333,16 @@ class ClusterFinder {
     }
   }
 
-  void put_starts_first(ClusterNode& node) const {
-    auto& facts = node.facts;
-    for (std::size_t k = 1; k < facts.size(); ++k) {
-      if (facts[k].kind != FactKind::start || !logs_.formats[facts[k].format].has_late_start) {
-        continue;
-      }
-      std::size_t first = k;
-      const auto skip_members = [&] {
-        constexpr Time start_max = 1'000'000;  // earlier ones are of the time before
-        while (first > 0 && facts[first - 1].kind == FactKind::members &&
-               facts[k].time - facts[first - 1].time <= start_max) {
-          --first;
-        }
-      };
-      skip_members();
-      const bool is_state = first > 0 && facts[first - 1].kind == FactKind::follower &&
-                            facts[first - 1].term == facts[k].term;
-      if (!is_state) continue;
-      --first;
-      skip_members();
-      const auto at = [&](std::size_t place) {
-        return facts.begin() + static_cast<std::ptrdiff_t>(place);
-      };
-      std::rotate(at(first), at(k), at(k + 1));
-    }
-  }
-
   // By the longest list of members, or else all that anybody mentions.
   void count_voters() {
     for (const auto& list : logs_.member_lists) {
       cluster_.voters = std::max(cluster_.voters, list.size());
     }
     cluster_.has_lists = cluster_.voters != 0;
-    if (!cluster_.has_lists) cluster_.voters = cluster_.nodes.size();
+    if (cluster_.has_lists) return;
+    cluster_.voters = static_cast<std::size_t>(
+        std::max(std::ranges::count(cluster_.nodes, true, &ClusterNode::is_member),
+                 std::ranges::count(cluster_.nodes, true, &ClusterNode::has_log)));
   }
 
   // Where no voter logs any vote for another server, voters do not log their votes, whatever the

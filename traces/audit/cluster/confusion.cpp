@@ -41,6 +41,12 @@ class Confusion {
       : logs_(logs), cluster_(cluster), who_(who), members_(logs.members()) {}
 
   std::string find() const {
+    if (logs_.groups.size() > 1) {
+      return fmt::format(
+          "these are lines of {} Raft groups, {} and {} among them; accepted: one at a time",
+          logs_.groups.size(), logs_.names.text_of(*logs_.groups.begin()),
+          logs_.names.text_of(*logs_.groups.rbegin()));
+    }
     std::string found = of_names();
     if (found.empty()) found = of_writers();
     if (!found.empty() || logs_.member_lists.size() < 2) return found;

@@ -387,6 +387,7 @@ std::string term_words(std::int64_t term) {
 History tell_history(const Logs& logs, const Cluster& cluster,
                      const std::vector<const Fact*>& order) {
   History history = HistoryWriter(logs, cluster).run(order);
+  find_one_sided_lines(order, history);
   history.overlaps = find_overlaps(cluster, history.wins);
   auto between = find_missing_lines(logs, cluster, order);
   history.missing_lines.insert(history.missing_lines.end(), between.begin(), between.end());

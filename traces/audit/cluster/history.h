@@ -98,6 +98,9 @@ struct Misfit {
 
 struct History {
   std::vector<Win> wins;  // in common order, as restarts
+  std::vector<Fact>
+      seen_leaders;  // a follower's first word of a leader that has no line of its win
+  std::vector<Fact> vain_pre_votes;  // per node, its first pre-vote that no candidacy follows
   std::vector<Overlap> overlaps;
   std::vector<Restart> restarts;
   std::vector<TermChange> term_jumps;  // by more than one; node by node, as the next one
@@ -121,6 +124,9 @@ struct History {
 /// Fills in who voted for the winners, and who must have though no line says so.
 void find_voters(const Logs& logs, const Cluster& cluster, const std::vector<const Fact*>& order,
                  History& history);
+
+/// Fills in `seen_leaders` and `vain_pre_votes`.
+void find_one_sided_lines(const std::vector<const Fact*>& order, History& history);
 
 /// Finds the overlaps of wins that the clocks allow to be sure of.
 [[nodiscard]] std::vector<Overlap> find_overlaps(const Cluster& cluster,

@@ -44,6 +44,10 @@ class LogJudge {
       begun_terms_.push_back(begun_term(node));
       for (const Fact& fact : node.facts) {
         if (fact.kind == FactKind::candidate) candidacies_.insert({fact.node, fact.term});
+        if (fact.kind == FactKind::vote_given && (fact.peer == 0 || fact.term == unknown)) {
+          vague_vote_ =
+              fmt::format("a vote lacks its term or its candidate ({})", place_text(fact.place));
+        }
         has_all_votes_ = has_all_votes_ && audit.logs.formats[fact.format].has_all_votes;
         has_all_terms_ = has_all_terms_ && audit.logs.formats[fact.format].has_all_terms;
       }
@@ -90,12 +94,20 @@ class LogJudge {
   }
 
   std::string absence() const {
-    return absent_.empty() ? "" : fmt::format("there is no log of {}", fmt::join(absent_, ", "));
+    const bool has_nameless = std::ranges::any_of(cluster_.nodes, [](const ClusterNode& node) {
+      return node.is_nameless && !node.is_member;
+    });
+    return fmt::format(
+        "there is no log of {}{}", fmt::join(absent_, ", "),
+        has_nameless ? " (name the files by the servers' IDs where their lines have none)" : "");
   }
 
   // What keeps every property from being satisfied, even for the servers that have logs; empty for
   // nothing.
   std::string doubt() const {
+    for (std::uint32_t k = 0; k < audit_.logs.files.size(); ++k) {
+      if (std::string unseen = unseen_in(audit_, k); !unseen.empty()) return unseen;
+    }
     const bool has_members = audit_.logs.member_lists.size() > 1;
     if (!has_members && cluster_.nodes.size() == 1) {
       return "this is the log of one server, and no line says who the others are";
@@ -103,10 +115,6 @@ class LogJudge {
     if (!audit_.run.gaps.empty()) {
       const Misfit& gap = audit_.run.gaps.front();
       return fmt::format("{} ({})", gap.text, audit_.text_of(gap.places));
-    }
-    for (const LogFile& file : audit_.logs.files) {
-      if (!file.damage.empty() && !file.copy_of)
-        return fmt::format("{}: {}", audit_.short_path(file), file.damage);
     }
     for (const Restart& restart : history_.restarts) {
       if (!restart.has_lost_store) continue;
@@ -147,6 +155,12 @@ class LogJudge {
     return "";
   }
 
+  std::string lack_of_wins() const {
+    if (!history_.wins.empty()) return "";
+    return history_.leaders.empty() ? "no line tells of a leader"
+                                    : "only followers tell of leaders";
+  }
+
   Judgement election_safety() const {
     Judgement judgement = judgement_on("election_safety", "a term has at most one leader");
     for (const auto& [term, leaders] : history_.leaders) {
@@ -164,7 +178,7 @@ class LogJudge {
       judgement.standing = Standing::violated;
       return judgement;
     }
-    std::string lack = history_.wins.empty() ? "no line tells of a leader" : "";
+    std::string lack = lack_of_wins();
     if (!history_.missing_lines.empty()) {  // that of another leader may be among them
       const Misfit& misfit = history_.missing_lines.front();
       lack = fmt::format("{} ({})", misfit.text, audit_.text_of(misfit.places));
@@ -201,7 +215,7 @@ class LogJudge {
       judgement.standing = Standing::violated;
       return judgement;
     }
-    settle(judgement, has_all_votes_ ? "" : "voters do not log their votes in this format",
+    settle(judgement, has_all_votes_ ? vague_vote_ : "voters do not log their votes in this format",
            fmt::format("{}, as their voters log them",
                        count_text(history_.votes.size(), "vote", "votes")));
     return judgement;
@@ -279,7 +293,7 @@ class LogJudge {
       if (judgement.places.size() >= places_max) break;
     }
     if (judgement.standing == Standing::violated) return judgement;
-    if (history_.wins.empty()) lack = "no line tells of a leader";
+    if (history_.wins.empty()) lack = lack_of_wins();
     settle(judgement, lack, "the votes that the winners counted");
     return judgement;
   }
@@ -354,6 +368,7 @@ class LogJudge {
   const Cluster& cluster_;
   const History& history_;
   std::vector<std::string> absent_;
+  std::string vague_vote_;
   std::vector<std::int64_t> begun_terms_;                // by node
   std::set<std::pair<Name, std::int64_t>> candidacies_;  // that a line tells of
   bool has_all_votes_ = true;

@@ -50,6 +50,9 @@ struct Audit {
   [[nodiscard]] std::string text_of(const std::vector<Place>& places) const;
 };
 
+/// Why a file may hide the line of a fault; usually empty. `number` is one of `Logs::files`.
+[[nodiscard]] std::string unseen_in(const Audit& audit, std::uint32_t number);
+
 /// The five properties, of an audit that has all else but them.
 [[nodiscard]] std::vector<Judgement> judgements_on(const Audit& audit);
 

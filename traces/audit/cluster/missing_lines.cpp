@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "traces/audit/cluster/history.h"
+#include "traces/audit/cluster/judgement.h"
 
 namespace scrutineer::audit {
 namespace {
@@ -156,6 +156,33 @@ std::vector<Misfit> find_missing_lines(const Logs& logs, const Cluster& cluster,
   std::vector<Misfit> misfits = CounterpartSearch(logs, cluster).run(order);
   if (misfits.empty()) CauseSearch(logs, cluster).run(order, misfits);
   return misfits;
+}
+
+std::string unseen_in(const Audit& audit, std::uint32_t number) {
+  const LogFile& file = audit.logs.files[number];
+  if (!file.damage.empty()) return audit.short_path(file) + ": " + file.damage;
+  for (const auto* const kinds : {&file.unread, &file.left_out}) {
+    for (const auto& [kind, lines] : *kinds) {
+      if (!audit.logs.can_matter(lines)) continue;
+      return fmt::format("{} is {} ({})", audit.text_of(Place{number, lines.line}),
+                         kinds == &file.unread ? "not understood" : "left out", kind);
+    }
+  }
+  if (file.facts > 0) return "";
+  const bool is_part = std::ranges::any_of(audit.cluster.nodes, [&](const ClusterNode& node) {
+    return std::ranges::count(node.files, number) > 0;
+  });
+  // The newest file of a rotation begins empty.
+  if (file.is_empty() && (!is_part || rotation_of(file.path) > 0)) {
+    return audit.short_path(file) + " is empty, so that lines of a server may be missing";
+  }
+  const bool names_itself = std::ranges::any_of(audit.logs.own_names, [&](const OwnName& own) {
+    const Name node = audit.cluster.numbers[own.own];
+    return own.file == number && node != 0 && audit.cluster.node(node).has_log;
+  });
+  if (is_part || names_itself || audit.cluster.has_lists) return "";
+  return audit.short_path(file) +
+         " has no line about elections, and may be the log of another server";
 }
 
 }  // namespace scrutineer::audit

@@ -1,6 +1,7 @@
 #include "traces/audit/cluster/new_servers.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace scrutineer::audit {
 namespace {
@@ -46,6 +47,28 @@ void find_new_servers(const Logs& logs, Cluster& cluster) {
       start.is_new_server = start.is_after_gap = true;
     }
   }
+}
+
+std::vector<Place> common_fresh_start(const Cluster& cluster) {
+  std::vector<Place> starts;
+  std::int64_t term = unknown;
+  Time last_before = no_time;
+  Time first_start = std::numeric_limits<Time>::max();
+  for (const ClusterNode& node : cluster.nodes) {
+    if (!node.has_log) continue;
+    std::int64_t before = unknown;
+    const auto start = std::ranges::find_if(node.facts, [&](const Fact& fact) {
+      if (fact.term == unknown || fact.kind == FactKind::newer_term) return false;
+      return fact.term < std::exchange(before, fact.term) && fact.kind == FactKind::start;
+    });
+    if (start == node.facts.end() || start->time == no_time) return {};
+    if (std::exchange(term, start->term) != start->term && !starts.empty()) return {};
+    starts.push_back(start->place);
+    last_before = std::max(last_before, cluster.common_time(*(start - 1)));
+    first_start = std::min(first_start, cluster.common_time(*start));
+  }
+  const bool are_all = starts.size() > 1 && starts.size() >= cluster.quorum();
+  return are_all && last_before <= first_start ? starts : std::vector<Place>();
 }
 
 }  // namespace scrutineer::audit

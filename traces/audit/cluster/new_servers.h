@@ -12,4 +12,8 @@ namespace scrutineer::audit {
 /// Sets `Fact::is_new_server`. REQUIRES: clocks are compared.
 void find_new_servers(const Logs& logs, Cluster& cluster);
 
+/// The lines with which all servers start in one earlier term after all of them had stopped, as
+/// after a restore from a snapshot; usually empty. REQUIRES: clocks are compared.
+[[nodiscard]] std::vector<Place> common_fresh_start(const Cluster& cluster);
+
 }  // namespace scrutineer::audit

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/predicate.hpp>
 
 #include "traces/audit/cluster/judgement.h"
 
@@ -46,10 +47,11 @@ LogName read_name(const std::string& path) {
     return dot == std::string::npos || dot == 0 ? text.size() : dot;
   };
   const auto is_of_logs = [](const std::string& extension) {
-    constexpr std::array<std::string_view, 11> known = {".log",   ".txt",  ".json", ".ndjson",
-                                                        ".jsonl", ".out",  ".err",  ".gz",
-                                                        ".zst",   ".zstd", ".trace"};
-    return std::find(known.begin(), known.end(), extension) != known.end();
+    constexpr std::array<std::string_view, 13> known = {
+        ".log", ".txt", ".json", ".ndjson", ".jsonl", ".csv",  ".tsv",
+        ".out", ".err", ".gz",   ".zst",    ".zstd",  ".trace"};
+    return std::ranges::any_of(
+        known, [&](std::string_view one) { return boost::iequals(one, extension); });
   };
   while (true) {
     const std::string undated = without_date(name);

@@ -32,6 +32,12 @@ Time provable(const ClusterNode& a, const ClusterNode& b) {
 
 std::string overlaps_lack(const Cluster& cluster) {
   for (const ClusterNode& node : cluster.nodes) {
+    const auto is_timeless = [](const Fact& fact) {
+      return fact.kind == FactKind::leader && fact.time == no_time;
+    };
+    if (std::ranges::any_of(node.facts, is_timeless)) {
+      return fmt::format("the log of {} has no times in a known form", node.name);
+    }
     if (node.clock == ClockBasis::guessed) {
       return fmt::format("nothing connects the clock of {} with those of the others", node.name);
     }

@@ -1,6 +1,7 @@
 // Who voted for the winners: those that lines name, and those that must have.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -202,6 +203,19 @@ void find_voters(const Logs& logs, const Cluster& cluster, const std::vector<con
     find_uncounted_votes(cluster, history, win);
     find_unseen_votes(logs, cluster, history, win);
   }
+}
+
+void find_one_sided_lines(const std::vector<const Fact*>& order, History& history) {
+  std::set<std::pair<std::int64_t, Name>> leaders;
+  for (const Win& win : history.wins) leaders.insert({win.term, win.node});
+  std::map<Name, const Fact*> asked;
+  for (const Fact* const fact : order) {
+    if (fact->kind == FactKind::pre_vote) asked.try_emplace(fact->node, fact);
+    if (fact->kind == FactKind::candidate) asked.erase(fact->node);
+    if (fact->kind != FactKind::leader_seen || fact->peer == 0 || fact->term == unknown) continue;
+    if (leaders.insert({fact->term, fact->peer}).second) history.seen_leaders.push_back(*fact);
+  }
+  for (const auto& [node, fact] : asked) history.vain_pre_votes.push_back(*fact);
 }
 
 }  // namespace scrutineer::audit

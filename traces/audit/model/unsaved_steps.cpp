@@ -30,7 +30,7 @@ bool votes_for_another(Facts later, const Fact& vote) {
 
 class UnsavedSteps {
  public:
-  UnsavedSteps(const Logs& logs, Cluster& cluster) : logs_(logs), cluster_(cluster) {}
+  UnsavedSteps(Logs& logs, Cluster& cluster) : logs_(logs), cluster_(cluster) {}
 
   void drop() {
     for (ClusterNode& node : cluster_.nodes) {
@@ -42,7 +42,14 @@ class UnsavedSteps {
         // With nothing on its disk it has lost more than a step.
         if (fact.kind == FactKind::start && fact.term > 0 &&
             logs_.formats[fact.format].has_exact_steps) {
-          kept = saved({facts.data(), kept}, begin, {facts.data() + k, facts.size() - k});
+          const Facts before(facts.data(), kept);
+          kept = saved(before, begin, {facts.data() + k, facts.size() - k});
+          for (const Fact& lost : before.subspan(kept)) {
+            logs_.leave_out(lost,
+                            "the server restarted without this step: it was killed before it saved "
+                            "the step, or its store lost it",
+                            true);
+          }
         }
         if (fact.kind == FactKind::start) begin = kept;
         if (kept != k) facts[kept] = fact;
@@ -67,10 +74,27 @@ class UnsavedSteps {
     const Time saving_max = Time{1'000'000} + cluster_.node(start.node).resolution;
     if (first == steps.end()) return before.size();
     const Time last = std::max(steps.back().time, steps.back().again);
-    if (last - first->time > saving_max) return before.size();
+    if (last - first->time > saving_max || has_gone_on(first->time + saving_max, start))
+      return before.size();
     const auto count = begin + static_cast<std::size_t>(first - steps.begin());
     if (count == before.size() || is_log_another(before.first(count), start)) return before.size();
     return is_heard_of(before.subspan(count), after) ? before.size() : count;
+  }
+
+  // Whether the server wrote any line after `time`. The last minute before a start does not count,
+  // since the new process writes other lines first; nor does a file that others write to.
+  [[nodiscard]] bool has_gone_on(Time time, const Fact& start) const {
+    if (start.time == no_time) return false;
+    return std::ranges::any_of(cluster_.node(start.node).files, [&](std::uint32_t file) {
+      const auto writes = [&](const ClusterNode& one) {
+        return std::ranges::count(one.files, file) > 0;
+      };
+      const auto is_between = [&](Time sign) {
+        return time <= sign && sign < start.time - 60 * second;
+      };
+      return std::ranges::count_if(cluster_.nodes, writes) == 1 &&
+             std::ranges::any_of(logs_.files[file].signs_of_life, is_between);
+    });
   }
 
   // The term is on the disk, and the vote was given as soon as it was taken: both are written at
@@ -146,13 +170,13 @@ class UnsavedSteps {
     std::sort(hearsay_.begin(), hearsay_.end(), is_before);
   }
 
-  const Logs& logs_;
+  Logs& logs_;
   Cluster& cluster_;
   std::vector<Heard> hearsay_;  // by server and term, once it is needed
 };
 
 }  // namespace
 
-void drop_unsaved_steps(const Logs& logs, Cluster& cluster) { UnsavedSteps(logs, cluster).drop(); }
+void drop_unsaved_steps(Logs& logs, Cluster& cluster) { UnsavedSteps(logs, cluster).drop(); }
 
 }  // namespace scrutineer::audit

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 #include <set>
+#include <span>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
@@ -11,6 +12,8 @@
 
 namespace scrutineer::audit {
 namespace {
+
+constexpr const char* repeated_line = "it repeats an earlier line";
 
 struct FactRange {
   std::size_t begin = 0;
@@ -219,7 +222,7 @@ void join_rotated(const Logs& logs, const std::vector<std::uint32_t>& files,
     if (first == facts.end()) continue;
     const bool is_read =
         std::none_of(next.unread.begin(), next.unread.end(), [&](const auto& unread) {
-          return !unread.first.starts_with("no time") && unread.second.line < first->place.line;
+          return unread.second.formats != 0 && unread.second.line < first->place.line;
         });
     if (is_read) first->is_after_gap = false;
   }
@@ -264,7 +267,11 @@ std::vector<std::uint32_t> drop_copies(Logs& logs) {
     }
   }
   std::size_t k = 0;
-  std::erase_if(logs.facts, [&](const Fact&) { return is_dropped[k++]; });
+  std::erase_if(logs.facts, [&](const Fact& fact) {
+    const bool is_part = is_dropped[k] && !logs.files[fact.place.file].copy_of;
+    if (is_part) logs.leave_out(fact, "another file has the same line", false);
+    return is_dropped[k++];
+  });
   std::erase_if(logs.own_names,
                 [&](const OwnName& own) { return logs.files[own.file].copy_of.has_value(); });
   return first_of;
@@ -302,7 +309,7 @@ void order_files(const Logs& logs, ClusterNode& node) {
   }
 }
 
-void order_parts(std::vector<Fact>& facts) {
+void order_parts(Logs& logs, std::vector<Fact>& facts) {
   std::vector<FactRange> parts(1);
   std::size_t back = 0;  // where the stamps went back, until a term tells what that means
   Time time = no_time;
@@ -337,7 +344,10 @@ void order_parts(std::vector<Fact>& facts) {
       const auto [from, to] = known.equal_range(facts[k].time);
       const bool is_copy = std::any_of(
           from, to, [&](const auto& one) { return is_same_line(facts[k], ordered[one.second]); });
-      if (is_copy) continue;
+      if (is_copy) {
+        logs.leave_out(facts[k], repeated_line, false);
+        continue;
+      }
       known.emplace(facts[k].time, ordered.size());
       ordered.push_back(facts[k]);
     }
@@ -345,7 +355,7 @@ void order_parts(std::vector<Fact>& facts) {
   facts = std::move(ordered);
 }
 
-void drop_repeats(std::vector<Fact>& facts) {
+void drop_repeats(Logs& logs, std::vector<Fact>& facts) {
   constexpr std::size_t looked_at_max = 1000;
   std::size_t kept = 0;
   for (std::size_t k = 0; k < facts.size(); ++k) {
@@ -354,6 +364,9 @@ void drop_repeats(std::vector<Fact>& facts) {
     const bool is_fine = fact.time != no_time && fact.time % second != 0;
     if (fact.time != no_time && !is_fine) {
       if (const std::size_t again = repeated_block(facts, kept, k); again != 0) {
+        for (const Fact& one : std::span(facts).subspan(k, again)) {
+          logs.leave_out(one, repeated_line, false);
+        }
         k += again - 1;
         continue;
       }
@@ -365,6 +378,7 @@ void drop_repeats(std::vector<Fact>& facts) {
       // At a start, members come and go again within a moment.
       if (fact.kind == FactKind::members && earlier.kind == fact.kind) break;
     }
+    if (is_repeat) logs.leave_out(fact, repeated_line, false);
     if (!is_repeat) facts[kept++] = fact;
   }
   facts.resize(kept);

@@ -26,11 +26,11 @@ void order_files(const Logs& logs, ClusterNode& node);
 /// Puts the parts of one server's log in order, and drops what several of them have. A part begins
 /// where the stamps go back and the term with them: "cat n1.log*" puts the newest part first. (A
 /// clock that is set back changes no term; there the order of lines counts.)
-void order_parts(std::vector<Fact>& facts);
+void order_parts(Logs& logs, std::vector<Fact>& facts);
 
 /// Drops lines that came twice at short distance: collectors deliver again what they are not sure
 /// of, and rotated files overlap. Stamps finer than a second tell it line by line, and whole
 /// seconds of a block that no server can say twice.
-void drop_repeats(std::vector<Fact>& facts);
+void drop_repeats(Logs& logs, std::vector<Fact>& facts);
 
 }  // namespace scrutineer::audit

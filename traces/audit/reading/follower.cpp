@@ -8,6 +8,8 @@
 #include <istream>
 #include <streambuf>
 
+#include "traces/audit/reading/lines.h"
+
 namespace scrutineer::audit {
 namespace {
 
@@ -72,17 +74,20 @@ class LogFollower::OpenLog {
     text.resize(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
     return text;
   }
-  [[nodiscard]] bool is_packed() const {
-    const std::string magic = bytes(0, std::min<std::uint64_t>(size(), 4));
-    return magic.starts_with("\x1f\x8b") || magic == "\x28\xb5\x2f\xfd";
-  }
-  // Behind the last line that has an end.
+  [[nodiscard]] bool is_packed() const { return audit::is_packed(bytes(0, 4)); }
+  // Behind the last line that has an end. A CR at the end of the file may yet get its LF.
   [[nodiscard]] std::uint64_t end_of_lines(std::uint64_t from) const {
     constexpr std::uint64_t block = std::uint64_t{1} << 16U;
-    for (std::uint64_t end = size(); end > from;) {
+    // In UTF-16 and UTF-32 half or more of the first bytes are zero, apart from the mark.
+    const auto zeros = std::ranges::count(bytes(4, 8), '\0');
+    const std::uint64_t width = zeros == 3 ? 4 : zeros == 2 ? 2 : 1;
+    for (std::uint64_t end = size() / width * width; end > from;) {
       const std::uint64_t begin = end - std::min(block, end - from);
-      const std::size_t newline = bytes(begin, end).rfind('\n');
-      if (newline != std::string::npos) return begin + newline + 1;
+      const std::string text = bytes(begin, end);
+      for (std::size_t at = text.size(); at-- > 0;) {
+        const std::uint64_t behind = ((begin + at) / width + 1) * width;
+        if (text[at] == '\n' || (text[at] == '\r' && behind + width <= size())) return behind;
+      }
       end = begin;
     }
     return from;

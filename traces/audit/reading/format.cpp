@@ -1,6 +1,8 @@
 #include "traces/audit/reading/format.h"
 
 #include <algorithm>
+#include <charconv>
+#include <cstring>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -110,10 +112,6 @@ class FormatReader {
                                              fmt::join(fact_names, ", ")));
     }
     rule.text = text_of(table, "text");
-    if (rule.text.find('"') != std::string::npos) {
-      for (const char c : rule.text)
-        rule.quoted += c == '"' ? std::string("\\\"") : std::string(1, c);
-    }
     rule.pattern = pattern_of(table, "pattern", {field_names.begin(), field_names.end()});
     for (const auto& [name, number] : rule.pattern->NamedCapturingGroups()) {
       rule.groups[field_of(name)] = number;
@@ -144,6 +142,12 @@ class FormatReader {
 
 }  // namespace
 
+// `find` would stop at every space, with which many texts begin.
+bool LineRule::may_be(std::string_view line, std::string_view message) const {
+  return memmem(line.data(), line.size(), text.data(), text.size()) != nullptr ||
+         (text.find('"') != text.npos && message.find(text) != message.npos);
+}
+
 bool LineRule::matches(std::string_view message, Values& values) const {
   std::array<re2::StringPiece, groups_max> found;
   const int count = pattern->NumberOfCapturingGroups() + 1;
@@ -152,12 +156,36 @@ bool LineRule::matches(std::string_view message, Values& values) const {
     return false;
   }
   for (std::size_t field = 0; field < values.size(); ++field) {
-    values[field] = keys[field].empty() ? std::string_view() : value_of(message, keys[field]);
+    const bool is_list = field == static_cast<std::size_t>(Field::members);
+    values[field] =
+        keys[field].empty() ? std::string_view() : value_of(message, keys[field], is_list);
     if (groups[field] == 0) continue;
     const re2::StringPiece& group = found[static_cast<std::size_t>(groups[field])];
     if (!group.empty()) values[field] = {group.data(), group.size()};
   }
   return true;
+}
+
+std::vector<std::pair<std::string, std::string>> LogFormat::members_in(
+    std::string_view list) const {
+  std::array<re2::StringPiece, groups_max> found;
+  const auto group = [&](const char* key, re2::StringPiece otherwise) {
+    const auto& groups = member->NamedCapturingGroups();
+    return std::string(groups.contains(key) ? found[static_cast<std::size_t>(groups.at(key))]
+                                            : otherwise);
+  };
+  std::vector<std::pair<std::string, std::string>> members;
+  const int count = member->NumberOfCapturingGroups() + 1;
+  while (member->Match(list, 0, list.size(), RE2::UNANCHORED, found.data(), count) &&
+         !found[0].empty()) {
+    std::string id = group("id", found[0]);
+    std::uint64_t number = 0;
+    std::from_chars(id.data(), id.data() + id.size(), number);
+    members.emplace_back(has_decimal_members ? fmt::format("{:x}", number) : id,
+                         group("address", {}));
+    list.remove_prefix(static_cast<std::size_t>(found[0].data() - list.data()) + found[0].size());
+  }
+  return members;
 }
 
 LogFormat parse_log_format(std::string_view text, const std::string& file) {
@@ -173,6 +201,19 @@ const std::vector<LogFormat>& known_log_formats() {
     return all;
   }();
   return formats;
+}
+
+std::unique_ptr<RE2> any_text_of(const std::vector<LogFormat>& formats) {
+  std::string all = R"("MESSAGE" ?: ?\[)";  // the journal's list of bytes can be any line
+  for (const LogFormat& format : formats) {
+    for (const LineRule& rule : format.rules) all += "|" + RE2::QuoteMeta(rule.text);
+  }
+  static const RE2 quote(R"(\\")");
+  RE2::GlobalReplace(&all, quote, R"(\\\\*"+)");  // as JSON and CSV escape it
+  RE2::Options options;
+  options.set_log_errors(false);
+  options.set_never_capture(true);
+  return std::make_unique<RE2>(all, options);
 }
 
 }  // namespace scrutineer::audit

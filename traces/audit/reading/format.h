@@ -38,28 +38,26 @@ enum class Field : std::uint8_t {
   members,
   joins,
   leaves,
-  address
+  address,
+  group
 };
-inline constexpr std::array<std::string_view, 14> field_names = {
-    "node",          "self",  "peer",   "term",    "index", "log_term", "peer_index",
-    "peer_log_term", "tally", "needed", "members", "joins", "leaves",   "address"};
+inline constexpr std::array<std::string_view, 15> field_names = {
+    "node",  "self",   "peer",    "term",  "index",  "log_term", "peer_index", "peer_log_term",
+    "tally", "needed", "members", "joins", "leaves", "address",  "group"};
 using Values = std::array<std::string_view, field_names.size()>;
 
 /// One kind of line.
 struct LineRule {
   std::optional<FactKind> kind;  // nothing: the line is understood, and is no fact
   std::string text;              // every such line has it; the expression is tried on no other
-  std::string quoted;            // the same within a string of JSON, if that is another text
   std::shared_ptr<const re2::RE2> pattern;
   std::array<int, field_names.size()> groups = {};        // 0: the expression has no such group
   std::array<std::string, field_names.size()> keys = {};  // of `key=value`; empty for none
   bool is_remembered = false;  // its values are used by the lines that need them
   bool needs_remembered = false;
 
-  [[nodiscard]] bool may_be(std::string_view line) const {
-    return line.find(text) != std::string_view::npos ||
-           (!quoted.empty() && line.find(quoted) != std::string_view::npos);
-  }
+  /// JSON escapes a quote in the line, and not in its message.
+  [[nodiscard]] bool may_be(std::string_view line, std::string_view message) const;
   /// Whether the message is such a line; fills in what it tells.
   [[nodiscard]] bool matches(std::string_view message, Values& values) const;
 };
@@ -77,6 +75,10 @@ struct LogFormat {
   bool has_decimal_members = false;  // the lists of members only; elsewhere names are hexadecimal
   std::shared_ptr<const re2::RE2> member;  // one of a list: groups `id` and `address`
   std::vector<LineRule> rules;
+
+  /// The name and the address of each member of a list. REQUIRES: `member` is set.
+  [[nodiscard]] std::vector<std::pair<std::string, std::string>> members_in(
+      std::string_view list) const;
 };
 
 /// "FILE:LINE: what is wrong".
@@ -87,6 +89,9 @@ class FormatFault : public std::runtime_error {
 
 /// Reads a mapping file, whose name is for errors. Throws FormatFault.
 [[nodiscard]] LogFormat parse_log_format(std::string_view text, const std::string& file);
+
+/// Finds the text of any rule in a line, also where a wrapping escaped it.
+[[nodiscard]] std::unique_ptr<re2::RE2> any_text_of(const std::vector<LogFormat>& formats);
 
 /// The formats that the program has, in the order in which they are tried.
 [[nodiscard]] const std::vector<LogFormat>& known_log_formats();

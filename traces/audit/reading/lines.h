@@ -9,7 +9,15 @@
 #include <string_view>
 #include <vector>
 
+#include "traces/text/decoding.h"
+
 namespace scrutineer::audit {
+
+/// A longer line comes in pieces of this size, and then its shorter rest.
+inline constexpr std::size_t line_bytes_max = std::size_t{1} << 20U;
+
+/// Whether a file with this beginning is packed by gzip or zstd.
+[[nodiscard]] bool is_packed(std::string_view begin);
 
 /// Bytes as they were before they were packed.
 class Unpacker;
@@ -22,8 +30,7 @@ class LogLines {
   LogLines(const LogLines&) = delete;
   LogLines& operator=(const LogLines&) = delete;
 
-  /// The next line without its end, valid until the next call; false after the last one. Of a line
-  /// of more than a MiB only the first MiB is returned.
+  /// The next line without its end, valid until the next call; false after the last one.
   [[nodiscard]] bool next(std::string_view& line);
 
   /// The lines that come next, as far as they are in memory; nothing is taken from them.
@@ -35,18 +42,17 @@ class LogLines {
   /// Nothing more is read than what is in memory already.
   void end_here() { is_ended_ = true; }
 
-  /// Why the rest of the log could not be unpacked; empty if it could.
+  /// Why the rest of the log could not be unpacked or decoded; empty if it could.
   [[nodiscard]] const std::string& damage() const;
 
  private:
   bool fill();
-  bool read_line(std::string_view& line, bool& is_cut);
 
   std::unique_ptr<Unpacker> unpacker_;
+  TextDecoder decoder_;
   std::vector<char> text_;
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
-  bool is_rest_of_long_line_ = false;
   bool is_ended_ = false;
   bool is_unfinished_ = false;
 };

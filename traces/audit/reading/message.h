@@ -9,30 +9,44 @@
 #include <string_view>
 
 #include "traces/audit/reading/stamp.h"
+#include "traces/audit/reading/wrapping.h"
 
 namespace scrutineer::audit {
 
 class MessageReader {
  public:
+  /// The views are valid until the next call, and as long as the line.
   struct Message {
-    std::string_view text;  // valid until the next call, and as long as the line
-    Stamp stamp;
+    std::string_view text = {};
+    Stamp stamp = {};
+    std::string_view line = {};   // as its program wrote it
+    std::string_view fault = {};  // why the line cannot be read; usually empty
   };
 
+  /// `words` finds what a line about elections has, and outlives this object.
+  explicit MessageReader(const re2::RE2& words) : words_(words) {}
+
   [[nodiscard]] Message read(std::string_view line);
+  /// The server that a wrapping of the last line names; empty if none does.
+  [[nodiscard]] const std::string& speaker() const { return speaker_; }
 
  private:
+  const re2::RE2& words_;
+  std::string line_;
   std::string text_;
+  std::string speaker_;
 };
 
-/// Whose line it is where logs of several programs were put together: the host in a line of the
-/// journal ("Apr 29 14:15:09 n1 etcd[1167]: "), the name before a bar ("n1_1  | "). Empty if nobody
-/// says.
-[[nodiscard]] std::string_view speaker_of(std::string_view line);
+inline constexpr std::string_view several_messages =
+    "several messages in one line: each needs one of its own";
 
 /// The value of `key=value` in a message, without its quotes; empty if there is none. The last one
 /// counts, since members of JSON come after its text; what stands in quotes is no pair. Members of
-/// objects within others have dots in their keys.
-[[nodiscard]] std::string_view value_of(std::string_view message, std::string_view key);
+/// objects within others have dots in their keys. Only a list goes on after a comma or semicolon.
+[[nodiscard]] std::string_view value_of(std::string_view message, std::string_view key,
+                                        bool is_list);
+
+/// The whole number that a value is, as "5" or "5.0"; otherwise `unknown`.
+[[nodiscard]] std::int64_t number_in(std::string_view text);
 
 }  // namespace scrutineer::audit

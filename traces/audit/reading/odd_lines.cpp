@@ -1,7 +1,6 @@
 #include "traces/audit/reading/odd_lines.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include <re2/re2.h>
 
@@ -14,33 +13,35 @@ bool is_binary(std::string_view line) {
   });
 }
 
-bool is_unsure_end(std::string_view line) {
-  return !line.empty() && std::isalnum(static_cast<unsigned char>(line.back())) != 0;
-}
-
 bool is_cut_json(std::string_view line) {
-  const std::size_t end = line.find_last_not_of(" \t");
-  return line.find("{\"") != std::string_view::npos && line[end] != '}';
+  JsonNesting nesting;
+  return line.starts_with("{\"") && !line.ends_with('}') &&
+         std::ranges::none_of(line, [&](char c) { return nesting.is_closed_by(c); });
 }
 
-bool is_two_lines(std::string_view message, std::string_view term) {
-  const char* const end = term.data() + term.size();
-  return !term.empty() && end < message.data() + message.size() && *end == '-';
-}
-
-bool has_several_messages(std::string_view line, const re2::RE2& any_text) {
-  constexpr std::size_t bytes_min = 300;
-  if (line.size() < bytes_min || line.find("{\"") == std::string_view::npos) return false;
-  std::string_view first;
-  for (re2::StringPiece rest = re2::StringPiece(line.data(), line.size());
-       RE2::FindAndConsume(&rest, any_text);) {
-    const auto at = static_cast<std::size_t>(rest.data() - line.data()) - 1;
-    const std::size_t begin = line.find_last_of("\"\\", at) + 1;
-    const std::string_view text = line.substr(begin, line.find_first_of("\"\\", at) - begin);
-    if (first.empty()) first = text;
-    if (text != first) return true;
+std::string_view fault_in(const MessageReader::Message& message, const LineRule& rule,
+                          const Values& values, const re2::RE2& words, bool is_unfinished) {
+  const std::string_view text = message.text;
+  const std::string_view term = values[static_cast<std::size_t>(Field::term)];
+  // "at term 12026-11-23T04:27:13Z": the program ended within a line, and went on in it.
+  const char* const behind = term.data() + term.size();
+  if (!term.empty() && behind < text.data() + text.size() && *behind == '-')
+    return "two lines in one";
+  if (!term.empty() && term != "-1" && number_in(term) == unknown) {
+    return "a term that is not a whole number up to 2^53";
   }
-  return false;
+  const auto ends_text = [&](std::string_view value) {
+    return !value.empty() && value.data() + value.size() == text.data() + text.size();
+  };
+  if (!ends_text(message.line)) return {};  // JSON has shown where its message ends
+  if (is_unfinished && rule.kind && std::ranges::any_of(values, ends_text)) {
+    return "the log ends without a line end, perhaps within a number or name";
+  }
+  const std::string_view rest = text.substr(text.find(rule.text) + rule.text.size());
+  const bool has_more = RE2::PartialMatch(rest, words) &&
+                        (rule.pattern->Match(rest, 0, rest.size(), RE2::UNANCHORED, nullptr, 0) ||
+                         first_stamp(rest).is_own);
+  return has_more ? several_messages : std::string_view();
 }
 
 }  // namespace scrutineer::audit

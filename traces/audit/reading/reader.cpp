@@ -1,7 +1,6 @@
 #include "traces/audit/reading/reader.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,56 +12,9 @@
 #include "traces/audit/reading/wrapped_lines.h"
 
 namespace scrutineer::audit {
-namespace {
-
-std::int64_t number_in(std::string_view text) {
-  constexpr std::int64_t number_max = std::int64_t{1} << 53U;  // what JSON can tell exactly
-  std::int64_t value = unknown;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool is_number = error == std::errc() && end == text.data() + text.size();
-  return is_number && value >= 0 && value <= number_max ? value : unknown;
-}
-
-std::string hexadecimal(std::string_view decimal) {
-  std::uint64_t value = 0;
-  std::from_chars(decimal.data(), decimal.data() + decimal.size(), value);
-  return fmt::format("{:x}", value);
-}
-
-std::unique_ptr<RE2> any_text_of(const std::vector<LogFormat>& formats) {
-  std::string all;
-  for (const LogFormat& format : formats) {
-    for (const LineRule& rule : format.rules) {
-      all += (all.empty() ? "" : "|") + RE2::QuoteMeta(rule.text);
-      if (!rule.quoted.empty()) all += "|" + RE2::QuoteMeta(rule.quoted);
-    }
-  }
-  RE2::Options options;
-  options.set_log_errors(false);
-  options.set_never_capture(true);
-  return std::make_unique<RE2>(all, options);
-}
-
-re2::StringPiece piece(std::string_view text) { return {text.data(), text.size()}; }
-
-}  // namespace
-
-bool Logs::has_all_terms() const {
-  return std::all_of(files.begin(), files.end(), [&](const LogFile& file) {
-    return std::all_of(file.formats.begin(), file.formats.end(),
-                       [&](const auto& one) { return formats[one.first].has_all_terms; });
-  });
-}
-
-std::vector<Member> Logs::members() const {
-  std::vector<Member> all;
-  for (const auto& list : member_lists) all.insert(all.end(), list.begin(), list.end());
-  for (const auto& [id, address] : addresses) all.push_back({id, address});
-  return all;
-}
 
 LogReader::LogReader(std::vector<LogFormat> formats, const std::string& node_from)
-    : any_text_(any_text_of(formats)) {
+    : any_text_(any_text_of(formats)), messages_(*any_text_) {
   logs_.formats = std::move(formats);
   logs_.has_named_lines = !node_from.empty();
   if (node_from.empty()) return;
@@ -93,8 +45,11 @@ std::uint32_t LogReader::read(std::istream& in, const std::string& path,
 
 void LogReader::read_on(std::uint32_t file, std::istream& in, const std::atomic<bool>* stop) {
   file_ = file;
+  Reading& reading = readings_[file];
+  const bool is_begin = log().lines == 0;
   LogLines all(in);
-  WrappedLines lines(all);
+  if (is_begin && JsonRecords::is_needed(all.peek())) reading.records.emplace();
+  WrappedLines lines(all, reading.records ? "" : all.peek());
   LineOrder order;
   const auto read_kept = [&] {
     for (const LineOrder::Line& kept : order.take()) {
@@ -102,26 +57,31 @@ void LogReader::read_on(std::uint32_t file, std::istream& in, const std::atomic<
       read_line(kept.text);
     }
   };
-  const bool is_begin = log().lines == 0;
+  std::string buffer;
+  const JsonRecords::Take take = [&](std::string_view line, std::uint64_t number) {
+    constexpr std::uint64_t header_line_max = 10;
+    line_ = number;
+    if (line.size() >= line_bytes_max || !reading.long_line.empty()) return read_piece(line);
+    line = without_colors(line, buffer);
+    if (number <= header_line_max && first_stamp(line).time == no_time)
+      reading.column.find_in(line);
+    if (!is_begin || !order.keeps(line, number)) return read_line(line);
+    if (order.is_oldest_first()) read_kept();
+  };
   std::string_view line;
   bool is_stopped = false;
-  while (lines.next(line)) {
+  unfinished_ = 0;
+  for (std::uint64_t number = log().lines + 1; lines.next(line);) {
     is_stopped = stop != nullptr && *stop;
     if (is_stopped) all.end_here();
-    const std::uint64_t number = log().lines + 1;
-    log().lines += lines.pieces();
-    const bool is_unsure = lines.is_unfinished() && is_unsure_end(line);
-    if (is_unsure && RE2::PartialMatch(piece(line), *any_text_)) {
-      line_ = number;
-      count_unread("the end of a log, perhaps within a word", line);
-      continue;
+    log().lines = number + lines.pieces() - 1;
+    if (reading.records) {
+      reading.records->add(line, number, take);
+    } else {
+      if (lines.is_unfinished()) unfinished_ = number;
+      take(line, number);
     }
-    if (is_begin && order.keeps(line, number)) {
-      if (order.is_oldest_first()) read_kept();
-      continue;
-    }
-    line_ = number;
-    read_line(line);
+    if (line.size() < line_bytes_max) number = log().lines + 1;
   }
   read_kept();
   log().can_be_sorted = readings_[file].sorting.can_be_sorted();
@@ -129,6 +89,9 @@ void LogReader::read_on(std::uint32_t file, std::istream& in, const std::atomic<
   log().width = std::max(log().width, lines.width());
   log().is_newest_first = log().is_newest_first || order.is_newest_first();
   log().damage = is_stopped ? "its rest was not read: a signal came first" : all.damage();
+  if (log().damage.empty() && reading.records && reading.records->is_unfinished()) {
+    log().damage = "its JSON ends too early";
+  }
   if (order.is_newest_first() && order.is_too_long()) {
     log().damage = "it begins with its newest line, and is too long to be turned around here";
   }
@@ -146,35 +109,75 @@ Logs LogReader::copy() const {
   return logs;
 }
 
+// The words of an election can lie across two pieces of a long line.
+void LogReader::read_piece(std::string_view part) {
+  constexpr std::size_t words_bytes_max = 256;
+  std::string& text = readings_[file_].long_line;
+  text += part;
+  if (RE2::PartialMatch(text, *any_text_)) count_unread("a length of 1 MiB or more", text);
+  text.erase(0, text.size() - (part.size() < line_bytes_max ? 0 : words_bytes_max));
+}
+
 void LogReader::read_line(std::string_view line) {
-  if (!RE2::PartialMatch(piece(line), *any_text_)) return count_other(line);
+  if (!RE2::PartialMatch(line, *any_text_)) return count_other(line);
   if (is_binary(line)) return count_unread("binary", line);
-  if (is_cut_json(line)) return count_unread("JSON that is cut off", line);
-  if (has_several_messages(line, *any_text_)) {
-    return count_unread("several messages in one line: each needs one of its own", line);
-  }
   MessageReader::Message message = messages_.read(line);
+  if (!message.fault.empty()) return count_unread(message.fault, line);
   message.stamp = in_its_year(message.stamp);
-  readings_[file_].sorting.see(line, message.stamp.time);
+  readings_[file_].sorting.see(message.line, message.stamp.time);
   bool is_understood = false;
   Values values;
   // Most files have one format: that of the last line comes first, and no line is of two.
   std::size_t& usual = readings_[file_].format;
+  const std::string_view searched =
+      message.text.ends_with(message.line) ? message.text : message.line;
   for (std::size_t k = 0; k < logs_.formats.size() && !is_understood; ++k) {
     const std::size_t format = k == 0 ? usual : k <= usual ? k - 1 : k;
     for (const LineRule& rule : logs_.formats[format].rules) {
-      if (!rule.may_be(line)) continue;
-      if (!rule.matches(message.text, values)) continue;
-      if (is_two_lines(message.text, values[static_cast<std::size_t>(Field::term)])) {
-        return count_unread("two lines in one", line);
-      }
+      if (!rule.may_be(searched, message.text) || !rule.matches(message.text, values)) continue;
+      const auto fault = fault_in(message, rule, values, *any_text_, line_ == unfinished_);
+      if (!fault.empty()) return count_unread(fault, line);
       is_understood = true;
       add_fact(static_cast<std::uint8_t>(format), rule, values, message.stamp, line);
     }
     if (is_understood) usual = format;
   }
-  if (!is_understood) return count_unread("words of an election that no format knows", line);
+  if (!is_understood) return count_unknown(line);
   note_time(message.stamp);
+}
+
+// Words can matter only if a rule takes a fact from them, and only in a log of the rule's format.
+void LogReader::count_unknown(std::string_view line) {
+  std::string plain(line);
+  std::erase(plain, '\\');
+  std::uint32_t formats = 0;
+  for (std::size_t k = 0; k < logs_.formats.size(); ++k) {
+    if (log().facts > 0 && !log().formats.contains(static_cast<std::uint8_t>(k))) continue;
+    for (const LineRule& rule : logs_.formats[k].rules) {
+      if ((rule.kind || rule.is_remembered) && rule.may_be(line, plain)) formats |= 1U << k;
+    }
+  }
+  if (formats == 0) return count_other(line);
+  count_unread("words of an election that no format knows", line, formats);
+}
+
+// The server that wrote a line: by --node-from, by the message, or by a wrapping; 0 if none says.
+Name LogReader::author_of(std::string_view line, const Values& values) {
+  const auto value = [&](Field field) { return values[static_cast<std::size_t>(field)]; };
+  const Name own = logs_.names.number_of(value(Field::node));
+  if (node_from_) {
+    re2::StringPiece found;
+    if (!RE2::PartialMatch(line, *node_from_, &found)) found = {};
+    const Name node = logs_.names.number_of({found.data(), found.size()});
+    if (own != 0 && node != 0) logs_.own_names.insert({file_, node, own});
+    return node;
+  }
+  if (own != 0 || !value(Field::joins).empty() || !value(Field::leaves).empty()) return own;
+  const std::string& speaker = messages_.speaker();
+  const Name node =
+      logs_.names.number_of(speaker.empty() ? readings_[file_].column.of(line) : speaker);
+  if (node != 0) logs_.speakers.insert(node);
+  return node;
 }
 
 void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values& values,
@@ -186,7 +189,6 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
   fact.format = format;
   fact.place = {file, line_};
   fact.time = stamp.time;
-  fact.node = name(Field::node);
   fact.peer = name(Field::peer);
   fact.term = number_in(value(Field::term));
   fact.index = number_in(value(Field::index));
@@ -199,23 +201,19 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
   };
   fact.tally = votes(Field::tally);
   fact.needed = votes(Field::needed);
-  if (node_from_) {
-    re2::StringPiece found;
-    if (!RE2::PartialMatch(piece(line), *node_from_, &found)) found = {};
-    const Name node = logs_.names.number_of({found.data(), found.size()});
-    if (fact.node != 0 && node != 0) logs_.own_names.insert({file, node, fact.node});
-    fact.node = node;
-  } else if (fact.node == 0) {
-    fact.node = logs_.names.number_of(speaker_of(line));
-  }
+  fact.node = author_of(line, values);
+  if (const Name group = name(Field::group); group != 0) logs_.groups.insert(group);
   if (const Name own = name(Field::self); own != 0) logs_.own_names.insert({file, fact.node, own});
   if (rule.needs_remembered) {
     // A request has a peer and an answer has none: if they differ, the line before it is missing.
-    const Remembered& remembered = readings_[file_].remembered;
-    if (remembered.term == unknown || remembered.peer != fact.peer) return;
-    if (fact.term == unknown) fact.term = remembered.term;
+    const std::optional<Remembered>& remembered = readings_[file_].remembered;
+    if (remembered && remembered->term == unknown) return;
+    if (!remembered || remembered->peer != fact.peer) {
+      return count_unread("the line that tells its term is missing", line);
+    }
+    if (fact.term == unknown) fact.term = remembered->term;
   }
-  if (rule.is_remembered) readings_[file_].remembered = {fact.term, fact.peer};
+  if (rule.is_remembered) readings_[file_].remembered = Remembered{fact.term, fact.peer};
   const auto note_life = [&] {
     const Reading& reading = readings_[file_];
     if (reading.leader == fact.node) logs_.facts[reading.win].alive = fact.time;
@@ -225,6 +223,7 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
   }
   if (!rule.kind) {
     if (fact.peer != 0) logs_.hearsay.try_emplace({fact.peer, fact.term, fact.node}, fact.time);
+    if (fact.peer != 0) logs_.peers.insert({file, fact.peer});
     return note_life();
   }
   fact.kind = *rule.kind;
@@ -242,6 +241,7 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
   ++log.facts;
   ++log.formats[format];
   if (stamp.time == no_time) return;
+  readings_[file].last_fact = stamp.time;
   log.has_zone = log.has_zone && stamp.has_zone;
   log.resolution =
       log.resolution == 0 ? stamp.resolution : std::min(log.resolution, stamp.resolution);
@@ -299,23 +299,9 @@ std::uint32_t LogReader::members_told(const Fact& fact, const Values& values) {
 std::uint32_t LogReader::member_list(const LogFormat& format, std::string_view text) {
   if (!format.member || text.empty()) return 0;
   if (const auto known = known_lists_.find(text); known != known_lists_.end()) return known->second;
-  const auto& groups = format.member->NamedCapturingGroups();
-  const auto group_of = [&](const char* group) {
-    const auto found = groups.find(group);
-    return found == groups.end() ? 0 : static_cast<std::size_t>(found->second);
-  };
   std::vector<Member> members;
-  std::array<re2::StringPiece, 16> found;  // as many as a mapping file may have
-  re2::StringPiece rest = piece(text);
-  const int count = format.member->NumberOfCapturingGroups() + 1;
-  while (format.member->Match(rest, 0, rest.size(), RE2::UNANCHORED, found.data(), count)) {
-    if (found[0].empty()) break;
-    const std::string id(found[group_of("id")]);
-    const std::size_t address = group_of("address");
-    members.push_back({logs_.names.number_of(format.has_decimal_members ? hexadecimal(id) : id),
-                       address == 0 ? 0 : logs_.names.number_of(std::string(found[address]))});
-    rest = piece(
-        text.substr(static_cast<std::size_t>(found[0].data() - text.data()) + found[0].size()));
+  for (const auto& [id, address] : format.members_in(text)) {
+    members.push_back({logs_.names.number_of(id), logs_.names.number_of(address)});
   }
   const auto number = static_cast<std::uint32_t>(members.empty() ? 0 : logs_.member_lists.size());
   if (!members.empty()) logs_.member_lists.push_back(std::move(members));
@@ -342,32 +328,47 @@ std::uint32_t LogReader::member_list_after(Name joins, Name leaves) {
   return known->second;
 }
 
+// Damage can have destroyed the words of a line. The last line may simply not be written yet.
 void LogReader::count_other(std::string_view line) {
-  if (line.empty()) return;
-  if (is_binary(line)) return count_unread("binary", line);
-  if (is_cut_json(line)) return count_unread("JSON that is cut off", line);
-  const Stamp stamp = in_its_year(first_stamp(line));
-  if (stamp.time == no_time) return count_unread("no time: stack traces and the like", line);
+  if (line.find_first_not_of(" \t") == line.npos) return;
+  const std::uint32_t formats = line_ == unfinished_ ? 0 : UnreadLines::any_format;
+  if (is_cut_json(line)) return count_unread("JSON that is cut off", line, formats);
+  Stamp stamp = first_stamp(line);
+  if (stamp.time == no_time) {
+    if (is_binary(line)) return count_unread("binary", line);
+    return count_unread("no time: stack traces and the like", line, 0);
+  }
   ++log().others;
+  if (stamp.period != 0 && readings_[file_].is_dated) return;
+  stamp = in_its_year(stamp);
   note_time(stamp);
+  Time& last_fact = readings_[file_].last_fact;
+  if (last_fact == no_time || stamp.time < last_fact + 2 * second) return;
+  log().signs_of_life.push_back(stamp.time);
+  last_fact = no_time;
 }
 
-void LogReader::count_unread(std::string_view kind, std::string_view line) {
+void LogReader::count_unread(std::string_view kind, std::string_view line, std::uint32_t formats) {
   constexpr std::size_t example_bytes = 160;
-  auto& unread = log().unread;
-  auto found = unread.find(kind);
-  if (found == unread.end()) {
-    found = unread.emplace(kind, UnreadLines{0, line_, std::string(line.substr(0, example_bytes))})
-                .first;
+  auto found = log().unread.find(kind);
+  if (found == log().unread.end()) {
+    found = log().unread.emplace(kind, UnreadLines()).first;
+    found->second.example = line.substr(0, example_bytes);
   }
-  ++found->second.count;
-  // What could have been a fact is missing. A line without a time never is one.
-  if (!kind.starts_with("no time")) readings_[file_].is_after_gap = true;
+  found->second.add(line_, formats);
+  if (formats != 0) readings_[file_].is_after_gap = true;
 }
 
 // See `years.h`.
 Stamp LogReader::in_its_year(Stamp stamp) {
-  if (stamp.time == no_time || stamp.period == 0) return stamp;
+  if (stamp.time == no_time) return stamp;
+  // The journal's stamp, which has no year, is all that a line such as "Started etcd." has.
+  const bool dates_file = stamp.period == 0 && stamp.is_own && log().facts == 0;
+  if (dates_file && !std::exchange(readings_[file_].is_dated, true) && log().period != 0) {
+    log().first = log().last = no_time;
+    log().period = 0;
+  }
+  if (stamp.period == 0) return stamp;
   Time& passed = readings_[file_].passed;
   LogFile& log = logs_.files[file_];
   log.period = stamp.period;

@@ -20,11 +20,17 @@
 
 namespace scrutineer::audit {
 
-/// Lines that are not understood, of one kind.
+/// Lines that are not understood or are left out, of one kind.
 struct UnreadLines {
+  static constexpr std::uint32_t any_format = ~std::uint32_t{0};
+
   std::uint64_t count = 0;
-  std::uint64_t line = 0;  // the first one
-  std::string example;     // its beginning
+  std::uint64_t line = 0;              // the first one
+  std::string example;                 // its beginning
+  std::vector<std::uint64_t> numbers;  // of all that may be about elections
+  std::uint32_t formats = 0;           // one bit per format in which they could change a judgement
+
+  void add(std::uint64_t number, std::uint32_t in_formats);
 };
 
 struct LogFile {
@@ -33,9 +39,12 @@ struct LogFile {
   std::uint64_t facts = 0;
   std::uint64_t others = 0;  // log lines that tell nothing of elections
   std::map<std::string, UnreadLines, std::less<>> unread;
-  std::map<std::uint8_t, std::uint64_t> formats;  // facts by format
-  Time first = no_time;                           // of its first and last line with a time
+  std::map<std::string, UnreadLines, std::less<>> left_out;  // understood, but not judged
+  std::map<std::uint8_t, std::uint64_t> formats;             // facts by format
+  Time first = no_time;  // of its first and last line with a time
   Time last = no_time;
+  // After a fact, the time of the first other line that comes two seconds or more later.
+  std::vector<Time> signs_of_life;
   Time resolution = 0;  // of the times of its facts; 0: they have none
   Time period = 0;      // of its stamps (`Stamp::period`)
   bool has_zone = true;
@@ -47,6 +56,8 @@ struct LogFile {
   bool is_sorted = false;
   bool is_former = false;   // it was replaced while it was followed; `path` is another file now
   bool is_emptied = false;  // the same, in its place: its last lines may not have been read
+
+  [[nodiscard]] bool is_empty() const { return first == no_time && facts == 0 && unread.empty(); }
 };
 
 struct Member {
@@ -81,8 +92,15 @@ struct Logs {
   // Lines that are no facts of the server that says them, but tell of another one: when the first
   // one came.
   std::map<Hearsay, Time> hearsay;
-  bool has_named_lines = false;  // --node-from: each line says whose it is
+  std::set<std::pair<std::uint32_t, Name>> peers;  // the servers that such lines of a file name
+  std::set<Name> speakers;                         // names from wrappings, not from messages
+  std::set<Name> groups;                           // Raft groups that lines name
+  bool has_named_lines = false;                    // --node-from: each line says whose it is
 
+  /// Notes that the line of `fact` is not judged, for the report.
+  void leave_out(const Fact& fact, const std::string& why, bool could_matter);
+  /// Whether the lines could change a judgement: words of a format that no log has could not.
+  [[nodiscard]] bool can_matter(const UnreadLines& lines) const;
   /// Whether all formats that were found log every change of a term.
   [[nodiscard]] bool has_all_terms() const;
   /// Those of all lists, some of them several times.
@@ -117,12 +135,16 @@ class LogReader {
 
  private:
   LogFile& log() { return logs_.files[file_]; }
+  void read_piece(std::string_view piece);
   void read_line(std::string_view line);
+  Name author_of(std::string_view line, const Values& values);
+  void count_unknown(std::string_view line);
   void add_fact(std::uint8_t format, const LineRule& rule, const Values& values, const Stamp& stamp,
                 std::string_view line);
   bool is_said_again(const Fact& fact);
   void count_other(std::string_view line);
-  void count_unread(std::string_view kind, std::string_view line);
+  void count_unread(std::string_view kind, std::string_view line,
+                    std::uint32_t formats = UnreadLines::any_format);
   void note_time(const Stamp& stamp);
   Stamp in_its_year(Stamp stamp);
   std::uint32_t members_told(const Fact& fact, const Values& values);
@@ -140,8 +162,13 @@ class LogReader {
   MessageReader messages_;
   std::map<std::string, std::uint32_t, std::less<>> known_lists_;
   struct Reading {
-    Remembered remembered;
+    std::optional<Remembered> remembered;
+    std::optional<JsonRecords> records;
+    SpeakerColumn column;
+    std::string long_line;  // the end of the last piece of a line that goes on
+    Time last_fact = 0;     // `no_time` once a sign of life has followed it
     bool is_after_gap = true;
+    bool is_dated = false;       // its program writes stamps with a year
     std::size_t format = 0;      // of its last line
     Time passed = 0;             // whole periods, since its first stamp
     std::vector<Fact> said;      // since something changed; without time and place
@@ -155,6 +182,7 @@ class LogReader {
   std::vector<Reading> readings_;  // by file
   std::uint32_t file_ = 0;         // that is read
   std::uint64_t line_ = 0;         // of it
+  std::uint64_t unfinished_ = 0;   // its last line, if that has no end
 };
 
 }  // namespace scrutineer::audit

@@ -99,4 +99,31 @@ void order_sorted_lines(const Logs& logs, ClusterNode& node) {
   }
 }
 
+void put_starts_first(const Logs& logs, ClusterNode& node) {
+  auto& facts = node.facts;
+  for (std::size_t k = 1; k < facts.size(); ++k) {
+    if (facts[k].kind != FactKind::start || !logs.formats[facts[k].format].has_late_start) {
+      continue;
+    }
+    std::size_t first = k;
+    const auto skip_members = [&] {
+      constexpr Time start_max = 1'000'000;  // earlier ones are of the time before
+      while (first > 0 && facts[first - 1].kind == FactKind::members &&
+             facts[k].time - facts[first - 1].time <= start_max) {
+        --first;
+      }
+    };
+    skip_members();
+    const bool is_state = first > 0 && facts[first - 1].kind == FactKind::follower &&
+                          facts[first - 1].term == facts[k].term;
+    if (!is_state) continue;
+    --first;
+    skip_members();
+    const auto at = [&](std::size_t place) {
+      return facts.begin() + static_cast<std::ptrdiff_t>(place);
+    };
+    std::rotate(at(first), at(k), at(k + 1));
+  }
+}
+
 }  // namespace scrutineer::audit

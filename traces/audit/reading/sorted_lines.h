@@ -48,4 +48,7 @@ void order_sorted_lines(const Logs& logs, ClusterNode& node);
 /// that prove nothing by that.
 void distrust_chosen_lines(const Logs& logs, ClusterNode& node);
 
+/// Moves the line of a start before that of the state it begins in (`LogFormat::has_late_start`).
+void put_starts_first(const Logs& logs, ClusterNode& node);
+
 }  // namespace scrutineer::audit

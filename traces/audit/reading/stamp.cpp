@@ -1,10 +1,12 @@
 #include "traces/audit/reading/stamp.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <chrono>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/case_conv.hpp>
 
 namespace scrutineer::audit {
 namespace {
@@ -63,6 +65,7 @@ void read_zone(Cursor& cursor, Stamp& stamp) {
     return;
   }
   Cursor ahead = cursor;
+  ahead.skip(" ");
   const bool is_west = !ahead.rest.empty() && ahead.rest.front() == '-';
   if (!ahead.skip("+-")) return;
   const int hours = ahead.number(2);
@@ -99,16 +102,42 @@ Stamp date_and_time(Cursor cursor) {
   return time_of_day(cursor, days_since_1970(year, month, day));
 }
 
-// "Apr 29 14:15:09", "Apr  9 14:15:09".
+// The month from 1, as the journal abbreviates it in the language of its reader; 0 if unknown.
+int month_called(std::string_view word) {
+  constexpr std::array<std::string_view, 12> months = {
+      " jan jän janv ene gen ian tammi sty led oca янв січ Ιαν ",
+      " feb févr fev febr helmi lut úno Şub фев лют Φεβ ",
+      " mar mär mrz mars mrt márc març maalis bře мар бер Μαρ ",
+      " apr avr avril abr april ápr huhti kwi dub nis апр кві Απρ ",
+      " may mai mag mei maj máj maig touko kvě мая май тра Μαΐ ",
+      " jun juin giu juni jún iun juny kesä cze čen haz июн чер Ιουν ",
+      " jul juil lug juli júl iul heinä lip čec tem июл лип Ιουλ ",
+      " aug août ago agu elo sie srp ağu авг сер Αυγ ",
+      " sep sept set szept syys wrz zář eyl сен вер Σεπ ",
+      " oct okt ott out loka paź říj eki окт жов Οκτ ",
+      " nov marras lis kas ноя лис Νοε ",
+      " dec dez déc dic des joulu gru pro ara дек гру Δεκ "};
+  int number = 0;  // as in "10月"
+  if (std::from_chars(word.data(), word.data() + word.size(), number).ec == std::errc()) {
+    return number <= 12 && word.find_first_of("-/.") == word.npos ? std::max(number, 0) : 0;
+  }
+  const std::string name =
+      " " + boost::to_lower_copy(std::string(word.substr(0, word.find('.')))) + " ";
+  const auto* const found =
+      std::ranges::find_if(months, [&](auto names) { return names.find(name) != names.npos; });
+  return found == months.end() ? 0 : static_cast<int>(found - months.begin()) + 1;
+}
+
+// "Apr 29 14:15:09", "Okt  9 14:15:09".
 Stamp syslog_time(std::string_view line) {
-  constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
-  if (line.size() < 15 || line[3] != ' ') return {};
-  const std::size_t at = months.find(line.substr(0, 3));
-  if (at == std::string_view::npos || at % 3 != 0) return {};
-  Cursor cursor{line.substr(4)};
+  const std::size_t colon = line.find(':');
+  if (colon == line.npos || colon < 6 || line[colon - 3] != ' ') return {};
+  Cursor cursor{line.substr(colon - 5)};
   const int day = cursor.skip(" ") ? cursor.number(1) : cursor.number(2);
   if (day < 0 || !cursor.skip(" ")) return {};
-  return time_of_day(cursor, days_since_1970(assumed_year, static_cast<int>(at / 3) + 1, day));
+  const std::string_view date = line.substr(0, line.find_last_not_of(' ', colon - 6) + 1);
+  const int month = month_called(date.substr(date.find_last_of(" \t,;\"") + 1));
+  return time_of_day(cursor, days_since_1970(assumed_year, month, day));
 }
 
 // Seconds, or thousandths, millionths, billionths of them, since 1970, told apart by their digits.
@@ -133,24 +162,58 @@ bool is_epoch(std::string_view digits) {
   return (size == 10 || size == 13 || size == 16 || size == 19) && digits.front() == '1';
 }
 
+// A program's stamp has one of its keys before it, or a level or a source file after it.
+// Collectors use the key "time" too, so it does not count after a stamp that is known to be own.
+bool is_own_stamp(std::string_view line, std::size_t at, bool is_after_own) {
+  const std::string_view key = line.substr(0, line.substr(0, at).find_last_not_of("\\\": ") + 1);
+  if (key.ends_with("\"time")) return !is_after_own;
+  for (const std::string_view end : {"\"ts", "@timestamp", "raft", "LIBRAFT"}) {
+    if (key.ends_with(end)) return true;
+  }
+  const std::size_t behind = line.find_first_not_of("0123456789-/:.,+TZ ", at);
+  return behind != line.npos && line[behind - 1] == ' ' &&
+         (line[behind] == '[' || line.substr(behind + 1).starts_with(" | "));
+}
+
 }  // namespace
+
+Stamp better_stamp(const Stamp& outer, const Stamp& inner) {
+  if (outer.time == no_time || inner.time == no_time) return outer.time == no_time ? inner : outer;
+  const bool is_outer_whole = outer.resolution == second;
+  if (is_outer_whole != (inner.resolution == second) &&
+      outer.time / second == inner.time / second) {
+    return is_outer_whole ? inner : outer;
+  }
+  return inner.is_own ? inner : outer;
+}
 
 Stamp first_stamp(std::string_view line) {
   constexpr std::size_t bytes_max = 512;
   constexpr std::size_t epoch_bytes_max = 64;  // further on, a number is something else
   const std::size_t size = std::min(line.size(), bytes_max);
+  Stamp best;
   for (std::size_t at = 0; at < size; ++at) {
     if (!is_digit(line[at])) continue;
     std::size_t end = at;
     while (end < line.size() && is_digit(line[end])) ++end;
     const std::string_view digits = line.substr(at, end - at);
+    Stamp stamp;
     if (digits.size() == 4) {
-      if (const Stamp stamp = date_and_time({line.substr(at)}); stamp.time != no_time) return stamp;
-    } else if (is_epoch(digits) && at < epoch_bytes_max) {
-      return epoch_time(digits, line.substr(end));
+      stamp = date_and_time({line.substr(at)});
+    } else if (is_epoch(digits) && (at < epoch_bytes_max || line.find("LIBRAFT") < at) &&
+               !best.is_own) {
+      stamp = epoch_time(digits, line.substr(end));
+    }
+    if (stamp.time != no_time) {
+      stamp.is_own = is_own_stamp(line, at, best.is_own);
+      stamp.at = best.time == no_time ? 0 : at;
+      best = better_stamp(best, stamp);
+      // Most lines have no wrapping, and the search ends here.
+      if (stamp.is_own && (at == 0 || line.substr(0, at).ends_with("\"ts\":\""))) break;
     }
     at = end;
   }
+  if (best.time != no_time) return best;
   // Behind what the journal writes there is often a better time.
   constexpr Time day = 86400 * second;
   Stamp stamp = syslog_time(line);

@@ -13,13 +13,19 @@ struct Stamp {
   Time resolution = 0;    // one step of its last digit, in microseconds
   bool has_zone = false;  // without one it is taken for UTC
   Time period = 0;        // after which the same stamp comes again: a year, a day; 0: never
+  bool is_own = false;    // what stands beside it shows that the program wrote it, not a collector
+  std::size_t at = 0;     // where it begins, if another stamp stands before it
 };
 
-/// The first time that the line has near its beginning; `no_time` if there is none. Known are
+/// The time that the line has near its beginning; `no_time` if there is none. Known are
 /// "2026-11-23T04:27:13.164Z", the same with a space, slashes, a comma or another zone, seconds to
 /// nanoseconds since 1970, and "Apr 29 14:15:09" or "14:15:09.123" at the beginning, which have no
-/// year or day: those of 2000-01-01 are assumed.
+/// year or day: those of 2000-01-01 are assumed. `better_stamp` chooses among several.
 [[nodiscard]] Stamp first_stamp(std::string_view line);
+
+/// The program's own stamp beats that of a wrapping. Within one second, fractions beat whole
+/// seconds.
+[[nodiscard]] Stamp better_stamp(const Stamp& outer, const Stamp& inner);
 
 /// A time that a person typed: any of the above, or "04:27", "04:27:13.164" on the day of `near`;
 /// `no_time` if it is none.

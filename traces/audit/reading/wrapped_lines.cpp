@@ -30,7 +30,6 @@ std::vector<std::string_view> whole_lines_of(std::string_view text) {
   std::vector<std::string_view> lines;
   for (std::size_t end = 0; (end = text.find('\n')) != std::string_view::npos;) {
     lines.push_back(text.substr(0, end));
-    if (lines.back().ends_with('\r')) lines.back().remove_suffix(1);
     text.remove_prefix(end + 1);
   }
   return lines;
@@ -38,8 +37,8 @@ std::vector<std::string_view> whole_lines_of(std::string_view text) {
 
 }  // namespace
 
-WrappedLines::WrappedLines(LogLines& lines) : lines_(lines) {
-  const std::vector<std::string_view> known = whole_lines_of(lines.peek());
+WrappedLines::WrappedLines(LogLines& lines, std::string_view sample) : lines_(lines) {
+  const std::vector<std::string_view> known = whole_lines_of(sample);
   std::size_t longest = 0;
   for (const std::string_view line : known) longest = std::max(longest, line.size());
   // A line that follows a shorter one is no rest of it.
@@ -84,8 +83,7 @@ bool WrappedLines::next(std::string_view& line) {
   line_ = std::exchange(ahead_, {});
   is_unfinished_ = lines_.is_unfinished();
   read_ahead();
-  constexpr std::size_t bytes_max = std::size_t{1} << 20U;  // as of any line
-  while (has_ahead_ && piece == width_ && !is_beginning(ahead_) && line_.size() < bytes_max) {
+  while (has_ahead_ && piece == width_ && !is_beginning(ahead_) && line_.size() < line_bytes_max) {
     ++pieces_;
     piece = ahead_.size();
     line_ += ahead_;

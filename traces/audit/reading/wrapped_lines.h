@@ -17,8 +17,8 @@ namespace scrutineer::audit {
 
 class WrappedLines {
  public:
-  /// The lines of a whole log, from its first one. `lines` outlives this object.
-  explicit WrappedLines(LogLines& lines);
+  /// `sample` is the beginning of the log, or empty to join nothing. `lines` outlives this object.
+  WrappedLines(LogLines& lines, std::string_view sample);
 
   /// The next line as its program wrote it, valid until the next call; false after the last one.
   [[nodiscard]] bool next(std::string_view& line);

@@ -37,6 +37,7 @@ void join_years(Logs& logs) {
     if (!is_moved(file)) continue;
     file.first += period;
     file.last += period;
+    for (Time& sign : file.signs_of_life) sign += period;
   }
 }
 

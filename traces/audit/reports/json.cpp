@@ -146,22 +146,42 @@ Json clocks_json(const Audit& audit) {
   return clocks;
 }
 
+Json lines_json(const Logs& logs, const decltype(LogFile::unread)& kinds) {
+  Json list = Json::array();
+  for (const auto& [kind, lines] : kinds) {
+    list.push_back({{"kind", kind},
+                    {"count", lines.count},
+                    {"line", lines.line},
+                    {"example", lines.example},
+                    {"lines", lines.numbers},
+                    {"can_matter", logs.can_matter(lines)}});
+  }
+  return list;
+}
+
+Json seen_leaders_json(const Audit& audit) {
+  Json list = Json::array();
+  for (const Fact& seen : audit.history.seen_leaders) {
+    list.push_back({{"time", time_text(seen.time)},
+                    {"term", seen.term},
+                    {"node", audit.name_of(seen.peer)},
+                    {"seen_by", audit.name_of(seen.node)},
+                    {"place", audit.text_of(seen.place)}});
+  }
+  return list;
+}
+
 Json files_json(const Audit& audit) {
   Json files = Json::array();
   for (const LogFile& file : audit.logs.files) {
-    Json unread = Json::array();
-    for (const auto& [kind, lines] : file.unread) {
-      unread.push_back({{"kind", kind},
-                        {"count", lines.count},
-                        {"line", lines.line},
-                        {"example", lines.example}});
-    }
     files.push_back({{"path", file.path},
                      {"format", format_name(audit.logs, file)},
                      {"lines", file.lines},
                      {"facts", file.facts},
                      {"others", file.others},
-                     {"not_understood", std::move(unread)}});
+                     {"not_understood", lines_json(audit.logs, file.unread)},
+                     {"left_out", lines_json(audit.logs, file.left_out)}});
+    if (!file.damage.empty()) files.back()["damage"] = file.damage;
     if (file.copy_of) files.back()["copy_of"] = audit.logs.files[*file.copy_of].path;
   }
   return files;
@@ -184,6 +204,7 @@ std::string audit_json(const Audit& audit) {
             {"candidates", candidates_json(audit)},
             {"elections_per_minute", std::round(elections_per_minute(audit) * 10) / 10},
             {"wins", wins_json(audit)},
+            {"seen_leaders", seen_leaders_json(audit)},
             {"overlaps", overlaps_json(audit)},
             {"same_term_leaders", leaders_json(audit)},
             {"double_votes", double_votes_json(audit)},

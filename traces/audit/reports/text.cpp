@@ -1,6 +1,7 @@
 // The audit for the person on call: the answer first, then who led when, the timeline, what was
 // judged and on what it rests, and what of the logs was not understood.
 #include <algorithm>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -98,6 +99,12 @@ class AuditWriter {
       for (const Name node : nodes) names.push_back(name(node));
       split.push_back(fmt::format("{} ({})", term, fmt::join(names, ", ")));
     }
+    for (const Fact& asked : history_.vain_pre_votes) {
+      add(fmt::format("{} asked for pre-votes and did not stand: no line shows that a majority "
+                      "answered ({}).",
+                      name(asked.node), audit_.text_of(asked.place)),
+          0, 2);
+    }
     if (lost != 0) add(fmt::format("{} had no leader.", count_text(lost, "term", "terms")));
     if (split.empty()) return;
     const std::size_t more = split.size() - std::min(split.size(), shown_max);
@@ -146,23 +153,32 @@ class AuditWriter {
                               fmt::join(others, ", "));
   }
 
+  // The wins, and between them the leaders of which only followers tell.
   void write_elections() {
     constexpr std::size_t shown_max = 12;  // at the beginning, and at the end
-    if (history_.wins.empty()) return;
-    text_ += "\nWho led when\n";
-    for (std::size_t k = 0; k < history_.wins.size(); ++k) {
-      const std::size_t count = history_.wins.size();
-      if (k == shown_max && count > 2 * shown_max + 1) {
+    const std::size_t count = history_.wins.size() + history_.seen_leaders.size();
+    if (count > 0) text_ += "\nWho led when\n";
+    auto win = history_.wins.begin();
+    auto seen = history_.seen_leaders.begin();
+    for (std::size_t k = 0; k < count; ++k) {
+      const bool is_win = seen == history_.seen_leaders.end() ||
+                          (win != history_.wins.end() && win->term <= seen->term);
+      if (k < shown_max || k + shown_max >= count || count == 2 * shown_max + 1) {
+        if (is_win) write_leader(*win, win->node, end_of(*win) + "; " + votes_of(*win));
+        if (!is_win) write_leader(*seen, seen->peer, "as " + name(seen->node) + " saw it");
+      } else if (k == shown_max) {
         add(fmt::format("... {} more; --json has them all", count - 2 * shown_max), 2, 2,
             Ink::faint);
-        k = count - shown_max;
       }
-      const Win& win = history_.wins[k];
-      add(fmt::format("{}  term {:<4} {:<6} {}; {} ({})", clock_text(win.time),
-                      win.term == unknown ? "?" : std::to_string(win.term), name(win.node),
-                      end_of(win), votes_of(win), audit_.text_of(win.place)),
-          2, 16);
+      is_win ? (void)++win : (void)++seen;
     }
+  }
+
+  void write_leader(const auto& line, Name leader, const std::string& how) {
+    add(fmt::format("{}  term {:<4} {:<6} {} ({})", clock_text(line.time),
+                    line.term == unknown ? "?" : std::to_string(line.term), name(leader), how,
+                    audit_.text_of(line.place)),
+        2, 16);
   }
 
   void write_overlaps() {
@@ -210,6 +226,7 @@ class AuditWriter {
         add(fmt::format("{}: all of it is in {} and counts once", audit_.short_path(file),
                         audit_.short_path(audit_.logs.files[*file.copy_of])),
             2, 4);
+        write_lines(file.unread, "not understood");
         continue;
       }
       add(fmt::format(
@@ -222,12 +239,23 @@ class AuditWriter {
               file.has_zone ? "" : "; its times have no zone and are taken for UTC",
               file.damage.empty() ? "" : "; " + file.damage),
           2, 4);
-      for (const auto& [kind, lines] : file.unread) {
-        add(fmt::format("{} not understood ({}), as line {}: {}",
-                        count_text(lines.count, "line", "lines"), kind, lines.line,
-                        lines.example.substr(0, 60)),
-            4, 6, Ink::faint);
-      }
+      write_lines(file.unread, "not understood");
+      write_lines(file.left_out, "left out");
+    }
+  }
+
+  void write_lines(const decltype(LogFile::unread)& kinds, std::string_view what) {
+    constexpr std::size_t shown_max = 10;
+    for (const auto& [kind, lines] : kinds) {
+      const auto shown = std::span(lines.numbers).first(std::min(shown_max, lines.numbers.size()));
+      const std::string numbers =
+          shown.size() < 2
+              ? fmt::format("as line {}", lines.line)
+              : fmt::format("lines {}{}", fmt::join(shown, ", "),
+                            shown.size() < lines.count ? " and more (see --json)" : "");
+      add(fmt::format("{} {} ({}), {}{}{}", count_text(lines.count, "line", "lines"), what, kind,
+                      numbers, lines.example.empty() ? "" : ": ", lines.example.substr(0, 60)),
+          4, 6, Ink::faint);
     }
   }
 
@@ -278,11 +306,15 @@ std::string audit_text(const Audit& audit, const AuditView& view) {
 
 std::string nothing_read_text(const Logs& logs) {
   for (const LogFile& file : logs.files) {
+    if (!file.damage.empty()) return fmt::format("{}: {}", file.path, file.damage);
     for (const auto& [kind, lines] : file.unread) {
-      if (kind.starts_with("no time")) continue;
+      if (lines.formats == 0) continue;
       return fmt::format("{}:{}: this cannot be read ({}), and no other line speaks of an election",
                          file.path, lines.line, kind);
     }
+  }
+  if (std::ranges::all_of(logs.files, &LogFile::is_empty)) {
+    return logs.files.front().path + " is empty; accepted: a log with lines about elections";
   }
   std::vector<std::string> names;
   for (const LogFormat& format : logs.formats) names.push_back(format.name);

@@ -102,6 +102,10 @@ class TimelineRows {
         add(fact, {fmt::format("votes {}", audit_.name_of(fact.peer)), Ink::message},
             marks_.is_win(fact.peer, term));
         break;
+      case FactKind::pre_vote:
+        if (std::ranges::count(audit_.history.vain_pre_votes, fact) == 0) break;
+        add(fact, {"asks pre-votes", Ink::rising}, true);
+        break;
       default: break;  // what others say of a node, and what changes nothing
     }
     has_started_[lane] = true;
