@@ -5,6 +5,8 @@
 // is not instrumented (`Piece`). Exceptions are carried over by `run` for the same reason.
 #include "explorer/workers.h"
 
+#include <sys/mman.h>
+
 #include <atomic>
 #include <chrono>
 #include <exception>
@@ -26,6 +28,10 @@ namespace {
 
 // How many of `wanted` threads, the caller included, the system lets exist at once.
 unsigned startable(unsigned wanted) {
+  // oneTBB needs room beside them: version 2022 spins for ever if its first allocation fails.
+  constexpr std::size_t room_bytes = std::size_t{8} << 20U;
+  void* const room = mmap(nullptr, room_bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (room == MAP_FAILED) return 1;
   std::vector<std::thread> threads;
   std::atomic<bool> is_over{false};
   try {
@@ -47,6 +53,7 @@ unsigned startable(unsigned wanted) {
   is_over.notify_all();
   const auto count = static_cast<unsigned>(threads.size()) + 1;
   for (std::thread& thread : threads) thread.join();
+  munmap(room, room_bytes);
   return count;
 }
 
@@ -133,8 +140,9 @@ void Workers::for_each_index(std::size_t count, bool is_worth_threads,
     // oneTBB ends the process where the system refuses it a thread (for want of address space,
     // say). So as many are asked for as there can be: that changes no result.
     threads_ = startable(threads_);
+    if (threads_ == 1) return for_each_index(count, false, body);
     arena_ = std::make_unique<Arena>(threads_);
-    if (threads_ > 1) arena_->meet(threads_);
+    arena_->meet(threads_);
   }
   arena_->for_each_index(count, body);
 }

@@ -21,8 +21,8 @@ const std::string crashes =
 
 // The big check under a limit on the address space, in KiB.
 ProgramResult run_in_address_space(int kib, const std::string& words, const std::string& json) {
-  return run_shell("ulimit -v " + std::to_string(kib) + " && '" + SCRUTINEER_PROGRAM + "' " +
-                   words + " --json '" + json + "'");
+  return run_shell("ulimit -v " + std::to_string(kib) + " && timeout 120 '" + SCRUTINEER_PROGRAM +
+                   "' " + words + " --json '" + json + "'");
 }
 
 }  // namespace
@@ -143,7 +143,7 @@ TEST_CASE("cli: threads that cannot be started for want of memory do not crash t
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   for (const std::string threads : {"2", "16", "64"}) {
-    for (const int kib : {20000, 200000}) {
+    for (const int kib : {24000, 200000}) {
       CAPTURE(kib);
       CAPTURE(threads);
       const ProgramResult result =
@@ -153,6 +153,16 @@ TEST_CASE("cli: threads that cannot be started for want of memory do not crash t
       CHECK(std::filesystem::exists(file));
       std::filesystem::remove(file);
     }
+  }
+}
+
+TEST_CASE("cli: the search ends wherever the address space runs out while threads start" *
+          doctest::test_suite("unsanitized")) {
+  const TemporaryFolder folder;
+  for (int kib = 21000; kib <= 42000; kib += 500) {
+    CAPTURE(kib);
+    const std::string words = big + " --quiet --threads 2";
+    REQUIRE(run_in_address_space(kib, words, folder.path() + "/result.json").exit_status == 2);
   }
 }
 
