@@ -1,10 +1,13 @@
 #include "cli/memory.h"
 
+#include <linux/magic.h>
 #include <malloc.h>
 #include <sys/resource.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <fstream>
 #include <limits>
 
@@ -52,6 +55,13 @@ std::optional<std::uint64_t> default_memory_limit(unsigned threads, unsigned pro
       std::min(shared == unlimited ? shared : shared / processes, address_space_bytes(threads));
   if (least == unlimited) return std::nullopt;
   return least / 10 * 9;
+}
+
+std::string default_level_folder() {
+  const char* const preferred = std::getenv("TMPDIR");
+  if (preferred != nullptr && *preferred != '\0') return preferred;
+  struct statfs system {};
+  return statfs("/tmp", &system) == 0 && system.f_type == TMPFS_MAGIC ? "/var/tmp" : "/tmp";
 }
 
 }  // namespace scrutineer::cli

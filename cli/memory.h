@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 namespace scrutineer::cli {
 
@@ -17,5 +18,8 @@ namespace scrutineer::cli {
 /// `processes`: how many share the machine and the control group.
 [[nodiscard]] std::optional<std::uint64_t> default_memory_limit(unsigned threads,
                                                                 unsigned processes = 1);
+
+/// Where levels go without --spill: $TMPDIR, or /tmp, or /var/tmp if /tmp is itself in memory.
+[[nodiscard]] std::string default_level_folder();
 
 }  // namespace scrutineer::cli

@@ -137,6 +137,7 @@ class GrowCommand final : public Command {
       throw UsageError(fmt::format("--by is needed here; accepted: {}", fmt::join(numbers, ", ")));
     }
     if (!time_limit_.empty()) budget_ = parse_duration("--time-limit", time_limit_);
+    options_.search.level_folder = default_level_folder();
     if (!threads_.empty()) options_.search.threads = parse_threads("--threads", threads_);
     options_.search.limits.memory_bytes_max = max_memory_.empty()
                                                   ? default_memory_limit(options_.search.threads)

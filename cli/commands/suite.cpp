@@ -157,7 +157,7 @@ class SuiteCommand : public Command {
     ResultCache cache(cache_folder(), streams.err);
     ProgressLine progress(streams.err, streams.is_err_terminal);
     options.memory_bytes_max = default_memory_limit(options.threads);
-    options.level_folder = temporary_folder();
+    options.level_folder = default_level_folder();
     options.recall = [&](const auto& run, const auto& plan) { return cache.recall(run, plan); };
     options.keep = [&](const auto& run, const auto& plan, const auto& outcome) {
       cache.keep(run, plan, outcome);
@@ -179,11 +179,6 @@ class SuiteCommand : public Command {
   [[nodiscard]] std::string cache_folder() const {
     if (is_without_cache_) return "";
     return cache_.empty() ? default_cache_folder() : cache_;
-  }
-
-  static std::string temporary_folder() {
-    const char* const preferred = std::getenv("TMPDIR");
-    return preferred != nullptr && *preferred != '\0' ? preferred : "/tmp";
   }
 
   std::string file_;

@@ -96,6 +96,7 @@ void share_machine(SearchOptions& options) {
   Ranks& ranks = *options.ranks;
   if (options.threads == 0 && !ranks.is_alone())
     options.threads = default_threads(ranks.count_here());
+  if (!options.spills) options.level_folder = default_level_folder();
   auto& max = options.limits.memory_bytes_max;
   if (max) return;
   // States are spread evenly, so the smallest rank decides.

@@ -33,7 +33,7 @@ void require_one_rank(const Ranks& ranks, const std::string& what);
 void require_same_check(Ranks& ranks, const std::string& check);
 
 /// Sets threads and memory where the user has not: an equal part of the machine for each rank on
-/// it.
+/// it. Without --spill it also chooses the folder for levels.
 void share_machine(SearchOptions& options);
 
 /// What the ranks used for a search.

@@ -158,7 +158,7 @@ TEST_CASE("ranks: a command that searches nothing works under any launcher's var
       CHECK(result.out == run_scrutineer(words).out);
     }
   }
-  for (const char* words : {"raft", "resume job", "grow raft", "simulate raft", "suite a.toml"}) {
+  for (const char* words : {"check", "resume job", "grow raft", "simulate raft", "suite a.toml"}) {
     CHECK_MESSAGE(has(run_in_task("", words).err, "each of the 4 ranks"), words);
   }
 }
