@@ -16,6 +16,7 @@
 #include "traces/raft/examples.h"
 #include "traces/raft/services.h"
 #include "traces/served/services.h"
+#include "traces/text/file_ending.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -85,21 +86,19 @@ std::string_view default_examples(std::string_view command) {
   return list().front().examples == nullptr ? "" : list().front().examples(command);
 }
 
-bool is_protocol_file(std::string_view name) {
-  return name.ends_with(".lua") || name.find(".lua:") != std::string_view::npos;
-}
+bool is_protocol_file(std::string_view name) { return !protocol_file_in(name).empty(); }
 
 FoundVariant variant_in_file(const std::string& name) {
-  const std::size_t end = name.ends_with(".lua") ? name.size() : name.rfind(".lua:") + 4;
-  const ProtocolServices& protocol = protocol_in_file(name.substr(0, end));
+  const std::size_t end = protocol_file_in(name).size();
+  const std::string path = name.substr(0, end);
+  const ProtocolServices& protocol = protocol_in_file(path);
   if (end == name.size()) return {&protocol, &protocol.variants().front()};
   const std::string variant = name.substr(end + 1);
   const FoundVariant found = find_variant(variant, &protocol);
   if (found.variant != nullptr) return found;
   const std::vector<std::string_view> names = protocol.variant_names();
-  throw ConfigurationError(fmt::format("{} has no variant '{}'{}; accepted: {}",
-                                       name.substr(0, end), variant, did_you_mean(variant, names),
-                                       fmt::join(names, ", ")));
+  throw ConfigurationError(fmt::format("{} has no variant '{}'{}; accepted: {}", path, variant,
+                                       did_you_mean(variant, names), fmt::join(names, ", ")));
 }
 
 std::function<std::shared_ptr<const kit::Protocol>(const kit::Extent&)> rules_of_file(

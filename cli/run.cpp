@@ -22,6 +22,7 @@
 #include "cli/launch/launch.h"
 #include "cli/protocols.h"
 #include "cli/signals.h"
+#include "cli/terminal/inert_stream.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/rule_fault.h"
 #include "traces/check/kit_properties.h"
@@ -144,6 +145,7 @@ int run_launched(const std::vector<std::string>& words, Streams streams, const L
     streams.ranks = &ranks;
     return run(words, streams);
   }
+  if (!asks_for_search(words)) return run(words, streams);
   if (launched.rank != 0) {
     sleep(1);  // the first rank is to say why, before the launcher ends it
     return exit_usage;
@@ -173,7 +175,12 @@ const std::terminate_handler usual_end = std::get_terminate();
 
 }  // namespace
 
-int run(const std::vector<std::string>& words, const Streams& streams) {
+int run(const std::vector<std::string>& words, const Streams& given) {
+  InertStream out(given.out);
+  InertStream err(given.err);
+  const Streams streams{
+      out,        err, given.is_err_terminal, given.in, given.is_in_terminal, given.out_terminal,
+      given.ranks};
   try {
     return streams.ranks->is_alone() ? run_or_explain(words, streams)
                                      : run_on_ranks(words, streams);

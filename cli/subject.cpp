@@ -16,6 +16,7 @@
 #include "properties/script/question_text.h"
 #include "traces/check/judge.h"
 #include "traces/json/trace_file.h"
+#include "traces/text/file_ending.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -97,7 +98,7 @@ std::string description_of(const Variant& variant, const Settings& settings, boo
 }
 
 bool is_file_name(const std::string& target) {
-  return target.ends_with(".toml") || is_protocol_file(target) ||
+  return has_ending(target, ".toml") || is_protocol_file(target) ||
          target.find('/') != std::string::npos;
 }
 

@@ -7,24 +7,19 @@
 
 #include <fmt/format.h>
 
-#include "traces/formats/markup.h"
+#include "traces/text/escaping.h"
+#include "traces/text/file_ending.h"
 
 namespace scrutineer {
 namespace {
 
 // "; " separates the parts of a readable state: one line each in a drawn box.
 std::string box_label(const std::string& label) {
-  std::string escaped;
-  for (std::size_t k = 0; k < label.size(); ++k) {
-    if (label[k] == '"' || label[k] == '\\') escaped += '\\';
-    if (label[k] == ';' && k + 1 < label.size() && label[k + 1] == ' ') {
-      escaped += "\\n";
-      ++k;
-    } else {
-      escaped += label[k];
-    }
+  std::string text = graphviz_text(label);
+  for (std::size_t at = 0; (at = text.find("; ", at)) != std::string::npos; ++at) {
+    if (!std::string_view(text).substr(0, at).ends_with("&amp")) text.replace(at, 2, "\\n");
   }
-  return escaped;
+  return text;
 }
 
 std::string caption(const ReachedGraph& reached) {
@@ -61,7 +56,6 @@ void write_dot(std::ostream& out, const ReachedGraph& reached) {
 }
 
 void write_graphml_file(std::ostream& out, const ReachedGraph& reached) {
-  using markup::escaped;
   out << R"(<?xml version="1.0" encoding="UTF-8"?>
 <graphml xmlns="http://graphml.graphdrawing.org/xmlns">
   <key id="key0" for="edge" attr.name="action" attr.type="string" />
@@ -73,7 +67,7 @@ void write_graphml_file(std::ostream& out, const ReachedGraph& reached) {
   <graph id="G" edgedefault="directed">
 )";
   const auto data = [](int key, const std::string& text) {
-    return fmt::format("      <data key=\"key{}\">{}</data>\n", key, escaped(text));
+    return fmt::format("      <data key=\"key{}\">{}</data>\n", key, markup_text(text));
   };
   out << data(1, caption(reached));
   std::size_t number = 0;
@@ -100,7 +94,7 @@ const std::vector<GraphFormat>& graph_formats() {
 
 const GraphFormat* graph_format_for(std::string_view file_name) {
   for (const GraphFormat& format : graph_formats()) {
-    if (file_name.ends_with(format.extension)) return &format;
+    if (has_ending(file_name, format.extension)) return &format;
   }
   return nullptr;
 }

@@ -16,6 +16,7 @@
 #include "cli/terminal/line_editor.h"
 #include "traces/exit_status.h"
 #include "traces/json/trace_file.h"
+#include "traces/text/decoding.h"
 #include "traces/text/printable.h"
 
 namespace scrutineer::cli {
@@ -33,23 +34,18 @@ Exit status: 0 however it went; 64, 65 if it could not begin)";
 
 // A line without its end; false at the end of input. Of a line that nobody types the rest is left
 // out, and `is_cut` says so; after a line that no text has, nothing more is read.
-bool read_line(std::istream& in, std::string& line, bool& is_cut) {
+bool read_line(TextDecoder& in, std::string& line, bool& is_cut) {
   constexpr std::size_t length_max = 4096;
-  line.clear();
-  is_cut = false;
-  std::istream::int_type c = in.get();
-  if (c == std::istream::traits_type::eof()) return false;
   constexpr std::size_t bytes_max = std::size_t{1} << 24U;
+  line.clear();
   std::size_t bytes = 0;
-  for (; c != std::istream::traits_type::eof() && c != '\n'; c = in.get()) {
-    if (++bytes == bytes_max) in.setstate(std::ios::eofbit);
-    if (line.size() < length_max) {
-      line += static_cast<char>(c);
-    } else {
-      is_cut = true;
-    }
+  char c = '\0';
+  while (bytes < bytes_max && in.read(&c, 1) == 1 && c != '\n') {
+    if (++bytes <= length_max) line += c;
   }
-  return true;
+  if (bytes == bytes_max) in = TextDecoder([](char*, std::size_t) { return std::size_t{0}; });
+  is_cut = bytes > length_max;
+  return bytes > 0 || c == '\n';
 }
 
 // A faulty trace is explored up to its fault; what the file says of itself is no hindrance.
@@ -105,9 +101,15 @@ class ExploreCommand : public Command {
     }
     std::string line;
     bool is_cut = false;
+    // It takes one line at a time, because the writer of a pipe may wait for the answer.
+    TextDecoder in([&](char* to, std::size_t size) {
+      std::size_t count = 0;
+      while (count < size && streams.in->get(to[count]) && to[count++] != '\n') continue;
+      return count;
+    });
     while (streams.in != nullptr && streams.out) {
       if (streams.is_in_terminal) streams.out << "> " << std::flush;
-      if (!read_line(*streams.in, line, is_cut)) {
+      if (!read_line(in, line, is_cut)) {
         if (streams.is_in_terminal) streams.out << "\n";
         break;
       }

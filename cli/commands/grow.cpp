@@ -24,9 +24,11 @@
 #include "cli/subject.h"
 #include "cli/terminal/progress_line.h"
 #include "model/nearest_name.h"
+#include "model/printable.h"
 #include "traces/exit_status.h"
 #include "traces/growth/plot.h"
 #include "traces/text/amounts.h"
+#include "traces/text/file_ending.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -148,7 +150,7 @@ class GrowCommand final : public Command {
       refuse_option_as_file(option, file);
       if (!file.empty() && file != "-") require_writable(file);
     }
-    if (!plot_.empty() && !plot_.ends_with(".svg")) {
+    if (!plot_.empty() && !has_ending(plot_, ".svg")) {
       throw UsageError(fmt::format("--plot is '{}'; accepted: a file *.svg", plot_));
     }
     if (!plot_.empty() && !json_.empty()) {
@@ -200,7 +202,7 @@ class GrowCommand final : public Command {
   // ---- telling
 
   void tell_header(std::ostream& out) const {
-    out << subject_.variant << ": " << subject_.description << "\n\n";
+    out << printable(subject_.variant + ": " + subject_.description) << "\n\n";
     for (const Setting* const row : rows_) out << fmt::format("{:>{}}  ", row->key, width_of(*row));
     out << fmt::format("{:>15}  {:>9}  {:>10}\n", "states", "time", "memory") << std::flush;
   }

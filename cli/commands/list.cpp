@@ -11,6 +11,7 @@
 #include "cli/errors.h"
 #include "cli/protocols.h"
 #include "model/nearest_name.h"
+#include "model/printable.h"
 #include "model/script/prelude.h"
 #include "traces/formats/format_list.h"
 
@@ -36,7 +37,7 @@ std::string of_each(std::string_view what, std::string_view remark, const List& 
 std::string list_models() {
   std::string text = "models\n";
   for (const ProtocolServices* protocol : listed) {
-    text += fmt::format("  {:<7} {}\n", protocol->name(), protocol->sentence());
+    text += fmt::format("  {:<7} {}\n", protocol->name(), printable(protocol->sentence()));
   }
   return text;
 }
@@ -61,11 +62,11 @@ std::string list_variants() {
       if (std::exchange(family, variant.family) != variant.family) {
         text += fmt::format("\n {}:\n", family);
       }
-      text += fmt::format("  {:<{}} {}\n", variant.name, width, variant.sentence);
+      text += fmt::format("  {:<{}} {}\n", variant.name, width, printable(variant.sentence));
       const std::string settings = differences(variant.settings, defaults);
       if (!settings.empty()) text += fmt::format("  {:<{}}   settings: {}\n", "", width, settings);
       if (!variant.source.empty()) {
-        text += fmt::format("  {:<{}}   source: {}\n", "", width, variant.source);
+        text += fmt::format("  {:<{}}   source: {}\n", "", width, printable(variant.source));
       }
     }
     return text;
@@ -77,7 +78,7 @@ std::string list_settings() {
       of_each("settings", " (--set KEY=VALUE, or in a file)", [](const ProtocolServices& protocol) {
         std::string text;
         for (const Setting& setting : protocol.settings()) {
-          text += fmt::format("  {:<32} {}\n", setting.key, setting.sentence);
+          text += fmt::format("  {:<32} {}\n", setting.key, printable(setting.sentence));
           text += fmt::format("  {:<32}   {}; default {}\n", "", accepted_values(setting),
                               value_text(setting, setting.usual));
         }
@@ -88,7 +89,7 @@ std::string list_settings() {
 }
 
 void add_source(std::string& text, std::string_view source) {
-  if (!source.empty()) text += fmt::format("  {:<20} source: {}\n", "", source);
+  if (!source.empty()) text += fmt::format("  {:<20} source: {}\n", "", printable(source));
 }
 
 std::string list_properties() {
@@ -96,12 +97,12 @@ std::string list_properties() {
     std::string text;
     for (const PropertyText& property : protocol.properties()) {
       text += fmt::format("{} {:<18} {}: {}\n", property.is_default ? " *" : "  ", property.name,
-                          property_kind_name(property.kind), property.sentence);
+                          property_kind_name(property.kind), printable(property.sentence));
       add_source(text, property.source);
     }
     for (const NamedQuestion& one : protocol.questions()) {
-      text += fmt::format("   {:<18} question: {}\n  {:<20} asks: {}\n", one.name, one.sentence, "",
-                          one.asks);
+      text += fmt::format("   {:<18} question: {}\n  {:<20} asks: {}\n", one.name,
+                          printable(one.sentence), "", one.asks);
       add_source(text, one.source);
     }
     return text;

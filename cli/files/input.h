@@ -1,5 +1,5 @@
 // What a user names to be read, in one way for all: a regular file or standard input, whole, and no
-// larger than it can be meant to be.
+// larger than it can be meant to be. The text comes as UTF-8 with LF, however it was saved.
 #pragma once
 
 #include <cstdint>

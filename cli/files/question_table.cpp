@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/files/toml_file.h"
+#include "model/printable.h"
 #include "properties/future_question.h"
 
 namespace scrutineer::cli {
@@ -87,6 +88,10 @@ std::vector<std::string> with_questions(std::vector<std::string> names,
                                         const QuestionTable& questions) {
   for (std::string& name : names) {
     auto future = future_question(name);
+    if (future && is_sought(future->goal) && printable(name) != name) {
+      future->goal = read_question(future->goal).question;  // in one line, as its property's name
+      name = future->name();
+    }
     const auto found = questions.find(future ? future->goal : name);
     if (found == questions.end()) continue;
     const std::string& text = found->second.text;

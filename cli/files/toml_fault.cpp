@@ -5,10 +5,14 @@
 
 #include <fmt/format.h>
 
+#include "traces/text/utf8.h"
+
 namespace scrutineer::cli {
 namespace {
 
 constexpr std::size_t key_parts_max = 16;  // ours have three
+constexpr std::size_t toml_depth_max = 32;
+constexpr std::size_t toml_line_bytes_max = 65536;
 
 bool is_word(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
@@ -21,9 +25,7 @@ bool is_key_begin(char c) { return c == '"' || c == '\'' || (is_word(c) && c != 
 // tables and keys are.
 class Scan {
  public:
-  explicit Scan(std::string_view text) : text_(text) {
-    if (text_.starts_with("\xef\xbb\xbf")) at_ = 3;  // the mark of UTF-8
-  }
+  explicit Scan(std::string_view text) : text_(text) {}
 
   std::optional<TomlFault> run() {
     while (at_ < text_.size()) {
@@ -47,7 +49,11 @@ class Scan {
   std::optional<TomlFault> take(char c) {
     ++at_;
     if (static_cast<unsigned char>(c) >= 0x80) {
-      return fault("a character beyond ASCII stands outside of quotes; accepted: utf-8 in quotes");
+      const std::string_view rest = text_.substr(at_ - 1);
+      return fault(
+          fmt::format("a character beyond ASCII, '{}', stands outside of quotes; accepted: plain "
+                      "quotes and spaces",
+                      rest.substr(0, utf8_length(rest))));
     }
     if (c == '\n') {
       ++line_;
@@ -67,6 +73,9 @@ class Scan {
     is_line_begin_ = false;
     if (is_header) return take_header();
     if (c == '[' || c == '{') open_ += c;
+    if (open_.size() > toml_depth_max) {
+      return fault(fmt::format("nested too deep; accepted: {} levels", toml_depth_max));
+    }
     if ((c != ']' && c != '}') || open_.empty()) return std::nullopt;
     const char opened = std::exchange(open_.back(), '\0');
     open_.pop_back();
@@ -124,6 +133,22 @@ class Scan {
 
 }  // namespace
 
-std::optional<TomlFault> toml_fault(std::string_view text) { return Scan(text).run(); }
+std::optional<TomlFault> toml_fault(std::string_view text) {
+  for (std::size_t at = 0, line = 1, begin = 0; at < text.size();) {
+    const std::size_t length = utf8_length(text.substr(at));
+    if (length == 0)
+      return TomlFault{line, "the line is not UTF-8; accepted: a file saved as UTF-8 or UTF-16"};
+    if (text[at] == '\n') {
+      ++line;
+      begin = at + 1;
+    }
+    at += length;
+    if (at - begin > toml_line_bytes_max) {
+      return TomlFault{
+          line, fmt::format("the line is too long; accepted: {} bytes", toml_line_bytes_max)};
+    }
+  }
+  return Scan(text).run();
+}
 
 }  // namespace scrutineer::cli

@@ -15,11 +15,14 @@ toml::table read_toml(const std::string& path, std::string_view kind) {
     throw ConfigurationError(fmt::format("{}:{}: {}", path, fault->line, fault->reason));
   }
   try {
-    return toml::parse(text, std::string_view(path));
+    toml::table table = toml::parse(text, std::string_view(path));
+    if (!table.empty()) return table;
   } catch (const toml::parse_error& error) {
     throw ConfigurationError(
         fmt::format("{}:{}: {}", path, error.source().begin.line, error.description()));
   }
+  // A failed download or a truncated copy must not pass as the default settings.
+  throw ConfigurationError(fmt::format("{}: is empty; accepted: {} with a key", path, kind));
 }
 
 void reject_node(const std::string& path, const toml::node& node, const std::string& reason) {

@@ -12,7 +12,7 @@
 namespace scrutineer::cli {
 
 /// The file's table. `kind` is what is accepted, "a settings file". Throws ConfigurationError for a
-/// path that is no regular file, is larger than 1 MiB, cannot be read or is no TOML.
+/// path that is no regular file, is larger than 1 MiB, cannot be read, is not TOML or is empty.
 [[nodiscard]] toml::table read_toml(const std::string& path, std::string_view kind);
 
 /// Throws ConfigurationError with file and line of `node`.

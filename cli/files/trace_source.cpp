@@ -12,6 +12,7 @@
 #include "cli/files/input.h"
 #include "cli/protocols.h"
 #include "traces/json/place.h"
+#include "traces/text/file_ending.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -81,8 +82,8 @@ void add_trace_property(CLI::App& command, std::string& property) {
 }
 
 bool is_trace_name(const std::string& target) {
-  if (target.ends_with(".toml") || is_protocol_file(target)) return false;
-  return target == "-" || target.ends_with(".json") || target.find('/') != std::string::npos;
+  if (has_ending(target, ".toml") || is_protocol_file(target)) return false;
+  return target == "-" || has_ending(target, ".json") || target.find('/') != std::string::npos;
 }
 
 std::string shown_name(const std::string& name) { return name == "-" ? "standard input" : name; }
@@ -96,7 +97,8 @@ SourcedTrace read_sourced_trace(const std::string& name, const std::string& prop
                                 const Streams& streams) {
   const std::string text = text_of(name, streams);
   try {
-    const nlohmann::json document = parse_strictly(text);
+    const nlohmann::json document =
+        parse_strictly(text.find_first_not_of(" \t\n") == text.npos ? std::string_view() : text);
     const JsonPlace model = JsonPlace(document).member("model");
     const ProtocolServices* protocol =
         model.is_string() ? find_protocol(place_of_protocol(model.string(), name)) : nullptr;

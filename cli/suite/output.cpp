@@ -12,6 +12,7 @@
 #include "cli/files/input.h"
 #include "cli/files/output.h"
 #include "cli/files/output_names.h"
+#include "cli/terminal/inert_stream.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -43,7 +44,7 @@ void write_pages(const std::string& folder, const SuiteReport& report) {
 }
 
 void write_annotations(const SuiteReport& report, const Streams& streams) {
-  streams.out << suite_annotations(report) << std::flush;
+  InertStream::behind(streams.out) << suite_annotations(report) << std::flush;
 }
 
 // Standard output has the summary.

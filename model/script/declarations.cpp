@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "model/printable.h"
+
 namespace scrutineer::script {
 namespace {
 
@@ -52,13 +54,15 @@ class Table {
     }
     lua_pop(state_, 1);
   }
+  // Words and names stand in states, actions and settings, which every command prints. So they are
+  // escaped here, once. Sentences stay as they are for JSON.
   [[nodiscard]] std::vector<std::string> texts(const char* key) const {
     std::vector<std::string> all;
-    each(key, [&] { all.emplace_back(lua_tostring(state_, -1)); });
+    each(key, [&] { all.push_back(printable(lua_tostring(state_, -1))); });
     return all;
   }
   [[nodiscard]] NamedText named() const {
-    return {text("name"), text("sentence"), text("source"), number("line")};
+    return {printable(text("name")), text("sentence"), text("source"), number("line")};
   }
 
  private:
@@ -118,7 +122,7 @@ Declarations declarations_of(const Interpreter& interpreter) {
   const Table said(state);
   Declarations all;
   all.protocol = said.named();
-  all.signaller = said.text("signaller");
+  all.signaller = printable(said.text("signaller"));
   all.company = said.number("company");
   all.history = said.text("history");
   said.each("steps", [&] { all.steps.push_back(said.named()); });
@@ -133,7 +137,9 @@ Declarations declarations_of(const Interpreter& interpreter) {
                               said.flag("has_message"), said.texts("reads"),
                               said.text("premise_of")});
   });
-  said.each("questions", [&] { all.questions.push_back({said.named(), said.text("asks")}); });
+  said.each("questions", [&] {
+    all.questions.push_back({said.named(), printable(said.text("asks"))});
+  });
   said.each("variants", [&] {
     all.variants.push_back({said.named(), said.texts("keys"), said.texts("values"),
                             said.text("violated"), said.number("length")});

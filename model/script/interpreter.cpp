@@ -7,6 +7,7 @@
 #include <new>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,6 +20,7 @@ namespace scrutineer::script {
 namespace {
 
 constexpr std::size_t bytes_max = std::size_t{256} << 20U;  // of one interpreter
+constexpr std::size_t line_bytes_max = 65536;
 constexpr const char* file_name = "=f";  // what Lua calls the file, so that it cuts no path short
 
 // What those write first who know other languages, and what Lua has for it. The first that is in
@@ -63,10 +65,39 @@ std::string with_place(std::string_view message, const Places& places, std::stri
   }
   if (message.substr(0, 2) != "f:") return fmt::format("{}: {}", places.file, message);
   const std::string place = places.of(line) + std::string(message.substr(at));
-  if (text.empty()) return place;
+  if (text.empty() || message.find("; accepted: ") != std::string_view::npos) return place;
   const std::string wrong = line_of(text, line);
   if (line > places.lines) return place + advice_for(wrong);
   return fmt::format("{}{}, in: {}", place, advice_for(wrong), wrong);
+}
+
+// Pushes the compiled text, or returns Lua's message. Lua names no line where a text is nested too
+// deep, so it gets one line at a time. It gets no line that is longer than `longest`.
+std::string compile_lines(lua_State* state, std::string_view text, std::size_t longest) {
+  struct Lines {
+    std::string_view rest;
+    std::size_t longest;
+    int number = 0;
+    bool is_too_long = false;
+  } lines{text, longest};
+  const lua_Reader next_line = [](lua_State*, void* data, std::size_t* size) {
+    Lines& from = *static_cast<Lines*>(data);
+    const std::size_t length = std::min(from.rest.find('\n'), from.rest.size());
+    from.is_too_long = length > from.longest;
+    *size = from.is_too_long ? 0 : std::min(length + 1, from.rest.size());
+    if (*size > 0) ++from.number;
+    return std::exchange(from.rest, from.rest.substr(*size)).data();
+  };
+  const int status = lua_load(state, next_line, &lines, file_name, "t");
+  if (lines.is_too_long) {
+    return fmt::format("f:{}: the line is too long; accepted: {} bytes", lines.number + 1, longest);
+  }
+  if (status == LUA_OK) return "";
+  const std::string message = lua_tostring(state, -1);
+  if (!message.ends_with("C stack overflow")) return message;
+  return fmt::format(
+      "f:{}: nested too deep; accepted: fewer brackets, blocks and functions within each other",
+      lines.number);
 }
 
 void set(lua_State* state, const char* key, lua_Integer value) {
@@ -135,8 +166,6 @@ std::shared_ptr<const Script> read_script(std::string file, std::string text,
   const auto lines_in = [](const std::string& all) {
     return static_cast<std::size_t>(std::count(all.begin(), all.end(), '\n'));
   };
-  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";  // some editors begin with it
-  if (text.starts_with(byte_order_mark)) text.erase(0, byte_order_mark.size());
   if (!text.empty() && text.back() != '\n') text += '\n';
   Places places{std::move(file), static_cast<int>(lines_in(text))};
   for (const AddedText& one : more) {
@@ -145,9 +174,8 @@ std::shared_ptr<const Script> read_script(std::string file, std::string text,
   }
   const std::unique_ptr<lua_State, void (*)(lua_State*)> state(luaL_newstate(), lua_close);
   if (state == nullptr) throw std::bad_alloc();
-  if (luaL_loadbufferx(state.get(), text.data(), text.size(), file_name, "t") != LUA_OK) {
-    throw kit::RuleFault(with_place(text_at(state.get(), -1), places, text));
-  }
+  const std::string fault = compile_lines(state.get(), text, line_bytes_max);
+  if (!fault.empty()) throw kit::RuleFault(with_place(fault, places, text));
   Rewritten rewritten_text = rewritten(places, text);
   return std::make_shared<const Script>(Script{places, std::move(text), std::move(rewritten_text)});
 }
@@ -163,7 +191,9 @@ Interpreter::Interpreter(std::shared_ptr<const Script> script, const Configurati
     luaL_requiref(state_, LUA_MATHLIBNAME, luaopen_math, 1);
     luaL_requiref(state_, LUA_DBLIBNAME, luaopen_debug, 1);
     lua_settop(state_, 0);
-    load(prelude(), "=prelude", "b");
+    if (luaL_loadbufferx(state_, prelude().data(), prelude().size(), "=prelude", "b") != LUA_OK) {
+      throw kit::RuleFault(with_place(text_at(state_, -1), script_->places));
+    }
     push_host(configuration);
     (void)call(1, 1);  // it stays at the bottom of the stack
     run_file();
@@ -185,6 +215,7 @@ bool Interpreter::call(int arguments, int results) {
   is_limited_ = true;
   const int status = lua_pcall(state_, arguments, results, place);
   is_limited_ = false;
+  lua_sethook(state_, nullptr, 0, 0);
   lua_remove(state_, place);
   if (status == LUA_OK) return true;
   if (lua_type(state_, 1) == LUA_TTABLE) {
@@ -230,6 +261,11 @@ int Interpreter::note_place(lua_State* state) {
   return 1;
 }
 
+void Interpreter::note_line(lua_State* state, lua_Debug* frame) {
+  if (lua_getinfo(state, "S", frame) == 0 || std::strcmp(frame->source, file_name) != 0) return;
+  (*static_cast<Interpreter**>(lua_getextraspace(state)))->line_ = frame->currentline;
+}
+
 void* Interpreter::allocate(void* self, void* block, std::size_t old_size, std::size_t new_size) {
   auto& bytes = static_cast<Interpreter*>(self)->bytes_;
   if (block == nullptr) old_size = 0;  // it is a kind of object then
@@ -239,18 +275,17 @@ void* Interpreter::allocate(void* self, void* block, std::size_t old_size, std::
     return nullptr;
   }
   const bool is_limited = static_cast<Interpreter*>(self)->is_limited_;
-  if (is_limited && new_size > old_size && bytes + new_size - old_size > bytes_max) {
-    (void)note_place(static_cast<Interpreter*>(self)->state_);  // Lua calls nothing for this error
-    return nullptr;
+  if (is_limited && new_size > old_size && bytes + new_size - old_size > bytes_max / 8) {
+    // Lua calls no handler when memory runs out, and an allocator must not look at the stack, which
+    // may be the block that moves. So a hook notes each line well before the limit. Lua allows
+    // lua_sethook at any moment, even in a signal handler, but it visits every active call.
+    lua_State* const state = static_cast<Interpreter*>(self)->state_;
+    if (lua_gethook(state) == nullptr) lua_sethook(state, note_line, LUA_MASKLINE, 0);
+    if (bytes + new_size - old_size > bytes_max) return nullptr;
   }
   void* const other = std::realloc(block, new_size);
   if (other != nullptr) bytes += new_size - old_size;
   return other;
-}
-
-void Interpreter::load(std::string_view text, const char* name, const char* mode) {
-  if (luaL_loadbufferx(state_, text.data(), text.size(), name, mode) == LUA_OK) return;
-  throw kit::RuleFault(with_place(text_at(state_, -1), script_->places));
 }
 
 void Interpreter::push_host(const Configuration& configuration) {
@@ -290,7 +325,8 @@ void Interpreter::push_host(const Configuration& configuration) {
 }
 
 void Interpreter::run_file() {
-  load(script_->rewritten.text, file_name, "t");
+  const std::string fault = compile_lines(state_, script_->rewritten.text, bytes_max);
+  if (!fault.empty()) throw kit::RuleFault(with_place(fault, script_->places));
   push("environment");
   lua_setupvalue(state_, -2, 1);  // _ENV
   for (const char* name :

@@ -5,7 +5,7 @@
 // `prelude.lua`. What can go wrong in them is a kit::RuleFault, with the line and its text.
 //
 // Lua reports errors by a jump that skips destructors. So nothing of ours runs inside of a call but
-// `note_place`, which has none.
+// `note_place` and `note_line`, which have none.
 #pragma once
 
 #include <cstddef>
@@ -66,9 +66,9 @@ class Interpreter {
 
  private:
   static int note_place(lua_State* state);
+  static void note_line(lua_State* state, lua_Debug* frame);
   static void* allocate(void* self, void* block, std::size_t old_size, std::size_t new_size);
   [[noreturn]] void fail();
-  void load(std::string_view text, const char* name, const char* mode);  // as lua_load
   void push_host(const Configuration& configuration);
   void run_file();
 

@@ -68,8 +68,14 @@ local function new_compound(kind, parts, fill, write_table)
     end
     return values[key]
   end
+  -- A list of another capacity stands for a value as a table does, if it is short enough.
+  local function is_other_list(value)
+    local meta = getmetatable(value)
+    return Compound.capacity and meta and meta ~= Compound and rawget(meta, "capacity")
+  end
   Compound.value_of = function(value)
-    if kind_of(value) ~= "a table" then return value end
+    local fits = is_other_list(value) and #value <= Compound.capacity
+    if kind_of(value) ~= "a table" and not fits then return value end
     local numbers = {}
     write_table(value, numbers)
     return value_of_numbers(numbers)
@@ -82,6 +88,7 @@ local function new_compound(kind, parts, fill, write_table)
     end,
     write = function(value, numbers, place)
       value = Compound.value_of(value)
+      if is_other_list(value) then write_table(value, {}) end  -- it says that the list is too long
       if getmetatable(value) ~= Compound then fail("%s where %s belongs", kind_of(value), kind) end
       table.move(number_of[value], 1, #parts, place, numbers)
     end,
@@ -181,6 +188,7 @@ function env.list_of(type, most)
     for k = 1, #given do type.write(given[k], numbers, place_of(k)) end
   end
   return new_compound("a list of at most " .. most, parts, function(List, value_of_numbers)
+    List.capacity = most
     List.__len = function(list) return number_of[list][1] end
     List.__call = function() fail("a loop over a list is: for _, one in ipairs(LIST) do") end
     local function require_list(list)

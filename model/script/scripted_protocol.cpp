@@ -6,6 +6,7 @@
 
 #include "model/kit/rule_fault.h"
 #include "model/kit/texts.h"
+#include "model/printable.h"
 #include "model/script/choices.h"
 
 namespace scrutineer::script {
@@ -249,7 +250,7 @@ void ScriptedProtocol::read_notes(kit::TurnNotes& notes) const {
   lua_State* const state = interpreter_.state();
   const auto text_at = [&](lua_Integer place) {
     lua_rawgeti(state, -1, place);
-    std::string text = lua_tostring(state, -1);
+    std::string text = printable(lua_tostring(state, -1));
     lua_pop(state, 1);
     return text;
   };

@@ -286,7 +286,7 @@ local function compare(site, a, b)
     if b == nil and a ~= nil then refuse_nothing(site.left, a, site.right) end
     for _, one in ipairs({ a, b }) do  -- a text may stand for a word, and a table for a record
       local value_of = type(one) == "table" and rawget(getmetatable(one) or {}, "value_of")
-      if value_of then a, b = value_of(a), value_of(b) end
+      if value_of and getmetatable(a) ~= getmetatable(b) then a, b = value_of(a), value_of(b) end
     end
     if kind_of(a) == "a table" and kind_of(b) == "a table" then
       fail("tables cannot be compared")

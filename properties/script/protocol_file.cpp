@@ -14,6 +14,7 @@
 #include "model/kit/rule_fault.h"
 #include "model/kit/surroundings.h"
 #include "model/script/scripted_protocol.h"
+#include "model/servers.h"
 #include "properties/script/answers.h"
 
 namespace scrutineer {
@@ -23,6 +24,7 @@ struct File {
   std::shared_ptr<const script::Script> script;
   std::shared_ptr<const script::ScriptedProtocol> usual;
   std::string edition;
+  std::string servers;  // unless `usual` sets them
   std::vector<NamedQuestion> questions = {};
   [[nodiscard]] const script::Declarations& said() const { return usual->said(); }
 };
@@ -92,7 +94,12 @@ bool has_terms(const script::Script& script) {
 script::Configuration usual_configuration(const script::Script& script) {
   const std::vector<Setting> table = kit::surrounding_settings({has_terms(script), false});
   const Settings usual(table);
-  return {usual["servers"], kit::max_term_of(usual), {}, {}};
+  int servers = usual["servers"];
+  for (const script::FreeName& one : script.rewritten.free_names) {  // n5 needs five servers
+    const int number = one.name.size() == 2 && one.name[0] == 'n' ? one.name[1] - '0' : 0;
+    if (number <= servers_max) servers = std::max(servers, number);
+  }
+  return {servers, kit::max_term_of(usual), {}, {}};
 }
 
 std::map<std::string, std::size_t, std::less<>> lines_in(const script::Declarations& said) {
@@ -167,7 +174,8 @@ ServedProtocol read_protocol(std::string file, std::string text) {
   const script::Configuration usual = usual_configuration(*script);
   const auto read = std::make_shared<File>(
       File{script, std::make_shared<const script::ScriptedProtocol>(script, usual),
-           fmt::format("{:016x}", boost::hash<std::string>()(script->text))});
+           fmt::format("{:016x}", boost::hash<std::string>()(script->text)),
+           std::to_string(usual.servers)});
   read->questions = questions_in(read->said(), script->places.file);
   const script::Declarations& said = read->said();
   ServedProtocol served;
@@ -184,6 +192,8 @@ ServedProtocol read_protocol(std::string file, std::string text) {
   }
   for (const script::OwnSetting& own : said.settings) served.settings.push_back(setting_of(own));
   served.usual = variant_of(said.usual);
+  // The file's own `usual` comes later and wins.
+  served.usual.settings.emplace(served.usual.settings.begin(), "servers", read->servers);
   for (const script::OwnVariant& own : said.variants) served.variants.push_back(variant_of(own));
   served.surroundings = {has_terms(*script), !said.signaller.empty() || said.company > 0};
   const auto protocols =

@@ -1,6 +1,10 @@
 #include "properties/script/question_text.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
+
+#include "model/printable.h"
 
 namespace scrutineer {
 namespace {
@@ -40,7 +44,11 @@ QuestionText read_question(const std::string& text) {
     all.sentence = all.question.substr(end + sentence_begin.size());
     all.question.resize(end);
   }
-  all.name = name.empty() ? all.question : std::string(name);
+  // A question may be its own name, which is one line. Lua reads the escapes back in its strings.
+  std::ranges::replace_if(
+      all.question, [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
+  all.question = printable(all.question);
+  all.name = name.empty() ? all.question : printable(name);
   if (all.sentence.empty()) all.sentence = expression_of(all.question);
   return all;
 }

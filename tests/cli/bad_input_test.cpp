@@ -154,7 +154,7 @@ const std::vector<BadFile> bad_files = {
                  "ELF\0\x01\xff\xfe\0\0",
                  10),
      {":1: "}},
-    {"servers = 3\n\xff\xfe\n", {":", "utf-8"}},
+    {"servers = 3\n\xff\xfe\n", {":2:", "not UTF-8"}},
 };
 
 }  // namespace
@@ -197,8 +197,11 @@ TEST_CASE("cli: files that cannot be read are told as such") {
                 {"/file.toml/inner.toml", "Not a directory"});
   expect_reason(run_inside({"check", SCRUTINEER_PROGRAM}), 65, {SCRUTINEER_PROGRAM});
   std::filesystem::permissions(file, std::filesystem::perms::none);
-  if (geteuid() == 0) return;  // the superuser may read everything
-  expect_reason(run_inside({"check", file}), 65, {"/file.toml", "Permission denied"});
+  const uid_t user = geteuid();
+  if (user == 0) REQUIRE(seteuid(65534) == 0);  // the superuser may read everything
+  const ProgramResult denied = run_inside({"check", file});
+  REQUIRE(seteuid(user) == 0);
+  expect_reason(denied, 65, {"/file.toml", "Permission denied"});
 }
 
 TEST_CASE("cli: the bounds that the refusal of too wide a state names do fit") {

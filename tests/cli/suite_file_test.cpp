@@ -145,7 +145,8 @@ TEST_CASE("suite file: what is wrong is told with line, key and accepted values"
                   fault);
   };
   const std::string run = "[[run]]\n";
-  starts("", " no run; accepted: at least one [[run]]");
+  starts("", " is empty");
+  starts("title = 'a'", " no run; accepted: at least one [[run]]");
   starts("run = 5", " no run");
   starts("[[runs]]", "1: unknown key 'runs' in a suite, did you mean 'run'?");
   starts("run = [5]", "1: run is an integer; accepted: a table");

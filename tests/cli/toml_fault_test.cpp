@@ -33,7 +33,7 @@ void for_each_text(const std::vector<std::string>& pieces, int length, const std
 
 TEST_CASE("toml: all that TOML has is taken") {
   for (const std::string text :
-       {"", "\xef\xbb\xbf# with a mark\r\na = 1\r\n", "# é\na = 'é'  # é\n",
+       {"", "# with CRLF\r\na = 1\r\n", "# é\na = 'é'  # é\n",
         "[a]\n[ a . 'b c' ]\n[a.\"d]\"]\n[[e]]\n[[ e ]]\n[e.f]\n",
         "a.b.c = 1\n'é'.b = 2\n\"\" = 3\n", "a = [[1, 2], [], [\n  3, # [\n]]\n[b]\n",
         "a = { b = [{ c = 1 }], d.e = '}' }\n",
@@ -71,7 +71,7 @@ TEST_CASE("toml: what the library cannot take is told with its line") {
            {"[[#", "1: a table has no name"},
            {"[\n", "1: a table has no name"},
            {"a = [\n1}", "2: '[' is closed by '}'"},
-           {"\né = 1", "2: a character beyond ASCII stands outside of quotes"},
+           {"\né = 1", "2: a character beyond ASCII, 'é', stands outside of quotes"},
            {"servers = é", "1: a character beyond ASCII"},
            {"servers = 3 \u00a0", "1: a character beyond ASCII"},
            {parts + " = 1", "1: a key has more than 16 parts"},

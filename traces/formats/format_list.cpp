@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "traces/text/file_ending.h"
+
 namespace scrutineer {
 
 std::span<const TraceFormat> trace_formats() {
@@ -33,7 +35,7 @@ const TraceFormat* trace_format_for(std::string_view file_name) {
   for (const TraceFormat& format : trace_formats()) {
     const bool is_longer =
         longest == nullptr || format.extension.size() > longest->extension.size();
-    if (file_name.ends_with(format.extension) && is_longer) longest = &format;
+    if (has_ending(file_name, format.extension) && is_longer) longest = &format;
   }
   return longest;
 }

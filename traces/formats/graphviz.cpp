@@ -9,22 +9,12 @@
 
 #include "traces/formats/format_list.h"
 #include "traces/formats/notes.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
 
-std::string quoted(const std::string& text) {
-  std::string result = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') result += '\\';
-    if (c == '\n') {
-      result += "\\n";
-    } else {
-      result += c;
-    }
-  }
-  return result + "\"";
-}
+std::string quoted(const std::string& text) { return "\"" + graphviz_text(text) + "\""; }
 
 class Graph {
  public:
@@ -74,16 +64,18 @@ class Graph {
     for (std::size_t lane = 0; lane < story_.lanes.size(); ++lane) {
       if (k > 0 && moment.actor != lane && !moment.lanes[lane].is_changed) continue;
       const std::string head = k == 0 ? story_.lanes[lane].name : moment.action;
+      const std::string state = with_lost(moment.lanes[lane].text, moment.lanes[lane].lost);
       add_event(fmt::format("lane{}", lane + 1), k,
-                head + "\n" + with_lost(moment.lanes[lane].text, moment.lanes[lane].lost), color);
+                graphviz_text(head) + "\\n" + graphviz_text(state), color);
     }
-    if (k > 0 && !moment.actor) add_event("network", k, moment.action, color);
+    if (k > 0 && !moment.actor) add_event("network", k, graphviz_text(moment.action), color);
   }
 
+  // `label` is escaped already.
   void add_event(const std::string& column, std::size_t k, const std::string& label,
                  const std::string& more) {
     const std::string name = fmt::format("{}_{}", column, k);
-    node(k, name, fmt::format("label={}, group={}{}", quoted(label), column, more));
+    node(k, name, fmt::format("label=\"{}\", group={}{}", label, column, more));
     std::string& before = last_event_[column];
     if (!before.empty()) {
       line(fmt::format("{} -> {} [arrowhead=none, weight=100];", before, name));

@@ -12,14 +12,12 @@
 #include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
 #include "traces/formats/html_parts.h"
-#include "traces/formats/markup.h"
 #include "traces/formats/notes.h"
 #include "traces/formats/story_words.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
-
-using markup::escaped;
 
 // Hides what belongs to a lane whose box is not ticked; an element of two lanes goes with either.
 std::string filter_style(const Story& story) {
@@ -43,15 +41,16 @@ std::string page_start(const Story& story, const std::string& title) {
       "<meta name=\"generator\" content=\"{}\"/>\n<title>{}</title>\n"
       "<link rel=\"icon\" href=\"data:,\"/>\n"
       "<style>\n{}{}{}</style>\n</head>\n",
-      escaped(story.program), escaped(title), diagram_style(), report_style(), filter_style(story));
+      markup_text(story.program), markup_text(title), diagram_style(), report_style(),
+      filter_style(story));
 }
 
 std::string parent_text(const std::optional<ParentPage>& parent) {
   if (!parent) return "";
   std::string text = fmt::format("<p class=\"parent\"><a href=\"{}\">\xE2\x86\x90 {}</a>",
-                                 escaped(parent->address), escaped(parent->title));
+                                 markup_text(parent->address), markup_text(parent->title));
   for (const std::string& note : parent->notes) {
-    text += fmt::format(" <span>{}</span>", escaped(note));
+    text += fmt::format(" <span>{}</span>", markup_text(note));
   }
   return text + "</p>\n";
 }
@@ -61,10 +60,10 @@ std::string page_head(const Story& story, const std::string& title,
   return fmt::format(
       "<header class=\"page-head\">\n{}<h1>{}</h1>\n<p class=\"claim\">{}</p>\n<p>{}</p>\n"
       "</header>\n",
-      parent_text(parent), escaped(title), escaped(claim_of(story)),
-      escaped(story.description.empty()
-                  ? "within " + story.bounds
-                  : fmt::format("{}; within {}", story.description, story.bounds)));
+      parent_text(parent), markup_text(title), markup_text(claim_of(story)),
+      markup_text(story.description.empty()
+                      ? "within " + story.bounds
+                      : fmt::format("{}; within {}", story.description, story.bounds)));
 }
 
 std::string filter(const Story& story) {
@@ -72,7 +71,7 @@ std::string filter(const Story& story) {
   for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
     text += fmt::format(
         "<label><input type=\"checkbox\" id=\"lane-{}\" checked=\"checked\"/>{}</label>\n", lane,
-        escaped(story.lanes[lane].name));
+        markup_text(story.lanes[lane].name));
   }
   return text + "</fieldset>\n";
 }
@@ -83,7 +82,7 @@ std::string picture(const Story& story, const diagram::Diagram& drawn) {
         "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"diagram{0}\" width=\"{1}\" "
         "height=\"{3}\" viewBox=\"0 {2} {1} {3}\" role=\"img\" aria-label=\"{4}\">\n{5}</svg>\n",
         classes, drawn.width, y, height,
-        escaped(classes.empty() ? diagram_description(story) : std::string("lanes")), elements);
+        markup_text(classes.empty() ? diagram_description(story) : std::string("lanes")), elements);
   };
   return fmt::format("<div class=\"picture\">\n{}<div class=\"wide\">\n{}{}</div>\n</div>\n",
                      filter(story), svg(" heads", 0, drawn.head_height, diagram::draw_head(drawn)),
@@ -106,7 +105,7 @@ std::string stepper() {
 std::string below(const Story& story) {
   std::string settings;
   for (const NamedValue& setting : story.settings) {
-    settings += fmt::format("<li>{}</li>\n", escaped(html::setting_text(setting)));
+    settings += fmt::format("<li>{}</li>\n", markup_text(html::setting_text(setting)));
   }
   return fmt::format(
       "<section class=\"below\"><h2>All changes</h2>\n<div class=\"changes\">\n{}</div>\n"
@@ -115,7 +114,8 @@ std::string below(const Story& story) {
       "<section class=\"below\"><h2>The trace file</h2>\n<p class=\"aside\">Saved as FILE, it is "
       "what the command <code>replay</code> reads.</p>\n<details><summary>Show it</summary>"
       "<pre>{}</pre></details></section>\n",
-      html::changes_table(story), escaped(story.brief_key), settings, escaped(story.document()));
+      html::changes_table(story), markup_text(story.brief_key), settings,
+      markup_text(story.document()));
 }
 
 }  // namespace

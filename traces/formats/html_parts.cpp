@@ -7,13 +7,12 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 
-#include "traces/formats/markup.h"
+#include "traces/formats/diagram/svg.h"
 #include "traces/formats/notes.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer::html {
 namespace {
-
-using markup::escaped;
 
 // The sentence with every step that it cites as a link: "step 5", "steps 2, 3 and 7". Steps that it
 // cites without a name follow.
@@ -26,19 +25,19 @@ std::string sentence_text(const Sentence& sentence, const std::string& page) {
   const auto link = [&](const std::string& step, const std::string& text) {
     if (!cited.contains(step)) return text;
     unnamed.erase(step);
-    return fmt::format("<a href=\"{}#step-{}\">{}</a>", escaped(page), step, text);
+    return fmt::format("<a href=\"{}#step-{}\">{}</a>", markup_text(page), step, text);
   };
   std::string result;
   re2::StringPiece rest = sentence.text;
   for (std::string before, list; RE2::Consume(&rest, list_form, &before, &list);) {
-    result += escaped(before);
+    result += markup_text(before);
     re2::StringPiece names = list;
     for (std::string step; RE2::Consume(&names, number_form, &before, &step);) {
       const bool is_one = before == "step ";  // then the word is a part of the link
       result += is_one ? link(step, before + step) : before + link(step, step);
     }
   }
-  result += escaped(std::string(rest));
+  result += markup_text(std::string(rest));
   while (!unnamed.empty()) {
     const std::string step = *unnamed.begin();
     result += " " + link(step, "step " + step);
@@ -72,7 +71,7 @@ std::string field_cell(const Story& story, std::size_t moment, std::size_t lane,
   const std::string& now = story.moments[moment].lanes[lane].fields[f];
   const std::string& before = story.moments[moment == 0 ? 0 : moment - 1].lanes[lane].fields[f];
   const auto shown = [](const std::string& text) {
-    return text.empty() ? std::string("\xE2\x80\x93") : escaped(text);
+    return text.empty() ? std::string("\xE2\x80\x93") : markup_text(text);
   };
   if (now == before) return fmt::format("<span class=\"same\">{}</span>", shown(now));
   return fmt::format("<del>{}</del> \xE2\x86\x92 <ins>{}</ins>", shown(before), shown(now));
@@ -81,7 +80,8 @@ std::string field_cell(const Story& story, std::size_t moment, std::size_t lane,
 std::string lane_head(const Story& story, std::size_t moment, std::size_t lane) {
   const LaneState& state = story.moments[moment].lanes[lane];
   return fmt::format("<tr data-lane=\"{}\"><th class=\"lane-name {}\" scope=\"row\">{}</th>", lane,
-                     markup::lane_class(state.rank, state.is_up), escaped(story.lanes[lane].name));
+                     diagram::lane_class(state.rank, state.is_up),
+                     markup_text(story.lanes[lane].name));
 }
 
 // Lanes of one kind, the servers, share the columns of a table; one of another kind (a store) has a
@@ -90,7 +90,7 @@ std::string lanes_table(const Story& story, std::size_t moment) {
   const std::vector<std::string>& columns = story.lanes[0].fields;
   std::string text = "<table>\n<thead><tr><th></th>";
   for (const std::string& name : columns) {
-    text += fmt::format("<th scope=\"col\">{}</th>", escaped(name));
+    text += fmt::format("<th scope=\"col\">{}</th>", markup_text(name));
   }
   text += "</tr></thead>\n<tbody>\n";
   for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
@@ -102,7 +102,7 @@ std::string lanes_table(const Story& story, std::size_t moment) {
       const std::string cell = field_cell(story, moment, lane, f);
       text += has_columns
                   ? fmt::format("<td>{}</td>", cell)
-                  : fmt::format("<span class=\"field\">{} {}</span> ", escaped(names[f]), cell);
+                  : fmt::format("<span class=\"field\">{} {}</span> ", markup_text(names[f]), cell);
     }
     text += has_columns ? "</tr>\n" : "</td></tr>\n";
   }
@@ -112,14 +112,15 @@ std::string lanes_table(const Story& story, std::size_t moment) {
 std::string notes_list(const Story& story, std::size_t moment) {
   std::string text;
   for (const std::size_t t : story.moments[moment].delivered) {
-    text += fmt::format("<li>delivers {}, sent at step {}</li>\n",
-                        escaped(message_text(story, t, "\xE2\x86\x92")), story.transits[t].sent);
+    text +=
+        fmt::format("<li>delivers {}, sent at step {}</li>\n",
+                    markup_text(message_text(story, t, "\xE2\x86\x92")), story.transits[t].sent);
   }
   for (const Note& note : notes_on(story, moment, {.arrow = "\xE2\x86\x92"})) {
     if (note.kind == Note::Kind::property) continue;  // see `standings`
     const bool is_remark = note.kind == Note::Kind::remark || note.kind == Note::Kind::alarm;
-    text +=
-        fmt::format("<li{}>{}</li>\n", is_remark ? " class=\"remark\"" : "", escaped(note.text));
+    text += fmt::format("<li{}>{}</li>\n", is_remark ? " class=\"remark\"" : "",
+                        markup_text(note.text));
   }
   return text.empty() ? "" : "<ul>\n" + text + "</ul>\n";
 }
@@ -137,7 +138,7 @@ std::string standings(const Story& story, std::size_t moment) {
     const bool is_open = standing.starts_with("not ");
     text += fmt::format("<li class=\"{}\">{}: {}</li>\n",
                         is_open ? "open" : standing.substr(0, standing.find(' ')), standing,
-                        escaped(fmt::format("{}", fmt::join(those, ", "))));
+                        markup_text(fmt::format("{}", fmt::join(those, ", "))));
   }
   if (holding > 0) {
     text += fmt::format("<li>{} {} {}</li>\n", names.empty() ? "all" : "the other", holding,
@@ -177,11 +178,11 @@ std::string why(const Story& story, const std::string& page) {
   }
   if (explanation.contrast) {
     text += fmt::format("<p><strong>The same schedule under the rule.</strong> {} {}</p>\n",
-                        escaped(explanation.contrast->difference),
-                        escaped(explanation.contrast->consequence));
+                        markup_text(explanation.contrast->difference),
+                        markup_text(explanation.contrast->consequence));
   }
   for (const std::string& closing : closing_texts(story)) {
-    text += fmt::format("<p class=\"aside\">{}</p>\n", escaped(closing));
+    text += fmt::format("<p class=\"aside\">{}</p>\n", markup_text(closing));
   }
   return text + outlook_table(explanation) + "</section>\n";
 }
@@ -195,7 +196,7 @@ std::string step_card(const Story& story, std::size_t moment) {
       "<article class=\"{}\" id=\"step-{}\" data-moment=\"{}\" data-causes=\"{}\" "
       "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
-      escaped(m.action), moment, moment, escaped(m.action), tags, notes_list(story, moment),
+      markup_text(m.action), moment, moment, markup_text(m.action), tags, notes_list(story, moment),
       lanes_table(story, moment), standings(story, moment));
 }
 
@@ -203,7 +204,7 @@ std::string changes_table(const Story& story) {
   std::string text = "<table>\n<thead><tr><th scope=\"col\">step</th><th scope=\"col\">action</th>";
   for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
     text += fmt::format("<th scope=\"col\" data-lane=\"{}\">{}</th>", lane,
-                        escaped(story.lanes[lane].name));
+                        markup_text(story.lanes[lane].name));
   }
   text += "<th scope=\"col\">what else</th></tr></thead>\n<tbody>\n";
   for (std::size_t k = 0; k < story.moments.size(); ++k) {
@@ -211,17 +212,17 @@ std::string changes_table(const Story& story) {
     text += fmt::format(
         "<tr class=\"{}\" data-moment=\"{}\"><td><a href=\"#step-{}\">{}</a></td>"
         "<td class=\"mono\">{}</td>",
-        classes_of(story, k, "change"), k, k, k, escaped(m.action));
+        classes_of(story, k, "change"), k, k, k, markup_text(m.action));
     for (std::size_t lane = 0; lane < m.lanes.size(); ++lane) {
       const bool is_shown = k == 0 || m.lanes[lane].is_changed;
-      const std::string brief =
-          with_lost(escaped(m.lanes[lane].brief), m.lanes[lane].lost,
-                    [](const std::string& entry) { return "<del>" + escaped(entry) + "</del>"; });
+      const std::string brief = with_lost(
+          markup_text(m.lanes[lane].brief), m.lanes[lane].lost,
+          [](const std::string& entry) { return "<del>" + markup_text(entry) + "</del>"; });
       text += fmt::format("<td data-lane=\"{}\">{}</td>", lane, is_shown ? brief : "");
     }
     text += "<td>";
     for (const Note& note : notes_on(story, k, {.arrow = "\xE2\x86\x92"})) {
-      text += fmt::format("<span class=\"line\">{}</span>", escaped(note.text));
+      text += fmt::format("<span class=\"line\">{}</span>", markup_text(note.text));
     }
     text += "</td></tr>\n";
   }

@@ -81,7 +81,7 @@ std::string meta_of(const Story& story) {
     lines.member(name, compact(Json(value)));
   };
   text("format", "ITF");
-  text("format-description", "https://apalache.informal.systems/docs/adr/015adr-trace.html");
+  text("format-description", "https://apalache-mc.org/docs/adr/015adr-trace.html");
   text("program", story.program);
   text("model", story.model);
   text("variant", story.variant);

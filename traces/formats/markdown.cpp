@@ -1,45 +1,27 @@
 // The trace for a comment on GitHub: a table, why it is so, and a diagram that GitHub draws.
-#include <cctype>
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "traces/formats/format_list.h"
 #include "traces/formats/table_rows.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
 
-bool is_word(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
-
-// What Markdown would take for markup is escaped; an underscore within a word is none.
-std::string in_markdown(std::string_view text) {
-  std::string result;
-  for (std::size_t k = 0; k < text.size(); ++k) {
-    const char c = text[k];
-    const bool is_within_word =
-        k > 0 && k + 1 < text.size() && is_word(text[k - 1]) && is_word(text[k + 1]);
-    const bool is_markup = std::string_view("\\`*[]<>|").find(c) != std::string_view::npos ||
-                           (c == '_' && !is_within_word);
-    if (is_markup) result += '\\';
-    result += c;
-  }
-  return result;
-}
-
 std::string cell_text(const TableRow& row, std::size_t lane) {
   if (!row.cells[lane]) return "";
-  const std::string text = in_markdown(row.cells[lane]->text);
+  const std::string text = markdown_text(row.cells[lane]->text);
   return with_lost(row.cells[lane]->rank == 2 ? "**" + text + "**" : text, row.cells[lane]->lost,
-                   [](const std::string& entry) { return "~~" + in_markdown(entry) + "~~"; });
+                   [](const std::string& entry) { return "~~" + markdown_text(entry) + "~~"; });
 }
 
 std::string action_text(const Story& story, const TableRow& row) {
   const std::vector<std::size_t>& delivered = story.moments[row.moment].delivered;
-  if (delivered.empty()) return in_markdown(row.action);
+  if (delivered.empty()) return markdown_text(row.action);
   std::vector<std::string> messages;
   for (const std::size_t t : delivered)
-    messages.push_back(in_markdown(message_text(story, t, "→")));
+    messages.push_back(markdown_text(message_text(story, t, "→")));
   return fmt::format("▶ {}", fmt::join(messages, ", "));
 }
 
@@ -47,7 +29,7 @@ std::string notes_text(const TableRow& row) {
   std::string text;
   for (const Note& note : row.notes) {
     if (!text.empty()) text += "<br>";
-    const std::string one = in_markdown(note.text);
+    const std::string one = markdown_text(note.text);
     text += note.kind == Note::Kind::alarm ? "**✗ " + one + "**" : one;
   }
   return text;
@@ -57,7 +39,7 @@ std::string table_text(const Story& story, const RenderOptions& options) {
   std::string text = "| step | action |";
   std::string rule = "|--:|:--|";
   for (const std::size_t lane : shown_lanes(story, options)) {
-    text += fmt::format(" {} |", in_markdown(story.lanes[lane].name));
+    text += fmt::format(" {} |", markdown_text(story.lanes[lane].name));
     rule += ":--|";
   }
   text += " what else |\n" + rule + ":--|\n";
@@ -77,18 +59,18 @@ std::string why_text(const Story& story) {
   std::string text;
   if (!explanation.proof.empty()) text += "\n#### Why\n\n";
   for (std::size_t s = 0; s < explanation.proof.size(); ++s) {
-    text += fmt::format("{}. {}\n", s + 1, in_markdown(explanation.proof[s].text));
+    text += fmt::format("{}. {}\n", s + 1, markdown_text(explanation.proof[s].text));
   }
   if (explanation.broken_rule) {
-    text += fmt::format("\n**The rule.** {}\n", in_markdown(explanation.broken_rule->text));
+    text += fmt::format("\n**The rule.** {}\n", markdown_text(explanation.broken_rule->text));
   }
   if (explanation.contrast) {
     const Contrast& contrast = *explanation.contrast;
     text += fmt::format("\n**The same schedule under the rule.** {} {}\n",
-                        in_markdown(contrast.difference), in_markdown(contrast.consequence));
+                        markdown_text(contrast.difference), markdown_text(contrast.consequence));
   }
   for (const std::string& closing : closing_texts(story)) {
-    text += fmt::format("\n{}\n", in_markdown(closing));
+    text += fmt::format("\n{}\n", markdown_text(closing));
   }
   return text;
 }
@@ -96,18 +78,17 @@ std::string why_text(const Story& story) {
 }  // namespace
 
 std::string render_markdown(const Story& story, const RenderOptions& options) {
-  std::string text = fmt::format("### {}\n\n", in_markdown(heading_of(story)));
-  text +=
-      fmt::format("`{}`{}{}  \nwithin {}\n\n", story.variant, story.description.empty() ? "" : ": ",
-                  in_markdown(story.description), in_markdown(story.bounds));
+  std::string text = fmt::format("### {}\n\n", markdown_text(heading_of(story)));
+  text += fmt::format("{}{}{}  \nwithin {}\n\n", markdown_code(story.variant),
+                      story.description.empty() ? "" : ": ", markdown_text(story.description),
+                      markdown_text(story.bounds));
   text += table_text(story, options);
   std::string key = story.key;
   const std::string left_out = left_out_text(story, options);
   if (!left_out.empty()) key += " " + left_out;
-  if (!key.empty()) text += fmt::format("\n<sub>{}</sub>\n", in_markdown(key));
+  if (!key.empty()) text += fmt::format("\n<sub>{}</sub>\n", markdown_text(key));
   text += why_text(story);
-  text += fmt::format("\n```mermaid\n{}```\n", render_mermaid(story, {}));
-  return text;
+  return text + "\n" + markdown_code(render_mermaid(story, {}), "mermaid");
 }
 
 }  // namespace scrutineer

@@ -1,40 +1,28 @@
 // A Mermaid sequence diagram, which GitHub draws in Markdown.
 //
 // Mermaid knows no time between sending and delivery: an arrow stands where the message arrives (or
-// is lost, with a cross), and says when it was sent; what never arrives is drawn last, dotted. The
-// characters that end a statement there, `;` and `#`, are written as its entity codes.
+// is lost, with a cross), and says when it was sent; what never arrives is drawn last, dotted.
 #include <cctype>
 
 #include <fmt/format.h>
 
 #include "traces/formats/format_list.h"
 #include "traces/formats/notes.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
-
-std::string escaped(const std::string& text) {
-  std::string result;
-  for (const char c : text) {
-    if (c == ';' || c == '#' || c == '<') {
-      result += fmt::format("#{};", static_cast<int>(c));
-    } else {
-      result += c;
-    }
-  }
-  return result;
-}
 
 class Diagram {
  public:
   explicit Diagram(const Story& story) : story_(story) {
     for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
       const std::string& name = story.lanes[lane].name;
-      line("participant " + id(lane) + (id(lane) == name ? "" : " as " + escaped(name)));
+      line("participant " + id(lane) + (id(lane) == name ? "" : " as " + mermaid_text(name)));
     }
     note(std::nullopt, story.moments.front().remarks);
     for (std::size_t k = 1; k < story.moments.size(); ++k) {
-      if (story.repeats(k) && !story.repeats(k - 1)) line("loop " + escaped(story.loop->text));
+      if (story.repeats(k) && !story.repeats(k - 1)) line("loop " + mermaid_text(story.loop->text));
       add_moment(k);
     }
     if (story.repeats(story.length())) line("end");
@@ -59,7 +47,7 @@ class Diagram {
   }
 
   void arrow(const Transit& transit, std::string_view form, const std::string& label) {
-    line(fmt::format("{}{}{}: {}", id(transit.from), form, id(transit.to), escaped(label)));
+    line(fmt::format("{}{}{}: {}", id(transit.from), form, id(transit.to), mermaid_text(label)));
   }
 
   // One below the other.
@@ -67,7 +55,7 @@ class Diagram {
     std::string over = id(lane.value_or(0));
     if (!lane && story_.lanes.size() > 1) over += "," + id(story_.lanes.size() - 1);
     std::string text;
-    for (const std::string& one : texts) text += (text.empty() ? "" : "<br/>") + escaped(one);
+    for (const std::string& one : texts) text += (text.empty() ? "" : "<br/>") + mermaid_text(one);
     if (!text.empty()) line(fmt::format("Note over {}: {}", over, text));
   }
 

@@ -19,6 +19,7 @@
 #include <fmt/ranges.h>
 
 #include "traces/formats/format_list.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
@@ -69,7 +70,11 @@ class Execution {
 
  private:
   [[nodiscard]] std::string host_of(std::optional<std::size_t> lane) const {
-    return lane ? word_of(story_.lanes[*lane].name) : "network";
+    std::string host = lane ? word_of(shiviz_text(story_.lanes[*lane].name)) : "network";
+    // The name also stands in a clock, which is JSON and ends at the first brace.
+    std::ranges::replace_if(
+        host, [](char c) { return c == '"' || c == '\\' || c == '}'; }, '_');
+    return host;
   }
   void hear(std::optional<std::size_t> lane, const VectorClock& heard) {
     VectorClock& clock = clocks_[host_of(lane)];
@@ -100,9 +105,11 @@ class Execution {
     ++clock[host];
     for (const std::size_t t : moment.sent) sendings_.emplace(t, clock);  // the first sending
     text_ += fmt::format("{} {} {}", k, host, clock_text(clock));
-    for (const std::string& field : fields_) text_ += " " + field_text(moment, lane, field);
-    text_ += " " + moment.action;
-    for (const std::string& remark : moment.remarks) text_ += "; " + remark;
+    for (const std::string& field : fields_) {
+      text_ += " " + shiviz_text(field_text(moment, lane, field));
+    }
+    text_ += " " + shiviz_text(moment.action);
+    for (const std::string& remark : moment.remarks) text_ += "; " + shiviz_text(remark);
     text_ += "\n";
   }
 
@@ -133,17 +140,17 @@ std::string render_shiviz(const Story& story, const RenderOptions& /*options*/) 
   }
   text += " (?<event>.*)\n=== (?<trace>.*) ===\n";
   const bool is_violated = story.moments.back().properties.at(0) == Standing::violated;
-  text +=
-      fmt::format("=== {}: {} ===\n", story.variant,
-                  !story.headline.empty()
+  text += fmt::format(
+      "=== {}: {} ===\n", shiviz_text(story.variant),
+      shiviz_text(!story.headline.empty()
                       ? story.headline
                       : fmt::format("{} {}", is_violated ? "counterexample of" : "behaviour for",
-                                    story.property));
+                                    story.property)));
   text += Execution(story, fields).text();
   for (const Story& passing : story.passing) {
     const auto& contrast = story.explanation.contrast;
-    text += fmt::format("=== {}{}: keeps {} ===\n", passing.variant,
-                        contrast ? " with " + contrast->guard : "", story.property);
+    text += fmt::format("=== {}{}: keeps {} ===\n", shiviz_text(passing.variant),
+                        contrast ? " with " + contrast->guard : "", shiviz_text(story.property));
     text += Execution(passing, fields).text();
   }
   return text;

@@ -6,8 +6,8 @@
 #include "traces/formats/diagram/svg.h"
 #include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
-#include "traces/formats/markup.h"
 #include "traces/formats/story_words.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 
@@ -21,8 +21,8 @@ std::string render_svg(const Story& story, const RenderOptions& options) {
   std::string heading;
   int y = 26;
   for (const std::string& line : lines) {
-    heading += fmt::format("<text class=\"heading\" x=\"12\" y=\"{}\">{}</text>\n", y,
-                           markup::escaped(line));
+    heading +=
+        fmt::format("<text class=\"heading\" x=\"12\" y=\"{}\">{}</text>\n", y, markup_text(line));
     y += 20;
   }
   std::string result = fmt::format(
@@ -30,8 +30,8 @@ std::string render_svg(const Story& story, const RenderOptions& options) {
       "viewBox=\"0 0 {0} {1}\" role=\"img\" aria-labelledby=\"title description\">\n"
       "<title id=\"title\">{2}</title>\n<desc id=\"description\">{3}</desc>\n"
       "<style>\n{4}</style>\n",
-      drawn.width, drawn.height + top, markup::escaped(title),
-      markup::escaped(diagram_description(story)), diagram_style());
+      drawn.width, drawn.height + top, markup_text(title), markup_text(diagram_description(story)),
+      diagram_style());
   result += "<rect class=\"paper\" width=\"100%\" height=\"100%\"/>\n" + heading;
   result += fmt::format("<g transform=\"translate(0 {})\">\n", top);
   result += draw_head(drawn) + draw_body(drawn, story, std::nullopt);

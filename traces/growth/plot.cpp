@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "traces/formats/markup.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
@@ -31,7 +31,7 @@ class Plot {
         "font-family=\"sans-serif\" font-size=\"13\">\n"
         "<rect width=\"760\" height=\"420\" fill=\"#ffffff\"/>\n"
         "<text x=\"{}\" y=\"28\" font-size=\"15\">{}</text>\n",
-        plot_left, markup::escaped(title));
+        plot_left, markup_text(title));
     for (int decade = 0; decade <= static_cast<int>(decades_); ++decade) draw_decade(decade);
     for (int value = first_; value <= last_; ++value) {
       add_text(x_of(value), plot_bottom + 20, "middle", fmt::format("{}", value));
@@ -54,7 +54,7 @@ class Plot {
 
   void add_text(double x, double y, const char* anchor, const std::string& text) {
     text_ += fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n", x, y,
-                         anchor, markup::escaped(text));
+                         anchor, markup_text(text));
   }
   void draw_decade(int decade) {
     const double y = y_of(std::pow(10, decade));

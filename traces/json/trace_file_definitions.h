@@ -16,6 +16,7 @@
 #include "traces/json/trace_file.h"
 #include "traces/protocol_services.h"
 #include "traces/replay/readable_terms.h"
+#include "traces/text/file_ending.h"
 
 namespace scrutineer {
 
@@ -90,8 +91,8 @@ inline std::string read_variant(const JsonPlace& place, const ProtocolServices& 
   std::string name = place.string();
   const std::vector<std::string_view> names = services.variant_names();
   if (std::find(names.begin(), names.end(), name) != names.end()) return name;
-  if (name.ends_with(".toml") || name.ends_with(".lua") ||
-      name.find(".lua:") != std::string::npos || name.find('/') != std::string::npos)
+  if (has_ending(name, ".toml") || !protocol_file_in(name).empty() ||
+      name.find('/') != std::string::npos)
     return name;
   place.reject(fmt::format("{}, or a settings file *.toml{}", fmt::join(names, ", "),
                            did_you_mean(name, names)));

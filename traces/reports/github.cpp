@@ -2,9 +2,9 @@
 // at the line that is to blame: of a settings file, or of the run in the suite's file.
 #include <fmt/format.h>
 
-#include "traces/reports/markup.h"
 #include "traces/reports/source_place.h"
 #include "traces/reports/suite_report.h"
+#include "traces/text/escaping.h"
 #include "traces/text/report.h"
 
 namespace scrutineer {
@@ -16,32 +16,42 @@ std::string command(std::string_view level, const SourcePlace& place, const std:
                      place.line, workflow_property(title), workflow_text(text));
 }
 
-std::string run_commands(const SuiteReport& report, const SuiteRun& run, const RunResult& result) {
-  std::string text;
+std::vector<std::string> run_commands(const SuiteReport& report, const SuiteRun& run,
+                                      const RunResult& result) {
+  std::vector<std::string> all;
   for (const Bug& bug : result.bugs) {
     if (!is_reported(result, bug)) continue;
     const bool is_known = bug.standing == BugStanding::known;
-    text +=
+    all.push_back(
         command(is_known ? "notice" : "error", place_of(report, run, bug),
                 fmt::format("{}: {}", run.name, bug.property),
                 fmt::format("{} bug {}, {}\n{}", standing_name(bug.standing, report.has_baseline),
-                            bug.fingerprint, bounds_line(run, result), bug_trace(bug)));
+                            bug.fingerprint, bounds_line(run, result), bug_trace(bug))));
   }
   const bool is_wrong = result.status == RunStatus::failed || result.status == RunStatus::error;
   const SourcePlace place = place_of(report, run);
-  if (is_wrong && text.empty()) text = command("error", place, run.name, result.reason);
+  if (is_wrong && all.empty()) all.push_back(command("error", place, run.name, result.reason));
   if (result.status == RunStatus::undecided) {
-    text += command("warning", place, run.name, "not decided: " + result.reason);
+    all.push_back(command("warning", place, run.name, "not decided: " + result.reason));
   }
-  return text;
+  return all;
 }
 
 }  // namespace
 
 std::string suite_annotations(const SuiteReport& report) {
+  constexpr std::size_t errors_max = 10;  // GitHub drops further errors of a step without a word
   std::string text;
+  std::size_t errors = 0;
   for (std::size_t k = 0; k < report.results.size(); ++k) {
-    text += run_commands(report, report.suite.runs[k], report.results[k]);
+    for (const std::string& one : run_commands(report, report.suite.runs[k], report.results[k])) {
+      if (!one.starts_with("::error") || ++errors <= errors_max) text += one;
+    }
+  }
+  if (errors > errors_max) {
+    text += command("warning", place_of(report, {}), "more errors",
+                    fmt::format("{} more of the {} errors are in the log and in the job's summary",
+                                errors - errors_max, errors));
   }
   for (const BaselineEntry& entry : report.fixed) {
     text += command("notice", place_of(report, {}), entry.run,

@@ -10,9 +10,9 @@
 #include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
 #include "traces/formats/html_parts.h"
-#include "traces/reports/markup.h"
 #include "traces/reports/suite_report.h"
 #include "traces/text/amounts.h"
+#include "traces/text/escaping.h"
 #include "traces/text/report.h"
 
 namespace scrutineer {
@@ -56,18 +56,23 @@ std::string status_text(RunStatus status) {
   return fmt::format("<span class=\"status {}\">{}</span>", class_of(status), status_name(status));
 }
 
-// A file's name for a run: plain characters stay, others become a hyphen; a number tells those
-// apart that become the same.
+// For a file's name and a link to it: plain characters stay, others become a hyphen.
+std::string plain_name(const std::string& text) {
+  std::string name;
+  for (const char c : text.substr(0, 100)) {
+    const bool is_plain = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') ||
+                          (c >= 'a' && c <= 'z') || c == '-' || c == '_';
+    name += is_plain ? c : '-';
+  }
+  return name;
+}
+
+// A number tells runs apart whose plain names are the same.
 std::vector<std::string> page_names(const Suite& suite) {
   std::vector<std::string> names;
   std::set<std::string> taken = {"index"};
   for (const SuiteRun& run : suite.runs) {
-    std::string name;
-    for (const char c : run.name.substr(0, 100)) {
-      const bool is_plain = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') ||
-                            (c >= 'a' && c <= 'z') || c == '-' || c == '_';
-      name += is_plain ? c : '-';
-    }
+    std::string name = plain_name(run.name);
     std::string unique = name;
     for (int k = 2; !taken.insert(unique).second; ++k) unique = fmt::format("{}-{}", name, k);
     names.push_back(unique + ".html");
@@ -116,7 +121,9 @@ std::string remark_list(const RunResult& result) {
 
 // "split-brain.election_safety.html", beside the run's page.
 std::string story_name(const std::string& page_name, const Bug& bug) {
-  return fmt::format("{}.{}.html", page_name.substr(0, page_name.rfind('.')), bug.property);
+  std::string name = plain_name(bug.property);
+  if (name != bug.property) name += fmt::format("-{}", bug.outcome);  // a question is its own name
+  return fmt::format("{}.{}.html", page_name.substr(0, page_name.rfind('.')), name);
 }
 
 std::string bugs_text(const SuiteReport& report, const RunResult& result,
@@ -129,8 +136,8 @@ std::string bugs_text(const SuiteReport& report, const RunResult& result,
         "<h2>{} is violated in {}</h2>\n"
         "<p class=\"note\">{} bug <code>{}</code></p>\n"
         "<p><a href=\"{}\">Step through the counterexample</a></p>\n",
-        bug.property, steps_text(property.length()),
-        standing_name(bug.standing, report.has_baseline), bug.fingerprint, story_page);
+        markup_text(bug.property), steps_text(property.length()),
+        standing_name(bug.standing, report.has_baseline), markup_text(bug.fingerprint), story_page);
     // A companion's story is a part of another one.
     if (!is_trace_shown(result.outcome->properties, property)) continue;
     text += html::why(bug.story, story_page);

@@ -11,8 +11,8 @@
 
 #include <fmt/format.h>
 
-#include "traces/reports/markup.h"
 #include "traces/reports/suite_report.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {

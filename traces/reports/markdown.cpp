@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "traces/reports/markup.h"
 #include "traces/reports/suite_report.h"
 #include "traces/text/amounts.h"
+#include "traces/text/escaping.h"
 #include "traces/text/report.h"
 
 namespace scrutineer {
@@ -25,22 +25,23 @@ std::string row_text(const SuiteRun& run, const RunResult& result) {
   return fmt::format("| {} | {} | {} | {} | {} |\n",
                      is_passed ? std::string(status_name(result.status))
                                : fmt::format("**{}**", status_name(result.status)),
-                     markdown_cell(run.name), markdown_cell(found_line(result)), states, cost);
+                     markdown_text(run.name), markdown_text(found_line(result)), states, cost);
 }
 
 std::string bug_text(const SuiteReport& report, const RunResult& result, const Bug& bug) {
   const auto& property = result.outcome->properties.at(bug.outcome);
   return fmt::format(
       "\n<details><summary>{} is violated in {} ({} bug <code>{}</code>)</summary>\n\n"
-      "```text\n{}```\n</details>\n",
-      bug.property, steps_text(property.length()), standing_name(bug.standing, report.has_baseline),
-      bug.fingerprint, bug_trace(bug));
+      "{}</details>\n",
+      markup_text(printable(bug.property)), steps_text(property.length()),
+      standing_name(bug.standing, report.has_baseline), markup_text(printable(bug.fingerprint)),
+      markdown_code(bug_trace(bug), "text"));
 }
 
 // What a suite says of itself or of a run, in one line: Markdown has no other use for its ends.
 std::string about_text(std::string about) {
   std::replace(about.begin(), about.end(), '\n', ' ');
-  return markdown_cell(about);
+  return markdown_text(about);
 }
 
 // What did not pass, with the reasons.
@@ -50,9 +51,9 @@ std::string details_text(const SuiteReport& report, const Contents& contents) {
     const RunResult& result = report.results[k];
     const SuiteRun& run = report.suite.runs[k];
     if (result.status == RunStatus::passed) continue;
-    text += fmt::format("\n### {}\n\n{}: {}.\n\nWithin {}.\n", markdown_cell(run.name),
-                        status_name(result.status), markdown_cell(result.reason),
-                        markdown_cell(bounds_line(run, result)));
+    text += fmt::format("\n### {}\n\n{}: {}.\n\nWithin {}.\n", markdown_text(run.name),
+                        status_name(result.status), markdown_text(result.reason),
+                        markdown_text(bounds_line(run, result)));
     for (const Bug& bug : result.bugs) {
       if (!is_reported(result, bug) || !contents.has_traces) continue;
       text += bug_text(report, result, bug);
@@ -65,8 +66,8 @@ std::string remark_rows(const SuiteReport& report) {
   std::string text;
   for (std::size_t k = 0; k < report.results.size(); ++k) {
     for (const Remark& remark : report.results[k].remarks) {
-      text += fmt::format("| {} | {} | {} |\n", markdown_cell(report.suite.runs[k].name),
-                          markdown_cell(remark.text), remark.is_allowed ? "allowed" : "");
+      text += fmt::format("| {} | {} | {} |\n", markdown_text(report.suite.runs[k].name),
+                          markdown_text(remark.text), remark.is_allowed ? "allowed" : "");
     }
   }
   if (text.empty()) return "";
@@ -76,10 +77,11 @@ std::string remark_rows(const SuiteReport& report) {
 
 std::string markdown(const SuiteReport& report, const Contents& contents) {
   std::string text = fmt::format("## {}: {}\n\n{}.\n", status_headline(worst_status(report)),
-                                 markdown_cell(title_of(report.suite)), counts_line(report));
+                                 markdown_text(title_of(report.suite)), counts_line(report));
   if (!report.suite.about.empty()) text += fmt::format("\n{}\n", about_text(report.suite.about));
   for (const BaselineEntry& entry : report.fixed) {
-    text += fmt::format("\nFixed: `{}` in {}.\n", entry.fingerprint, markdown_cell(entry.run));
+    text += fmt::format("\nFixed: {} in {}.\n", markdown_code(entry.fingerprint),
+                        markdown_text(entry.run));
   }
   if (!contents.has_traces) text += "\n*Left out for want of room: the counterexamples.*\n";
   if (!contents.has_passed) text += "\n*Left out for want of room: the runs that passed.*\n";
@@ -110,7 +112,7 @@ std::string suite_markdown_within(const SuiteReport& report, std::size_t bytes_m
   }
   return fmt::format("## {}: {}\n\n{}.\n\n*Left out for want of room: the runs.*\n",
                      status_headline(worst_status(report)),
-                     markdown_cell(report.suite.file.substr(0, 1000)), counts_line(report));
+                     markdown_text(report.suite.file.substr(0, 1000)), counts_line(report));
 }
 
 }  // namespace scrutineer

@@ -14,7 +14,9 @@
 #include "traces/reports/sarif_document.h"
 #include "traces/reports/source_place.h"
 #include "traces/reports/suite_report.h"
+#include "traces/suite/fingerprint.h"
 #include "traces/text/amounts.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
@@ -24,7 +26,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::string_view expectation_rule = "expectation";
 constexpr std::string_view remark_rule = "remark";
 
-Json text_json(const std::string& text) { return {{"text", text}}; }
+Json text_json(const std::string& text) { return {{"text", sarif_text(text)}}; }
 
 // The properties of all protocols in the suite; one name is one rule.
 std::vector<PropertyText> properties_in(const Suite& suite) {
@@ -99,12 +101,16 @@ Json code_flow_json(const SuiteReport& report, const SourcePlace& place, const S
 
 Json result_json(const SuiteReport& report, const SourcePlace& place, const SuiteRun& run,
                  std::string_view rule, const std::string& text, const std::string& fingerprint) {
-  return {{"ruleId", rule},
-          {"ruleIndex", rule_index(report.suite, rule)},
-          {"level", "error"},
-          {"message", text_json(text)},
-          {"locations", Json::array({location_json(place, run)})},
-          {"partialFingerprints", {{"scrutineer/v1", fingerprint}}}};
+  // GitHub tells alerts apart by the line hash alone. Without ours it hashes the line, and bugs
+  // that share a line become one alert.
+  const std::string hash = fmt::format("{:016x}:1", text_hash(fingerprint));
+  return {
+      {"ruleId", rule},
+      {"ruleIndex", rule_index(report.suite, rule)},
+      {"level", "error"},
+      {"message", text_json(text)},
+      {"locations", Json::array({location_json(place, run)})},
+      {"partialFingerprints", {{"scrutineer/v1", fingerprint}, {"primaryLocationLineHash", hash}}}};
 }
 
 Json bug_json(const SuiteReport& report, const SuiteRun& run, const RunResult& result,

@@ -21,12 +21,12 @@ std::string upper(std::string_view text) {
 }
 
 std::string bug_text(const RunResult& result, const Bug& bug, bool has_baseline) {
-  const std::string head =
-      fmt::format("      {} {}", upper(standing_name(bug.standing, has_baseline)), bug.fingerprint);
+  const std::string head = fmt::format(
+      "      {} {}", upper(standing_name(bug.standing, has_baseline)), printable(bug.fingerprint));
   const bool is_shown = bug.standing == BugStanding::fresh && is_reported(result, bug);
   if (is_shown) return fmt::format("{}\n\n{}\n", head, bug_trace(bug));
   return fmt::format("{}: it says that {}\n", head,
-                     result.outcome->properties.at(bug.outcome).sentence);
+                     printable(result.outcome->properties.at(bug.outcome).sentence));
 }
 
 std::string remarks_text(const SuiteReport& report) {
@@ -50,7 +50,7 @@ std::string remarks_text(const SuiteReport& report) {
   std::string text = "remarks\n";
   for (const auto& [key, group] : groups) {
     text += fmt::format(
-        "  {}{}\n    in {}{}\n", group.first_text, key.first ? " (allowed)" : "",
+        "  {}{}\n    in {}{}\n", printable(group.first_text), key.first ? " (allowed)" : "",
         printable(group.first_run),
         group.count == 1 ? ""
                          : fmt::format(", and {} in {} more",
@@ -63,7 +63,7 @@ std::string remarks_text(const SuiteReport& report) {
 
 std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool has_baseline) {
   std::string text = fmt::format("{:<11}  {:<44}  {}", status_name(result.status),
-                                 printable(run.name), found_line(result));
+                                 printable(run.name), printable(found_line(result)));
   if (result.outcome) {
     text += fmt::format("  ({} states, {}{:.2f} s)", count_text(result.outcome->distinct),
                         result.is_cached ? "from the cache, once " : "", result.outcome->seconds);

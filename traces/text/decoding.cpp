@@ -50,8 +50,8 @@ void TextDecoder::load() {
   bytes_.resize(kept + source_(bytes_.data() + kept, block));
   is_ended_ = bytes_.size() == kept;
   // A whole line of UTF-8 does not wait for the next block, which a growing log may not have yet.
-  const bool is_whole_line = width_ == 1 && bytes_.size() > 3 && bytes_.ends_with('\n') &&
-                             bytes_.find('\0') == std::string::npos && begins_as_utf8(bytes_);
+  const bool is_whole_line = width_ == 1 && bytes_.ends_with('\n') && bytes_[0] != '\xFF' &&
+                             bytes_.find('\0') == std::string::npos;
   const std::size_t waiting = is_ended_ || is_whole_line ? 0 : encoding_window;
   ready_ = bytes_.size() - std::min(bytes_.size(), waiting);
 }

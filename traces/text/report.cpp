@@ -102,7 +102,7 @@ std::string others_text(const One& one, std::size_t asked) {
 }
 
 std::string property_line(const One& one, const ToldOutcome& outcome, std::size_t others_max) {
-  if (one.future) return fmt::format("  {}\n    {}\n", one.name, future_text(one));
+  if (one.future) return fmt::format("  {}\n    {}\n", printable(one.name), future_text(one));
   std::string text;
   switch (one.verdict) {
     case PropertyVerdict::holds:
@@ -126,7 +126,7 @@ std::string property_line(const One& one, const ToldOutcome& outcome, std::size_
       break;
     case PropertyVerdict::vacuous: text = "vacuous: what it speaks of never happens"; break;
   }
-  return fmt::format("  {:<18} {}\n", one.name, text);
+  return fmt::format("  {:<18} {}\n", printable(one.name), printable(text));
 }
 
 std::string counts_text(const ReportSubject& subject, const ToldOutcome& outcome) {
@@ -217,7 +217,7 @@ std::string future_bounds(const ReportSubject& subject, const Future& future) {
   const Settings settings = kit::with_last_term(future.settings, terms);
   std::vector<std::string> parts = {subject.protocol->bounds_text(settings)};
   const std::string constraint = subject.protocol->constraint();
-  if (!constraint.empty()) parts.push_back(constraint);
+  if (!constraint.empty()) parts.push_back(printable(constraint));
   if (future.span > 0) {
     const std::string last = fmt::format("max_term {}", future.span);
     if (const std::size_t at = parts[0].find(last); at != std::string::npos) {
@@ -238,7 +238,7 @@ std::string future_bounds(const ReportSubject& subject, const Future& future) {
     parts.push_back(fmt::format("max_losses {}", settings["max_losses"]));
   }
   return fmt::format("within {}; reductions {}; no sleep sets\n", fmt::join(parts, "; "),
-                     reductions_text(future.reductions));
+                     printable(reductions_text(future.reductions)));
 }
 
 Story told(const ReportSubject& subject, const One& one, const Trace& trace,
@@ -277,17 +277,17 @@ std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcom
       head = fmt::format("EXPECTATION NOT MET: {}", unmet_text(outcome));
       break;
   }
-  std::string text = head + "\n";
+  std::string text = printable(head) + "\n";
   if (has_search(outcome)) {
     const std::string constraint = subject.protocol->constraint();
     text += fmt::format("  within {}{}; reductions {}; storage exact\n",
                         subject.protocol->bounds_text(subject.settings),
-                        constraint.empty() ? "" : "; " + constraint,
-                        reductions_text(subject.reductions));
+                        constraint.empty() ? "" : "; " + printable(constraint),
+                        printable(reductions_text(subject.reductions)));
   }
   for (const One& one : outcome.properties) {
     if (!one.future || one.future->stop == StopReason::violation) continue;
-    text += outcome.properties.size() > 1 ? fmt::format("  {}: ", one.name) : "  ";
+    text += outcome.properties.size() > 1 ? fmt::format("  {}: ", printable(one.name)) : "  ";
     text += future_bounds(subject, *one.future);
   }
   return text;
@@ -296,7 +296,8 @@ std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcom
 std::string remarks_text(const std::vector<Remark>& remarks) {
   std::vector<std::string> lines;
   for (const Remark& remark : remarks) {
-    std::string line = fmt::format("  {}{}\n", remark.text, remark.is_allowed ? " (allowed)" : "");
+    std::string line =
+        fmt::format("  {}{}\n", printable(remark.text), remark.is_allowed ? " (allowed)" : "");
     // Guards that cannot matter together have one sentence.
     if (std::find(lines.begin(), lines.end(), line) != lines.end()) continue;
     lines.push_back(std::move(line));
@@ -353,7 +354,7 @@ std::vector<Story> told_counterexamples(const ReportSubject& subject, const Told
 
 std::string report_head(const ReportSubject& subject, const std::vector<Story>& stories,
                         const RenderOptions& view) {
-  std::string text = text_of_head(printable(subject.variant), subject.description, view);
+  std::string text = text_of_head(subject.variant, subject.description, view);
   for (const Story& story : stories) text += "\n" + text_of_trace(story, view);
   text += "\n";
   return text;

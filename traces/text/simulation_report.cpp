@@ -124,8 +124,8 @@ std::string simulation_verdict(const ReportSubject& subject, const SimulationOpt
   const std::string constraint = subject.protocol->constraint();
   return fmt::format("{}\n  within {}{}{}; no reductions; walks of at most {}; --seed {}\n", head,
                      subject.protocol->bounds_text(subject.settings),
-                     constraint.empty() ? "" : "; ", constraint, steps_text(options.depth_max),
-                     options.seed);
+                     constraint.empty() ? "" : "; ", printable(constraint),
+                     steps_text(options.depth_max), options.seed);
 }
 
 std::string simulation_text(const ReportSubject& subject, const SimulationOptions& options,

@@ -18,7 +18,7 @@
 #include "tests/traces/variant_stories.h"
 #include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
-#include "traces/formats/markup.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer::test {
 namespace {
@@ -72,11 +72,10 @@ std::string without_drawings(std::string page) {
 std::string rendered(const TraceFormat& format, const std::string& name_of_story) {
   const Story& story = golden_story(name_of_story);
   std::string text = format.render(story, {});
-  for (const auto& [name, part] :
-       {std::pair("diagram.css", std::string(diagram_style())),
-        std::pair("report.css", std::string(report_style())),
-        std::pair("report.js", std::string(report_script())),
-        std::pair("the trace file", markup::escaped(story.document()))}) {
+  for (const auto& [name, part] : {std::pair("diagram.css", std::string(diagram_style())),
+                                   std::pair("report.css", std::string(report_style())),
+                                   std::pair("report.js", std::string(report_script())),
+                                   std::pair("the trace file", markup_text(story.document()))}) {
     const std::size_t at = text.find(part);
     if (at != std::string::npos) text.replace(at, part.size(), fmt::format("({})\n", name));
   }

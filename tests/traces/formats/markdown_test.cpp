@@ -37,7 +37,8 @@ TEST_CASE("markdown: texts from outside cannot become markup") {
   Story story = variant_story("split-brain");
   story.description = "a | b <script> *c* _d_ `e` [f](g)";
   const std::string text = render_markdown(story, {});
-  CHECK(text.find("a \\| b \\<script\\> \\*c\\* \\_d\\_ \\`e\\` \\[f\\](g)") != std::string::npos);
+  CHECK(text.find("a \\| b &lt;script&gt; \\*c\\* \\_d\\_ \\`e\\` \\[f\\](g)") !=
+        std::string::npos);
   CHECK(text.find("election_safety is violated") != std::string::npos);
 }
 

@@ -5,13 +5,13 @@
 #include <regex>
 
 #include "tests/cli/json_run.h"
+#include "tests/skipping.h"
 #include "tests/traces/reports/sarif_rules.h"
 #include "tests/traces/suite_results.h"
-#include "traces/reports/markup.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer::test {
 namespace {
-
 
 // The error of xmllint against the schema; empty for none.
 std::string schema_fault(const std::string& xml) {
@@ -20,12 +20,6 @@ std::string schema_fault(const std::string& xml) {
   const std::string schema = std::string(SCRUTINEER_SOURCE_DIR) + "/tests/traces/reports/junit.xsd";
   const auto result = run_shell("xmllint --noout --schema '" + schema + "' '" + file + "'");
   return result.exit_status == 0 ? "" : result.err;
-}
-
-bool has_xmllint() {
-  if (run_shell("command -v xmllint").exit_status == 0) return true;
-  MESSAGE("skipped: no xmllint here (package libxml2-utils)");
-  return false;
 }
 
 std::size_t occurrences(const std::string& text, const std::string& part) {
@@ -54,7 +48,7 @@ SuiteReport strict_report() {
 }  // namespace
 
 TEST_CASE("reports: JUnit is valid by the schema, whatever the results") {
-  if (!has_xmllint()) return;
+  if (!has_tool("xmllint")) return;
   auto report = mixed_report();
   CHECK(schema_fault(suite_junit(report)).empty());
   CHECK(schema_fault(suite_junit(strict_report())).empty());
@@ -69,7 +63,7 @@ TEST_CASE("reports: JUnit is valid by the schema, whatever the results") {
 }
 
 TEST_CASE("reports: the schema refuses what is no JUnit") {
-  if (!has_xmllint()) return;
+  if (!has_tool("xmllint")) return;
   CHECK(!schema_fault("<testsuites><testsuite name=\"a\"/></testsuites>").empty());
   CHECK(!schema_fault("<testsuites><testcase name=\"a\"/></testsuites>").empty());
   std::string xml = suite_junit(mixed_report());
@@ -85,7 +79,7 @@ TEST_CASE("reports: JUnit counts what it shows, and a strict gate fails for what
   CHECK(occurrences(xml, "<failure ") == 2);  // one of the bug, one of the count
   CHECK(occurrences(xml, "<error ") == 0);
   CHECK(has(xml, "<skipped type=\"not decided\" message=\"the verdict is incomplete"));
-  CHECK(has(xml, "name=\"bug &lt;&amp;&quot;'&gt;\""));
+  CHECK(has(xml, "name=\"bug &lt;&amp;&quot;&#39;&gt;\""));
   CHECK(has(xml, "   2! Timeout(n2)"));  // the counterexample is in the body
   CHECK(has(xml, "1  Timeout(n1)  leader t1"));
 
@@ -234,7 +228,7 @@ TEST_CASE("reports: pages of HTML are well-formed, link to each other and need n
     if (is_story(name)) continue;  // see tests/traces/formats/html_test.cpp
     CHECK_FALSE(has(text, "http"));
     CHECK_FALSE(has(text, "<script"));
-    if (!has_xmllint()) continue;
+    if (!has_tool("xmllint")) continue;
     const TemporaryFolder folder;
     const auto result = run_shell("xmllint --noout '" + folder.write("page.html", text) + "'");
     CHECK_MESSAGE(result.exit_status == 0, result.err);
@@ -276,7 +270,7 @@ TEST_CASE("reports: annotations name file and line, and keep GitHub's rules of e
 }
 
 TEST_CASE("reports: text for markup keeps UTF-8 and nothing that XML cannot have") {
-  CHECK(markup_text("a<b>&\"c'") == "a&lt;b&gt;&amp;&quot;c'");
+  CHECK(markup_text("a<b>&\"c'") == "a&lt;b&gt;&amp;&quot;c&#39;");
   CHECK(markup_text("\xC3\xA4 \xE2\x89\xA4 \xF0\x9F\x98\x80") ==
         "\xC3\xA4 \xE2\x89\xA4 \xF0\x9F\x98\x80");
   const std::string unknown = "\xEF\xBF\xBD";
@@ -287,7 +281,7 @@ TEST_CASE("reports: text for markup keeps UTF-8 and nothing that XML cannot have
   }
   CHECK(markup_text("\xEF\xBF\xBF") == unknown);
   CHECK(markup_text("a\x01\x1b\n\tb") == "a\\x01\\x1b\n\tb");
-  CHECK(markdown_cell("a|b\n<i>*_`") == "a\\|b\\\\n&lt;i&gt;\\*\\_\\`");
+  CHECK(markdown_text("a|b\n<i>*_`") == "a\\|b\\\\n&lt;i&gt;\\*\\_\\`");
 }
 
 TEST_CASE("reports: the summary groups remarks and ends with the verdict") {

@@ -5,14 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "traces/formats/markup.h"
 #include "traces/formats/story_words.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer::diagram {
 namespace {
-
-using markup::escaped;
-using markup::lane_class;
 
 constexpr int baseline = 11;  // below the upper edge of a line
 
@@ -21,7 +18,7 @@ std::string text_lines(const TextBlock& block, std::string_view classes, int x) 
   int y = block.area.y + baseline;
   for (const std::string& line : block.lines) {
     result += fmt::format("<text class=\"{}\" x=\"{}\" y=\"{}\">{}</text>\n", classes, x, y,
-                          escaped(line));
+                          markup_text(line));
     y += line_height;
   }
   return result;
@@ -46,7 +43,7 @@ std::string row_elements(const Row& row, const Story& story,
                   row.is_fault ? " fault" : "", row.is_decisive ? " decisive" : "",
                   is_good ? " good" : "", row.moment);
   const int y = row.action.area.y + baseline;
-  if (page) result += fmt::format("<a href=\"{}#step-{}\">\n", escaped(*page), row.moment);
+  if (page) result += fmt::format("<a href=\"{}#step-{}\">\n", markup_text(*page), row.moment);
   result += fmt::format("<circle class=\"badge\" cx=\"24\" cy=\"{}\" r=\"11\"/>\n", y - 4);
   result += fmt::format("<text class=\"number\" x=\"24\" y=\"{}\">{}</text>\n", y, row.moment);
   result += text_lines(row.action, "action", row.action.area.x);
@@ -74,13 +71,14 @@ std::string bar_elements(const Diagram& diagram, const Bar& bar) {
 
 std::string word_elements(const Word& word) {
   if (word.is_lost) {
-    return fmt::format("<tspan text-decoration=\"line-through\">{}</tspan>", escaped(word.text));
+    return fmt::format("<tspan text-decoration=\"line-through\">{}</tspan>",
+                       markup_text(word.text));
   }
   std::string classes;
   if (word.is_headline) classes = "headline";
   if (word.is_changed) classes += classes.empty() ? "changed" : " changed";
-  if (classes.empty()) return escaped(word.text);
-  return fmt::format("<tspan class=\"{}\">{}</tspan>", classes, escaped(word.text));
+  if (classes.empty()) return markup_text(word.text);
+  return fmt::format("<tspan class=\"{}\">{}</tspan>", classes, markup_text(word.text));
 }
 
 std::string box_elements(const Diagram& diagram, const StateBox& box, bool is_needed) {
@@ -165,7 +163,7 @@ std::string arrow_elements(const Arrow& arrow, const Story& story) {
       "<g class=\"arrow {}{}\" data-lane=\"{} {}\" data-sent=\"{}\" data-moment=\"{}\">\n"
       "<title>{}</title>\n",
       fate_name(arrow.fate), arrow.is_needed ? "" : " spare", transit.from, transit.to,
-      transit.sent, arrow.moment, escaped(transit.text));
+      transit.sent, arrow.moment, markup_text(transit.text));
   result += arrow.fate == Fate::open ? fading_elements(arrow) : line(arrow.from, arrow.to, "shaft");
   switch (arrow.fate) {
     case Fate::delivered:
@@ -228,7 +226,7 @@ std::string loop_elements(const Diagram& diagram, const Story& story) {
   return fmt::format(
       "<g class=\"arrow lost loop\">\n<title>{0}</title>\n<path d=\"M24 {2}H8V{1}H24\"/>\n"
       "<path d=\"M17 {3}L24 {1}L17 {4}\"/>\n</g>\n",
-      escaped(story.loop->text), top, bottom, top - 4, top + 4);
+      markup_text(story.loop->text), top, bottom, top - 4, top + 4);
 }
 
 }  // namespace
@@ -269,7 +267,7 @@ std::string draw_picture(const Story& story, const std::string& page) {
   return fmt::format(
       "<svg class=\"diagram\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 {0} {1}\" role=\"img\" "
       "aria-label=\"{2}\">\n{3}{4}</svg>\n",
-      drawn.width, drawn.height, escaped(diagram_description(story)), draw_head(drawn),
+      drawn.width, drawn.height, markup_text(diagram_description(story)), draw_head(drawn),
       draw_body(drawn, story, page));
 }
 

@@ -25,4 +25,10 @@ namespace scrutineer::diagram {
 /// All of it as an element for a page that has `diagram_style()`, with links as above.
 [[nodiscard]] std::string draw_picture(const Story& story, const std::string& page);
 
+/// The class of a lane's state in the style sheets: "rank-0" to "rank-2", "plain", "down".
+[[nodiscard]] inline std::string lane_class(int rank, bool is_up) {
+  if (!is_up) return "down";
+  return rank < 0 ? "plain" : "rank-" + std::to_string(rank);
+}
+
 }  // namespace scrutineer::diagram

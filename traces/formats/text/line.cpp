@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "traces/formats/notes.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
@@ -46,8 +47,9 @@ std::size_t columns_of(std::string_view text) {
   return columns;
 }
 
-void TextLine::put(std::size_t column, std::string_view text, Ink ink) {
-  for (; !text.empty(); ++column) {
+void TextLine::put(std::size_t column, std::string_view raw, Ink ink) {
+  const std::string shown = printable(raw);
+  for (std::string_view text = shown; !text.empty(); ++column) {
     const std::size_t size = glyph_size(text);
     if (cells_.size() <= column) cells_.resize(column + 1);
     cells_[column] = {std::string(text.substr(0, size)), ink};
@@ -70,6 +72,7 @@ std::string TextLine::rendered(bool use_color) const {
   while (end > 0 && cells_[end - 1].glyph == " ") --end;
   std::string text;
   Ink ink = Ink::plain;
+  CommandFilter filter;
   for (std::size_t k = 0; k < end; ++k) {
     const Cell& cell = cells_[k];
     if (use_color && cell.ink != ink && (cell.glyph != " " || ink == Ink::struck)) {
@@ -77,14 +80,17 @@ std::string TextLine::rendered(bool use_color) const {
       text += escape_of(cell.ink);
       ink = cell.ink;
     }
-    text += cell.glyph;
+    const std::string_view escape = filter.escape_of(cell.glyph[0]);
+    text += escape.empty() ? std::string_view(cell.glyph) : escape;
   }
   if (ink != Ink::plain) text += "\x1b[0m";
   return text + "\n";
 }
 
-std::vector<TextLine> wrapped(std::string_view text, std::size_t indent, std::size_t hanging,
+std::vector<TextLine> wrapped(std::string_view raw, std::size_t indent, std::size_t hanging,
                               std::size_t columns, Ink ink) {
+  const std::string shown = printable(raw);
+  std::string_view text = shown;
   std::vector<TextLine> lines(1);
   std::size_t at = indent;
   std::size_t margin = indent;
