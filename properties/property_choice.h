@@ -36,6 +36,10 @@ class UnavailableProperty : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// `Property::premise_of` of a witness that every search seeks: a state in which max_term alone
+/// forbids a step. No property can have this name.
+inline constexpr std::string_view premise_of_term_bound = "(max_term)";
+
 /// Which properties a check has, and which of them end the search.
 struct PropertyChoice {
   std::vector<std::string_view> names;  // in the order of the list

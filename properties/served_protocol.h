@@ -86,6 +86,23 @@ struct ServedProtocol {
   std::span<const NamedQuestion> questions = {};
   /// Which properties a check has that names none, where that is not all of them.
   std::function<bool(const Settings&, std::string_view property)> is_default = {};
+
+  // ---- what the check for vacuity cannot find out by itself; all of it is optional
+
+  /// Witnesses (see Property::premise_of) that read the settings; `property_texts` lists them too.
+  std::function<std::vector<Property<kit::Cluster>>(const Settings&, const kit::Extent&)>
+      witnesses = {};
+  /// Bounds of its own that may help to meet a premise.
+  std::vector<std::string_view> bounds_to_raise = {};
+  /// False for an action that these settings rule out, so that nobody misses it.
+  std::function<bool(const Settings&, std::string_view action)> may_happen = {};
+  /// Returns a text where a guard that is off counts as put to the test, even if nobody could
+  /// observe a difference. Unless the text is empty, a remark shows it.
+  std::function<std::optional<std::string>(const Settings&, std::string_view guard)> tested_guard =
+      {};
+  /// Whether every check seeks the deliveries that its reduced search did not take. That can take
+  /// longer than a small search.
+  bool seeks_actions = true;
 };
 
 /// `properties`: those of P, unless they are given.

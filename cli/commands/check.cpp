@@ -324,8 +324,8 @@ int carry_out_check(const CheckArguments& arguments, ReportSubject subject,
   const JobUsage usage = usage_of(options.search, outcome, arguments.is_quiet);
   const int signal_to_any = ranks.any(signals.signal_number());
   if (!ranks.is_first()) return exit_holds;
-  weigh_search(*subject.protocol, outcome,
-               {subject.settings, properties, subject.reductions.in_force, subject.allowed,
+  subject.protocol->weigh(
+      outcome, {subject.settings, properties, subject.reductions.in_force, subject.allowed,
                 arguments.seeks_actions, &signals.stop_requested()});
   subject.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
 

@@ -25,14 +25,15 @@ restart and links heal.
 Examples:
   scrutineer possible --set max_crashes=1 --reaches 'a.up'
 
-Exit status: 0 always possible, 1 there is a trap, 2 incomplete; others: scrutineer help)";
+Exit status: 0 always possible, 1 there is a trap, 2 incomplete, 3 a guard is off and cannot matter;
+others: scrutineer help)";
 
 constexpr const char* settle_examples = R"(
 Examples:
   scrutineer settle --fairness delivery,timers
 
 Exit status: 0 elections come to an end, 1 they may go on for ever, or nothing happens any more,
-2 incomplete; others: scrutineer help)";
+2 incomplete, 3 a guard is off and cannot matter; others: scrutineer help)";
 
 std::string settle_footer() {
   std::string text = R"(
@@ -98,8 +99,7 @@ class FutureCommand final : public Command {
     }
     declare_new_search(*command, check_, words_);
     declare_search_options(*command, check_, words_);
-    for (const char* option :
-         {"--graph", "--graph-states", "--allow", "--remarks", "--no-sleep-sets"}) {
+    for (const char* option : {"--graph", "--graph-states", "--remarks", "--no-sleep-sets"}) {
       command->remove_option(command->get_option(option));
     }
     command->footer(is_possible ? possible_examples : settle_footer());

@@ -7,8 +7,7 @@
 //
 // A *guard* is a rule of the protocol that can be switched off. It has a say in a condition in one
 // of two ways: where it is off, the condition need not hold (it is waived), or the condition is
-// another one. Both are kept here as numbers, so that it can be asked afterwards what the same turn
-// would have decided under other guards: `is_met(off)`.
+// another one.
 #pragma once
 
 #include <cstdint>
@@ -30,18 +29,7 @@ struct Condition {
   std::string_view setting = {};  // key of the setting behind it, "guards.quorum"; empty for none
   bool is_waived = false;         // it need not hold, for a guard is off
 
-  // -- under other guards
-  GuardSet waivers = 0;   // it is waived where one of these is off
-  GuardSet changers = 0;  // while these are on, `holds_on`; where one is off, `holds_off`
-  bool holds_on = false;
-  bool holds_off = false;
-
   [[nodiscard]] bool is_met() const { return holds || is_waived; }
-  /// Whether it would be met if these guards were off, and no others.
-  [[nodiscard]] bool is_met(GuardSet off) const {
-    const bool value = changers == 0 ? holds : ((changers & off) == 0 ? holds_on : holds_off);
-    return value || (waivers & off) != 0;
-  }
 };
 
 /// Something that a step does exactly if all the conditions are met.

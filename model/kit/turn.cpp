@@ -20,20 +20,13 @@ void TurnBase::put_texts(Condition& one, const std::string& both) {
 }
 
 Condition TurnBase::waived_without(unsigned guard, Condition one, bool applies) const {
-  if (applies) {
-    one.waivers |= GuardSet{1} << guard;
-    one.is_waived = one.is_waived || is_off(guard);
-  }
+  one.is_waived = one.is_waived || (applies && is_off(guard));
   if (one.setting.empty() || (applies && is_off(guard))) one.setting = guards_.keys[guard];
   return one;
 }
 
-Condition TurnBase::under(unsigned guard, Condition one, bool holds_on, bool holds_off) const {
-  one.changers = GuardSet{1} << guard;
-  one.holds_on = holds_on;
-  one.holds_off = holds_off;
-  one.setting = guards_.keys[guard];
-  return one;
+Condition TurnBase::under(unsigned guard, Condition one) const {
+  return by(guards_.keys[guard], std::move(one));
 }
 
 bool TurnBase::needs(std::initializer_list<Condition> conditions) {

@@ -42,11 +42,10 @@ struct GuardList {
 
 /// What a turn has asked for, in its order.
 struct TurnNotes {
-  bool has_texts = true;               // else only the values are wanted
-  std::vector<Condition> needs;        // without which the event is not possible
-  std::vector<Condition> wants;        // see TurnBase::wants
-  std::vector<Decision> decisions;     // what the event does
-  std::vector<Decision> asked_beside;  // where a guard has a say, but nothing is decided
+  bool has_texts = true;            // else only the values are wanted
+  std::vector<Condition> needs;     // without which the event is not possible
+  std::vector<Condition> wants;     // see TurnBase::wants
+  std::vector<Decision> decisions;  // what the event does
 };
 
 /// What is known of those who are chosen in an input that all nodes take together.
@@ -88,19 +87,19 @@ class TurnBase {
   template <class... Args>
   [[nodiscard]] Condition is_on(unsigned guard, fmt::format_string<Args...> text,
                                 Args&&... args) const {
-    return under(guard, that(!is_off(guard), text, std::forward<Args>(args)...), true, false);
+    return under(guard, that(!is_off(guard), text, std::forward<Args>(args)...));
   }
   template <class... Args>
   [[nodiscard]] Condition is_off(unsigned guard, fmt::format_string<Args...> text,
                                  Args&&... args) const {
-    return under(guard, that(is_off(guard), text, std::forward<Args>(args)...), false, true);
+    return under(guard, that(is_off(guard), text, std::forward<Args>(args)...));
   }
   [[nodiscard]] bool is_off(unsigned guard) const { return ((guards_.off >> guard) & 1U) != 0; }
 
   /// A condition that need not hold where the guard is off (and `applies`).
   [[nodiscard]] Condition waived_without(unsigned guard, Condition one, bool applies = true) const;
   /// A condition that has another value where the guard is on, and where it is off.
-  [[nodiscard]] Condition under(unsigned guard, Condition one, bool holds_on, bool holds_off) const;
+  [[nodiscard]] Condition under(unsigned guard, Condition one) const;
   /// A condition behind which there is a setting.
   [[nodiscard]] static Condition by(std::string_view setting, Condition one) {
     one.setting = setting;
@@ -125,11 +124,6 @@ class TurnBase {
     if (has_texts()) one.text = fmt::format(text, std::forward<Args>(args)...);
     notes_->decisions.push_back(std::move(one));
     return notes_->decisions.back().is_taken();
-  }
-  /// Where a guard has a say and nothing is decided: one more in a counter is one more,
-  /// whoever it is.
-  void asks(std::initializer_list<Condition> conditions) {
-    if (notes_ != nullptr) notes_->asked_beside.push_back({{}, {}, conditions});
   }
 
   /// History: something that happened to this node, and is never forgotten.

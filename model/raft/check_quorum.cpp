@@ -13,7 +13,7 @@ void Raft::lose_quorum(Turn& t) const {
   me.role = Role::follower;
   me.replica.match = {};
   if (t.decides("forgets_vote",
-                {t.is_off(rule::keep_vote_on_step_down,
+                {t.is_off(rule("keep_vote_on_step_down"),
                           "a leader that steps down [forgets|keeps] whom it voted for")},
                 "n{} forgets whom it voted for", t.me())) {
     me.voted_for = no_server;

@@ -15,13 +15,13 @@ void Raft::crash(Turn& t) const {
   };
   if (t.decides("forgets_vote",
                 {t.that(me.voted_for != no_server, "n{} has [voted|voted for nobody]", t.me()),
-                 is_lost(rule::persist_vote, "vote")},
+                 is_lost(rule("persist_vote"), "vote")},
                 "n{} forgets its vote", t.me())) {
     me.voted_for = no_server;
   }
   if (t.decides("forgets_term",
                 {t.that(me.term > 0, "n{} has [left|not left] term 0", t.me()),
-                 is_lost(rule::persist_term, "term")},
+                 is_lost(rule("persist_term"), "term")},
                 "n{} forgets its term", t.me())) {
     me.term = 0;
   }

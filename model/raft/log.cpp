@@ -33,8 +33,8 @@ void Raft::send_append(Turn& t, int prev) const {
   const kit::Condition leads = t.that(me.role == Role::leader, "n{} is [|no ]leader", t.me());
   const bool is_sent =
       prev == 0 ? t.needs({leads})
-                : t.needs({leads, t.that(prev <= log.size(),
-                                         "n{} [has|has not] got an entry {}", t.me(), prev)});
+                : t.needs({leads, t.that(prev <= log.size(), "n{} [has|has not] got an entry {}",
+                                         t.me(), prev)});
   if (!is_sent) return;
   broadcast(t, MessageType::heartbeat, me.term,
             {.prev = static_cast<std::uint8_t>(prev),
@@ -52,7 +52,7 @@ void Raft::take_entries(Turn& t, const Message& m) const {
   const bool fits = p == m.news.prev && mine.log.first(p).last_term() == m.news.prev_term;
   if (!t.decides("takes_entries",
                  {t.waived_without(
-                     rule::check_prev,
+                     rule("check_prev"),
                      t.that(fits, "n{} [has|has not] what precedes the entries ({} up to term {})",
                             j, m.news.prev, m.news.prev_term))},
                  "n{} takes the entries of n{}", j, m.from)) {
@@ -100,7 +100,7 @@ void Raft::receive_append_reply(Turn& t, const Message& m) const {
   const ServerId i = t.me();
   if (!t.decides("counts",
                  {t.that(me.role == Role::leader, "n{} is [|no ]leader", i),
-                  t.waived_without(rule::check_reply_term,
+                  t.waived_without(rule("check_reply_term"),
                                    t.that(m.term == me.term,
                                           "the term of the answer ({}) is [|not ]that of n{} ({})",
                                           m.term, i, me.term))},
@@ -119,7 +119,7 @@ void Raft::receive_append_reply(Turn& t, const Message& m) const {
                           "those that have entry {} ({}) [reach|do not reach] the quorum ({})", k,
                           stored, quorum),
                    t.waived_without(
-                       rule::commit_own_term,
+                       rule("commit_own_term"),
                        t.that(mine.log[k].term == me.term,
                               "the entry is of [its own|an earlier] term ({})", mine.log[k].term))},
                   "n{} takes its first {} entries for decided", i, k);
@@ -146,12 +146,11 @@ kit::Condition Raft::is_log_good(const Turn& t, const Message& m) const {
   if (guards_.check_log == LogCheck::none) holds = true;
   if (guards_.check_log == LogCheck::last_term) holds = m.news.last_term >= term;
   if (guards_.check_log == LogCheck::last_index) holds = is_longer;
-  return t.under(rule::check_log,
+  return t.under(rule("check_log"),
                  t.that(holds,
                         "the log of n{} ({} up to term {}) is [good enough|behind] for n{}, which "
                         "has {} up to term {}",
-                        m.from, m.news.last_index, m.news.last_term, t.me(), size, term),
-                 is_good, holds);
+                        m.from, m.news.last_index, m.news.last_term, t.me(), size, term));
 }
 
 }  // namespace scrutineer::raft

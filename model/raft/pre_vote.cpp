@@ -12,7 +12,7 @@ void Raft::ask_first(Turn& t, const ServerSet& votes) const {
   me.votes = votes;
   if (t.decides("forgets_vote",
                 {t.that(me.voted_for != no_server, "n{} has [voted|voted for nobody]", t.me()),
-                 t.is_off(rule::pre_vote_keeps_vote,
+                 t.is_off(rule("pre_vote_keeps_vote"),
                           "a pre-candidate [forgets|keeps] whom it voted for")},
                 "n{} forgets whom it voted for", t.me())) {
     me.voted_for = no_server;
@@ -38,7 +38,7 @@ void Raft::receive_pre_vote(Turn& t, const Message& m) const {
   if (!m.granted) {
     if (t.decides("learns_term",
                   {is_higher(t, m, "answer"),
-                   t.is_on(rule::pre_vote_tells_term, "a denial [tells|does not tell] its term")},
+                   t.is_on(rule("pre_vote_tells_term"), "a denial [tells|does not tell] its term")},
                   "n{} learns of term {}", t.me(), m.term)) {
       steps_down(t, m, "answer");
     }
@@ -57,7 +57,7 @@ void Raft::receive_pre_vote(Turn& t, const Message& m) const {
     return;
   }
   if (!t.decides("takes_for_vote",
-                 {t.is_off(rule::pre_vote_reply_is_no_vote,
+                 {t.is_off(rule("pre_vote_reply_is_no_vote"),
                            "an answer to a pre-vote [counts as a|is no] vote"),
                   t.that(me.role == Role::candidate && m.term == me.term,
                          "n{} [stands|does not stand] in that term", i)},

@@ -87,11 +87,11 @@ ServerSet Raft::with_own_vote(Turn& t) const {
   const ServerSet& votes = t.node().votes;
   const ServerId i = t.me();
   const bool has_others = votes.size() > (guards_.count_voters_once && votes.contains(i));
-  t.decides(
-      "keeps_votes",
-      {t.is_off(rule::clear_votes, "n{} [keeps its votes for ever|forgets votes that are over]", i),
-       t.that(has_others, "n{} has [votes|no votes] of an earlier candidacy", i)},
-      "n{} counts votes of an earlier candidacy", i);
+  t.decides("keeps_votes",
+            {t.is_off(rule("clear_votes"),
+                      "n{} [keeps its votes for ever|forgets votes that are over]", i),
+             t.that(has_others, "n{} has [votes|no votes] of an earlier candidacy", i)},
+            "n{} counts votes of an earlier candidacy", i);
   return guards_.clear_votes ? with({}, i) : counted(t, i);
 }
 
@@ -103,7 +103,8 @@ void Raft::stand(Turn& t, const ServerSet& votes, bool is_forced) const {
   ++me.term;
   vote_for(t, i);
   const bool wins = t.decides(
-      "wins", {t.waived_without(rule::wait_for_quorum, reach_quorum(t, "the votes with its own"))},
+      "wins",
+      {t.waived_without(rule("wait_for_quorum"), reach_quorum(t, "the votes with its own"))},
       "n{} leads term {} at once", i, me.term);
   me.role = Role::candidate;
   if (wins) lead(t);
@@ -160,8 +161,8 @@ void Raft::receive_request_vote(Turn& t, const Message& m) const {
       m.term == me.term, "the term of the request ({}) is [not behind|behind] that of n{} ({})",
       m.term, j, before.term);
   const kit::Condition has_vote = t.waived_without(
-      rule::transferee_votes_once,
-      t.waived_without(rule::vote_once_per_term,
+      rule("transferee_votes_once"),
+      t.waived_without(rule("vote_once_per_term"),
                        t.that(is_free, "n{} has voted for [nobody else|n{}] in term {}", j,
                               me.voted_for, me.term)),
       is_target);
@@ -170,7 +171,7 @@ void Raft::receive_request_vote(Turn& t, const Message& m) const {
           ? t.decides("grants", {is_in_term, has_vote}, "n{} grants its vote to n{}", j, m.from)
           : t.decides("grants",
                       {is_in_term, has_vote,
-                       t.waived_without(rule::check_log_on_repeat, is_log_good(t, m),
+                       t.waived_without(rule("check_log_on_repeat"), is_log_good(t, m),
                                         me.voted_for == m.from)},
                       "n{} grants its vote to n{}", j, m.from);
   if (grants) vote_for(t, m.from);
@@ -202,12 +203,11 @@ void Raft::receive_vote(Turn& t, const Message& m) const {
   }
   if (!t.decides("counts",
                  {is_collecting(t), has_right_term(t, m),
-                  t.waived_without(rule::count_only_grants,
+                  t.waived_without(rule("count_only_grants"),
                                    t.that(m.granted, "the vote is [granted|denied]"))},
                  "the vote counts")) {
     return;
   }
-  t.asks({t.is_on(rule::count_voters_once, ""), t.that(me.votes.contains(m.from), "")});
   me.votes = counted(t, m.from);
   if (t.decides("wins", {reach_quorum(t, "the votes with this one")}, "n{} wins term {}", i,
                 me.term)) {
@@ -221,7 +221,7 @@ void Raft::receive_append(Turn& t, const Message& m) const {
   Server& me = t.node();
   const ServerId j = t.me();
   const kit::Condition is_current =
-      t.waived_without(rule::check_heartbeat_term,
+      t.waived_without(rule("check_heartbeat_term"),
                        t.that(m.term >= me.term,
                               "the term of the heartbeat ({}) is [not behind|behind] that of n{} "
                               "({})",
@@ -232,8 +232,8 @@ void Raft::receive_append(Turn& t, const Message& m) const {
   if (t.decides(
           "forgets_vote",
           {t.that(me.voted_for != no_server, "n{} has [voted|voted for nobody]", j),
-           t.waived_without(rule::keep_vote_after_candidacy,
-                            t.waived_without(rule::keep_vote_within_term,
+           t.waived_without(rule("keep_vote_after_candidacy"),
+                            t.waived_without(rule("keep_vote_within_term"),
                                              t.that(m.term != me.term,
                                                     "its term [changes from {} to {}|stays {}]",
                                                     me.term, m.term, me.term)),
@@ -255,7 +255,7 @@ bool Raft::steps_down(Turn& t, const Message& m, std::string_view what) const {
   const bool is_heeded =
       t.decides("steps_down",
                 {is_higher(t, m, what),
-                 t.is_on(rule::step_down_on_higher_term,
+                 t.is_on(rule("step_down_on_higher_term"),
                          "n{} [heeds|does not heed] a higher term in a reply", t.me())},
                 "n{} steps down into term {}", t.me(), m.term);
   if (is_heeded) follow(t, m.term);
@@ -273,20 +273,15 @@ void Raft::follow(Turn& t, std::uint8_t term) const {
 }
 
 // A server that is candidate no longer forgets the votes that it gathered, unless it keeps them
-// for ever or collects them in a thread that does not look at the role. (Votes that are kept can
-// matter only to a server that may stand again.)
+// for ever or collects them in a thread that does not look at the role.
 void Raft::forget_votes(Turn& t) const {
   Server& me = t.node();
   const ServerId i = t.me();
-  if (guards_.recheck_before_leading) {
-    const bool has_use = !me.votes.is_empty() && me.term < settings_.max_term;
-    t.asks({t.that(has_use, ""), t.is_on(rule::clear_votes, "")});
-  }
   if (t.decides("forgets_votes",
-                {Turn::by(guard_keys[rule::clear_votes],
+                {Turn::by(guard_keys[rule("clear_votes")],
                           t.that(guards_.clear_votes,
                                  "n{} [forgets votes that are over|keeps its votes for ever]", i)),
-                 Turn::by(guard_keys[rule::recheck_before_leading],
+                 Turn::by(guard_keys[rule("recheck_before_leading")],
                           t.that(guards_.recheck_before_leading,
                                  "n{} collects votes [as a candidate only|whatever its role has "
                                  "become]",
@@ -320,19 +315,18 @@ kit::Condition Raft::reach_quorum(const Turn& t, std::string_view votes) const {
   const int quorum = quorum_size(guards_.quorum, members);
   const bool is_reached = size >= quorum;
   return t.under(
-      rule::quorum,
+      rule("quorum"),
       members == t.servers()
           ? t.that(is_reached, "{} ({}) [reach|do not reach] the quorum ({})", votes, size, quorum)
           : t.that(is_reached,
                    "{} ({}) [reach|do not reach] the quorum among {} known members ({})", votes,
-                   size, members, quorum),
-      size >= quorum_size(QuorumRule::majority, members), is_reached);
+                   size, members, quorum));
 }
 
 kit::Condition Raft::is_collecting(const Turn& t) {
   const Server& me = t.node();
   const bool is_late = me.role == Role::follower && !me.votes.is_empty();
-  return t.waived_without(rule::recheck_before_leading,
+  return t.waived_without(rule("recheck_before_leading"),
                           t.that(me.role == Role::candidate, "n{} is a [candidate|{}{}]", t.me(),
                                  role_name(me.role), is_late ? " with votes" : ""),
                           is_late);
@@ -342,8 +336,8 @@ kit::Condition Raft::has_right_term(const Turn& t, const Message& m) {
   const int mine = t.node().term;
   const kit::Condition is_same = t.that(
       m.term == mine, "the term of the vote ({}) is [|not ]that of n{} ({})", m.term, t.me(), mine);
-  return t.waived_without(rule::recheck_before_leading,
-                          t.waived_without(rule::check_vote_term, is_same), m.term <= mine);
+  return t.waived_without(rule("recheck_before_leading"),
+                          t.waived_without(rule("check_vote_term"), is_same), m.term <= mine);
 }
 
 // The votes with one by `voter`. A counter in the place of a set adds one whoever voted: the set
@@ -355,7 +349,7 @@ ServerSet Raft::counted(Turn& t, ServerId voter) const {
     for (added = 1; votes.contains(added);) ++added;
   }
   t.decides("grows",
-            {Turn::by(guard_keys[rule::count_voters_once],
+            {Turn::by(guard_keys[rule("count_voters_once")],
                       t.that(!votes.contains(added), "n{} was [not counted before|counted before]",
                              voter))},
             "n{} has a vote more", t.me());

@@ -1,13 +1,13 @@
 #include "model/raft/setting_table.h"
 
 #include <algorithm>
-#include <initializer_list>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "model/kit/entries.h"
 #include "model/kit/surroundings.h"
+#include "model/raft/guard_list.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -28,21 +28,20 @@ Setting choice(std::string_view key, Enum Settings::*member, std::vector<std::st
           [member](Settings& s, int value) { s.*member = static_cast<Enum>(value); }};
 }
 
-Setting guard(std::string_view key, bool Guards::*member, std::string_view sentence) {
-  return {{key, SettingType::boolean, 0, 1, {}, sentence},
-          [member](const Settings& s) { return static_cast<int>(s.guards.*member); },
-          [member](Settings& s, int value) { s.guards.*member = value != 0; }};
-}
+constexpr std::size_t election_guards = rule("keep_vote_after_candidacy");
 
-Setting quorum_guard() {
-  return {{"guards.quorum",
-           SettingType::choice,
-           0,
-           2,
-           {"majority", "peers-majority", "half"},
-           "how many votes make a leader"},
-          [](const Settings& s) { return static_cast<int>(s.guards.quorum); },
-          [](Settings& s, int value) { s.guards.quorum = static_cast<QuorumRule>(value); }};
+void add_guards(std::span<const GuardRow> rows, std::vector<Setting>& table) {
+  for (const GuardRow& row : rows) {
+    Setting& one = table.emplace_back();
+    one.key = row.key;
+    one.choices.assign(row.choices.begin(), std::ranges::find(row.choices, ""));
+    one.type = one.choices.empty() ? SettingType::boolean : SettingType::choice;
+    one.max = one.choices.empty() ? 1 : static_cast<int>(one.choices.size()) - 1;
+    one.sentence = row.sentence;
+    one.belongs_to = row.belongs_to;
+    one.get = [&row](const Settings& s) { return row.get(s.guards); };
+    one.set = [&row](Settings& s, int value) { row.set(s.guards, value); };
+  }
 }
 
 // A setting of the environment. `choices` are the names of an enumeration's values; booleans and
@@ -91,15 +90,6 @@ std::vector<Setting> mitigation_table() {
 
 // ---- what Raft.tla has beside the election
 
-template <class Enum>
-Setting choice_of_guard(std::string_view key, Enum Guards::*member,
-                        std::vector<std::string_view> choices, std::string_view sentence) {
-  const int last = static_cast<int>(choices.size()) - 1;
-  return {{key, SettingType::choice, 0, last, std::move(choices), sentence},
-          [member](const Settings& s) { return static_cast<int>(s.guards.*member); },
-          [member](Settings& s, int value) { s.guards.*member = static_cast<Enum>(value); }};
-}
-
 Setting part(std::string_view key, bool Settings::*member, std::string_view sentence) {
   return {{key, SettingType::boolean, 0, 1, {}, sentence},
           [member](const Settings& s) { return static_cast<int>(s.*member); },
@@ -108,7 +98,6 @@ Setting part(std::string_view key, bool Settings::*member, std::string_view sent
 
 std::vector<Setting> further_table() {
   using S = Settings;
-  using G = Guards;
   std::vector<Setting> all = {
       integer("max_entries", &S::max_entries, 0, kit::Entries::size_max,
               "entries of a server's log, at most; 0: no logs"),
@@ -122,58 +111,15 @@ std::vector<Setting> further_table() {
            "whoever hears a leader ignores requests for votes, but those of a transfer's target"),
       part("close_calls", &S::close_calls,
            "a vote belongs to the call that asked for it, and a new term closes the old calls"),
-      guard("guards.keep_vote_after_candidacy", &G::keep_vote_after_candidacy,
-            "following a leader does not erase the vote of a former candidate"),
-      guard("guards.step_down_on_request", &G::step_down_on_request,
-            "a leader that is asked for a vote in a higher term ceases to lead"),
-      guard("guards.persist_together", &G::persist_together,
-            "a new term and the vote in it are written at once"),
-      choice_of_guard("guards.check_log", &G::check_log,
-                      {"up-to-date", "none", "last-term", "last-index"},
-                      "whom one votes for, by the logs of both"),
-      guard("guards.check_log_on_repeat", &G::check_log_on_repeat,
-            "logs are compared also where the vote on disk names the one who asks"),
-      guard("guards.persist_log", &G::persist_log, "the log survives a crash"),
-      guard("guards.check_prev", &G::check_prev,
-            "entries are taken only after the entry that precedes them at the leader"),
-      choice_of_guard("guards.truncate_rule", &G::truncate_rule, {"conflict", "always", "never"},
-                      "which of its entries a follower gives up for those of a leader"),
-      guard("guards.check_reply_term", &G::check_reply_term,
-            "a leader takes answers of its own term only"),
-      guard("guards.commit_own_term", &G::commit_own_term,
-            "a leader counts the copies only of entries of its own term"),
-      guard("guards.pre_vote_keeps_vote", &G::pre_vote_keeps_vote,
-            "becoming pre-candidate does not erase one's vote"),
-      guard("guards.pre_vote_reply_is_no_vote", &G::pre_vote_reply_is_no_vote,
-            "a candidate does not take the answers to its pre-vote for votes"),
-      guard("guards.pre_vote_tells_term", &G::pre_vote_tells_term,
-            "a server whose pre-vote is denied takes over a later term of the one who denies"),
-      guard("guards.keep_vote_on_step_down", &G::keep_vote_on_step_down,
-            "a leader that steps down by itself keeps its vote"),
-      guard("guards.transferee_votes_once", &G::transferee_votes_once,
-            "the target of a transfer gets no vote that was given to another"),
   };
+  add_guards(std::span(guard_rows).subspan(election_guards), all);
   for (Setting& setting : all) setting.is_optional = true;  // old files have none of them
-  const auto belong = [&](std::string_view part, std::initializer_list<std::string_view> keys) {
-    for (Setting& setting : all) {
-      if (std::find(keys.begin(), keys.end(), setting.key) != keys.end()) setting.belongs_to = part;
-    }
-  };
-  belong("max_entries",
-         {"guards.persist_together", "guards.check_log", "guards.check_log_on_repeat",
-          "guards.persist_log", "guards.check_prev", "guards.truncate_rule",
-          "guards.check_reply_term", "guards.commit_own_term"});
-  belong("pre_vote", {"guards.keep_vote_after_candidacy", "guards.pre_vote_keeps_vote",
-                      "guards.pre_vote_reply_is_no_vote", "guards.pre_vote_tells_term"});
-  belong("check_quorum", {"guards.keep_vote_on_step_down"});
-  belong("max_transfers", {"guards.transferee_votes_once"});
   return all;
 }
 
 std::vector<Setting> make_table() {
   using S = Settings;
-  using G = Guards;
-  return {
+  std::vector<Setting> all = {
       integer("servers", &S::servers, 1, servers_max, "how many servers, n1 to nN"),
       integer("max_term", &S::max_term, 1, terms_max, "no timeout at this term"),
       integer("max_crashes", &S::max_crashes, 0, 7, "crashes in one behaviour, at most"),
@@ -188,27 +134,9 @@ std::vector<Setting> make_table() {
              "what a failed link does to its messages"),
       choice("timeouts", &S::timeouts, {"any", "suspect"},
              "at any moment, or only where no live leader is connected"),
-      guard("guards.wait_for_quorum", &G::wait_for_quorum,
-            "a candidate leads only with a quorum of votes"),
-      quorum_guard(),
-      guard("guards.vote_once_per_term", &G::vote_once_per_term, "one vote per server and term"),
-      guard("guards.persist_vote", &G::persist_vote, "the vote survives a crash"),
-      guard("guards.persist_term", &G::persist_term, "the term survives a crash"),
-      guard("guards.clear_votes", &G::clear_votes, "votes of an earlier candidacy are forgotten"),
-      guard("guards.check_vote_term", &G::check_vote_term,
-            "a vote counts only in the term it was given for"),
-      guard("guards.count_only_grants", &G::count_only_grants, "a denial is not a vote"),
-      guard("guards.count_voters_once", &G::count_voters_once,
-            "votes are a set of voters, not a counter"),
-      guard("guards.recheck_before_leading", &G::recheck_before_leading,
-            "still candidate, and in the same term, when the quorum is reached"),
-      guard("guards.step_down_on_higher_term", &G::step_down_on_higher_term,
-            "a reply with a higher term makes one a follower of that term"),
-      guard("guards.check_heartbeat_term", &G::check_heartbeat_term,
-            "a heartbeat of an earlier term is rejected"),
-      guard("guards.keep_vote_within_term", &G::keep_vote_within_term,
-            "following a leader of the same term does not erase one's vote"),
   };
+  add_guards(std::span(guard_rows).first(election_guards), all);
+  return all;
 }
 
 }  // namespace

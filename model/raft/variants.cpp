@@ -94,7 +94,14 @@ std::vector<Variant> make_variants() {
 }  // namespace
 
 std::span<const Variant> variants() {
-  static const std::vector<Variant> all = make_variants();
+  static const std::vector<Variant> all = [] {
+    std::vector<Variant> list = make_variants();
+    for (Variant& one : list) {
+      const bool is_safe = one.name == "raft" || one.name == "ignore-higher-term";
+      if (!is_safe) one.violated = "election_safety";
+    }
+    return list;
+  }();
   return all;
 }
 

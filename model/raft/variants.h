@@ -26,6 +26,7 @@ struct Variant {
   std::string_view sentence;
   std::string_view source;
   std::string_view family = {};
+  std::string_view violated = {};  // a property that falls within its bounds, if that is recorded
 };
 
 /// Those of the election alone; the first is correct Raft. A new variant is one more entry. Any

@@ -2,110 +2,58 @@
 
 #include <algorithm>
 #include <memory>
-#include <tuple>
 
 #include <fmt/format.h>
 
 #include "model/raft/world_view.h"
-#include "properties/mitigations/alarm_catches.h"
-#include "properties/mitigations/lease_exclusive.h"
-#include "properties/mitigations/no_false_alarm.h"
-#include "properties/mitigations/no_false_term_alarm.h"
-#include "properties/mitigations/no_stale_write.h"
-#include "properties/mitigations/repair_keeps_newest.h"
-#include "properties/raft/committed_stays.h"
-#include "properties/raft/election_safety.h"
-#include "properties/raft/entry_decided.h"
-#include "properties/raft/leader_append_only.h"
-#include "properties/raft/leader_completeness.h"
-#include "properties/raft/leader_elected.h"
-#include "properties/raft/leader_followed.h"
-#include "properties/raft/leader_has_quorum.h"
-#include "properties/raft/log_matching.h"
-#include "properties/raft/n1_gives_way.h"
-#include "properties/raft/property_on.h"
-#include "properties/raft/single_leader.h"
-#include "properties/raft/state_machine_safety.h"
-#include "properties/raft/term_monotonic.h"
-#include "properties/raft/two_leaders_at_most.h"
-#include "properties/raft/vote_once.h"
-#include "properties/raft/witnesses.h"
-#include "properties/rebound.h"
 
 namespace scrutineer::raft {
 namespace {
 
-/// Of the election alone, told at every step of every trace.
-using PropertyTypes = std::tuple<ElectionSafety, SingleLeader, LeaderHasQuorum, TermMonotonic,
-                                 VoteOnce, LeaderElected>;
-/// Of the election alone, told only of their own traces.
-using NamedPropertyTypes = std::tuple<TwoLeadersAtMost, LeaderFollowed, N1GivesWay,
-                                      mitigations::NoFalseAlarm, mitigations::NoFalseTermAlarm>;
-/// Of the election in its environment.
-using EnvironmentPropertyTypes =
-    std::tuple<mitigations::LeaseExclusive, mitigations::NoStaleWrite,
-               mitigations::RepairKeepsNewest, mitigations::AlarmCatches>;
-/// Of logs: the defaults where there are any.
-using LogPropertyTypes = std::tuple<LogMatching, LeaderCompleteness, StateMachineSafety,
-                                    CommittedStays, LeaderAppendOnly, EntryDecided>;
-/// What a check asks for beside them, see `witnesses.h`.
-using WitnessTypes = std::tuple<TwoCandidacies, SomeLeader, TwoLeaders, SomeTerm, SomeVote,
-                                TimeoutCut, mitigations::TermJump, mitigations::BrokenElection>;
-using EnvironmentWitnessTypes =
-    std::tuple<mitigations::TwoGrants, mitigations::TwoMarks, mitigations::RepairAcrossTerms>;
+using SharedReader = std::shared_ptr<const WorldView::Reader>;
 
-template <class Type>
-std::string_view missing_for(const Settings& settings) {
-  if constexpr (requires { Type::missing(settings.mitigations); }) {
-    return Type::missing(settings.mitigations);
-  } else {
-    return "";
-  }
-}
-std::string_view missing_for_logs(const Settings& settings) {
-  return settings.max_entries > 0 ? "" : "max_entries to 1 or more";
-}
-
-template <class Type>
-constexpr std::string_view premise_of() {
-  if constexpr (requires { typename Type::Premise; }) {
-    return Type::Premise::name;
-  } else {
-    return "";
-  }
-}
-
-template <class... Types>
-void add_texts(const std::tuple<Types...>*, const PropertyText& like,
-               std::vector<PropertyText>& texts) {
-  const auto add = [&]<class Type>(const Type*) {
-    PropertyText text = like;
-    text.name = Type::name;
-    text.kind = Type::kind;
-    text.is_default = Type::is_default && !like.reads_logs;
-    text.is_companion = Type::is_companion;
-    text.sentence = Type::sentence;
-    text.source = Type::source;
-    text.reads = Type::reads;
-    text.is_symmetric = Type::is_symmetric;
-    text.premise = premise_of<Type>();
-    text.missing = like.reads_logs ? missing_for_logs : missing_for<Type>;
-    texts.push_back(text);
-  };
-  (add(static_cast<const Types*>(nullptr)), ...);
-}
-
-bool is_chosen(const PropertyChoice& choice, const PropertyText& text) {
-  return std::find(choice.names.begin(), choice.names.end(), text.name) != choice.names.end();
+bool is_among(std::span<const std::string_view> names, const PropertyText& text) {
+  return std::ranges::count(names, text.name) > 0;
 }
 
 bool is_read_by(std::string_view variable, const PropertyText& text) {
-  return std::find(text.reads.begin(), text.reads.end(), variable) != text.reads.end();
+  return std::ranges::count(text.reads, variable) > 0;
 }
 
-template <class... Types>
-void add_witnesses(const std::tuple<Types...>*, std::vector<WitnessText>& texts) {
-  (texts.push_back({Types::name, Types::sentence, Types::reads}), ...);
+// Without a reader it has no function.
+Property<kit::Cluster> property_of(const PropertyText& text, const SharedReader& reader) {
+  Property<kit::Cluster> one;
+  one.name = text.name;
+  one.kind = text.kind;
+  one.sentence = text.sentence;
+  one.source = text.source;
+  one.reads = text.reads;
+  one.reads_messages = text.reads_messages;
+  one.is_symmetric = text.is_symmetric;
+  one.stops_search = !text.is_companion;
+  one.judges_nodes_alone = text.holds_on_step != nullptr;
+  if (reader == nullptr) return one;
+  if (text.holds != nullptr) {
+    one.holds = [&text, reader](const kit::Cluster& state) { return text.holds({state, *reader}); };
+    return one;
+  }
+  one.holds_on_step = [&text, reader](const kit::Cluster& before, const kit::Cluster& after) {
+    return text.holds_on_step({before, *reader}, {after, *reader});
+  };
+  return one;
+}
+
+// A witness stands once for each property that has it as its premise.
+void add_witnesses(const SharedReader& reader, std::vector<Property<kit::Cluster>>& all) {
+  for (const PropertyText& witness : witness_texts()) {
+    const auto add = [&](std::string_view of) {
+      all.emplace_back(property_of(witness, reader)).premise_of = of;
+    };
+    if (witness.name == timeout_cut) add(premise_of_term_bound);
+    for (const PropertyText& text : property_texts()) {
+      if (text.premise == witness.name) add(text.name);
+    }
+  }
 }
 
 }  // namespace
@@ -113,64 +61,21 @@ void add_witnesses(const std::tuple<Types...>*, std::vector<WitnessText>& texts)
 std::span<const PropertyText> property_texts() {
   static const std::vector<PropertyText> texts = [] {
     std::vector<PropertyText> all;
-    PropertyText named;
-    named.is_told = false;
-    PropertyText of_environment;
-    of_environment.reads_environment = true;
-    PropertyText of_logs;
-    of_logs.reads_logs = true;
-    add_texts(static_cast<const PropertyTypes*>(nullptr), {}, all);
-    add_texts(static_cast<const NamedPropertyTypes*>(nullptr), named, all);
-    add_texts(static_cast<const EnvironmentPropertyTypes*>(nullptr), of_environment, all);
-    add_texts(static_cast<const LogPropertyTypes*>(nullptr), of_logs, all);
+    for (const auto& list : {election_properties(), mitigation_properties(), log_properties()}) {
+      all.insert(all.end(), list.begin(), list.end());
+    }
     return all;
   }();
   return texts;
-}
-
-std::span<const scrutineer::PropertyText> plain_property_texts() {
-  static const std::vector<scrutineer::PropertyText> texts(property_texts().begin(),
-                                                           property_texts().end());
-  return texts;
-}
-
-std::span<const PropertyText> election_property_texts() {
-  return property_texts().first(std::tuple_size_v<PropertyTypes> +
-                                std::tuple_size_v<NamedPropertyTypes>);
-}
-
-std::span<const WitnessText> witness_texts() {
-  static const std::vector<WitnessText> texts = [] {
-    std::vector<WitnessText> all;
-    add_witnesses(static_cast<const WitnessTypes*>(nullptr), all);
-    add_witnesses(static_cast<const EnvironmentWitnessTypes*>(nullptr), all);
-    return all;
-  }();
-  return texts;
-}
-
-std::vector<std::string_view> witnesses_for(const PropertyChoice& choice) {
-  std::vector<std::string_view> names;
-  for (const WitnessText& witness : witness_texts()) {
-    const auto texts = property_texts();
-    const bool is_premise = std::any_of(texts.begin(), texts.end(), [&](const PropertyText& text) {
-      return text.premise == witness.name && is_chosen(choice, text);
-    });
-    if (is_premise || witness.name == TimeoutCut::name) names.push_back(witness.name);
-  }
-  return names;
 }
 
 std::vector<PropertyNeeds> needs_of(const PropertyChoice& choice) {
   std::vector<PropertyNeeds> needs;
   for (const PropertyText& text : property_texts()) {
-    if (!is_chosen(choice, text)) continue;
-    needs.push_back({text.name, {text.reads.begin(), text.reads.end()}, text.is_symmetric});
+    if (is_among(choice.names, text)) needs.push_back({text.name, text.reads, text.is_symmetric});
   }
-  for (const WitnessText& text : witness_texts()) {
-    const auto& asked = choice.witnesses;
-    if (std::find(asked.begin(), asked.end(), text.name) == asked.end()) continue;
-    needs.push_back({text.name, {text.reads.begin(), text.reads.end()}, true});
+  for (const PropertyText& text : witness_texts()) {
+    if (is_among(choice.witnesses, text)) needs.push_back({text.name, text.reads, true});
   }
   return needs;
 }
@@ -178,14 +83,14 @@ std::vector<PropertyNeeds> needs_of(const PropertyChoice& choice) {
 void require_available(const PropertyChoice& choice, const Settings& settings) {
   for (const PropertyText& text : property_texts()) {
     // A term with two leaders is seen when the second one is elected, and forgotten later.
-    const bool needs_old_terms = is_read_by("elected", text) && text.name != ElectionSafety::name;
-    if (settings.terms == Terms::relative && needs_old_terms && is_chosen(choice, text)) {
+    const bool needs_old_terms = is_read_by("elected", text) && text.name != "election_safety";
+    if (settings.terms == Terms::relative && needs_old_terms && is_among(choice.names, text)) {
       throw UnavailableProperty(fmt::format(
           "property {} asks for the leaders of terms that are long over; set terms to bounded",
           text.name));
     }
     const std::string_view missing = text.missing(settings);
-    if (missing.empty() || !is_chosen(choice, text)) continue;
+    if (missing.empty() || !is_among(choice.names, text)) continue;
     throw UnavailableProperty(
         fmt::format("property {} would hold of nothing here; set {}", text.name, missing));
   }
@@ -194,7 +99,7 @@ void require_available(const PropertyChoice& choice, const Settings& settings) {
 mitigations::History history_for(std::span<const std::string_view> names) {
   mitigations::History all;
   for (const PropertyText& text : property_texts()) {
-    if (std::find(names.begin(), names.end(), text.name) == names.end()) continue;
+    if (!is_among(names, text)) continue;
     all.has_stale |= is_read_by("stale", text);
     all.has_misrepaired |= is_read_by("misrepaired", text);
     all.has_alerted |= is_read_by("alerted", text);
@@ -219,46 +124,27 @@ std::vector<std::string_view> told_beside(const Settings& settings, std::string_
 }
 
 PropertyChoice choose_properties(std::span<const std::string> names) {
-  return scrutineer::choose_properties(plain_property_texts(), names);
+  std::vector<scrutineer::PropertyText> known;
+  for (const PropertyText& one : property_texts()) {
+    known.push_back(
+        {one.name, one.kind, one.is_default, one.is_companion, one.sentence, one.source});
+  }
+  return scrutineer::choose_properties(known, names);
 }
-
-namespace {
-
-template <class... Types>
-void add_chosen(const std::tuple<Types...>*, const std::vector<std::string_view>& names,
-                bool companions_stop, std::vector<Property<WorldView>>& chosen) {
-  const auto add = [&]<class Type>(const Type*) {
-    for (const std::string_view name : names) {
-      if (name == Type::name) chosen.push_back(property_on<Type>(companions_stop));
-    }
-  };
-  (add(static_cast<const Types*>(nullptr)), ...);
-}
-
-std::vector<Property<WorldView>> on_views(const PropertyChoice& choice) {
-  std::vector<Property<WorldView>> chosen;
-  const auto add_all = [&]<class Types>(const Types* types, const auto& names, bool stop) {
-    add_chosen(types, names, stop, chosen);
-  };
-  const bool companions_stop = choice.companions_stop;
-  add_all(static_cast<const PropertyTypes*>(nullptr), choice.names, companions_stop);
-  add_all(static_cast<const NamedPropertyTypes*>(nullptr), choice.names, companions_stop);
-  add_all(static_cast<const EnvironmentPropertyTypes*>(nullptr), choice.names, companions_stop);
-  add_all(static_cast<const LogPropertyTypes*>(nullptr), choice.names, companions_stop);
-  add_all(static_cast<const WitnessTypes*>(nullptr), choice.witnesses, false);
-  add_all(static_cast<const EnvironmentWitnessTypes*>(nullptr), choice.witnesses, false);
-  return chosen;
-}
-
-}  // namespace
 
 std::vector<Property<kit::Cluster>> cluster_properties(const Settings& settings,
                                                        const kit::Extent& extent,
                                                        const PropertyChoice& choice) {
   const auto reader = std::make_shared<const WorldView::Reader>(settings, extent);
-  return rebound<kit::Cluster>(on_views(choice), [reader](const kit::Cluster& cluster) {
-    return WorldView(cluster, *reader);
-  });
+  std::vector<Property<kit::Cluster>> chosen;
+  for (const PropertyText& text : property_texts()) {
+    if (!is_among(choice.names, text)) continue;
+    chosen.emplace_back(property_of(text, reader)).stops_search |= choice.companions_stop;
+  }
+  for (const PropertyText& text : witness_texts()) {
+    if (is_among(choice.witnesses, text)) chosen.push_back(property_of(text, reader));
+  }
+  return chosen;
 }
 
 std::vector<Property<kit::Cluster>> cluster_properties(const kit::Extent& extent) {
@@ -271,6 +157,20 @@ std::vector<Property<kit::Cluster>> cluster_properties(const kit::Extent& extent
     if (is_there) all.names.push_back(text.name);
   }
   return cluster_properties({}, extent, all);
+}
+
+std::vector<Property<kit::Cluster>> cluster_witnesses(const Settings& settings,
+                                                      const kit::Extent& extent) {
+  std::vector<Property<kit::Cluster>> all;
+  add_witnesses(std::make_shared<const WorldView::Reader>(settings, extent), all);
+  return all;
+}
+
+std::vector<Property<kit::Cluster>> listed_properties() {
+  std::vector<Property<kit::Cluster>> all;
+  for (const PropertyText& text : property_texts()) all.push_back(property_of(text, nullptr));
+  add_witnesses(nullptr, all);
+  return all;
 }
 
 }  // namespace scrutineer::raft

@@ -1,6 +1,5 @@
-// The properties of Raft, with those of what stands around its election. Their list is in
-// `property_list.cpp`: a new property is a file beside it (or in `properties/mitigations/`) and a
-// line there.
+// The properties of Raft, as three lists: `election.cpp`, `mitigations.cpp` and `logs.cpp`. A new
+// property is one more entry there. `premises.cpp` has what must happen for each to say anything.
 #pragma once
 
 #include <span>
@@ -21,40 +20,41 @@ using scrutineer::PropertyChoice;
 using scrutineer::UnavailableProperty;
 using scrutineer::UnknownProperty;
 
-/// A property with what the search has to know of it.
-struct PropertyText : scrutineer::PropertyText {
-  std::span<const std::string_view> reads;  // see Property
-  bool is_symmetric = false;
+class WorldView;
+
+/// A property or a premise. `Property` explains the members that it has too.
+struct PropertyText {
+  std::string_view name;
+  PropertyKind kind = PropertyKind::invariant;
+  std::string_view sentence;
+  std::string_view source = {};
+  std::vector<std::string_view> reads;
+  std::string_view premise = {};  // without which it says nothing
+  bool is_default = false;        // checked where no property is named
+  bool is_companion = false;      // as a default it does not end the search
+  bool is_told = true;            // reported at each step of the traces of other properties
+  bool is_symmetric = true;
+  bool reads_messages = false;
   bool reads_environment = false;
   bool reads_logs = false;
-  bool is_told = true;       // at the steps of traces of other properties
-  std::string_view premise;  // the witness without which it says nothing; empty for a reachable one
-  /// What has to be set for it to say anything ("mitigations.leases = true"); empty if all is.
-  std::string_view (*missing)(const Settings&) = nullptr;
+  /// Returns what must be set for it to say anything ("mitigations.leases = true"), or "".
+  std::string_view (*missing)(const Settings&) = [](const Settings&) { return std::string_view(); };
+  bool (*holds)(const WorldView&) = nullptr;
+  /// Compares each server with what that server was before the step.
+  bool (*holds_on_step)(const WorldView& before, const WorldView& after) = nullptr;
 };
 
-/// All properties, in the order of the list. Immutable; any thread.
+[[nodiscard]] std::vector<PropertyText> election_properties();
+[[nodiscard]] std::vector<PropertyText> mitigation_properties();
+[[nodiscard]] std::vector<PropertyText> log_properties();
+
+/// The three lists, one after the other. Immutable; any thread.
 [[nodiscard]] std::span<const PropertyText> property_texts();
-/// The same for those who only list them.
-[[nodiscard]] std::span<const scrutineer::PropertyText> plain_property_texts();
+/// The premises, and the witness that max_term cuts behaviour. Immutable; any thread.
+[[nodiscard]] std::span<const PropertyText> witness_texts();
+inline constexpr std::string_view timeout_cut = "timeout_cut_by_max_term";
 
-/// The first of them: those of the election alone, which need nothing around it.
-[[nodiscard]] std::span<const PropertyText> election_property_texts();
-
-struct WitnessText {
-  std::string_view name;
-  std::string_view sentence;
-  std::span<const std::string_view> reads;
-};
-
-/// All witnesses, in the order of the list. Immutable; any thread.
-[[nodiscard]] std::span<const WitnessText> witness_texts();
-
-/// The premises of the chosen properties, and whether max_term cuts behaviour: what
-/// `PropertyChoice::witnesses` has to be for the result to be weighed.
-[[nodiscard]] std::vector<std::string_view> witnesses_for(const PropertyChoice& choice);
-
-/// `scrutineer::choose_properties` out of this list. Those of logs are no defaults.
+/// `scrutineer::choose_properties` among these properties, for settings without logs.
 [[nodiscard]] PropertyChoice choose_properties(std::span<const std::string> names);
 
 /// Throws UnavailableProperty if one of the chosen properties says nothing under these settings.
@@ -76,5 +76,10 @@ void require_available(const PropertyChoice& choice, const Settings& settings);
                                                                      const PropertyChoice& choice);
 /// All properties that speak of states with this extent.
 [[nodiscard]] std::vector<Property<kit::Cluster>> cluster_properties(const kit::Extent& extent);
+/// All witnesses; some read the settings.
+[[nodiscard]] std::vector<Property<kit::Cluster>> cluster_witnesses(const Settings& settings,
+                                                                    const kit::Extent& extent);
+/// All properties and witnesses without their functions: see ServedProtocol::property_texts.
+[[nodiscard]] std::vector<Property<kit::Cluster>> listed_properties();
 
 }  // namespace scrutineer::raft

@@ -58,7 +58,7 @@ TEST_CASE("suite file: a run has its variant's settings, and its own on top") {
   CHECK_FALSE(raft::settings_of(run.settings).guards.persist_term);
   CHECK(raft::settings_of(run.settings).guards.clear_votes);
   CHECK(raft::settings_of(suite.runs[1].settings) == raft::Settings{});
-  CHECK(run.properties.witnesses == raft::witnesses_for(run.properties));
+  CHECK(run.properties.witnesses == run.protocol->witnesses_for(run.properties, run.settings));
 }
 
 TEST_CASE("suite file: lists make matrices, the last key fastest") {

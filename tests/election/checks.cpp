@@ -1,6 +1,7 @@
 #include "tests/election/checks.h"
 
 #include "model/raft/setting_table.h"
+#include "traces/check/of_protocols.h"
 #include "traces/progress/futures.h"
 #include "traces/raft/services.h"
 #include "traces/served/proof.h"
@@ -48,7 +49,11 @@ RaftOutcome check(const Settings& settings, const PropertyChoice& properties,
 
 RaftSimulation simulate(const Settings& settings, const PropertyChoice& properties,
                         const SimulationOptions& options) {
-  auto outcome = walk(settings, properties, options);
+  require_available(properties, settings);
+  const served::Settings walked =
+      served_services().configured(values_of(settings), properties.names);
+  auto outcome = scrutineer::simulate(kit::ReadableModel(*walked.machine),
+                                      served_services().chosen(properties, walked), options);
   auto told = readable_properties(settings, properties, std::move(outcome.properties));
   return {std::move(outcome), std::move(told)};
 }

@@ -13,13 +13,14 @@
 #include "traces/outcome.h"
 #include "traces/raft/check/search.h"
 #include "traces/served/terms.h"
+#include "traces/simulate.h"
 
 namespace scrutineer::raft {
 
 using RaftOutcome = Outcome<ReadableModel>;
 using RaftSimulation = SimulationOutcome<ReadableModel>;
 
-/// `search` and `walk`.
+/// A search, and random walks.
 [[nodiscard]] RaftOutcome check(const Settings& settings, const PropertyChoice& properties,
                                 const CheckOptions& options,
                                 const ReductionChoice& reductions = {});

@@ -169,22 +169,17 @@ Action Translation::action(const kit::Action& action) const {
   return readable;
 }
 
-Rules::Rules(const Settings& settings, const mitigations::History& history, kit::GuardWatch* watch)
+Rules::Rules(const Settings& settings, const mitigations::History& history)
     : settings_(settings),
       history_(history),
       translation_(settings, history),
-      machine_(protocol_of(settings, history), surroundings_of(settings)),
-      watch_(watch) {}
+      machine_(protocol_of(settings, history), surroundings_of(settings)) {}
 
 std::vector<Step> Rules::steps(const State& state) const {
   std::vector<Step> steps;
   const kit::World world = translation_.world(state);
   machine_.for_each_step(world, [&](const kit::Action& action, const kit::World& next) {
     steps.push_back({translation_.action(action), translation_.state(next)});
-    if (watch_ == nullptr) return;
-    for (const auto& [node, event] : machine_.events_of(world, action)) {
-      watch_->see(machine_.protocol(), node, world.node[at(node)], event);
-    }
   });
   return steps;
 }

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "model/kit/guard_watch.h"
 #include "model/kit/machine.h"
 #include "model/mitigations/surrounded.h"
 #include "model/raft/protocols.h"
@@ -53,13 +52,17 @@ class Translation {
   kit::Packing<mitigations::Operator> operators_;
 };
 
-/// The rules under one configuration. Immutable; any thread (without a watch).
+/// The properties that need neither logs nor anything around the election.
+[[nodiscard]] inline std::span<const PropertyText> election_property_texts() {
+  const auto all = property_texts();
+  return {all.begin(), std::ranges::find(all, true, &PropertyText::reads_environment)};
+}
+
+/// The rules under one configuration. Immutable; any thread.
 class Rules {
  public:
-  /// `history`: the variables of what stands around the election that are kept. `watch`: what is
-  /// asked of the guards is compared there too; null for nowhere. It must outlive the rules.
-  explicit Rules(const Settings& settings, const mitigations::History& history = {},
-                 kit::GuardWatch* watch = nullptr);
+  /// `history`: the variables of what stands around the election that are kept.
+  explicit Rules(const Settings& settings, const mitigations::History& history = {});
 
   [[nodiscard]] const Settings& settings() const { return settings_; }
   [[nodiscard]] const mitigations::History& history() const { return history_; }
@@ -75,7 +78,6 @@ class Rules {
   mitigations::History history_;
   Translation translation_;
   kit::Machine machine_;
-  kit::GuardWatch* watch_;
 };
 
 class ReadableModel {

@@ -5,7 +5,7 @@
 
 #include "tests/configurations.h"
 #include "tests/traces/random_path.h"
-#include "traces/raft/check/remarks.h"
+#include "traces/raft/services.h"
 
 namespace scrutineer::test {
 
@@ -17,15 +17,21 @@ TEST_CASE(
         seed % 2 == 0 ? random_mitigated_settings(seed) : random_settings(seed);
     const raft::ReadableModel model(settings);
     CAPTURE(raft::differences_from_default(settings));
-    for (const auto& pair : random_path(model, seed, 60).steps) {
-      const auto& action = pair.first;
+    std::set<std::string_view> missed_if_absent;
+    const auto kinds = model.action_kinds();
+    for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
+      if (raft::services().is_expected(kind, raft::values_of(settings))) {
+        missed_if_absent.insert(kinds[kind]);
+      } else {
+        unexpected.emplace(kinds[kind]);
+      }
+    }
+    for (const auto& step : random_path(model, seed, 60).steps) {
+      const auto& action = step.first;
       const bool is_after_repair =
           action.kind == raft::ActionKind::restart && settings.mitigations.max_repairs > 0;
-      CHECK_MESSAGE((is_after_repair || raft::is_expected(raft::action_name(action), settings)),
+      CHECK_MESSAGE((is_after_repair || missed_if_absent.contains(raft::action_name(action))),
                     model.describe(action));
-    }
-    for (const std::string_view kind : model.action_kinds()) {
-      if (!raft::is_expected(kind, settings)) unexpected.emplace(kind);
     }
   }
   CHECK(unexpected.size() >= 10);  // the test would pass if everything were expected

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "tests/traces/raft_subjects.h"
-#include "traces/raft/check/remarks.h"
 #include "traces/reports/suite_report.h"
 #include "traces/suite/suite_search.h"
 
@@ -21,7 +20,7 @@ inline SuiteRun run_of(const std::string& variant, std::string name = "") {
   run.protocol = &raft::services();
   run.settings = raft::values_of(raft::find_variant(variant)->settings);
   run.properties = raft::choose_properties({});
-  run.properties.witnesses = raft::witnesses_for(run.properties);
+  run.properties.witnesses = run.protocol->witnesses_for(run.properties, run.settings);
   return run;
 }
 

@@ -4,10 +4,11 @@
 #include <atomic>
 #include <numeric>
 
+#include "model/raft/protocols.h"
 #include "tests/sanitized.h"
 #include "tests/traces/suite_results.h"
 #include "traces/check/planned.h"
-#include "traces/raft/check/remarks.h"
+#include "traces/served/unseen_actions.h"
 #include "traces/suite/comparison.h"
 #include "traces/suite/fingerprint.h"
 
@@ -286,7 +287,7 @@ TEST_CASE("suite: that a single server disputes nothing is a remark, and no fail
 TEST_CASE("suite: a run without any question passes --strict only if it expects a count") {
   auto run = run_of("raft");
   run.properties = raft::choose_properties(std::vector<std::string>{"none"});
-  run.properties.witnesses = raft::witnesses_for(run.properties);
+  run.properties.witnesses = run.protocol->witnesses_for(run.properties, run.settings);
   run.allowed = {"max_term"};
   SuiteOptions strict;
   strict.is_strict = true;
@@ -328,17 +329,29 @@ TEST_CASE("suite: a witness that is never reached fails, unless it is expected")
   CHECK(result.status == RunStatus::passed);
 }
 
+namespace {
+
+served::Sought sought_action(const raft::Settings& settings, std::string_view name) {
+  const kit::Machine machine(raft::protocol_of(settings), raft::surroundings_of(settings));
+  const auto is_it = [&](const kit::Action& action, const kit::World&) {
+    return machine.kinds().names[action.kind] == name;
+  };
+  return served::seek_step(machine, is_it, nullptr);
+}
+
+}  // namespace
+
 TEST_CASE("suite: an action that reductions hide is sought without them before it is missed") {
   raft::Settings settings;
-  CHECK(raft::seek_action(settings, "ReceiveHeartbeatReject") == raft::Sought::found);
+  CHECK(sought_action(settings, "ReceiveHeartbeatReject") == served::Sought::found);
   settings.max_term = 1;
-  CHECK(raft::seek_action(settings, "ReceiveHeartbeatReject") == raft::Sought::impossible);
-  CHECK(raft::seek_action(settings, "Crash") == raft::Sought::impossible);
+  CHECK(sought_action(settings, "ReceiveHeartbeatReject") == served::Sought::impossible);
+  CHECK(sought_action(settings, "Crash") == served::Sought::impossible);
   settings.servers = 5;
   settings.max_term = 2;
-  CHECK(raft::seek_action(settings, "ReceiveHeartbeatReject") == raft::Sought::found);
+  CHECK(sought_action(settings, "ReceiveHeartbeatReject") == served::Sought::found);
   settings.max_term = 1;
-  CHECK(raft::seek_action(settings, "ReceiveHeartbeatReject") == raft::Sought::not_found);
+  CHECK(sought_action(settings, "ReceiveHeartbeatReject") == served::Sought::not_found);
 
   auto run = run_of("raft");
   CHECK_FALSE(has_remark(result_of(run), "ReceiveHeartbeatReject"));
@@ -347,7 +360,7 @@ TEST_CASE("suite: an action that reductions hide is sought without them before i
   auto calm = run_of("split-brain");  // nobody suspects the first leader
   assign_text(calm.settings, "timeouts", "suspect");
   calm.properties = raft::choose_properties(std::vector<std::string>{"election_safety"});
-  calm.properties.witnesses = raft::witnesses_for(calm.properties);
+  calm.properties.witnesses = calm.protocol->witnesses_for(calm.properties, calm.settings);
   CHECK(has_remark(result_of(calm), "ReceiveHeartbeatReject"));
   // What the settings exclude is not missed, and neither is what an ended search did not come to.
   CHECK_FALSE(has_remark(result_of(run), "Crash"));

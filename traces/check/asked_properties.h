@@ -24,6 +24,9 @@ template <class State>
   });
   std::stable_partition(all.begin(), all.end(),
                         [](const auto& one) { return one.premise_of.empty(); });
+  // A witness that is the premise of several properties is sought once.
+  const auto is_same = [](const auto& a, const auto& b) { return a.name == b.name; };
+  all.erase(std::unique(all.begin(), all.end(), is_same), all.end());
   for (auto& one : all) {
     one.stops_search = one.premise_of.empty() && (one.stops_search || choice.companions_stop);
   }

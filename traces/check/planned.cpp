@@ -98,13 +98,6 @@ ToldOutcome planned_check(const ProtocolServices& protocol, const Settings& sett
   return outcome;
 }
 
-void weigh_search(const ProtocolServices& protocol, ToldOutcome& outcome,
-                  const Question& question) {
-  const auto answers = take_answers(outcome);
-  if (question.properties.has_search()) protocol.weigh(outcome, question);
-  for (const auto& one : answers) add_answer(outcome, one);
-}
-
 std::vector<ToldProperty> take_witnesses(ToldOutcome& outcome, const PropertyChoice& choice) {
   const auto first =
       outcome.properties.end() - static_cast<std::ptrdiff_t>(choice.witnesses.size());

@@ -18,9 +18,6 @@ namespace scrutineer {
                                         const PropertyChoice& properties,
                                         const CheckOptions& options, ReductionPlan& plan);
 
-/// ProtocolServices::weigh for such an outcome: answers about the future are weighed already.
-void weigh_search(const ProtocolServices& protocol, ToldOutcome& outcome, const Question& question);
-
 /// Takes the outcomes of `choice`'s witnesses out of `outcome`, whose verdict becomes that of the
 /// properties alone, and returns them.
 [[nodiscard]] std::vector<ToldProperty> take_witnesses(ToldOutcome& outcome,

@@ -13,9 +13,7 @@
 #include "model/raft/variants.h"
 #include "properties/raft/progress_questions.h"
 #include "properties/raft/property_list.h"
-#include "traces/check/asked_properties.h"
 #include "traces/raft/bounds_text.h"
-#include "traces/raft/check/remarks.h"
 #include "traces/raft/check/search.h"
 #include "traces/raft/first_format.h"
 #include "traces/raft/phrases.h"
@@ -66,7 +64,42 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> names_wit
     {"receiveheartbeatreject", "receiveappendreject"},
 }};
 
-ServedProtocol described() {
+bool may_happen(const Values& values, std::string_view action) {
+  const Settings settings = settings_of(values);
+  const mitigations::Settings& m = settings.mitigations;
+  const bool has_peers = settings.servers > 1;
+  // Only a heartbeat of an earlier term is rejected, and terms begin with 1.
+  if (action == "ReceiveHeartbeatReject") {
+    return settings.max_term > 1 && settings.guards.check_heartbeat_term;
+  }
+  if (action == "Acquire" || action == "ReceiveLease") return m.leases;
+  if (action == "Tick") return m.leases || has_tokens(m);
+  if (action == "RegisterToken") return has_tokens(m);
+  if (action == "RemovePeer") return has_peers && m.max_removals > 0;
+  if (action == "Repair") return has_peers && m.max_repairs > 0;
+  return !action.ends_with("Write") || m.max_writes > 0;
+}
+
+std::optional<std::string> tested_guard(const Values& values, std::string_view guard) {
+  const Settings settings = settings_of(values);
+  // A candidate that loses to another keeps its votes, if only its own, and stands again with them.
+  if (guard == "guards.clear_votes" && settings.servers > 2 && settings.max_term > 1) return "";
+  const auto is_majority = [&](int servers) {
+    return quorum_size(settings.guards.quorum, servers) ==
+           quorum_size(QuorumRule::majority, servers);
+  };
+  const bool has_fewer_members = settings.mitigations.max_removals > 0;
+  if (guard != "guards.quorum" || has_fewer_members || !is_majority(settings.servers)) {
+    return std::nullopt;
+  }
+  // Both other rules differ from a majority for every even number of servers.
+  const int even = settings.servers < servers_max ? settings.servers + 1 : servers_max - 1;
+  return fmt::format(
+      "which with {} servers asks for as many votes as a majority; {} servers tell them apart",
+      settings.servers, even);
+}
+
+ServedProtocol described_raft() {
   ServedProtocol protocol;
   protocol.name = protocol_name;
   protocol.sentence = "Raft's leader election; with settings for its log, pre-vote and more";
@@ -81,14 +114,7 @@ ServedProtocol described() {
     return protocol_of(settings, history);
   };
   protocol.properties = [](const kit::Extent& extent) { return cluster_properties(extent); };
-  for (const PropertyText& text : property_texts()) {
-    Property<kit::Cluster>& one = protocol.property_texts.emplace_back();
-    one.name = text.name;
-    one.kind = text.kind;
-    one.sentence = text.sentence;
-    one.source = text.source;
-    one.stops_search = !text.is_companion;
-  }
+  protocol.property_texts = listed_properties();
   protocol.questions = progress_questions;
   protocol.is_default = [](const Values& values, std::string_view property) {
     const auto texts = property_texts();
@@ -103,17 +129,21 @@ ServedProtocol described() {
     const auto fields = codec.node_fields();
     return std::vector<kit::FieldPlace>(fields.begin(), fields.end());
   };
+  protocol.witnesses = [](const Values& values, const kit::Extent& extent) {
+    return cluster_witnesses(settings_of(values), extent);
+  };
+  protocol.bounds_to_raise = {"mitigations.max_grants"};
+  protocol.may_happen = may_happen;
+  protocol.tested_guard = tested_guard;
+  protocol.seeks_actions = false;
   return protocol;
 }
 
-// The election alone, and with what stands around it, has reductions of its own, and weighs results
-// by the premises of its properties. All else is as for every protocol of the kit.
+// Raft is a protocol of the kit that brings two things of its own: words for its traces, and
+// representatives for the election without logs and other parts.
 class Services final : public served::Services {
  public:
-  Services() : Services(described(), false) {}
-  /// `is_varied`: with questions of the user's, or from another state on.
-  Services(ServedProtocol protocol, bool is_varied)
-      : served::Services(std::move(protocol)), is_varied_(is_varied) {}
+  using served::Services::Services;
 
   [[nodiscard]] std::span<const scrutineer::Variant> variants() const override {
     static const std::vector<scrutineer::Variant> all = [] {
@@ -122,6 +152,7 @@ class Services final : public served::Services {
         for (const Variant& one : some) {
           list.push_back({one.name, values_of(one.settings), one.sentence, one.source});
           list.back().family = one.family;
+          list.back().violated = one.violated;
         }
       }
       return list;
@@ -130,7 +161,7 @@ class Services final : public served::Services {
   }
   [[nodiscard]] std::vector<std::string> remark_subjects() const override {
     const kit::ActionKinds kinds(*full_protocol_of(with_all_parts()));
-    std::vector<std::string> subjects = raft::remark_subjects();
+    std::vector<std::string> subjects = served::Services::remark_subjects();
     for (const std::string& name : names_of_actions()) subjects.push_back(name);
     for (const std::string& name : kinds.names) subjects.push_back(name);
     return subjects;
@@ -166,9 +197,9 @@ class Services final : public served::Services {
                          "mitigations stand around an election alone: without logs, pre-vote and "
                          "what else Raft has beside it");
     }
-    if (is_own(values)) require_comparable_terms(settings);
+    if (lowers_terms(values)) require_comparable_terms(settings);
     try {
-      if (is_own(values)) return require_narrow(settings);
+      if (has_representatives(values)) return require_narrow(settings);
       served::Services::require_supported(values);
     } catch (const TooWide& error) {
       throw SettingError("", error.what());
@@ -204,48 +235,18 @@ class Services final : public served::Services {
   [[nodiscard]] scrutineer::ReductionPlan plan(const Values& values,
                                                const PropertyChoice& properties,
                                                const ReductionNames& asked) const override {
-    if (is_own(values) && properties.has_search()) {
-      ReductionPlan plan = plan_check(settings_of(values), properties, choice_of(asked));
-      return {names_of(plan.in_force), std::move(plan.switched_off)};
+    if (!has_representatives(values) || !properties.has_search()) {
+      return served::Services::plan(values, properties, asked);
     }
-    scrutineer::ReductionPlan plan = served::Services::plan(values, properties, asked);
-    if (!may_reduce_as_own(values) || !properties.has_search()) return plan;
     scrutineer::ReductionPlan own = own_plan(values, properties, asked);
+    if (questions_in(properties, values).empty()) return own;
+    // The general plan tries whether a question tells servers apart, and may allow more.
+    scrutineer::ReductionPlan plan = served::Services::plan(values, properties, asked);
     for (const SwitchedOff& one : plan.switched_off) {
       if (one.name != "symmetry" || std::erase(own.in_force, one.name) == 0) continue;
-      own.switched_off.push_back(one);  // a question tells servers apart
+      own.switched_off.push_back(one);
     }
     return own.in_force.size() >= plan.in_force.size() ? own : plan;
-  }
-
-  [[nodiscard]] std::vector<std::string_view> witnesses_for(const PropertyChoice& choice,
-                                                            const Values& values) const override {
-    return is_own(values) ? raft::witnesses_for(choice) : std::vector<std::string_view>{};
-  }
-  [[nodiscard]] std::vector<PropertySummary> asked(const PropertyChoice& choice) const override {
-    std::vector<PropertySummary> all = served::Services::asked(choice);
-    for (const WitnessText& one : witness_texts()) {
-      if (std::ranges::count(choice.witnesses, one.name) == 0) continue;
-      all.push_back({std::string(one.name), PropertyKind::reachable, std::string(one.sentence),
-                     PropertyVerdict::undecided, false, std::nullopt});
-    }
-    return all;
-  }
-  void weigh(ToldOutcome& outcome, const scrutineer::Question& question) const override {
-    if (!is_own(question.settings)) return served::Services::weigh(outcome, question);
-    const Settings settings = settings_of(question.settings);
-    raft::weigh(outcome, {settings, question.properties, choice_of(question.reductions),
-                          question.allowed, question.seeks_actions, question.stop_requested});
-  }
-  [[nodiscard]] std::vector<Remark> remarks_on_walks(
-      const Values& values, const std::atomic<bool>* stop_requested) const override {
-    if (!is_own(values)) return {};
-    return raft::remarks_on_walks(settings_of(values), stop_requested);
-  }
-  [[nodiscard]] bool is_expected(std::size_t kind, const Values& values) const override {
-    const Settings settings = settings_of(values);
-    if (is_full(settings)) return served::Services::is_expected(kind, values);
-    return raft::is_expected(names_of_actions()[kind], settings);
   }
 
   [[nodiscard]] Future foresee(const Values& values, const FutureQuestion& question,
@@ -261,12 +262,15 @@ class Services final : public served::Services {
   }
 
  protected:
-  [[nodiscard]] bool lowers_terms(const Values& values) const override { return is_own(values); }
+  // A question may name a term, and then lower terms would change its answer.
+  [[nodiscard]] bool lowers_terms(const Values& values) const override {
+    return has_representatives(values) && !has_questions();
+  }
   // Its representatives say nothing of single messages.
   [[nodiscard]] served::Visit visit_of(const Values& values,
                                        const ReductionNames& reductions) const override {
     const Settings settings = settings_of(values);
-    if (settings.terms == Terms::bounded || !is_own(values) || settings.max_losses == 0)
+    if (settings.terms == Terms::bounded || !lowers_terms(values) || settings.max_losses == 0)
       return nullptr;
     return [settings, choice = choice_of(reductions)](
                const kit::Bounds& bounds, const CheckOptions& options, const auto& visit) {
@@ -276,67 +280,57 @@ class Services final : public served::Services {
     };
   }
   [[nodiscard]] std::unique_ptr<served::Services> with(ServedProtocol protocol) const override {
-    return std::make_unique<Services>(std::move(protocol), true);
+    return std::make_unique<Services>(std::move(protocol));
   }
   [[nodiscard]] Outcome<kit::ReadableModel> search(
       const served::Settings& settings, kit::Machine machine, const PropertyChoice& properties,
       const CheckOptions& options, const ReductionNames& reductions) const override {
-    if (is_own(settings.values)) {
-      return raft::search(settings_of(settings.values), properties, options, choice_of(reductions));
+    const Values& values = settings.values;
+    if (!has_representatives(values) ||
+        own_plan(values, properties, reductions).in_force != reductions) {
+      return served::Services::search(settings, std::move(machine), properties, options,
+                                      reductions);
     }
-    const bool has_own = !reductions.empty() && may_reduce_as_own(settings.values) &&
-                         own_plan(settings.values, properties, reductions).in_force == reductions;
-    if (has_own) {
-      return raft::search_asking(settings_of(settings.values), properties,
-                                 chosen(properties, extent_of(settings)), options,
-                                 choice_of(reductions));
-    }
-    return served::Services::search(settings, std::move(machine), properties, options, reductions);
-  }
-  [[nodiscard]] SimulationOutcome<kit::ReadableModel> walk(
-      const served::Settings& settings, kit::Machine machine, const PropertyChoice& properties,
-      const SimulationOptions& options) const override {
-    if (is_own(settings.values)) {
-      return raft::walk(settings_of(settings.values), properties, options);
-    }
-    return served::Services::walk(settings, std::move(machine), properties, options);
+    return raft::search(settings_of(values), properties, options, choice_of(reductions),
+                        questions_in(properties, values));
   }
 
  private:
-  // Questions of the user's about nodes can have the election's own reductions too. Nothing is in
-  // force for one about messages.
-  [[nodiscard]] bool may_reduce_as_own(const Values& values) const {
+  [[nodiscard]] bool has_representatives(const Values& values) const {
     return !is_full(settings_of(values)) && constraint().empty();
   }
+  [[nodiscard]] bool has_questions() const { return properties().size() > property_texts().size(); }
+
+  // The user's questions among the chosen properties.
+  [[nodiscard]] std::vector<Property<kit::Cluster>> questions_in(const PropertyChoice& choice,
+                                                                 const Values& values) const {
+    PropertyChoice questions;
+    for (const scrutineer::PropertyText& one : properties().subspan(property_texts().size())) {
+      if (std::ranges::count(choice.names, one.name) > 0) questions.names.push_back(one.name);
+    }
+    if (questions.names.empty()) return {};
+    return chosen(questions, configured(values, choice.names));
+  }
+
+  // Raft's representatives say nothing of single messages, so a question about them gets none.
   [[nodiscard]] scrutineer::ReductionPlan own_plan(const Values& values,
                                                    const PropertyChoice& properties,
                                                    const ReductionNames& asked) const {
     std::vector<PropertyNeeds> needs = needs_of(properties);
-    const auto texts = property_texts();
-    const std::vector<Property<kit::Cluster>> all =
-        chosen(properties, served::extent_of(configured(values, properties.names)));
-    for (const Property<kit::Cluster>& one : all) {
-      const bool is_built_in = std::any_of(texts.begin(), texts.end(),
-                                           [&](const auto& text) { return text.name == one.name; });
-      if (is_built_in) continue;
+    const std::vector<Property<kit::Cluster>> questions = questions_in(properties, values);
+    for (const Property<kit::Cluster>& one : questions) {
       if (one.reads_messages) return {};
-      needs.push_back({one.name, one.reads, true});  // the general plan knows of names
+      needs.push_back({one.name, one.reads, true});
     }
     ReductionPlan plan = plan_reductions(settings_of(values), choice_of(asked), needs);
     return {names_of(plan.in_force), std::move(plan.switched_off)};
   }
-  // Whether the search is the election's own.
-  [[nodiscard]] bool is_own(const Values& values) const {
-    return !is_varied_ && !is_full(settings_of(values));
-  }
-
-  bool is_varied_;
 };
 
 }  // namespace
 
 const ProtocolServices& services() {
-  static const Services all;
+  static const Services all(described_raft());
   return all;
 }
 

@@ -1,50 +1,33 @@
 #include "traces/served/idle_guards.h"
 
 #include <algorithm>
-#include <deque>
-#include <optional>
-#include <set>
-#include <tuple>
-#include <unordered_set>
 
-#include <boost/container_hash/hash.hpp>
+#include <fmt/format.h>
 
-#include "model/kit/tables.h"
+#include "model/kit/reduction/relative_terms.h"
+#include "traces/check/advice.h"
+#include "traces/check/judge.h"
 #include "traces/served/services.h"
 #include "traces/served/twins.h"
 
 namespace scrutineer::served {
 namespace {
 
-constexpr std::size_t states_visited = 30'000;
-constexpr std::size_t pairs_compared = 10'000;
-constexpr std::size_t states_tried = 3'000;  // for an advice, of which there may be many
+using Values = scrutineer::Settings;
+using GuardRows = std::vector<const Setting*>;
 
-// Calls ask(state), and see(action) for each step, of the first states that there are, until
-// is_done() or a stop is requested. Returns whether those were all.
-template <class Ask, class See, class IsDone>
-bool visit_first_states(const kit::Machine& machine, std::size_t states_max,
-                        const std::atomic<bool>* stop_requested, const Ask& ask, const See& see,
-                        const IsDone& is_done) {
-  std::unordered_set<State, boost::hash<State>> visited = {machine.initial()};
-  std::deque<State> frontier(visited.begin(), visited.end());
-  while (!frontier.empty() && !is_done()) {
-    const bool is_stopped = stop_requested != nullptr && stop_requested->load();
-    if (visited.size() > states_max || is_stopped) break;
-    const State state = std::move(frontier.front());
-    frontier.pop_front();
-    ask(state);
-    machine.for_each_step(state, [&](const Action& action, const State& next) {
-      see(action);
-      if (visited.insert(next).second) frontier.push_back(next);
-    });
-  }
-  return frontier.empty();
-}
+// How far twins are compared. Counts, not times, so that every run has the same answer.
+struct GuardBudget {
+  std::size_t turns_divisor;  // of the turns that the tables of a check may take
+  std::uint64_t representatives;
+  std::size_t pairs;  // plain ones, where the search of representatives has no answer
+};
+constexpr GuardBudget long_look = {1, 1'000'000, 30'000};
+constexpr GuardBudget short_look = {32, 20'000, 3'000};
+constexpr std::size_t first_pairs = 300;  // most guards show their effect there, without tables
 
-// The rows of the guards that are off, in their order.
-std::vector<const Setting*> guards_off(const scrutineer::Settings& values) {
-  std::vector<const Setting*> off;
+GuardRows guards_off(const Values& values) {
+  GuardRows off;
   for (const Setting& setting : values.table()) {
     const bool is_guard = setting.key.starts_with(guard_prefix);
     if (is_guard && values.get(setting) != setting.usual) off.push_back(&setting);
@@ -52,264 +35,187 @@ std::vector<const Setting*> guards_off(const scrutineer::Settings& values) {
   return off;
 }
 
-// Whether two outcomes are the same but for what only broken rules look at.
-bool is_same(const kit::Protocol& rules, kit::Outcome one, kit::Outcome other) {
-  one.node = without_aside(rules, one.node);
-  other.node = without_aside(rules, other.node);
-  return one == other;
-}
-
-// Whether an event goes otherwise under other rules.
-bool differs(const kit::Protocol& rules, const kit::Protocol& other, ServerId i, kit::Value node,
-             const kit::Event& event) {
-  const kit::Outcome outcome = rules.turn(i, node, event);
-  const bool is_torn = event.kind == kit::Event::Kind::torn;
-  if (is_torn && !other.tears(rules.envelope(event.message).type)) return outcome.is_possible;
-  return !is_same(rules, outcome, other.turn(i, node, event));
-}
-
-// Whether others notice the same of a node, and it the same of them.
-bool notices_same(const kit::Protocol& rules, const kit::Protocol& other, ServerId i,
-                  kit::Value node) {
-  const kit::Heed heed = rules.heeds(i, node);
-  const kit::Heed heed_there = other.heeds(i, node);
-  return rules.signal(node) == other.signal(node) && heed.least == heed_there.least &&
-         heed.of == heed_there.of;
-}
-bool waits_alike(const kit::Protocol& rules, const kit::Protocol& other) {
-  return std::equal(rules.inputs().begin(), rules.inputs().end(), other.inputs().begin(),
-                    other.inputs().end(), [](const kit::InputText& a, const kit::InputText& b) {
-                      return a.waits_for_silence == b.waits_for_silence &&
-                             a.waits_for_isolation == b.waits_for_isolation;
-                    });
-}
-
-// Whether a rule makes a difference to any local state that a server may have, with any message:
-// more than can be reached. Nothing if there are too many to be asked, or others take part in an
-// input.
-std::optional<bool> may_matter(const Settings& settings, const kit::Protocol& other) {
-  constexpr std::size_t turns_max = 400'000;
-  const kit::Protocol& rules = *settings.rules;
-  const auto tables = kit::tables_of(*settings.machine);
-  const bool may_crash = tables->bounds().max_crashes > 0;
-  if (!rules.services().empty()) return std::nullopt;
-  if (!waits_alike(rules, other)) return true;
-  std::vector<kit::Event> events;
-  for (unsigned k = 0; k < rules.inputs().size(); ++k) {
-    const kit::InputText& input = rules.inputs()[k];
-    if (input.has_peer || input.is_common) return std::nullopt;
-    for (int amount = 0; amount < std::max(input.amounts, 1); ++amount) {
-      kit::Event event;
-      event.number = k;
-      event.amount = amount;
-      events.push_back(event);
-    }
-  }
-  if (may_crash) events.emplace_back().kind = kit::Event::Kind::crash;
-  std::size_t turns = 0;
-  for (ServerId i = 1; i <= rules.servers(); ++i) {
-    std::vector<kit::Event> all = events;
-    for (std::size_t m = 0; m < tables->messages().size(); ++m) {
-      const kit::Letter& letter = tables->messages()[m];
-      if (letter.envelope.to != i) continue;
-      for (const std::size_t way : tables->ways_of(m)) {
-        const bool is_torn = (way & kit::Way::torn) != 0;
-        if (is_torn && !may_crash) continue;
-        kit::Event event;
-        event.kind = is_torn ? kit::Event::Kind::torn : kit::Event::Kind::delivery;
-        event.message = letter.value;
-        event.hears = (way & kit::Way::hearing) != 0;
-        all.push_back(event);
-      }
-    }
-    for (const kit::Value node : tables->locals(i)) {
-      if (!notices_same(rules, other, i, node)) return true;
-      for (const kit::Event& event : all) {
-        if (++turns > turns_max) return std::nullopt;
-        if (differs(rules, other, i, node, event)) return true;
-      }
-    }
-  }
-  return false;
-}
-
-Settings with_guards_on(const Settings& settings, const std::vector<const Setting*>& guards) {
-  scrutineer::Settings values = settings.values;
+Values with_guards_on(Values values, const GuardRows& guards) {
   for (const Setting* guard : guards) values.set(*guard, guard->usual);
-  return with_values(settings, values);
-}
-
-// With their premises: a guard that decides whether a property says anything matters.
-std::vector<Property<kit::Cluster>> asked_of(const Settings& settings) {
-  const auto is_asked = [&](std::string_view name) {
-    return std::ranges::find(settings.asked, name) != settings.asked.end();
-  };
-  auto properties = settings.services->clusters(extent_of(settings));
-  std::erase_if(properties, [&](const Property<kit::Cluster>& one) {
-    return !is_asked(one.name) && !is_asked(one.premise_of);
-  });
-  return properties;
-}
-
-// Of these rules and others, to whoever sees messages and the answers of the properties asked.
-Likeness likeness(const Settings& settings, const Settings& other, std::size_t pairs_max,
-                  const std::atomic<bool>* stop_requested) {
-  return compare(*settings.machine, *other.machine, asked_of(settings), pairs_max, stop_requested);
-}
-
-// Whether properties ask for what is chosen, and say something else then.
-bool answers_differ(const Settings& settings, const Settings& other,
-                    const std::atomic<bool>* stop_requested) {
-  if (extent_of(settings).parts == extent_of(other).parts) return false;
-  const auto here = asked_of(settings);
-  const auto there = asked_of(other);
-  bool is_any = false;
-  const auto ask = [&](const State& state) {
-    for (std::size_t k = 0; k < here.size(); ++k) {
-      if (here[k].holds) {
-        is_any |= here[k].holds(state) != there[k].holds(state);
-        continue;
-      }
-      settings.machine->for_each_step(state, [&](const Action&, const State& next) {
-        is_any |= here[k].holds_on_step(state, next) != there[k].holds_on_step(state, next);
-      });
-    }
-  };
-  (void)visit_first_states(
-      *settings.machine, states_tried, stop_requested, ask, [](const Action&) {},
-      [&] { return is_any; });
-  return is_any;
+  return values;
 }
 
 class Inquiry {
  public:
-  Inquiry(const Settings& settings, const std::atomic<bool>* stop_requested)
-      : settings_(settings), stop_requested_(stop_requested) {
-    for (const Setting* guard : guards_off(settings.values)) {
-      Off one{guard, with_guards_on(settings, {guard})};
-      if (!have_same_layout(settings, one.on)) continue;  // so it matters
-      one.changes_nodes = !waits_alike(*settings.rules, *one.on.rules);
-      off_.push_back(std::move(one));
-    }
-    inputs_ = settings.machine->all_inputs();
+  explicit Inquiry(const GuardQuestion& question)
+      : question_(question), asked_(question.properties) {
+    for (const FutureQuestion& one : asked_.futures) asked_.names.emplace_back(one.goal);
   }
 
-  std::vector<IdleGuard> run() {
-    const bool is_complete = visit_first_states(
-        *settings_.machine, states_visited, stop_requested_,
-        [&](const State& state) { ask(state); }, [](const Action&) {},
-        [&] {
-          return std::all_of(off_.begin(), off_.end(),
-                             [](const Off& one) { return one.changes_nodes; });
-        });
-    std::vector<IdleGuard> all;
-    std::vector<const Setting*> certain;
-    for (const Off& one : off_) {
-      const Likeness found = one.changes_nodes
-                                 ? likeness(settings_, one.on, pairs_compared, stop_requested_)
-                                 : Likeness::unknown;
-      if (found == Likeness::different || answers_differ(settings_, one.on, stop_requested_)) {
-        continue;
+  std::vector<Remark> run() const {
+    const Values& values = question_.values;
+    const GuardRows off = guards_off(values);
+    const GuardBudget& budget = question_.holds ? long_look : short_look;
+    std::vector<Likeness> found;
+    GuardRows idle;
+    for (const Setting* guard : off) {
+      found.push_back(tested(*guard) ? Likeness::different : likeness(values, {guard}, budget));
+      if (found.back() == Likeness::alike) idle.push_back(guard);
+    }
+    // One guard may hide another: then neither makes a difference alone, and both do together.
+    const bool may_hide = idle.size() > 1 && likeness(values, idle, budget) != Likeness::alike;
+    std::vector<Remark> remarks;
+    for (std::size_t k = 0; k < off.size(); ++k) {
+      GuardRows others = idle;
+      if (may_hide && std::erase(others, off[k]) == 1) {
+        found[k] = likeness(with_guards_on(values, others), {off[k]}, budget);
       }
-      const bool is_certain =
-          found == Likeness::alike ||
-          (!one.changes_nodes && (is_complete || may_matter(settings_, *one.on.rules) == false));
-      all.push_back({std::string(one.guard->key), is_certain});
-      if (is_certain) certain.push_back(one.guard);
+      Remark remark = remark_on(*off[k], found[k]);
+      if (!remark.text.empty()) remarks.push_back(std::move(remark));
     }
-    if (certain.size() > 1 && !is_idle_together(certain)) {
-      std::erase_if(all, [](const IdleGuard& one) { return one.is_certain; });
-    }
-    return all;
+    return remarks;
   }
 
  private:
-  struct Off {
-    const Setting* guard;
-    Settings on;                 // with that guard on
-    bool changes_nodes = false;  // seen to: a server knows something else after some event
-  };
-
-  // One guard may hide another: then neither makes a difference alone, and both do together.
-  [[nodiscard]] bool is_idle_together(const std::vector<const Setting*>& guards) const {
-    const Settings on = with_guards_on(settings_, guards);
-    return may_matter(settings_, *on.rules) == false ||
-           likeness(settings_, on, states_visited, stop_requested_) == Likeness::alike;
+  [[nodiscard]] std::optional<std::string> tested(const Setting& guard) const {
+    const auto& tested_guard = question_.services.described().tested_guard;
+    return tested_guard ? tested_guard(question_.values, guard.key) : std::nullopt;
   }
 
-  // Every event that may happen to a server here.
-  void ask(const State& state) {
-    const kit::Machine& machine = *settings_.machine;
-    const kit::ActionKinds& kinds = machine.kinds();
-    for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-      const kit::Value node = state.node[at(i)];
-      if (!noticed_.emplace(i, node).second) continue;
-      for (Off& one : off_) {
-        one.changes_nodes |= !notices_same(*settings_.rules, *one.on.rules, i, node);
-      }
+  // Its text is empty where there is nothing to say.
+  [[nodiscard]] Remark remark_on(const Setting& guard, Likeness found) const {
+    const Values& values = question_.values;
+    const std::string name(guard.key.substr(guard_prefix.size()));
+    const std::string is_off = fmt::format(
+        "{} is {}", name, guard.type == SettingType::boolean ? "off" : value_text(guard, values));
+    const std::string told = tested(guard).value_or("");
+    if (!told.empty()) return {name, is_off + ", " + told};
+    if (found == Likeness::different) {
+      const std::string needed = bounds_of_known_violation(guard);
+      if (needed.empty()) return {};
+      return {name, is_off + " and nothing falls: the known violation needs " + needed};
     }
-    for (const Action& action : inputs_) ask(state, action);
-    const bool may_crash = state.crashes < machine.bounds().max_crashes;
-    for (ServerId i = 1; i <= machine.bounds().servers && may_crash; ++i) {
-      ask(state, {kinds.crash, i});
+    if (found == Likeness::unknown || !question_.is_exhausted) {
+      return {name, is_off + " and was not seen to matter"};
     }
-    for (const kit::Value message : state.messages) {
-      const unsigned type = machine.protocol().envelope(message).type;
-      ask(state, {kinds.delivery_of(type), no_server, message});
-      if (may_crash && machine.protocol().tears(type)) {
-        ask(state, {kinds.torn, no_server, message});
-      }
-    }
+    std::string advice = advice_on(guard);
+    if (!advice.empty()) return {name, is_off + " and cannot matter: " + advice, true};
+    const int terms = kit::max_term_of(searched(values));
+    advice = terms == kit::max_term_of(values) ? "within these bounds"
+                                               : fmt::format("in the first {} terms", terms);
+    return {name, is_off + " and cannot matter " + advice, true};
   }
 
-  void ask(const State& state, const Action& action) {
-    for (const auto& [i, event] : settings_.machine->events_of(state, action)) {
-      const kit::Value node = state.node[at(i)];
-      if (!asked_.emplace(i, node, event).second) continue;
-      for (Off& one : off_) {
-        one.changes_nodes |= differs(*settings_.rules, *one.on.rules, i, node, event);
-      }
+  // The configuration whose behaviours the check is about. Where there are any number of terms, the
+  // twins get as many as the tables of that search have.
+  [[nodiscard]] Values searched(Values values) const {
+    const int terms = std::min(kit::terms_for_span(kit::span_of(values)), kit::terms_max);
+    bool has_any_terms = kit::has_relative_terms(values);
+    if (!question_.properties.has_search()) {
+      const FutureQuestion& future = asked_.futures.front();
+      has_any_terms = has_any_terms || future.is_of_end();
+      if (future.is_of_end()) values = for_loops(values, future);
+      // Before a trap messages are lost, which lets those behind them in a queue overtake.
+      const bool loses_from_queues = !future.is_of_end() && kit::bounds_of(values).has_queues();
+      if (loses_from_queues) assign_text(values, "network", "duplicating");
     }
+    return has_any_terms ? kit::with_last_term(values, terms) : values;
   }
 
-  const Settings& settings_;
-  const std::atomic<bool>* stop_requested_;
-  std::vector<Action> inputs_;  // every one
-  std::vector<Off> off_;
-  std::set<std::tuple<ServerId, kit::Value, kit::Event>> asked_;
-  std::set<std::pair<ServerId, kit::Value>> noticed_;
+  [[nodiscard]] std::vector<Way> ways_in(const Settings& settings) const {
+    std::vector<Way> ways;
+    for (const std::vector<std::string>& actions : question_.traces) {
+      try {
+        const Path<Model> path = path_after(Model(settings), actions);
+        ways.emplace_back();
+        for (const auto& step : path.steps) ways.back().push_back(step.first);
+      } catch (const TraceRejected&) {
+        // A trace is only a hint, and these settings do not have it.
+      }
+    }
+    return ways;
+  }
+
+  // Compares the rules under these values with the rules that have these guards on as well.
+  [[nodiscard]] Likeness likeness(const Values& values, const GuardRows& guards,
+                                  const GuardBudget& budget) const {
+    const Services& services = question_.services;
+    const Settings off = services.configured(searched(values), asked_.names);
+    const Settings on = with_values(off, with_guards_on(off.values, guards));
+    if (!have_same_layout(off, on)) return Likeness::different;
+    // Premises are asked too: a guard that decides whether a property says anything matters.
+    const Twins twins{{*off.machine, services.chosen(asked_, off)},
+                      {*on.machine, services.chosen(asked_, on)},
+                      question_.stop_requested};
+    const Likeness near = compare(twins, first_pairs, ways_in(off));
+    const auto* const stop = question_.stop_requested;
+    if (near != Likeness::unknown || (stop != nullptr && stop->load())) return near;
+    const Parting parting =
+        find_parting(twins, off.rules->turns_max() / budget.turns_divisor, budget.representatives);
+    return parting.is_impossible ? Likeness::alike : compare(twins, budget.pairs, parting.ways);
+  }
+
+  // The variant of a known bug that has this guard as it is here, and all others on; or null.
+  [[nodiscard]] const Variant* variant_without(const Setting& guard) const {
+    for (const Variant& one : question_.services.variants()) {
+      const bool is_known_bug = !one.family.empty() || !one.violated.empty();
+      if (is_known_bug && guards_off(one.settings) == GuardRows{&guard} &&
+          one.settings.get(guard) == question_.values.get(guard)) {
+        return &one;
+      }
+    }
+    return nullptr;
+  }
+
+  // A variant has the smallest bounds that are known to show its bug.
+  [[nodiscard]] std::vector<SettingChange> bounds_of(const Variant& variant) const {
+    std::vector<SettingChange> changes;
+    for (const std::string_view key : {"max_crashes", "max_term", "servers"}) {
+      const Setting* const row = find_setting(question_.values.table(), key);
+      const int more = row == nullptr ? 0 : variant.settings.get(*row) - question_.values.get(*row);
+      if (more > 0) add_raised(question_.values, key, more, changes);
+    }
+    return changes;
+  }
+
+  [[nodiscard]] std::string bounds_of_known_violation(const Setting& guard) const {
+    const Variant* const known = variant_without(guard);
+    const bool holds_here = known != nullptr && question_.holds &&
+                            std::ranges::count(question_.holding, known->violated) > 0;
+    return holds_here ? values_text(bounds_of(*known)) : "";
+  }
+
+  // Says what to set so that this guard matters; empty if nothing is found that helps.
+  [[nodiscard]] std::string advice_on(const Setting& guard) const {
+    const Values& values = question_.values;
+    std::vector<SettingChange> changes;
+    if (!is_in_use(guard, values)) add_raised(values, guard.belongs_to, 1, changes);
+    if (const Variant* const known = variant_without(guard)) {
+      for (const SettingChange& one : bounds_of(*known)) changes.push_back(one);
+      for (const std::string_view key : {"network", "timeouts"}) {
+        const Setting* const row = find_setting(values.table(), key);
+        if (row == nullptr || values.get(*row) == known->settings.get(*row)) continue;
+        changes.push_back({row, known->settings.get(*row)});
+      }
+    }
+    for (const std::string_view bound : {"max_crashes", "max_term", "servers", "max_cuts"}) {
+      add_raised(values, bound, 1, changes);
+    }
+    const auto matters = [&](const Values& next) {
+      try {
+        if (likeness(next, {&guard}, short_look) != Likeness::different) return false;
+        question_.services.require_supported(next);
+        return true;
+      } catch (const SettingError&) {
+        return false;  // no search has room for it
+      }
+    };
+    return advice_text(values, fewest_changes(values, changes, matters));
+  }
+
+  const GuardQuestion& question_;
+  PropertyChoice asked_;  // with the goals of questions about progress among its names
 };
 
 }  // namespace
 
-std::vector<IdleGuard> idle_guards(const Settings& settings,
-                                   const std::atomic<bool>* stop_requested) {
-  if (guards_off(settings.values).empty()) return {};
-  return Inquiry(settings, stop_requested).run();
-}
-
-bool is_seen_to_matter(const Settings& settings, std::string_view key,
-                       const std::atomic<bool>* stop_requested) {
-  const Settings on = with_guards_on(settings, {&setting_named(settings.values.table(), key)});
-  return !have_same_layout(settings, on) ||
-         likeness(settings, on, states_tried, stop_requested) == Likeness::different;
-}
-
-std::vector<std::size_t> never_taken(const Settings& settings, std::vector<std::size_t> kinds,
-                                     const std::atomic<bool>* stop_requested) {
-  const bool is_complete = visit_first_states(
-      *settings.machine, states_visited, stop_requested, [](const State&) {},
-      [&](const Action& action) { std::erase(kinds, action.kind); }, [&] { return kinds.empty(); });
-  return is_complete ? kinds : std::vector<std::size_t>{};
-}
-
-bool is_ever_silent(const Settings& settings, const std::atomic<bool>* stop_requested) {
-  bool is_any = false;
-  const bool is_complete = visit_first_states(
-      *settings.machine, states_visited, stop_requested,
-      [&](const State& state) { is_any |= !state.messages.empty(); }, [](const Action&) {},
-      [&] { return is_any; });
-  return is_complete && !is_any;
+std::vector<Remark> remarks_on_guards(const GuardQuestion& question) {
+  return Inquiry(question).run();
 }
 
 }  // namespace scrutineer::served

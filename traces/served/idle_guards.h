@@ -1,43 +1,38 @@
-// What a "holds" says nothing of: guards that are off and make no difference within the bounds, and
-// actions that never happen.
+// Guards that are off and make no difference within the bounds.
 //
-// Idea: the question is put to the rules themselves. In each reachable state, every event of a
-// server is taken with the guard off and with it on. Where the two differ in nothing, the guard
-// cannot matter; where they differ in what a server knows, both are run side by side (`twins.h`).
+// A broken rule that is never put to the test proves nothing by holding: without a crash it does
+// not matter whether a vote survives one. So the rules with the guard off run beside the rules with
+// the guard on (`twins.h`).
+//
+// Rejected: asking in the check's own search. Its reductions drop just the messages that would tell
+// (a reply does nothing where nobody heeds it), and every check would pay.
 #pragma once
 
 #include <atomic>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "properties/property_choice.h"
+#include "traces/outcome.h"
 #include "traces/served/terms.h"
 
 namespace scrutineer::served {
 
-struct IdleGuard {
-  std::string key;  // "guards.KEY"
-  /// Every reachable state was visited; else only so many that it takes half a second.
-  bool is_certain = false;
+/// A check, as far as its guards are concerned.
+struct GuardQuestion {
+  const Services& services;
+  const scrutineer::Settings& values;
+  const PropertyChoice& properties;
+  const std::atomic<bool>* stop_requested = nullptr;
+  bool is_exhausted = false;  // the check has visited every state, so a remark may be decisive
+  bool holds = false;         // so far; only then is a long search worth its time
+  std::vector<std::string> holding = {};  // the properties that hold
+  /// The actions of the check's counterexamples, along which a guard usually shows its effect.
+  std::vector<std::vector<std::string>> traces = {};
 };
 
-/// Guards that are off and were not seen to matter to messages or to these properties; none is
-/// looked for where all are on.
-[[nodiscard]] std::vector<IdleGuard> idle_guards(const Settings& settings,
-                                                 const std::atomic<bool>* stop_requested);
-
-/// Whether this guard, which is off, matters in some of the first states that there are.
-[[nodiscard]] bool is_seen_to_matter(const Settings& settings, std::string_view key,
-                                     const std::atomic<bool>* stop_requested);
-
-/// Those of these kinds of actions that are never enabled. One that is not known to be so, because
-/// there are too many states to be looked at, is not among them.
-[[nodiscard]] std::vector<std::size_t> never_taken(const Settings& settings,
-                                                   std::vector<std::size_t> kinds,
-                                                   const std::atomic<bool>* stop_requested);
-
-/// Whether no reachable state has a message in flight; false if there are too many to be looked at.
-[[nodiscard]] bool is_ever_silent(const Settings& settings,
-                                  const std::atomic<bool>* stop_requested);
+/// At most one remark for each guard that is off, in the order of the settings. The answer is the
+/// same in every run, unless a stop is requested.
+[[nodiscard]] std::vector<Remark> remarks_on_guards(const GuardQuestion& question);
 
 }  // namespace scrutineer::served

@@ -10,6 +10,7 @@
 #include "model/kit/tables.h"
 #include "model/nearest_name.h"
 #include "properties/script/questions.h"
+#include "traces/check/asked_properties.h"
 #include "traces/check/kit_reductions.h"
 #include "traces/check/of_protocols.h"
 #include "traces/progress/futures.h"
@@ -156,20 +157,6 @@ Settings Services::configured(const scrutineer::Settings& values,
 
 std::span<const ReductionText> Services::reductions() const { return kit_reductions(); }
 
-std::vector<std::string> Services::remark_subjects() const {
-  std::vector<std::string> subjects;
-  for (const Setting& one : settings()) {
-    if (one.key.starts_with(guard_prefix))
-      subjects.emplace_back(one.key.substr(guard_prefix.size()));
-  }
-  for (const PropertyText& text : properties_) subjects.emplace_back(text.name);
-  const Settings usual = configured(variants_.front().settings);
-  if (usual.rules->types().empty()) subjects.emplace_back("max_cuts");
-  const auto& actions = usual.machine->kinds().names;
-  subjects.insert(subjects.end(), actions.begin(), actions.end());
-  return subjects;
-}
-
 std::string Services::constraint() const {
   std::vector<std::string> texts;
   if (!protocol_.constraint.empty())
@@ -212,11 +199,11 @@ ReductionPlan Services::plan(const scrutineer::Settings& values, const PropertyC
                              const ReductionNames& asked) const {
   const Settings settings = configured(values, asked_by(properties));
   if (!properties.has_search()) return plan_future(settings, properties.futures.front(), asked);
-  const kit::Extent extent = extent_of(settings);
   PropertyChoice all = properties;
-  all.witnesses = witnesses_for(properties, values);  // a premise may speak of messages
-  std::vector<Property<kit::Cluster>> read = chosen(all, extent);
-  for (auto& one : constraints(extent)) read.push_back(std::move(one));
+  // A premise may speak of messages.
+  if (all.witnesses.empty()) all.witnesses = witnesses_for(properties, values);
+  std::vector<Property<kit::Cluster>> read = chosen(all, settings);
+  for (auto& one : constraints(extent_of(settings))) read.push_back(std::move(one));
   return plan_reductions(*settings.machine, read, asked);
 }
 
@@ -240,9 +227,8 @@ void Services::require_available(const PropertyChoice& choice,
   if (!has_question && protocol_.constraint.empty()) return;
   const Settings settings = configured(values, choice.names);
   const State initial = settings.machine->initial();
-  const kit::Extent extent = extent_of(settings);
-  std::vector<Property<kit::Cluster>> asked = chosen(choice, extent);
-  for (auto& one : constraints(extent)) asked.push_back(std::move(one));
+  std::vector<Property<kit::Cluster>> asked = chosen(choice, settings);
+  for (auto& one : constraints(extent_of(settings))) asked.push_back(std::move(one));
   for (const Property<kit::Cluster>& one : asked) {
     (void)(one.holds ? one.holds(initial) : one.holds_on_step(initial, initial));
   }
@@ -252,15 +238,15 @@ std::vector<PropertySummary> Services::asked(const PropertyChoice& choice) const
   return summaries_of(chosen_among(texts_of_properties_, choice));
 }
 
-std::vector<std::string_view> Services::witnesses_for(const PropertyChoice& choice,
-                                                      const scrutineer::Settings&) const {
-  std::vector<std::string_view> witnesses;
-  for (const Property<kit::Cluster>& one : texts_of_properties_) {
-    const auto& names = choice.names;
-    const bool is_premise = std::find(names.begin(), names.end(), one.premise_of) != names.end();
-    if (is_premise) witnesses.emplace_back(one.name);
+std::vector<Property<kit::Cluster>> Services::chosen(const PropertyChoice& choice,
+                                                     const Settings& settings) const {
+  std::vector<Property<kit::Cluster>> all = clusters(extent_of(settings));
+  if (protocol_.witnesses && !choice.witnesses.empty()) {
+    for (auto& one : protocol_.witnesses(settings.values, extent_of(settings))) {
+      all.push_back(std::move(one));
+    }
   }
-  return witnesses;
+  return chosen_among(std::move(all), choice);
 }
 
 std::vector<std::string_view> Services::told_beside(const scrutineer::Settings&,
@@ -300,17 +286,8 @@ Outcome<kit::ReadableModel> Services::search(const Settings& settings, kit::Mach
                                              const PropertyChoice& properties,
                                              const CheckOptions& options,
                                              const ReductionNames& reductions) const {
-  const kit::Extent extent = extent_of(settings);
-  return scrutineer::check(kit::ReadableModel(std::move(machine)), chosen(properties, extent),
-                           options, reductions, constraints(extent));
-}
-
-SimulationOutcome<kit::ReadableModel> Services::walk(const Settings& settings, kit::Machine machine,
-                                                     const PropertyChoice& properties,
-                                                     const SimulationOptions& options) const {
-  const kit::Extent extent = extent_of(settings);
-  return scrutineer::simulate(kit::ReadableModel(std::move(machine)), chosen(properties, extent),
-                              options, constraints(extent));
+  return scrutineer::check(kit::ReadableModel(std::move(machine)), chosen(properties, settings),
+                           options, reductions, constraints(extent_of(settings)));
 }
 
 ToldOutcome Services::check(const scrutineer::Settings& values, const PropertyChoice& properties,
@@ -327,24 +304,11 @@ ToldSimulation Services::simulate(const scrutineer::Settings& values,
                                   const SimulationOptions& options) const {
   const Settings settings = configured(values, asked_by(properties));
   const Path<Model> way = path_after(Model(settings), start_.actions);
-  auto found = walk(settings, machine_after(settings, way), properties, options);
+  auto found =
+      scrutineer::simulate(kit::ReadableModel(machine_after(settings, way)),
+                           chosen(properties, settings), options, constraints(extent_of(settings)));
   auto told = traced(settings, way, std::move(found.properties));
   return {std::move(found), std::move(told)};
-}
-
-bool Services::is_expected(std::size_t kind, const scrutineer::Settings& values) const {
-  const Settings settings = configured(values);
-  const kit::Bounds& bounds = settings.machine->bounds();
-  const kit::ActionKinds& kinds = settings.machine->kinds();
-  const bool has_links = bounds.servers > 1;
-  if (kinds.is_input(static_cast<unsigned>(kind))) return true;
-  if (kind < kinds.crash) {
-    const auto type = static_cast<unsigned>(kind) - kinds.first_delivery;
-    return has_links && settings.rules->is_used(type);
-  }
-  if (kind <= kinds.restart || kind == kinds.torn) return bounds.max_crashes > 0;
-  const bool is_of_groups = kind == kinds.partition;
-  return has_links && bounds.max_cuts > 0 && is_of_groups == (bounds.cut == kit::CutKind::groups);
 }
 
 Story Services::tell(const TraceSubject& subject, const Trace& trace,
@@ -366,7 +330,7 @@ TracePointer Services::replayed(const scrutineer::Settings& values, const Proper
                                 std::string_view property,
                                 const std::vector<std::string>& actions) const {
   const Model model(to_tell(values, property));
-  const auto asked = on_worlds(chosen(choice, extent_of(model.settings())));
+  const auto asked = on_worlds(chosen(choice, model.settings()));
   return replayed_trace(model, asked, property, actions);
 }
 

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "properties/served_protocol.h"
-#include "traces/check/asked_properties.h"
 #include "traces/progress/futures.h"
 #include "traces/protocol_services.h"
 #include "traces/served/terms.h"
@@ -36,7 +35,14 @@ class Services : public ProtocolServices {
     return protocol_.properties(extent);
   }
 
-  /// One of them. REQUIRES: there is one of this name.
+  /// The chosen properties, then the chosen witnesses, with their functions.
+  [[nodiscard]] std::vector<Property<kit::Cluster>> chosen(const PropertyChoice& choice,
+                                                           const Settings& settings) const;
+  /// The names of the witnesses without which this property says nothing.
+  [[nodiscard]] std::vector<std::string_view> premises_of(std::string_view property) const;
+  [[nodiscard]] const ServedProtocol& described() const { return protocol_; }
+
+  /// One property. REQUIRES: there is one of this name.
   [[nodiscard]] Property<kit::Cluster> cluster_property(const Settings& settings,
                                                         std::string_view name) const;
   /// Throws kit::RuleFault too, for a question that cannot be asked under these settings.
@@ -92,6 +98,8 @@ class Services : public ProtocolServices {
   [[nodiscard]] ToldSimulation simulate(const scrutineer::Settings& settings,
                                         const PropertyChoice& properties,
                                         const SimulationOptions& options) const override;
+  [[nodiscard]] std::vector<Remark> remarks_on_walks(
+      const scrutineer::Settings& settings, const std::atomic<bool>* stop_requested) const override;
   [[nodiscard]] bool is_expected(std::size_t kind,
                                  const scrutineer::Settings& settings) const override;
 
@@ -140,20 +148,12 @@ class Services : public ProtocolServices {
   [[nodiscard]] virtual std::unique_ptr<Services> with(ServedProtocol protocol) const {
     return std::make_unique<Services>(std::move(protocol));
   }
-  /// The search and the walks of a check. `machine`: begins where the user wants it.
+  /// The search of a check. `machine`: begins where the user wants it.
   [[nodiscard]] virtual Outcome<kit::ReadableModel> search(const Settings& settings,
                                                            kit::Machine machine,
                                                            const PropertyChoice& properties,
                                                            const CheckOptions& options,
                                                            const ReductionNames& reductions) const;
-  [[nodiscard]] virtual SimulationOutcome<kit::ReadableModel> walk(
-      const Settings& settings, kit::Machine machine, const PropertyChoice& properties,
-      const SimulationOptions& options) const;
-  /// The properties that are asked, with their functions.
-  [[nodiscard]] std::vector<Property<kit::Cluster>> chosen(const PropertyChoice& choice,
-                                                           const kit::Extent& extent) const {
-    return chosen_among(clusters(extent), choice);
-  }
 
  private:
   [[nodiscard]] Settings to_tell(const scrutineer::Settings& values,

@@ -32,34 +32,52 @@ bool look_alike(const kit::Protocol& rules, const World& one, World other) {
   return one == other;
 }
 
-bool have_same_answer(const Property<kit::Cluster>& property, const Pair& before,
-                      const Pair& after) {
-  if (property.holds) return property.holds(after.first) == property.holds(after.second);
-  return property.holds_on_step(before.first, after.first) ==
-         property.holds_on_step(before.second, after.second);
+bool have_same_answers(const Twins& twins, const Pair& before, const Pair& after) {
+  return std::ranges::equal(twins.one.properties, twins.other.properties,
+                            [&](const auto& here, const auto& there) {
+                              if (here.holds)
+                                return here.holds(after.first) == there.holds(after.second);
+                              return here.holds_on_step(before.first, after.first) ==
+                                     there.holds_on_step(before.second, after.second);
+                            });
+}
+
+// The initial pair, and the pairs after each step that both twins can take.
+std::vector<Pair> pairs_along(const Twins& twins, const std::vector<Way>& ways) {
+  const Pair initial = {twins.one.machine.initial(), twins.other.machine.initial()};
+  std::vector<Pair> pairs = {initial};
+  for (const Way& way : ways) {
+    Pair last = initial;
+    for (const Action& action : way) {
+      const auto here = twins.one.machine.after(last.first, action);
+      const auto there = twins.other.machine.after(last.second, action);
+      if (!here || !there) break;
+      last = pairs.emplace_back(*here, *there);
+    }
+  }
+  return pairs;
 }
 
 }  // namespace
 
-Likeness compare(const kit::Machine& one, const kit::Machine& other,
-                 const std::vector<Property<kit::Cluster>>& properties, std::size_t pairs_max,
-                 const std::atomic<bool>* stop_requested) {
-  std::unordered_set<Pair, boost::hash<Pair>> visited = {{one.initial(), other.initial()}};
-  std::deque<Pair> frontier(visited.begin(), visited.end());
-  for (; !frontier.empty(); frontier.pop_front()) {
-    const bool is_stopped = stop_requested != nullptr && stop_requested->load();
-    if (visited.size() > pairs_max || is_stopped) return Likeness::unknown;
+Likeness compare(const Twins& twins, std::size_t pairs_max, const std::vector<Way>& ways) {
+  const kit::Machine& one = twins.one.machine;
+  const std::vector<Pair> first = pairs_along(twins, ways);
+  std::unordered_set<Pair, boost::hash<Pair>> visited(first.begin(), first.end());
+  std::deque<Pair> frontier(first.begin(), first.end());
+  for (std::size_t done = 0; !frontier.empty(); frontier.pop_front(), ++done) {
+    const bool is_stopped = twins.stop_requested != nullptr && twins.stop_requested->load();
+    const bool is_spent = done >= first.size() && visited.size() > pairs_max;
+    if (is_spent || is_stopped) return Likeness::unknown;
     const Pair& before = frontier.front();
     const Steps steps = steps_from(one, before.first);
-    Steps others = steps_from(other, before.second);
+    Steps others = steps_from(twins.other.machine, before.second);
     if (steps.size() != others.size()) return Likeness::different;
     for (std::size_t k = 0; k < steps.size(); ++k) {
       Pair after{steps[k].second, std::move(others[k].second)};
       const bool is_same = steps[k].first == others[k].first &&
                            look_alike(one.protocol(), after.first, after.second) &&
-                           std::all_of(properties.begin(), properties.end(), [&](const auto& each) {
-                             return have_same_answer(each, before, after);
-                           });
+                           have_same_answers(twins, before, after);
       if (!is_same) return Likeness::different;
       if (visited.insert(after).second) frontier.push_back(std::move(after));
     }

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "traces/check/planned.h"
 #include "traces/future.h"
 #include "traces/protocol_services.h"
 #include "traces/replay/shown_values.h"
@@ -170,9 +169,8 @@ RunResult judged_result(const SuiteRun& run, ToldOutcome outcome, const Reductio
   RunResult result;
   result.reductions = reductions;
   result.limits = limits;
-  weigh_search(*run.protocol, outcome,
-               {run.settings, run.properties, reductions.in_force, allowed_in(run), true,
-                options.stop_requested});
+  run.protocol->weigh(outcome, {run.settings, run.properties, reductions.in_force, allowed_in(run),
+                                true, options.stop_requested});
   result.outcome = std::move(outcome);
   result.comparisons = compare(run.expectation, *result.outcome);
   result.remarks = result.outcome->remarks;

@@ -37,7 +37,7 @@ std::size_t radix_index(const std::array<std::uint8_t, 8>& least, int servers) {
 NormalFormWriter::NormalFormWriter(const SnapshotCodec& codec, const Premises& premises)
     : codec_(codec),
       servers_(premises.servers),
-      votes_are_a_set_(premises.voters_are_kept),
+      votes_are_a_set_(premises.voters_are_a_set),
       are_cleared_(premises.votes_are_cleared) {
   const Settings& settings = codec.layout().settings;
   if (settings.max_cuts == 0) return;

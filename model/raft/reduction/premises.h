@@ -5,8 +5,6 @@
 // at a guard itself: the derivation is here, in one place (`docs/reductions.md` has the proofs).
 #pragma once
 
-#include <algorithm>
-
 #include "model/raft/settings.h"
 
 namespace scrutineer::raft {
@@ -28,10 +26,8 @@ struct Premises {
   bool old_votes_die;
   /// A follower of a term does not become its leader.
   bool followers_of_a_term_stay;
-  /// A second vote of one voter adds nothing.
+  /// A second vote of one voter adds nothing: votes are a set of voters, not a counter.
   bool voters_are_a_set;
-  /// The votes gathered are written as the set of their voters; if not, as a counter.
-  bool voters_are_kept;
   /// Votes gathered in one term are forgotten before the next candidacy.
   bool votes_are_cleared;
   /// Of the votes for a candidate nothing but their number matters.
@@ -62,7 +58,6 @@ inline Premises::Premises(const Settings& s)
       old_votes_die(s.guards.check_vote_term && s.guards.recheck_before_leading),
       followers_of_a_term_stay(s.guards.recheck_before_leading),
       voters_are_a_set(s.guards.count_voters_once),
-      voters_are_kept(s.guards.count_voters_once),
       votes_are_cleared(s.guards.clear_votes),
       votes_are_a_number(old_votes_die && votes_are_cleared && denials_only_tell &&
                          voters_are_a_set),
@@ -73,22 +68,5 @@ inline Premises::Premises(const Settings& s)
       max_term(s.max_term),
       servers(s.servers),
       quorum(quorum_size(s)) {}
-
-/// What may be taken for granted whichever of two sets of guards is in force: a message that is
-/// dead by it is dead under both. The states are those of `a`.
-[[nodiscard]] inline Premises common_premises(Premises a, const Premises& b) {
-  a.terms_only_rise &= b.terms_only_rise;
-  a.votes_are_firm &= b.votes_are_firm;
-  a.heartbeats_keep_votes &= b.heartbeats_keep_votes;
-  a.replies_tell_terms |= b.replies_tell_terms;
-  a.denials_only_tell &= b.denials_only_tell;
-  a.old_votes_die &= b.old_votes_die;
-  a.followers_of_a_term_stay &= b.followers_of_a_term_stay;
-  a.voters_are_a_set &= b.voters_are_a_set;
-  a.votes_are_cleared &= b.votes_are_cleared;
-  a.votes_are_a_number &= b.votes_are_a_number;
-  a.quorum = std::min(a.quorum, b.quorum);
-  return a;
-}
 
 }  // namespace scrutineer::raft

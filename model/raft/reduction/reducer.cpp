@@ -7,9 +7,8 @@
 
 namespace scrutineer::raft {
 
-Reducer::Reducer(const PackedLayout& layout, const ReductionChoice& choice,
-                 const Premises& premises)
-    : codec_(layout), premises_(premises), writer_(codec_, premises_) {
+Reducer::Reducer(const PackedLayout& layout, const ReductionChoice& choice)
+    : codec_(layout), premises_(layout.settings), writer_(codec_, premises_) {
   if (choice.dead_parts || choice.facts) dead_parts_.emplace(codec_, premises_);
   if (choice.facts) facts_.emplace(codec_, premises_);
   if (choice.symmetry) symmetry_.emplace(writer_, premises_);

@@ -26,10 +26,7 @@ namespace scrutineer::raft {
 class Reducer final : public kit::Representatives {
  public:
   /// REQUIRES: `choice` is sound under the settings of the layout (see plan_reductions).
-  Reducer(const PackedLayout& layout, const ReductionChoice& choice)
-      : Reducer(layout, choice, Premises(layout.settings)) {}
-  /// The same with weaker premises than those of the settings.
-  Reducer(const PackedLayout& layout, const ReductionChoice& choice, const Premises& premises);
+  Reducer(const PackedLayout& layout, const ReductionChoice& choice);
 
   /// REQUIRES: bits beyond the layout's are zero.
   ServerOrder represent(StateWords words) const override;

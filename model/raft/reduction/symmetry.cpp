@@ -25,7 +25,7 @@ Symmetry::Symmetry(const NormalFormWriter& writer, const Premises& premises)
     : writer_(writer),
       servers_(static_cast<std::size_t>(premises.servers)),
       max_term_(static_cast<std::size_t>(premises.max_term)),
-      votes_are_a_set_(premises.voters_are_kept) {
+      votes_are_a_set_(premises.voters_are_a_set) {
   for (std::size_t slot = 0; slot < slot_weight_.size(); ++slot) {
     slot_weight_[slot] = mixed(slot + 1);
   }

@@ -32,8 +32,11 @@ class Searched {
       : Searched(settings, history_for(properties.names)) {
     check_.properties = cluster_properties(settings, layout_.codec.extent(), properties);
   }
-  void ask(std::vector<Property<kit::Cluster>> properties, bool compares_names) {
-    check_.properties = std::move(properties);
+  void ask(const std::vector<Property<kit::Cluster>>& questions, std::size_t witnesses,
+           bool compares_names) {
+    auto& all = check_.properties;
+    all.insert(all.end() - static_cast<std::ptrdiff_t>(witnesses), questions.begin(),
+               questions.end());
     if (compares_names) check_.names = std::make_shared<const kit::Symmetry>(layout_.tables);
   }
   Searched(const Searched&) = delete;
@@ -150,7 +153,8 @@ ReductionPlan plan_check(const Settings& settings, const PropertyChoice& propert
 }
 
 Outcome<kit::ReadableModel> search(const Settings& settings, const PropertyChoice& properties,
-                                   const CheckOptions& options, const ReductionChoice& reductions) {
+                                   const CheckOptions& options, const ReductionChoice& reductions,
+                                   const std::vector<Property<kit::Cluster>>& questions) {
   require_available(properties, settings);
   const ReductionPlan plan = plan_check(settings, properties, reductions);
   if (plan.in_force != reductions) {
@@ -162,26 +166,9 @@ Outcome<kit::ReadableModel> search(const Settings& settings, const PropertyChoic
     return search_relative(settings, properties, options, reductions);
   }
   Searched searched(settings, properties);
+  if (!questions.empty()) searched.ask(questions, properties.witnesses.size(), reductions.symmetry);
   searched.reduce(reductions);
   return run(searched.check(), options);
-}
-
-Outcome<kit::ReadableModel> search_asking(const Settings& settings, const PropertyChoice& choice,
-                                          std::vector<Property<kit::Cluster>> properties,
-                                          const CheckOptions& options,
-                                          const ReductionChoice& reductions) {
-  Searched searched(settings, history_for(choice.names));
-  searched.ask(std::move(properties), reductions.symmetry);
-  searched.reduce(reductions);
-  return run(searched.check(), options);
-}
-
-SimulationOutcome<kit::ReadableModel> walk(const Settings& settings,
-                                           const PropertyChoice& properties,
-                                           const SimulationOptions& options) {
-  require_available(properties, settings);
-  const Searched searched(settings, properties);
-  return scrutineer::walk(searched.check(), options);
 }
 
 }  // namespace scrutineer::raft

@@ -1,4 +1,4 @@
-// Searches and walks of an election, which brings its own reductions.
+// Searches of an election, which brings its own reductions.
 //
 // The search is that of every protocol (`traces/packed/check.h`).
 #pragma once
@@ -11,7 +11,6 @@
 #include "properties/raft/property_list.h"
 #include "traces/check/options.h"
 #include "traces/outcome.h"
-#include "traces/simulate.h"
 
 namespace scrutineer::raft {
 
@@ -26,22 +25,12 @@ namespace scrutineer::raft {
 /// PackedOverflow on a fault of this program. REQUIRES of these settings: !is_full(settings).
 /// With relative terms the counts are those of the search that has them, and traces come from one
 /// up to max_term. What only later terms decide is undecided (StopReason::max_term).
-[[nodiscard]] Outcome<kit::ReadableModel> search(const Settings& settings,
-                                                 const PropertyChoice& properties,
-                                                 const CheckOptions& options,
-                                                 const ReductionChoice& reductions = {});
-
-/// The same of properties in the author's terms, questions of a user's among them. Throws
-/// TellsServersApart too. `choice`: their names.
-[[nodiscard]] Outcome<kit::ReadableModel> search_asking(
-    const Settings& settings, const PropertyChoice& choice,
-    std::vector<Property<kit::Cluster>> properties, const CheckOptions& options,
-    const ReductionChoice& reductions);
-
-/// Walks at random. Throws as `search`.
-[[nodiscard]] SimulationOutcome<kit::ReadableModel> walk(const Settings& settings,
-                                                         const PropertyChoice& properties,
-                                                         const SimulationOptions& options);
+/// `questions` are the user's, and come before the witnesses; they may throw TellsServersApart.
+/// REQUIRES: no questions with relative terms.
+[[nodiscard]] Outcome<kit::ReadableModel> search(
+    const Settings& settings, const PropertyChoice& properties, const CheckOptions& options,
+    const ReductionChoice& reductions = {},
+    const std::vector<Property<kit::Cluster>>& questions = {});
 
 /// Throws TooWide if no search supports such states, whichever properties are asked.
 void require_narrow(const Settings& settings);
