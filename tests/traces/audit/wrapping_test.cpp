@@ -77,6 +77,9 @@ std::string colored_words(const std::string& line, const std::string& /*host*/) 
 
 TEST_CASE("audit: colors anywhere in a line change nothing") {
   check_wrapping("colors", each_line(colored_words));
+  check_wrapping("no-break spaces", [](const std::string& text, const auto&) {
+    return boost::replace_all_copy(text, " ", "\xc2\xa0");
+  });
   check_wrapping("colors in docker's JSON", each_line([](const auto& line, const auto& host) {
                    return LogJson{{"log", colored_words(line, host) + "\r\n"}}.dump();
                  }));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstring>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,6 +14,10 @@ namespace scrutineer::audit {
 namespace {
 
 constexpr int groups_max = 16;
+
+std::size_t pair_at(std::string_view text, std::size_t at) {
+  return static_cast<std::size_t>((text[at - 1] & 63) << 6 | (text[at] & 63));
+}
 
 class FormatReader {
  public:
@@ -112,6 +115,7 @@ class FormatReader {
                                              fmt::join(fact_names, ", ")));
     }
     rule.text = text_of(table, "text");
+    rule.has_quote = rule.text.find('"') != std::string::npos;
     rule.pattern = pattern_of(table, "pattern", {field_names.begin(), field_names.end()});
     for (const auto& [name, number] : rule.pattern->NamedCapturingGroups()) {
       rule.groups[field_of(name)] = number;
@@ -142,15 +146,26 @@ class FormatReader {
 
 }  // namespace
 
-// `find` would stop at every space, with which many texts begin.
-bool LineRule::may_be(std::string_view line, std::string_view message) const {
-  return memmem(line.data(), line.size(), text.data(), text.size()) != nullptr ||
-         (text.find('"') != text.npos && message.find(text) != message.npos);
+SearchedLine::SearchedLine(std::string_view line) : line_(line) {
+  for (std::size_t at = 1; at < line.size(); ++at) pairs_[pair_at(line, at)] = true;
+}
+
+bool SearchedLine::has(std::string_view text) const {
+  for (std::size_t at = 1; at < text.size(); ++at) {
+    if (!pairs_[pair_at(text, at)]) return false;
+  }
+  return line_.find(text) != text.npos;
+}
+
+bool LineRule::may_be(const SearchedLine& line, std::string_view message) const {
+  return line.has(text) || (has_quote && message.find(text) != message.npos);
 }
 
 bool LineRule::matches(std::string_view message, Values& values) const {
   std::array<re2::StringPiece, groups_max> found;
-  const int count = pattern->NumberOfCapturingGroups() + 1;
+  // Without groups RE2 need not find where the match begins, which takes most of its time.
+  const int last = std::ranges::max(groups);
+  const int count = last == 0 ? 0 : last + 1;
   if (!pattern->Match(re2::StringPiece(message.data(), message.size()), 0, message.size(),
                       RE2::UNANCHORED, found.data(), count)) {
     return false;

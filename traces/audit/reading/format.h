@@ -46,10 +46,22 @@ inline constexpr std::array<std::string_view, 15> field_names = {
     "tally", "needed", "members", "joins", "leaves", "address",  "group"};
 using Values = std::array<std::string_view, field_names.size()>;
 
+/// A line that is searched for many texts. Its pairs of bytes rule out most of them at once.
+class SearchedLine {
+ public:
+  explicit SearchedLine(std::string_view line);
+  [[nodiscard]] bool has(std::string_view text) const;
+
+ private:
+  std::string_view line_;
+  std::array<bool, 4096> pairs_ = {};
+};
+
 /// One kind of line.
 struct LineRule {
   std::optional<FactKind> kind;  // nothing: the line is understood, and is no fact
   std::string text;              // every such line has it; the expression is tried on no other
+  bool has_quote = false;        // in `text`
   std::shared_ptr<const re2::RE2> pattern;
   std::array<int, field_names.size()> groups = {};        // 0: the expression has no such group
   std::array<std::string, field_names.size()> keys = {};  // of `key=value`; empty for none
@@ -57,7 +69,7 @@ struct LineRule {
   bool needs_remembered = false;
 
   /// JSON escapes a quote in the line, and not in its message.
-  [[nodiscard]] bool may_be(std::string_view line, std::string_view message) const;
+  [[nodiscard]] bool may_be(const SearchedLine& line, std::string_view message) const;
   /// Whether the message is such a line; fills in what it tells.
   [[nodiscard]] bool matches(std::string_view message, Values& values) const;
 };

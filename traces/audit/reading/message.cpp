@@ -96,6 +96,9 @@ void add_members(std::string& text, const std::string& prefix, const JsonLine& o
 // and other objects may stand before and after it.
 MessageReader::Message object_in(std::string_view line, const RE2& words) {
   constexpr std::size_t depth_max = 100;
+  const bool is_flat =
+      line.starts_with("{\"") && line.find('{', 1) == line.npos && line.find('[') == line.npos;
+  if (is_flat && line.ends_with('}')) return {.line = line};
   for (std::size_t at = line.find('{'); at != line.npos; at = line.find('{', at + 1)) {
     const std::size_t key = line.find_first_not_of(" \t", at + 1);
     if (key == line.npos || line[key] != '"' || line.substr(key).starts_with("\"\"")) continue;

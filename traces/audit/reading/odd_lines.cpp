@@ -7,10 +7,9 @@
 namespace scrutineer::audit {
 
 bool is_binary(std::string_view line) {
-  return std::any_of(line.begin(), line.end(), [](char c) {
-    constexpr char escape = '\x1b';  // of colors
-    return c >= 0 && c < ' ' && c != '\t' && c != escape;
-  });
+  unsigned char found = 0;  // without an early exit, the compiler tests many bytes at once
+  for (const char c : line) found |= (c >= 0) & (c < ' ') & (c != '\t') & (c != '\x1b');
+  return found != 0;
 }
 
 bool is_cut_json(std::string_view line) {
@@ -38,9 +37,9 @@ std::string_view fault_in(const MessageReader::Message& message, const LineRule&
     return "the log ends without a line end, perhaps within a number or name";
   }
   const std::string_view rest = text.substr(text.find(rule.text) + rule.text.size());
-  const bool has_more = RE2::PartialMatch(rest, words) &&
-                        (rule.pattern->Match(rest, 0, rest.size(), RE2::UNANCHORED, nullptr, 0) ||
-                         first_stamp(rest).is_own);
+  const bool is_again = rest.find(rule.text) != rest.npos &&
+                        rule.pattern->Match(rest, 0, rest.size(), RE2::UNANCHORED, nullptr, 0);
+  const bool has_more = is_again || (first_stamp(rest).is_own && RE2::PartialMatch(rest, words));
   return has_more ? several_messages : std::string_view();
 }
 

@@ -129,8 +129,7 @@ void LogReader::read_line(std::string_view line) {
   Values values;
   // Most files have one format: that of the last line comes first, and no line is of two.
   std::size_t& usual = readings_[file_].format;
-  const std::string_view searched =
-      message.text.ends_with(message.line) ? message.text : message.line;
+  const SearchedLine searched(message.text.ends_with(message.line) ? message.text : message.line);
   for (std::size_t k = 0; k < logs_.formats.size() && !is_understood; ++k) {
     const std::size_t format = k == 0 ? usual : k <= usual ? k - 1 : k;
     for (const LineRule& rule : logs_.formats[format].rules) {
@@ -150,11 +149,12 @@ void LogReader::read_line(std::string_view line) {
 void LogReader::count_unknown(std::string_view line) {
   std::string plain(line);
   std::erase(plain, '\\');
+  const SearchedLine searched(line);
   std::uint32_t formats = 0;
   for (std::size_t k = 0; k < logs_.formats.size(); ++k) {
     if (log().facts > 0 && !log().formats.contains(static_cast<std::uint8_t>(k))) continue;
     for (const LineRule& rule : logs_.formats[k].rules) {
-      if ((rule.kind || rule.is_remembered) && rule.may_be(line, plain)) formats |= 1U << k;
+      if ((rule.kind || rule.is_remembered) && rule.may_be(searched, plain)) formats |= 1U << k;
     }
   }
   if (formats == 0) return count_other(line);

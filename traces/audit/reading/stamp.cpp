@@ -170,9 +170,12 @@ bool is_own_stamp(std::string_view line, std::size_t at, bool is_after_own) {
   for (const std::string_view end : {"\"ts", "@timestamp", "raft", "LIBRAFT"}) {
     if (key.ends_with(end)) return true;
   }
-  const std::size_t behind = line.find_first_not_of("0123456789-/:.,+TZ ", at);
-  return behind != line.npos && line[behind - 1] == ' ' &&
-         (line[behind] == '[' || line.substr(behind + 1).starts_with(" | "));
+  const auto is_of_stamp = [](char c) {
+    return (c >= '+' && c <= ':') || c == 'T' || c == 'Z' || c == ' ';
+  };
+  while (at < line.size() && is_of_stamp(line[at])) ++at;
+  return at < line.size() && line[at - 1] == ' ' &&
+         (line[at] == '[' || line.substr(at + 1).starts_with(" | "));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <re2/re2.h>
+#include <boost/algorithm/string/replace.hpp>
 #include <nlohmann/json.hpp>
 
 #include "traces/audit/reading/lines.h"
@@ -56,14 +57,14 @@ void JsonRecords::add(std::string_view line, std::uint64_t number, const Take& t
 
 std::string_view without_colors(std::string_view line, std::string& buffer) {
   const auto has = [&](std::string_view text) { return line.find(text) != line.npos; };
-  if (!has("\x1b") && !has("\\u00") && !has("#033")) return line;
+  if (!has("\x1b") && !has("\\u00") && !has("#033") && !has("\xc2\xa0")) return line;
   static const RE2 color(
       R"((?:\x1b|\\+u001[bB]|#033)(?:\[[0-9;:?]*[A-Za-z]|\(B|\][^\a\x1b]*(?:\a|\x1b\\)))",
       RE2::Latin1);
-  static const RE2 quote(R"(\\u0022)", RE2::Latin1);  // as .NET writes \"
   buffer = line;
   RE2::GlobalReplace(&buffer, color, "");
-  RE2::GlobalReplace(&buffer, quote, R"(\\")");
+  boost::replace_all(buffer, R"(\u0022)", R"(\")");  // as .NET escapes a quote
+  boost::replace_all(buffer, "\xc2\xa0", " ");
   return buffer;
 }
 

@@ -54,7 +54,8 @@ class JsonRecords {
   std::size_t arrays_ = 0;  // that are open around it
 };
 
-/// The line without color codes, also those that JSON or syslog escaped. May point into `buffer`.
+/// The line without color codes, also escaped ones, and with plain spaces for the no-break spaces
+/// of web pages. May point into `buffer`.
 [[nodiscard]] std::string_view without_colors(std::string_view line, std::string& buffer);
 
 /// Unquotes the field of CSV or logfmt that has any of `words`, and puts tabs around it. Returns an
