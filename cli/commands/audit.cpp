@@ -32,6 +32,7 @@
 #include "traces/audit/reports/run_trace.h"
 #include "traces/exit_status.h"
 #include "traces/formats/format_list.h"
+#include "traces/text/file_ending.h"
 #include "traces/text/printable.h"
 
 namespace scrutineer::cli {
@@ -212,7 +213,7 @@ class AuditCommand : public Command {
       const FoundVariant found = variant_in_file(variant_);
       return own_rules(*found.protocol, found.variant->settings);
     }
-    if (!variant_.ends_with(".toml")) {
+    if (!has_ending(variant_, ".toml")) {
       throw UsageError(fmt::format(
           "--variant is '{}'{}; accepted: {}, or a file: settings *.toml of {}, a protocol *.lua",
           variant_, did_you_mean(variant_, names), fmt::join(names, ", "), audit::traced_protocol));
@@ -236,7 +237,7 @@ class AuditCommand : public Command {
       if (format.name == format_) return {format};
       names.push_back(format.name);
     }
-    if (!format_.ends_with(".toml")) {
+    if (!has_ending(format_, ".toml")) {
       throw UsageError(fmt::format("--log-format is '{}'{}; accepted: {}, or a mapping file *.toml",
                                    format_, did_you_mean(format_, names), fmt::join(names, ", ")));
     }

@@ -4,16 +4,16 @@
 #include <nlohmann/json.hpp>
 
 #include "traces/audit/reports/report.h"
-#include "traces/reports/markup.h"
 #include "traces/reports/sarif_document.h"
 #include "traces/reports/source_place.h"
+#include "traces/text/escaping.h"
 
 namespace scrutineer::audit {
 namespace {
 
 using GateJson = nlohmann::ordered_json;
 
-GateJson message_json(const std::string& text) { return {{"text", text}}; }
+GateJson message_json(const std::string& text) { return {{"text", sarif_text(text)}}; }
 
 GateJson place_json(const Audit& audit, const Place& place) {
   return {{"physicalLocation",
@@ -38,7 +38,7 @@ std::string audit_junit(const Audit& audit, bool is_strict) {
     const bool is_failure = is_violated || (is_strict && !judgement.is_beyond_logs);
     ++(is_failure ? failures : skipped);
     const std::string_view type = is_violated ? "violated" : "not checked";
-    const std::string reason = markup_text(judgement.reason);
+    const std::string reason = markup_text(printable(judgement.reason));
     cases += is_failure ? fmt::format(">\n      <failure type=\"{}\" message=\"{}\"></failure>\n",
                                       type, reason)
                         : fmt::format(">\n      <skipped type=\"{}\" message=\"{}\"></skipped>\n",

@@ -173,7 +173,7 @@ class StoryWriter {
     story_.program = "scrutineer " SCRUTINEER_VERSION;
     story_.model = "logs";
     story_.variant = "Logs";
-    story_.headline = audit_answer(audit_);
+    story_.headline = printable(audit_answer(audit_));
     story_.property = "election_safety";
     story_.properties = {story_.property};
     story_.kinds = {PropertyKind::invariant};
