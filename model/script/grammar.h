@@ -117,7 +117,10 @@ struct expression : items<and_expression, word_or> {};
 
 struct condition : expression {};
 struct needs_or_wants : sor<word<'n', 'e', 'e', 'd', 's'>, word<'w', 'a', 'n', 't', 's'>> {};
-struct needs : row<needs_or_wants, one<'('>, condition, one<')'>> {};
+// Further arguments are an error when the call runs. To go back and read it as another call would
+// double the time with each level of nesting.
+struct needs
+    : row<needs_or_wants, one<'('>, condition, opt<comma, blank, expressions>, one<')'>> {};
 struct target : suffixed {};
 struct assigned : seq<one<'='>, not_at<one<'='>>, blank, expressions> {};
 struct assignment_or_call : seq<items<target, comma>, opt<blank, assigned>> {};

@@ -77,7 +77,11 @@ class Writer {
     }
     if (node.is_type<g::condition>()) return write_decision(node);
     if (node.is_type<g::needs>()) {
-      return joined(node, {write_condition(*node.children.front())});
+      std::vector<std::string> parts = {write_condition(*node.children.front())};
+      for (std::size_t k = 1; k < node.children.size(); ++k) {
+        parts.push_back(write(*node.children[k]));
+      }
+      return joined(node, parts);
     }
     if (node.is_type<g::table>()) return write_table(node);
     if (node.is_type<g::table_alone>()) return "(" + write_table(node) + ")";

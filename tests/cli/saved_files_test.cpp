@@ -118,6 +118,9 @@ TEST_CASE("saved files: nesting and the length of a line have limits") {
         "local x = " + nested_in(80, "not (", "true", ")")}) {
     expect_refused_file("a.lua", switch_protocol + deep + "\n\n", ":6: nested too deep");
   }
+  // A parser that goes back at each second argument would never end.
+  expect_refused_file("a.lua", switch_protocol + nested_in(40, "needs(function() ", "", " end, 1)"),
+                      ":6: ");
   const std::string longest(65536, '-');
   expect_refused_file("a.lua", switch_protocol + longest + "-\n", ":6: the line is too long");
   expect_refused_file("a.toml", "servers = 2\n#" + longest + "\n", ":2: the line is too long");
