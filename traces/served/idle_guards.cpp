@@ -65,6 +65,13 @@ class Inquiry {
       if (may_hide && std::erase(others, off[k]) == 1) {
         found[k] = likeness(with_guards_on(values, others), {off[k]}, budget);
       }
+      // A counterexample may need only one of two faults, such as a lost term and a lost vote.
+      others = off;
+      std::erase(others, off[k]);
+      if (found[k] != Likeness::different && !question_.traces.empty() && !others.empty() &&
+          likeness(with_guards_on(values, others), {off[k]}, budget) == Likeness::different) {
+        continue;
+      }
       Remark remark = remark_on(*off[k], found[k]);
       if (!remark.text.empty()) remarks.push_back(std::move(remark));
     }
