@@ -1,7 +1,6 @@
 #include "cli/commands/check.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <sstream>
@@ -58,12 +57,6 @@ ReductionPlan plan_of(const CheckArguments& arguments, const ReportSubject& subj
   return plan;
 }
 
-std::string level_folder(const CheckArguments& arguments) {
-  if (!arguments.level_folder.empty()) return arguments.level_folder;
-  const char* const preferred = std::getenv("TMPDIR");
-  return preferred != nullptr && *preferred != '\0' ? preferred : "/tmp";
-}
-
 CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals, Ranks& ranks) {
   CheckOptions options;
   options.search.limits = arguments.limits;
@@ -78,7 +71,7 @@ CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& sign
   options.search.stop_requested = &signals.stop_requested();
   options.search.threads = arguments.threads;
   options.search.uses_sleep_sets = arguments.uses_sleep_sets;
-  options.search.level_folder = level_folder(arguments);
+  options.search.level_folder = arguments.level_folder;
   options.search.spills = !arguments.level_folder.empty();
   options.search.ranks = &ranks;
   share_machine(options.search);
