@@ -25,9 +25,9 @@
 #include "cli/terminal/inert_stream.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/rule_fault.h"
+#include "model/printable.h"
 #include "traces/check/kit_properties.h"
 #include "traces/exit_status.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -25,6 +25,7 @@
 #include "cli/protocols.h"
 #include "cli/signals.h"
 #include "model/nearest_name.h"
+#include "model/printable.h"
 #include "traces/audit/model/file_server.h"
 #include "traces/audit/model/variants.h"
 #include "traces/audit/reading/follower.h"
@@ -33,7 +34,6 @@
 #include "traces/exit_status.h"
 #include "traces/formats/format_list.h"
 #include "traces/text/file_ending.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

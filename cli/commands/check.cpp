@@ -24,12 +24,12 @@
 #include "cli/terminal/progress_report.h"
 #include "explorer/store/level_file.h"
 #include "model/kit/rule_fault.h"
+#include "model/printable.h"
 #include "properties/script/question_text.h"
 #include "traces/check/planned.h"
 #include "traces/exit_status.h"
 #include "traces/graph_file.h"
 #include "traces/json/report.h"
-#include "traces/text/printable.h"
 #include "traces/text/report.h"
 
 namespace scrutineer::cli {

@@ -14,10 +14,10 @@
 #include "cli/subject.h"
 #include "cli/terminal/explore_session.h"
 #include "cli/terminal/line_editor.h"
+#include "model/printable.h"
 #include "traces/exit_status.h"
 #include "traces/json/trace_file.h"
 #include "traces/text/decoding.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "cli/errors.h"
 #include "cli/files/trace_source.h"
+#include "model/printable.h"
 #include "traces/exit_status.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -12,7 +12,7 @@
 #include "cli/options/allowed_remarks.h"
 #include "cli/options/search.h"
 #include "cli/protocols.h"
-#include "traces/text/printable.h"
+#include "model/printable.h"
 
 namespace scrutineer::cli {
 namespace {

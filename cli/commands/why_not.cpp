@@ -10,8 +10,8 @@
 #include "cli/errors.h"
 #include "cli/files/trace_source.h"
 #include "model/kit/action_words.h"
+#include "model/printable.h"
 #include "traces/exit_status.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -10,8 +10,8 @@
 #include "cli/files/output_names.h"
 #include "cli/files/stored_check.h"
 #include "cli/protocols.h"
+#include "model/printable.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -11,8 +11,8 @@
 #include "cli/files/output.h"
 #include "cli/program_identity.h"
 #include "explorer/checkpoint/durable_file.h"
+#include "model/printable.h"
 #include "traces/suite/fingerprint.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 

@@ -13,8 +13,8 @@
 #include "cli/errors.h"
 #include "cli/memory.h"
 #include "explorer/machine.h"
+#include "model/printable.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

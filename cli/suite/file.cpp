@@ -18,8 +18,8 @@
 #include "cli/suite/matrix.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
+#include "model/printable.h"
 #include "properties/script/question_text.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

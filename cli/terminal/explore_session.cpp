@@ -15,9 +15,9 @@
 #include "model/kit/action_words.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
+#include "model/printable.h"
 #include "traces/replay/going_until.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

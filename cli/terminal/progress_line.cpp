@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "cli/terminal/terminal.h"
+#include "model/printable.h"
 #include "traces/formats/text/line.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

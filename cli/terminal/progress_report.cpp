@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/terminal/terminal.h"
+#include "model/printable.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "model/printable.h"
 #include "traces/reports/suite_report.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 #include "traces/text/report.h"
 
 namespace scrutineer {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "model/printable.h"
 #include "model/version.h"
 #include "traces/json/settings.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer {
 

@@ -7,12 +7,12 @@
 
 #include "explorer/graph/components.h"
 #include "model/kit/surroundings.h"
+#include "model/printable.h"
 #include "traces/formats/text.h"
 #include "traces/future.h"
 #include "traces/protocol_services.h"
 #include "traces/replay/shown_values.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer {
 namespace {

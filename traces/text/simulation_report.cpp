@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/printable.h"
 #include "traces/formats/text.h"
 #include "traces/protocol_services.h"
 #include "traces/text/amounts.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer {
 namespace {

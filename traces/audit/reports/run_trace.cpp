@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/printable.h"
 #include "model/raft/setting_table.h"
 #include "model/servers.h"
 #include "traces/audit/reports/trace_terms.h"
 #include "traces/json/trace_file.h"
 #include "traces/protocol_services.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::audit {
 namespace {

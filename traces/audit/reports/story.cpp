@@ -14,9 +14,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/printable.h"
 #include "traces/audit/reports/marked_lines.h"
 #include "traces/audit/reports/report.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::audit {
 namespace {

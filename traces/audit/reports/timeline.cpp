@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "model/printable.h"
 #include "traces/audit/reports/marked_lines.h"
 #include "traces/audit/reports/report.h"
 #include "traces/formats/text/line.h"
-#include "traces/text/printable.h"
 
 namespace scrutineer::audit {
 namespace {
