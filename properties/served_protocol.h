@@ -100,9 +100,6 @@ struct ServedProtocol {
   /// observe a difference. Unless the text is empty, a remark shows it.
   std::function<std::optional<std::string>(const Settings&, std::string_view guard)> tested_guard =
       {};
-  /// Whether every check seeks the deliveries that its reduced search did not take. That can take
-  /// longer than a small search.
-  bool seeks_actions = true;
 };
 
 /// `properties`: those of P, unless they are given.

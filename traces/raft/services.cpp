@@ -135,7 +135,6 @@ ServedProtocol described_raft() {
   protocol.bounds_to_raise = {"mitigations.max_grants"};
   protocol.may_happen = may_happen;
   protocol.tested_guard = tested_guard;
-  protocol.seeks_actions = false;
   return protocol;
 }
 

@@ -138,14 +138,21 @@ class SearchRemarks {
     const auto drops_messages = [](const std::string& one) { return one != "symmetry"; };
     const kit::ActionKinds& kinds = settings_.machine->kinds();
     const bool is_post = kind >= kinds.first_post && kind != kinds.torn;
+    const auto seek = [&] {
+      const auto is_it = [kind](const Action& action, const State&) { return action.kind == kind; };
+      return seek_step(*settings_.machine, is_it, question_.stop_requested);
+    };
     Sought sought = Sought::impossible;
-    if (kinds.is_delivery(kind) && !is_post &&
-        std::ranges::any_of(question_.reductions, drops_messages)) {
-      if (!question_.seeks_actions && !services_.described().seeks_actions) {
+    if (!services_.described().may_happen) {
+      // A setting may have switched the action off on purpose, so only a proof is worth a remark.
+      if (!question_.reductions.empty() && seek() != Sought::impossible) return;
+    } else if (kinds.is_delivery(kind) && !is_post &&
+               std::ranges::any_of(question_.reductions, drops_messages)) {
+      // Seeking can take longer than a small search.
+      if (!question_.seeks_actions) {
         return add(name, name + " was not taken in this search, which is reduced");
       }
-      const auto is_it = [kind](const Action& action, const State&) { return action.kind == kind; };
-      sought = seek_step(*settings_.machine, is_it, question_.stop_requested);
+      sought = seek();
     }
     if (sought == Sought::impossible) add(name, name + " was never enabled");
     if (sought != Sought::not_found) return;
