@@ -1,4 +1,5 @@
 // A wrapped log must give the result of the clean one: real runs times wrappings.
+#include <algorithm>
 #include <functional>
 
 #include <fmt/format.h>
@@ -8,6 +9,7 @@
 #include "tests/saved_text.h"
 #include "tests/traces/audit/log_runs.h"
 #include "tests/traces/audit/packing.h"
+#include "traces/audit/reading/stamp.h"
 
 namespace scrutineer::test {
 namespace {
@@ -91,6 +93,66 @@ TEST_CASE("audit: prefixes of kubectl, compose and the journal change nothing") 
   check_pattern("2026-11-23T00:00:00.123456789Z stderr F {0}");
   check_pattern("2026-11-23T00:00:00+0100 {1} store[7]: {0}");
   check_pattern("déc. 23 00:00:00 same-host store[7]: {0}");
+  check_pattern("Mon 2026-11-23 00:00:00 UTC {1} store.service[7]: {0}");
+  check_pattern("\x1e{{\"MESSAGE\":{2}}}");
+  check_pattern("^[[01;31m{0}^[[m\\x1b[0m");
+}
+
+TEST_CASE("audit: line numbers before the lines do not make a log a sorted one") {
+  for (const LogRun& run : all_log_runs()) {
+    if (!run.name.starts_with("hashicorp/b-")) continue;
+    LogTexts logs = run.logs;
+    for (auto& [file, text] : logs) {
+      int number = 0;
+      text = each_line([&](const auto& line, const auto&) {
+        return fmt::format("{:6}\t{}", ++number, line);
+      })(text, "");
+    }
+    CHECK_MESSAGE(cluster_findings(logs) == cluster_findings(run.logs), run.name);
+  }
+}
+
+TEST_CASE("audit: an export with the newest millisecond first never makes a legal run illegal") {
+  std::size_t count = 0;
+  for (const LogRun& run : all_log_runs()) {
+    if (!run.name.starts_with("hashicorp/d1-")) continue;
+    LogTexts logs = run.logs;
+    for (auto& [file, text] : logs) {
+      std::vector<std::string> lines = log_lines_of(text);
+      std::ranges::stable_sort(lines, std::greater<>(), [](const std::string& line) {
+        return audit::first_stamp(line).time / 1000;
+      });
+      text = fmt::format("{}\n", fmt::join(lines, "\n"));
+    }
+    CHECK(audit_json_of(logs).at("verdict") != "illegal");
+    ++count;
+  }
+  CHECK(count == 1);
+}
+
+TEST_CASE("audit: a line that is damaged is never passed over, and stray controls are no damage") {
+  const auto verdict_with = [](const std::string& line) {
+    LogTexts logs;
+    for (const LogRun& run : all_log_runs()) {
+      if (run.name.starts_with("etcd/a-")) logs = run.logs;
+    }
+    logs.at("n1.log") += line;
+    return audit_json_of(logs).at("verdict");
+  };
+  const std::string stamp = "2026-11-23 04:39:30.000000 I | ";
+  for (const std::string& line :
+       {stamp + "3 became leader at term\n", stamp + "3 became leader at",
+        stamp + "3 became\tleader at term 2\n", stamp + std::string(64, '\0') + "\n",
+        std::string(R"({"level":"info","msg":"3 bec)"),
+        std::string("[pod/n1/etcd] {\"level\":\"info\",\"msg\":\"3 bec\n"),
+        std::string(":\"leader\",\"term\":1}\n")}) {
+    CHECK_MESSAGE(verdict_with(line) != "legal", line);
+  }
+  for (const std::string& line :
+       {std::string("\f\n"), std::string("\x1a"), std::string("$ lx\b\as\n"),
+        stamp + "request {\"key\":\"ab...\n"}) {
+    CHECK_MESSAGE(verdict_with(line) == "legal", line);
+  }
 }
 
 TEST_CASE("audit: columns of CSV and of log viewers change nothing") {

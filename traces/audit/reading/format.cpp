@@ -52,10 +52,29 @@ class FormatReader {
       if (!line.is_table()) reject(line, "line is not a table; accepted: [[line]]");
       format.rules.push_back(rule_of(*line.as_table()));
     }
+    format.hints = hints_of(format.rules);
     return format;
   }
 
  private:
+  // Only the first words of some texts are rare enough to show that a line is about elections.
+  static std::shared_ptr<const RE2> hints_of(const std::vector<LineRule>& rules) {
+    static const RE2 change(R"((?i)^\W*([a-z]+) (leader|candidate|follower|\w*vote)\b)");
+    static const RE2 key(R"re(^"([a-z]+)"$)re");
+    std::vector<std::string> hints;
+    for (const LineRule& rule : rules) {
+      std::string first;
+      std::string next;
+      if (!rule.kind) continue;
+      if (RE2::PartialMatch(rule.text, change, &first, &next))
+        hints.push_back(first + "\\s+" + next);
+      if (RE2::PartialMatch(rule.text, key, &first))
+        hints.push_back("(?i:['\"]" + first + "['\"] ?:)");
+    }
+    if (hints.empty()) return nullptr;
+    return std::make_shared<const RE2>(fmt::format("{}", fmt::join(hints, "|")));
+  }
+
   [[noreturn]] void reject(const toml::node& node, const std::string& reason) const {
     throw FormatFault(fmt::format("{}:{}: {}", file_, node.source().begin.line, reason));
   }
@@ -218,13 +237,16 @@ const std::vector<LogFormat>& known_log_formats() {
   return formats;
 }
 
-std::unique_ptr<RE2> any_text_of(const std::vector<LogFormat>& formats) {
+std::unique_ptr<RE2> any_text_of(const std::vector<LogFormat>& formats, bool has_hints) {
   std::string all = R"("MESSAGE" ?: ?\[)";  // the journal's list of bytes can be any line
   for (const LogFormat& format : formats) {
     for (const LineRule& rule : format.rules) all += "|" + RE2::QuoteMeta(rule.text);
   }
   static const RE2 quote(R"(\\")");
   RE2::GlobalReplace(&all, quote, R"(\\\\*"+)");  // as JSON and CSV escape it
+  for (const LogFormat& format : formats) {
+    if (has_hints && format.hints) all += "|" + format.hints->pattern();
+  }
   RE2::Options options;
   options.set_log_errors(false);
   options.set_never_capture(true);

@@ -77,6 +77,9 @@ struct LineRule {
 struct LogFormat {
   std::string name;
   std::string sentence;
+  /// Finds what is left of a rule's text in a line that was cut or spaced otherwise: "became
+  /// leader". Null for none.
+  std::shared_ptr<const re2::RE2> hints;
   bool has_all_votes = false;        // every voter logs every vote
   bool has_all_terms = false;        // every node logs every change of its term
   bool has_exact_steps = false;      // and every change of its role, with the term, in that order
@@ -102,8 +105,9 @@ class FormatFault : public std::runtime_error {
 /// Reads a mapping file, whose name is for errors. Throws FormatFault.
 [[nodiscard]] LogFormat parse_log_format(std::string_view text, const std::string& file);
 
-/// Finds the text of any rule in a line, also where a wrapping escaped it.
-[[nodiscard]] std::unique_ptr<re2::RE2> any_text_of(const std::vector<LogFormat>& formats);
+/// Finds the text of any rule in a line, also where a wrapping escaped it; or any hint too.
+[[nodiscard]] std::unique_ptr<re2::RE2> any_text_of(const std::vector<LogFormat>& formats,
+                                                    bool has_hints);
 
 /// The formats that the program has, in the order in which they are tried.
 [[nodiscard]] const std::vector<LogFormat>& known_log_formats();

@@ -25,7 +25,7 @@ class LineOrder {
   [[nodiscard]] bool keeps(std::string_view line, std::uint64_t number);
   /// Whether what is kept waits for nothing more. Then all that comes can be read as it comes.
   [[nodiscard]] bool is_oldest_first() const { return is_known_ && !is_newest_first(); }
-  [[nodiscard]] bool is_newest_first() const { return back_ >= 2 && back_ > 3 * forth_; }
+  [[nodiscard]] bool is_newest_first() const { return seconds_.go_back() || steps_.go_back(); }
   /// The log is newest first, and longer than what can be kept.
   [[nodiscard]] bool is_too_long() const { return bytes_ > bytes_max; }
 
@@ -33,6 +33,12 @@ class LineOrder {
   [[nodiscard]] std::vector<Line> take();
 
  private:
+  struct Changes {
+    int back = 0;
+    int forth = 0;
+    [[nodiscard]] bool go_back() const { return back >= 2 && back > 3 * forth; }
+  };
+
   void note(const Stamp& stamp);
 
   static constexpr std::size_t bytes_max = std::size_t{1} << 29U;
@@ -40,8 +46,10 @@ class LineOrder {
   std::vector<Line> kept_;
   std::size_t bytes_ = 0;
   Stamp last_;
-  int back_ = 0;  // how often the time went back, until the order is known
-  int forth_ = 0;
+  // How often the time went back and forth, until the order is known. An export that sorts by a
+  // coarser time than the lines have keeps their order within each of its steps.
+  Changes steps_;
+  Changes seconds_;
   bool is_known_ = false;
 };
 

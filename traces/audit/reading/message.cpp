@@ -20,6 +20,7 @@ constexpr std::array<std::string_view, 3> message_keys = {"msg", "@message", "me
 constexpr std::array<std::string_view, 3> wrapper_keys = {"log", "MESSAGE", "textPayload"};
 // What those who collect logs keep a record in.
 constexpr std::array<std::string_view, 2> record_keys = {"_source", "jsonPayload"};
+constexpr std::array<std::string_view, 3> host_keys = {"pod_name", "_HOSTNAME", "host"};
 constexpr std::array<std::string_view, 5> time_keys = {"ts", "@timestamp", "time", "timestamp",
                                                        "__REALTIME_TIMESTAMP"};
 
@@ -190,9 +191,9 @@ MessageReader::Message MessageReader::read(std::string_view line) {
     if (said.are_several) return {.fault = several_messages};
     const JsonLine* const wrapped = first_of(object, wrapper_keys);
     if (said.longest && ((wrapped && *wrapped == *said.longest) || is_whole_line(*said.longest))) {
-      if (const auto host = object.find("_HOSTNAME"); host != object.end()) {
-        speaker_ = value_text(*host);
-      }
+      const auto pod = object.find("kubernetes");
+      const JsonLine* const host = first_of(pod == object.end() ? object : *pod, host_keys);
+      if (host != nullptr && host->is_string()) speaker_ = value_text(*host);
       line_ = said.longest->substr(0, said.longest->find_last_not_of("\r\n") + 1);
       continue;
     }

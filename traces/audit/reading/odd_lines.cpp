@@ -12,9 +12,21 @@ bool is_binary(std::string_view line) {
   return found != 0;
 }
 
+// Terminals and editors leave the other control characters in sound text.
+bool is_overwritten(std::string_view line) {
+  return std::ranges::any_of(line,
+                             [](char c) { return (c >= 0 && c < '\a') || (c >= 16 && c < 26); });
+}
+
 bool is_cut_json(std::string_view line) {
+  if (line.ends_with('}')) return line.find('{') == line.npos && line.find("\":") != line.npos;
+  const std::size_t begin = line.find("{\"");
+  if (begin == line.npos) return false;
+  // Behind a prefix only a log record counts: a message may quote the beginning of other JSON.
+  static const RE2 record(R"re(^\{"@?(?:level|ts|time|timestamp|message|msg)")re");
+  line.remove_prefix(begin);
   JsonNesting nesting;
-  return line.starts_with("{\"") && !line.ends_with('}') &&
+  return (begin == 0 || RE2::PartialMatch(line, record)) &&
          std::ranges::none_of(line, [&](char c) { return nesting.is_closed_by(c); });
 }
 

@@ -10,8 +10,10 @@
 namespace scrutineer::audit {
 
 [[nodiscard]] bool is_binary(std::string_view line);
+/// Whether other data may have taken the place of log lines here.
+[[nodiscard]] bool is_overwritten(std::string_view line);
 
-/// The line begins a JSON object that does not end.
+/// The line has a JSON object without its end, or without its beginning.
 [[nodiscard]] bool is_cut_json(std::string_view line);
 
 /// Why the values that `rule` found in a message cannot be trusted; usually empty. `words` finds

@@ -14,7 +14,9 @@
 namespace scrutineer::audit {
 
 LogReader::LogReader(std::vector<LogFormat> formats, const std::string& node_from)
-    : any_text_(any_text_of(formats)), messages_(*any_text_) {
+    : any_text_(any_text_of(formats, false)),
+      any_hint_(any_text_of(formats, true)),
+      messages_(*any_text_) {
   logs_.formats = std::move(formats);
   logs_.has_named_lines = !node_from.empty();
   if (node_from.empty()) return;
@@ -62,6 +64,7 @@ void LogReader::read_on(std::uint32_t file, std::istream& in, const std::atomic<
     constexpr std::uint64_t header_line_max = 10;
     line_ = number;
     if (line.size() >= line_bytes_max || !reading.long_line.empty()) return read_piece(line);
+    if (line.starts_with('\x1e')) line.remove_prefix(1);  // before each record of a JSON sequence
     line = without_colors(line, buffer);
     if (number <= header_line_max && first_stamp(line).time == no_time)
       reading.column.find_in(line);
@@ -119,7 +122,7 @@ void LogReader::read_piece(std::string_view part) {
 }
 
 void LogReader::read_line(std::string_view line) {
-  if (!RE2::PartialMatch(line, *any_text_)) return count_other(line);
+  if (!RE2::PartialMatch(line, *any_hint_)) return count_other(line);
   if (is_binary(line)) return count_unread("binary", line);
   MessageReader::Message message = messages_.read(line);
   if (!message.fault.empty()) return count_unread(message.fault, line);
@@ -150,12 +153,15 @@ void LogReader::count_unknown(std::string_view line) {
   std::string plain(line);
   std::erase(plain, '\\');
   const SearchedLine searched(line);
+  const bool is_whole = RE2::PartialMatch(line, *any_text_);
   std::uint32_t formats = 0;
   for (std::size_t k = 0; k < logs_.formats.size(); ++k) {
     if (log().facts > 0 && !log().formats.contains(static_cast<std::uint8_t>(k))) continue;
     for (const LineRule& rule : logs_.formats[k].rules) {
       if ((rule.kind || rule.is_remembered) && rule.may_be(searched, plain)) formats |= 1U << k;
     }
+    const auto& hints = logs_.formats[k].hints;
+    if (!is_whole && hints && RE2::PartialMatch(plain, *hints)) formats |= 1U << k;
   }
   if (formats == 0) return count_other(line);
   count_unread("words of an election that no format knows", line, formats);
@@ -328,14 +334,14 @@ std::uint32_t LogReader::member_list_after(Name joins, Name leaves) {
   return known->second;
 }
 
-// Damage can have destroyed the words of a line. The last line may simply not be written yet.
+// Damage can have destroyed the words of a line.
 void LogReader::count_other(std::string_view line) {
   if (line.find_first_not_of(" \t") == line.npos) return;
-  const std::uint32_t formats = line_ == unfinished_ ? 0 : UnreadLines::any_format;
-  if (is_cut_json(line)) return count_unread("JSON that is cut off", line, formats);
+  if (is_cut_json(line)) return count_unread("JSON that is cut off", line);
+  if (line.find('\0') != line.npos) return count_unread("binary", line);
   Stamp stamp = first_stamp(line);
   if (stamp.time == no_time) {
-    if (is_binary(line)) return count_unread("binary", line);
+    if (is_overwritten(line)) return count_unread("binary", line);
     return count_unread("no time: stack traces and the like", line, 0);
   }
   ++log().others;

@@ -158,6 +158,7 @@ class LogReader {
 
   Logs logs_;
   std::unique_ptr<re2::RE2> any_text_;  // the texts of all rules: most lines have none
+  std::unique_ptr<re2::RE2> any_hint_;  // these texts and their hints
   std::unique_ptr<re2::RE2> node_from_;
   MessageReader messages_;
   std::map<std::string, std::uint32_t, std::less<>> known_lists_;

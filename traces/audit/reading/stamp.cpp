@@ -209,7 +209,9 @@ Stamp first_stamp(std::string_view line) {
     }
     if (stamp.time != no_time) {
       stamp.is_own = is_own_stamp(line, at, best.is_own);
-      stamp.at = best.time == no_time ? 0 : at;
+      const bool has_prefix =
+          stamp.is_own && line.substr(0, at).find_first_of(" \t,;") != line.npos;
+      stamp.at = best.time != no_time || has_prefix ? at : 0;
       best = better_stamp(best, stamp);
       // Most lines have no wrapping, and the search ends here.
       if (stamp.is_own && (at == 0 || line.substr(0, at).ends_with("\"ts\":\""))) break;

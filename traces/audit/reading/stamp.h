@@ -14,7 +14,7 @@ struct Stamp {
   bool has_zone = false;  // without one it is taken for UTC
   Time period = 0;        // after which the same stamp comes again: a year, a day; 0: never
   bool is_own = false;    // what stands beside it shows that the program wrote it, not a collector
-  std::size_t at = 0;     // where it begins, if another stamp stands before it
+  std::size_t at = 0;     // where it begins, if another stamp or a prefix stands before it
 };
 
 /// The time that the line has near its beginning; `no_time` if there is none. Known are

@@ -57,10 +57,11 @@ void JsonRecords::add(std::string_view line, std::uint64_t number, const Take& t
 
 std::string_view without_colors(std::string_view line, std::string& buffer) {
   const auto has = [&](std::string_view text) { return line.find(text) != line.npos; };
-  if (!has("\x1b") && !has("\\u00") && !has("#033") && !has("\xc2\xa0")) return line;
-  static const RE2 color(
-      R"((?:\x1b|\\+u001[bB]|#033)(?:\[[0-9;:?]*[A-Za-z]|\(B|\][^\a\x1b]*(?:\a|\x1b\\)))",
-      RE2::Latin1);
+  const bool has_escape = has("\\") && (has("\\u00") || has("\\x1") || has("\\033"));
+  if (!has("\x1b") && !has_escape && !has("#033") && !has("^[") && !has("\xc2\xa0")) return line;
+  static const RE2 color(R"((?:\x1b|\\+(?:u001[bB]|x1[bB]|033)|#033|\^\[))"
+                         R"((?:\[[0-9;:?]*[A-Za-z]|\(B|\][^\a\x1b]*(?:\a|\x1b\\)))",
+                         RE2::Latin1);
   buffer = line;
   RE2::GlobalReplace(&buffer, color, "");
   boost::replace_all(buffer, R"(\u0022)", R"(\")");  // as .NET escapes a quote
@@ -103,6 +104,13 @@ std::string_view speaker_of(std::string_view line) {
     rest.remove_prefix(word.size());
     return word;
   };
+  // Whatever the journal's stamp looks like, the host stands before the program and its number.
+  static const RE2 host(R"(^(?:\S+ +){1,5}?([\w.-]+) [\w.@-]+\[\d+\]: )");
+  re2::StringPiece found;
+  if (line.substr(0, 160).find("]: ") != line.npos && !line.starts_with("[pod/") &&
+      RE2::PartialMatch(line, host, &found)) {
+    return {found.data(), found.size()};
+  }
   std::string_view word = next_word(line);
   if (word.starts_with("[pod/")) return word.substr(5, word.find('/', 5) - 5);
   constexpr int date_words_max = 4;
