@@ -26,7 +26,7 @@ TEST_CASE("logs: an entry that a server loses is struck through, in that step on
   for (const auto& [format, struck] :
        {std::pair("text --color never", "follower t1 >n1 ~1:n1~\n"),
         {"text --color always", "\x1b[9;31m~1:n1~\x1b[0m"},
-        {"markdown", "follower t1 \\>n1 ~~1:n1~~ |"},
+        {"markdown", "follower t1 &gt;n1 ~~1:n1~~ |"},
         {"html", "F t1 &gt;n1 <del>1:n1</del></td>"},
         {"svg", "<tspan text-decoration=\"line-through\">1:n1</tspan>"},
         {"mermaid", "n1 ~1:n1~"},

@@ -121,7 +121,7 @@ TEST_CASE("proportion: known bugs") {
 }
 
 TEST_CASE("proportion: a matrix is judged by its size before it is made") {
-  const std::string ones = "[1" + repeated(100'000, ",1") + "]\n";
+  const std::string ones = "[1" + repeated(100'000, ",\n1") + "]\n";
   const std::string tens = "[1" + repeated(9'999, ",1") + "]\n";
   const std::string run = "[[run]]\n";
   const std::string cells =
@@ -135,15 +135,15 @@ TEST_CASE("proportion: a matrix is judged by its size before it is made") {
   const std::vector<std::pair<std::string, std::string>> matrices = {
       {run + "servers = " + tens + "max_term = " + ones, "more than 10000 runs"},
       {run + "servers = " + ones, "more than 10000 runs"},
-      {run + "guards.clear_votes = [true" + repeated(9'999, ", true") + "]\nmax_cuts = " + tens,
+      {run + "guards.clear_votes = [true" + repeated(9'999, ",\ntrue") + "]\nmax_cuts = " + tens,
        "more than 10000 runs"},
       {cells, "more than 10000 runs"},
       {run +
            "servers = [2, 3]\nmax_term = [1, 2, 3]\nmax_crashes = [0, 1, 2, 3, 4, 5, 6, 7]\n"
            "max_cuts = [0, 1, 2, 3, 4, 5, 6, 7]\nexpect = [" +
-           repeated(20'000, "{ depth = 1 },") + "]\n",
+           repeated(20'000, "{ depth = 1 },\n") + "]\n",
        "expect is too long for 384 runs"},
-      {run + "allow = [" + repeated(50'000, "'Crash',") + "]\n", "allow has more than"},
+      {run + "allow = [" + repeated(50'000, "'Crash',\n") + "]\n", "allow has more than"},
       {run + "about = '" + text + text + "'\n", "about is longer than"},
       {run + "name = '" + text + text + "'\n", "name is longer than"},
       {runs, ""}};

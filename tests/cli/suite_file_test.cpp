@@ -223,7 +223,7 @@ TEST_CASE("suite file: a question has a name and a sentence, and stands where a 
   const SuiteRun& run = suite.runs.at(0);
   CHECK(run.properties.names == std::vector<std::string_view>{"vote_once", "close_terms"});
   const auto asked = run.protocol->asked(run.properties);
-  CHECK(asked.back().sentence == "no server is two terms ahead");
+  CHECK(asked.at(1).sentence == "no server is two terms ahead");
   CHECK(run.expectation.properties.at(0).property == "close_terms");
 
   const std::string all = "[[run]]\nproperties = 'close_terms'\n";
