@@ -12,6 +12,7 @@
 #include "traces/check/planned.h"
 #include "traces/served/idle_guards.h"
 #include "traces/served/services.h"
+#include "traces/served/twins.h"
 #include "traces/served/unseen_actions.h"
 #include "traces/text/amounts.h"
 
@@ -123,6 +124,9 @@ class SearchRemarks {
     options.search.limits.states_max = 20'000;
     options.search.stop_requested = question_.stop_requested;
     try {
+      const Settings next = services_.configured(values);
+      // An advice is not worth the seconds that large tables take.
+      if (!has_small_tables(*next.machine, next.rules->turns_max() / 128)) return false;
       services_.require_supported(values);
     } catch (const SettingError&) {
       return false;  // no search has room for it
