@@ -172,8 +172,9 @@ list(REMOVE_ITEM unsorted model/script/compile_prelude.cpp)
 add_part(engine each_state
   explorer/store/ explorer/graph/ explorer/ranks/ "model/[a-z]+/reduction/")
 add_part(search each_state traces/packed/)
+add_part(reading each_state traces/audit/reading/)  # runs for each line of a log
 add_part(analyses each_case
-  "traces/([a-z]+/)?check/" traces/progress/ "traces/audit/(reading|cluster|model)/")
+  "traces/([a-z]+/)?check/" traces/progress/ "traces/audit/(cluster|model)/")
 add_part(words each_run traces/ explorer/checkpoint/manifest)  # the one file of JSON down there
 add_part(models each_case model/ properties/ explorer/)
 target_sources(scrutineer_models PRIVATE

@@ -115,6 +115,7 @@ class ClusterFinder {
   void assign_lines() {
     owners_.resize(logs_.facts.size());
     Name before = 0;
+    std::vector<std::size_t> owner_of_file(logs_.files.size());  // 0 until a line needs it
     for (std::size_t k = 0; k < logs_.facts.size(); ++k) {
       const Fact& fact = logs_.facts[k];
       const std::uint32_t file = fact.place.file;
@@ -127,7 +128,8 @@ class ClusterFinder {
         owners_[k] = node_named("id " + id, id) + 1;
         set_known(before, owners_[k]);
       } else if (fact.node == 0 || fact.node == main_[file]) {
-        owners_[k] = node_of_file(file) + 1;
+        if (owner_of_file[file] == 0) owner_of_file[file] = node_of_file(file) + 1;
+        owners_[k] = owner_of_file[file];
         if (fact.node != 0) set_known(fact.node, owners_[k]);
       }
     }

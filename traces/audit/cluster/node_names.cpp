@@ -72,10 +72,12 @@ LogName read_name(const std::string& path) {
 }  // namespace
 
 std::string Audit::short_path(const LogFile& file) const {
-  const std::string name = std::filesystem::path(file.path).filename().string();
+  // A report asks this for every line that it cites, and std::filesystem::path is slow.
+  const auto name_of = [](std::string_view path) { return path.substr(path.rfind('/') + 1); };
+  const std::string name(name_of(file.path));
   if (file.is_former) return "former " + name;
   const auto has_name = [&](const LogFile& one) {
-    return !one.is_former && std::filesystem::path(one.path).filename() == name;
+    return !one.is_former && name_of(one.path) == name;
   };
   return std::count_if(logs.files.begin(), logs.files.end(), has_name) == 1 ? name : file.path;
 }
