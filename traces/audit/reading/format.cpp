@@ -9,6 +9,7 @@
 #include <toml++/toml.h>
 
 #include "traces/audit/reading/message.h"
+#include "traces/audit/reading/piece.h"
 
 namespace scrutineer::audit {
 namespace {
@@ -210,7 +211,7 @@ std::vector<std::pair<std::string, std::string>> LogFormat::members_in(
   };
   std::vector<std::pair<std::string, std::string>> members;
   const int count = member->NumberOfCapturingGroups() + 1;
-  while (member->Match(list, 0, list.size(), RE2::UNANCHORED, found.data(), count) &&
+  while (member->Match(piece(list), 0, list.size(), RE2::UNANCHORED, found.data(), count) &&
          !found[0].empty()) {
     std::string id = group("id", found[0]);
     std::uint64_t number = 0;

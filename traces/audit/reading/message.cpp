@@ -10,6 +10,8 @@
 #include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
+#include "traces/audit/reading/piece.h"
+
 namespace scrutineer::audit {
 namespace {
 
@@ -109,11 +111,11 @@ MessageReader::Message object_in(std::string_view line, const RE2& words) {
       if (nesting.depth > depth_max) return {.fault = "JSON that is nested more than 100 deep"};
     }
     const std::string_view object = line.substr(at, end + 1 - at);
-    if (object.size() == line.size() || RE2::PartialMatch(object, words)) {
+    if (object.size() == line.size() || RE2::PartialMatch(piece(object), words)) {
       if (end == line.size()) return {.fault = "JSON that is cut off"};
       const bool is_alone =
-          object.size() == line.size() || (!RE2::PartialMatch(line.substr(0, at), words) &&
-                                           !RE2::PartialMatch(line.substr(end + 1), words));
+          object.size() == line.size() || (!RE2::PartialMatch(piece(line.substr(0, at)), words) &&
+                                           !RE2::PartialMatch(piece(line.substr(end + 1)), words));
       return {.line = object, .fault = is_alone ? "" : several_messages};
     }
     at = end;

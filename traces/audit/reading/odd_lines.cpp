@@ -4,6 +4,8 @@
 
 #include <re2/re2.h>
 
+#include "traces/audit/reading/piece.h"
+
 namespace scrutineer::audit {
 
 bool is_binary(std::string_view line) {
@@ -26,7 +28,7 @@ bool is_cut_json(std::string_view line) {
   static const RE2 record(R"re(^\{"@?(?:level|ts|time|timestamp|message|msg)")re");
   line.remove_prefix(begin);
   JsonNesting nesting;
-  return (begin == 0 || RE2::PartialMatch(line, record)) &&
+  return (begin == 0 || RE2::PartialMatch(piece(line), record)) &&
          std::ranges::none_of(line, [&](char c) { return nesting.is_closed_by(c); });
 }
 
@@ -49,9 +51,11 @@ std::string_view fault_in(const MessageReader::Message& message, const LineRule&
     return "the log ends without a line end, perhaps within a number or name";
   }
   const std::string_view rest = text.substr(text.find(rule.text) + rule.text.size());
-  const bool is_again = rest.find(rule.text) != rest.npos &&
-                        rule.pattern->Match(rest, 0, rest.size(), RE2::UNANCHORED, nullptr, 0);
-  const bool has_more = is_again || (first_stamp(rest).is_own && RE2::PartialMatch(rest, words));
+  const bool is_again =
+      rest.find(rule.text) != rest.npos &&
+      rule.pattern->Match(piece(rest), 0, rest.size(), RE2::UNANCHORED, nullptr, 0);
+  const bool has_more =
+      is_again || (first_stamp(rest).is_own && RE2::PartialMatch(piece(rest), words));
   return has_more ? several_messages : std::string_view();
 }
 

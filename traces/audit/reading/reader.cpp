@@ -9,6 +9,7 @@
 #include "traces/audit/reading/line_order.h"
 #include "traces/audit/reading/lines.h"
 #include "traces/audit/reading/odd_lines.h"
+#include "traces/audit/reading/piece.h"
 #include "traces/audit/reading/wrapped_lines.h"
 
 namespace scrutineer::audit {
@@ -122,7 +123,7 @@ void LogReader::read_piece(std::string_view part) {
 }
 
 void LogReader::read_line(std::string_view line) {
-  if (!RE2::PartialMatch(line, *any_hint_)) return count_other(line);
+  if (!RE2::PartialMatch(piece(line), *any_hint_)) return count_other(line);
   if (is_binary(line)) return count_unread("binary", line);
   MessageReader::Message message = messages_.read(line);
   if (!message.fault.empty()) return count_unread(message.fault, line);
@@ -153,7 +154,7 @@ void LogReader::count_unknown(std::string_view line) {
   std::string plain(line);
   std::erase(plain, '\\');
   const SearchedLine searched(line);
-  const bool is_whole = RE2::PartialMatch(line, *any_text_);
+  const bool is_whole = RE2::PartialMatch(piece(line), *any_text_);
   std::uint32_t formats = 0;
   for (std::size_t k = 0; k < logs_.formats.size(); ++k) {
     if (log().facts > 0 && !log().formats.contains(static_cast<std::uint8_t>(k))) continue;
@@ -173,7 +174,7 @@ Name LogReader::author_of(std::string_view line, const Values& values) {
   const Name own = logs_.names.number_of(value(Field::node));
   if (node_from_) {
     re2::StringPiece found;
-    if (!RE2::PartialMatch(line, *node_from_, &found)) found = {};
+    if (!RE2::PartialMatch(piece(line), *node_from_, &found)) found = {};
     const Name node = logs_.names.number_of({found.data(), found.size()});
     if (own != 0 && node != 0) logs_.own_names.insert({file_, node, own});
     return node;

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "traces/audit/reading/lines.h"
+#include "traces/audit/reading/piece.h"
 #include "traces/audit/reading/stamp.h"
 
 namespace scrutineer::audit {
@@ -31,7 +32,7 @@ std::vector<std::string_view> csv_fields(std::string_view row, char separator) {
 
 bool JsonRecords::is_needed(std::string_view begin) {
   static const RE2 opening(R"(^\s*(?:\[[\s\[]*(?:\{\s*"|"|\]\s*$)|\{\s*\n))");
-  return RE2::PartialMatch(begin, opening);
+  return RE2::PartialMatch(piece(begin), opening);
 }
 
 void JsonRecords::add(std::string_view line, std::uint64_t number, const Take& take) {
@@ -76,7 +77,7 @@ std::string with_field_unquoted(std::string_view line, const RE2& words) {
   for (const bool is_csv : {true, false}) {
     const std::string_view escape = is_csv ? "\"\"" : "\\";
     if (line.find(escape) == line.npos && (is_csv || line.find("=\"20") == line.npos)) continue;
-    re2::StringPiece rest = line;
+    re2::StringPiece rest = piece(line);
     for (re2::StringPiece found;
          RE2::FindAndConsume(&rest, is_csv ? csv_field : json_string, &found);) {
       std::string field(found);
@@ -108,7 +109,7 @@ std::string_view speaker_of(std::string_view line) {
   static const RE2 host(R"(^(?:\S+ +){1,5}?([\w.-]+) [\w.@-]+\[\d+\]: )");
   re2::StringPiece found;
   if (line.substr(0, 160).find("]: ") != line.npos && !line.starts_with("[pod/") &&
-      RE2::PartialMatch(line, host, &found)) {
+      RE2::PartialMatch(piece(line), host, &found)) {
     return {found.data(), found.size()};
   }
   std::string_view word = next_word(line);
@@ -133,7 +134,8 @@ void SpeakerColumn::find_in(std::string_view header) {
     const std::vector<std::string_view> fields = csv_fields(header, separator);
     for (std::size_t k = 0; k < fields.size() && fields.size() > 1; ++k) {
       re2::StringPiece pod;
-      if (!RE2::FullMatch(fields[k], name, &pod) || (separator_ != 0 && pod.empty())) continue;
+      if (!RE2::FullMatch(piece(fields[k]), name, &pod) || (separator_ != 0 && pod.empty()))
+        continue;
       separator_ = separator;
       column_ = k;
     }
