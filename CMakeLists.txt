@@ -73,6 +73,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GRE
   target_compile_options(scrutineer_warnings INTERFACE -Wno-error=dangling-reference)
 endif()
 include(CheckCXXCompilerFlag)
+include(GNUInstallDirs)
 check_cxx_compiler_flag(-march=native SCRUTINEER_HAS_MARCH_NATIVE)
 if(SCRUTINEER_NATIVE AND SCRUTINEER_HAS_MARCH_NATIVE)
   add_compile_options(-march=native)
@@ -94,8 +95,8 @@ endif()
 # Pages, protocol files and formats of logs become string literals, so that the program needs no
 # file beside it.
 file(GLOB texts CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     traces/formats/report/* model/script/functions.lua examples/protocols/*.lua
-     traces/audit/formats/*.toml traces/audit/reports/page.html)
+     traces/formats/report/* model/lua/functions.lua examples/protocols/*.lua
+     audit/formats/*.toml audit/reports/page.html)
 foreach(text ${texts})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${text})
   get_filename_component(name ${text} NAME)
@@ -103,18 +104,18 @@ foreach(text ${texts})
   file(READ ${text} ${variable})
   if(text MATCHES "^examples/protocols/(.*)[.]lua$")
     string(APPEND protocol_files "    {\"${CMAKE_MATCH_1}\", R\"~~~(${${variable}})~~~\"},\n")
-  elseif(text MATCHES "^traces/audit/formats/(.*)[.]toml$")
+  elseif(text MATCHES "^audit/formats/(.*)[.]toml$")
     string(APPEND log_formats "    {\"${CMAKE_MATCH_1}\", R\"~~~(${${variable}})~~~\"},\n")
   endif()
 endforeach()
-configure_file(traces/audit/format_texts.cpp.in format_texts.cpp @ONLY)
+configure_file(audit/reading/format_texts.cpp.in format_texts.cpp @ONLY)
 configure_file(traces/formats/embedded_texts.cpp.in embedded_texts.cpp @ONLY)
-configure_file(model/script/functions.cpp.in functions.cpp @ONLY)
-configure_file(cli/templates.cpp.in templates.cpp @ONLY)
+configure_file(model/lua/functions.cpp.in functions.cpp @ONLY)
+configure_file(cli/commands/templates.cpp.in templates.cpp @ONLY)
 # The prelude of protocol files, in one text.
 set(prelude_parts values.lua parts.lua logs.lua declarations.lua names.lua turns.lua)
-list(TRANSFORM prelude_parts PREPEND ${PROJECT_SOURCE_DIR}/model/script/)
-add_executable(scrutineer_compile_prelude model/script/compile_prelude.cpp)
+list(TRANSFORM prelude_parts PREPEND ${PROJECT_SOURCE_DIR}/model/lua/)
+add_executable(scrutineer_compile_prelude model/lua/compile_prelude.cpp)
 target_include_directories(scrutineer_compile_prelude SYSTEM PRIVATE ${LUA_INCLUDE_DIR})
 target_link_libraries(scrutineer_compile_prelude PRIVATE ${LUA_LIBRARY} fmt::fmt ${CMAKE_DL_LIBS}
                                                          scrutineer_warnings)
@@ -124,7 +125,7 @@ add_custom_command(
   DEPENDS scrutineer_compile_prelude ${prelude_parts}
   VERBATIM)
 
-# ---- the library: model, properties, explorer, traces
+# ---- the library: every layer below the command line
 add_library(scrutineer_needs INTERFACE)
 target_include_directories(scrutineer_needs INTERFACE ${PROJECT_SOURCE_DIR})
 target_include_directories(scrutineer_needs SYSTEM INTERFACE
@@ -166,16 +167,18 @@ macro(add_part name how_often)
   list(APPEND parts_of_${how_often} $<TARGET_OBJECTS:scrutineer_${name}>)
 endmacro()
 
-file(GLOB_RECURSE unsorted CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}
-     model/*.cpp properties/*.cpp explorer/*.cpp traces/*.cpp)
-list(REMOVE_ITEM unsorted model/script/compile_prelude.cpp)
+set(layers model properties explorer traces checks audit)
+list(TRANSFORM layers APPEND "/*.cpp" OUTPUT_VARIABLE patterns)
+file(GLOB_RECURSE unsorted CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${patterns})
+list(REMOVE_ITEM unsorted model/lua/compile_prelude.cpp)
 add_part(engine each_state
-  explorer/store/ explorer/graph/ explorer/ranks/ "model/[a-z]+/reduction/")
-add_part(search each_state traces/packed/)
-add_part(reading each_state traces/audit/reading/)  # runs for each line of a log
-add_part(analyses each_case
-  "traces/([a-z]+/)?check/" traces/progress/ "traces/audit/(cluster|model)/")
-add_part(words each_run traces/ explorer/checkpoint/manifest)  # the one file of JSON down there
+  explorer/store/ explorer/graph/ explorer/ranks/ "model/(raft/)?reduction/")
+add_part(search each_state checks/safety/packed_)
+add_part(reading each_state audit/reading/)  # runs for each line of a log
+add_part(analyses each_case checks/safety/ checks/protocols/raft/search
+  checks/progress/ "audit/(cluster|model|verdict)/")
+add_part(words each_run traces/ checks/ audit/
+  explorer/checkpoint/manifest)  # the one file of JSON down there
 add_part(models each_case model/ properties/ explorer/)
 target_sources(scrutineer_models PRIVATE
   ${PROJECT_BINARY_DIR}/functions.cpp ${PROJECT_BINARY_DIR}/prelude.cpp)
@@ -184,7 +187,7 @@ target_sources(scrutineer_words PRIVATE
 if(SCRUTINEER_SHUFFLE_NUMBERS)
   string(RANDOM LENGTH 8 ALPHABET 123456789 seed)
   message(STATUS "Local states are numbered by the seed ${seed}")
-  set_source_files_properties(model/kit/survey.cpp PROPERTIES
+  set_source_files_properties(model/packed/closure.cpp PROPERTIES
     COMPILE_DEFINITIONS SCRUTINEER_NUMBER_SEED=${seed} SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 
@@ -195,23 +198,34 @@ add_library(scrutineer::scrutineer ALIAS scrutineer_library)
 set_target_properties(scrutineer_library PROPERTIES
   OUTPUT_NAME scrutineer EXPORT_NAME scrutineer LINKER_LANGUAGE CXX)
 target_compile_features(scrutineer_library PUBLIC cxx_std_20)
-# Installed headers are reached as <scrutineer/explorer/search.h>; among themselves they include
-# each other from the root of the tree.
+# Headers include each other from the root of the tree, also where they are installed.
 target_include_directories(scrutineer_library PUBLIC
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
   $<INSTALL_INTERFACE:include> $<INSTALL_INTERFACE:include/scrutineer>)
-# The tests, and a project that has our sources by FetchContent or add_subdirectory, include the
-# same names. A link to the whole tree would make a loop, since the tree may hold the build.
-set(linked_headers ${PROJECT_BINARY_DIR}/include)
-if(IS_SYMLINK ${linked_headers}/scrutineer)
-  file(REMOVE ${linked_headers}/scrutineer)  # or the links below would replace the sources
-endif()
-file(MAKE_DIRECTORY ${linked_headers}/scrutineer)
-foreach(layer model properties explorer traces cli)
-  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${layer} ${linked_headers}/scrutineer/${layer} SYMBOLIC)
-endforeach()
+
+# Makes <scrutineer/NAME> a header that includes one of the tree.
+set(public_headers ${PROJECT_BINARY_DIR}/public)
+function(forward_header name header)
+  set(path ${public_headers}/scrutineer/${name})
+  file(CONFIGURE OUTPUT ${path} CONTENT "#pragma once\n#include \"${header}\"\n")
+  if(NOT name STREQUAL header)
+    get_filename_component(folder scrutineer/${name} DIRECTORY)
+    install(FILES ${path} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${folder})
+  endif()
+endfunction()
+# Programs that were written for version 0.1 include these.
+forward_header(cli/own_protocol.h cli/own_protocol.h)
+forward_header(explorer/search.h explorer/search/search.h)
+forward_header(model/transition_system.h model/transition_system.h)
+forward_header(properties/property.h properties/property.h)
+forward_header(properties/served_protocol.h properties/served_protocol.h)
+forward_header(traces/check.h checks/safety/model_check.h)
+forward_header(traces/exit_status.h checks/subject/exit_status.h)
+forward_header(traces/outcome.h checks/subject/outcome.h)
+forward_header(traces/simulate.h checks/safety/simulation.h)
+forward_header(traces/text_trace.h checks/report/plain_text.h)
 if(NOT PROJECT_IS_TOP_LEVEL)
-  target_include_directories(scrutineer_library INTERFACE $<BUILD_INTERFACE:${linked_headers}>)
+  target_include_directories(scrutineer_library INTERFACE $<BUILD_INTERFACE:${public_headers}>)
 endif()
 target_compile_definitions(scrutineer_library PUBLIC SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_library
@@ -252,11 +266,10 @@ set_target_properties(scrutineer_program PROPERTIES OUTPUT_NAME scrutineer)
 target_link_libraries(scrutineer_program PRIVATE scrutineer_cli scrutineer_warnings)
 
 # ---- install: program, headers, CMake package
-include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 install(TARGETS scrutineer_program RUNTIME)
 install(TARGETS scrutineer_library scrutineer_cli EXPORT scrutineer_targets ARCHIVE)
-foreach(layer model properties explorer traces)
+foreach(layer ${layers})
   install(DIRECTORY ${layer} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/scrutineer
           FILES_MATCHING PATTERN "*.h" PATTERN "*.inl")
 endforeach()

@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <vector>
 
-#include "explorer/search.h"
+#include "checks/protocols/raft/search.h"
+#include "checks/safety/kit_properties.h"
+#include "explorer/search/search.h"
 #include "explorer/store/visited_set.h"
-#include "model/kit/packed/model.h"
-#include "model/kit/packed/world.h"
+#include "model/packed/model.h"
+#include "model/packed/world.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/reduction/reducer.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
-#include "traces/check/kit_properties.h"
-#include "traces/raft/check/search.h"
 
 namespace scrutineer {
 namespace {

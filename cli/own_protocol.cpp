@@ -4,11 +4,11 @@
 #include <iostream>
 #include <utility>
 
-#include "cli/protocols.h"
+#include "checks/protocols/kit_subject.h"
+#include "checks/protocols/own_subject.h"
+#include "checks/subject/exit_status.h"
+#include "cli/files/protocols.h"
 #include "cli/run.h"
-#include "traces/exit_status.h"
-#include "traces/own/services.h"
-#include "traces/served/services.h"
 
 namespace scrutineer {
 

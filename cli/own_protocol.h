@@ -6,8 +6,8 @@
 //   }
 #pragma once
 
+#include "checks/protocols/own_model.h"
 #include "properties/served_protocol.h"
-#include "traces/own_model.h"
 
 namespace scrutineer {
 

@@ -14,20 +14,20 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/arguments.h"
+#include "checks/safety/kit_properties.h"
+#include "checks/subject/exit_status.h"
 #include "cli/commands/check.h"
 #include "cli/commands/list.h"
-#include "cli/errors.h"
+#include "cli/files/protocols.h"
 #include "cli/launch/job.h"
 #include "cli/launch/launch.h"
-#include "cli/protocols.h"
-#include "cli/signals.h"
-#include "cli/terminal/inert_stream.h"
+#include "cli/options/arguments.h"
+#include "cli/system/errors.h"
+#include "cli/system/inert_stream.h"
+#include "cli/system/signals.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/rule_fault.h"
 #include "model/printable.h"
-#include "traces/check/kit_properties.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/streams.h"
+#include "cli/system/streams.h"
 
 namespace scrutineer::cli {
 

@@ -11,7 +11,7 @@
 // The goal is a reachable property; without one, that which the protocol has for it. Such a text is
 // the name of its question, so whatever takes names of properties takes these too. A protocol may
 // have shorter names for some of them.
-// `traces/future.h` says what the answers mean.
+// `checks/subject/liveness.h` says what the answers mean.
 #pragma once
 
 #include <cstdint>

@@ -43,7 +43,7 @@ target_link_libraries(scrutineer_engine_tests PRIVATE scrutineer_engine_cases sc
 add_executable(scrutineer_tests source_tree.cpp run_inside.cpp chromium.cpp ${test_sources})
 group_by_folder(scrutineer_tests)
 # The examples include what is installed, as <scrutineer/...>.
-target_include_directories(scrutineer_tests PRIVATE ${linked_headers})
+target_include_directories(scrutineer_tests PRIVATE ${public_headers})
 target_compile_definitions(scrutineer_tests PRIVATE
   SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
@@ -99,7 +99,7 @@ function(add_suite name label)
     LABELS ${label} TIMEOUT 2400 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
 endfunction()
 
-foreach(folder model properties explorer traces cli docs setup)
+foreach(folder model properties explorer traces checks audit cli docs setup)
   add_suite(${folder} quick --source-file=*tests/${folder}/* --source-file-exclude=*_slow_test.cpp)
 endforeach()
 add_suite(tidy quick --source-file=*tests/tidy_test.cpp)
@@ -155,7 +155,7 @@ if(SCRUTINEER_SANITIZE)
   if(SCRUTINEER_SANITIZE MATCHES "fuzzer")
     add_executable(scrutineer_fuzz EXCLUDE_FROM_ALL fuzz/protocol_file_fuzz.cpp)
     # Of the audit what reads and judges; its reports need the rest of the program.
-    file(GLOB_RECURSE judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/traces/audit/*.cpp)
+    file(GLOB_RECURSE judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/audit/*.cpp)
     list(FILTER judging_sources EXCLUDE REGEX /audit/reports/)
     add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp ${judging_sources}
                    ${PROJECT_SOURCE_DIR}/cli/files/toml_fault.cpp

@@ -38,7 +38,7 @@ inline Findings check_search_apart(const std::vector<SourceFile>& files) {
   const std::regex searches("^(explorer/.*[.]h$|traces/packed/|model/.*/(packed|reduction)/)");
   const std::regex of_printing(printing + "|^(nlohmann|toml|CLI|tao|re2|lua)\\b");
   const std::regex prints(printing + "|^cli/(?!own_protocol)");  // that one compiles a search
-  const std::regex of_search("^(explorer/search[.]h|model/kit/packed/model[.]h|oneapi/|tbb/)");
+  const std::regex of_search("^(explorer/search[.]h|model/packed/model[.]h|oneapi/|tbb/)");
   Includes includes;
   for (const SourceFile& file : files) {
     if (!is_cpp(file.path)) continue;

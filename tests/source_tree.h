@@ -215,7 +215,7 @@ inline Findings check_includes(const SourceFile& file) {
 // Whether the file serves every protocol: the search, the kit, suites and reports, the commands.
 // (An audit reads the logs of clusters that run Raft, and speaks of their elections.)
 inline bool serves_every_protocol(const std::string& path) {
-  for (const char* own : {"cli/protocols.", "traces/raft/", "traces/audit/"}) {
+  for (const char* own : {"cli/protocols.", "traces/raft/", "audit/"}) {
     if (path.starts_with(own)) return false;
   }
   return is_one_of(folder_of(path), {"explorer", "traces", "cli"}) ||

@@ -75,11 +75,12 @@ TEST_CASE("tidy: includes go only down the layers") { expect_clean(check_include
 
 TEST_CASE("tidy: the search and what prints or parses do not include each other") {
   for (const Finding& finding : check_search_apart(real_tree())) FAIL_CHECK(to_text(finding));
-  const Findings found = check_search_apart({{"cli/a.cpp", "#include \"explorer/search.h\"\n"},
-                                             {"explorer/a.h", "#include \"model/b.h\"\n"},
-                                             {"model/b.h", "#include <nlohmann/json.hpp>\n"}});
+  const Findings found =
+      check_search_apart({{"cli/a.cpp", "#include \"explorer/search/search.h\"\n"},
+                          {"explorer/a.h", "#include \"model/b.h\"\n"},
+                          {"model/b.h", "#include <nlohmann/json.hpp>\n"}});
   REQUIRE(found.size() == 2);
-  CHECK(to_text(found[0]) == "cli/a.cpp: includes explorer/search.h");
+  CHECK(to_text(found[0]) == "cli/a.cpp: includes explorer/search/search.h");
   CHECK(to_text(found[1]) == "explorer/a.h: includes model/b.h > nlohmann/json.hpp");
 }
 
@@ -257,7 +258,7 @@ TEST_CASE("tidy: the protocol rule finds a protocol's name where none belongs") 
     for (const std::string path : {"explorer/a.h", "model/kit/a.h", "traces/a.h", "cli/a.h"}) {
       CHECK(found(check_protocol_words, path, bad) == path + ":1" + fault);
     }
-    for (const char* path : {"model/a.h", "traces/raft/a.h", "cli/protocols.cpp"}) {
+    for (const char* path : {"model/a.h", "traces/raft/a.h", "cli/files/protocols.cpp"}) {
       CHECK(found(check_protocol_words, path, bad) == "");
     }
   }

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "checks/safety/simulation.h"
+#include "checks/subject/outcome.h"
 #include "explorer/path.h"
-#include "traces/outcome.h"
-#include "traces/simulate.h"
 
 namespace scrutineer {
 
@@ -51,7 +51,7 @@ template <class Model>
   return dynamic_cast<const TraceOf<Model>&>(trace).path();
 }
 
-struct Future;  // traces/future.h
+struct Future;  // checks/subject/liveness.h
 
 struct ToldProperty : PropertySummary {
   TracePointer trace;                     // as in PropertyOutcome; null for none

@@ -1,12 +1,12 @@
 // `scrutineer check`.
 #pragma once
 
-#include "cli/arguments.h"
-#include "cli/signals.h"
-#include "cli/streams.h"
+#include "checks/report/text.h"
+#include "cli/options/arguments.h"
+#include "cli/system/signals.h"
+#include "cli/system/streams.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "properties/property_choice.h"
-#include "traces/text/report.h"
 
 namespace scrutineer::cli {
 

@@ -6,10 +6,10 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
+#include "checks/subject/exit_status.h"
+#include "cli/files/protocols.h"
 #include "cli/options/command_tree.h"
 #include "cli/options/kinds.h"
-#include "cli/protocols.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -8,15 +8,15 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/subject/exit_status.h"
+#include "cli/files/protocols.h"
 #include "cli/files/trace_source.h"
-#include "cli/protocols.h"
-#include "cli/subject.h"
+#include "cli/options/target.h"
+#include "cli/system/errors.h"
 #include "cli/terminal/explore_session.h"
 #include "cli/terminal/line_editor.h"
 #include "model/printable.h"
-#include "traces/exit_status.h"
-#include "traces/json/trace_file.h"
+#include "traces/replay/trace_file.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::cli {

@@ -7,11 +7,11 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands/check.h"
-#include "cli/errors.h"
+#include "cli/files/protocols.h"
 #include "cli/options/quantities.h"
 #include "cli/options/search.h"
-#include "cli/protocols.h"
-#include "cli/subject.h"
+#include "cli/options/target.h"
+#include "cli/system/errors.h"
 #include "traces/formats/text/line.h"
 
 namespace scrutineer::cli {

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "cli/command.h"
+#include "cli/options/command.h"
 #include "properties/future_question.h"
 
 namespace scrutineer::cli {

@@ -7,10 +7,10 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
-#include "cli/templates.h"
+#include "checks/subject/exit_status.h"
+#include "cli/commands/templates.h"
+#include "cli/system/errors.h"
 #include "model/nearest_name.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -8,11 +8,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/errors.h"
-#include "cli/protocols.h"
+#include "cli/files/protocols.h"
+#include "cli/system/errors.h"
+#include "model/lua/prelude.h"
 #include "model/nearest_name.h"
 #include "model/printable.h"
-#include "model/script/prelude.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::cli {

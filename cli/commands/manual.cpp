@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
+#include "checks/subject/exit_status.h"
+#include "cli/files/protocols.h"
 #include "cli/options/command_tree.h"
-#include "cli/protocols.h"
 #include "model/version.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::cli {
 namespace {

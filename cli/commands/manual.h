@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "cli/command.h"
+#include "cli/options/command.h"
 
 namespace scrutineer::cli {
 

@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/trace_source.h"
+#include "cli/system/errors.h"
 #include "model/printable.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::cli {
 namespace {

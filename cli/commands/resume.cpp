@@ -7,11 +7,11 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands/check.h"
-#include "cli/errors.h"
+#include "cli/files/allowed_remarks.h"
+#include "cli/files/protocols.h"
 #include "cli/files/stored_check.h"
-#include "cli/options/allowed_remarks.h"
 #include "cli/options/search.h"
-#include "cli/protocols.h"
+#include "cli/system/errors.h"
 #include "model/printable.h"
 
 namespace scrutineer::cli {

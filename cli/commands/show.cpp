@@ -5,14 +5,14 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/report/shown_values.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/output.h"
-#include "cli/files/trace_output.h"
 #include "cli/files/trace_source.h"
+#include "cli/options/trace_output.h"
 #include "cli/options/view.h"
-#include "traces/exit_status.h"
-#include "traces/json/trace_file.h"
-#include "traces/replay/shown_values.h"
+#include "cli/system/errors.h"
+#include "traces/replay/trace_file.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -8,22 +8,22 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/report/simulation_text.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/output.h"
 #include "cli/files/output_names.h"
-#include "cli/files/trace_output.h"
+#include "cli/files/protocols.h"
 #include "cli/options/properties.h"
 #include "cli/options/quantities.h"
 #include "cli/options/search.h"
+#include "cli/options/target.h"
+#include "cli/options/trace_output.h"
 #include "cli/options/view.h"
-#include "cli/protocols.h"
-#include "cli/signals.h"
-#include "cli/subject.h"
+#include "cli/system/errors.h"
+#include "cli/system/signals.h"
 #include "cli/terminal/fitted_text.h"
 #include "cli/terminal/progress_line.h"
-#include "traces/exit_status.h"
 #include "traces/text/amounts.h"
-#include "traces/text/simulation_report.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -9,18 +9,18 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/subject/exit_status.h"
+#include "checks/suite/suite_search.h"
 #include "cli/files/result_cache.h"
-#include "cli/memory.h"
 #include "cli/options/quantities.h"
 #include "cli/options/search.h"
-#include "cli/signals.h"
 #include "cli/suite/file.h"
 #include "cli/suite/output.h"
+#include "cli/system/errors.h"
+#include "cli/system/memory.h"
+#include "cli/system/signals.h"
 #include "cli/terminal/fitted_text.h"
 #include "cli/terminal/progress_line.h"
-#include "traces/exit_status.h"
-#include "traces/suite/suite_search.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -7,11 +7,11 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/trace_source.h"
+#include "cli/system/errors.h"
 #include "model/kit/action_words.h"
 #include "model/printable.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::cli {
 namespace {

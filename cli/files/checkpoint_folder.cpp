@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
 #include "cli/files/output.h"
 #include "cli/files/output_names.h"
+#include "cli/files/protocols.h"
 #include "cli/files/stored_check.h"
-#include "cli/protocols.h"
+#include "cli/system/errors.h"
 #include "model/printable.h"
 #include "traces/text/amounts.h"
 

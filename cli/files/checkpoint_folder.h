@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
+#include "checks/report/saved_check.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "explorer/options.h"
-#include "traces/json/saved_check.h"
 
 namespace scrutineer::cli {
 

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
-#include "explorer/checkpoint/durable_file.h"
+#include "cli/system/errors.h"
+#include "explorer/base/durable_file.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::cli {

@@ -11,7 +11,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
+#include "cli/system/errors.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
 #include "cli/files/output.h"
+#include "cli/system/errors.h"
 
 namespace scrutineer::cli {
 

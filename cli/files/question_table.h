@@ -14,7 +14,7 @@
 
 #include <toml++/toml.h>
 
-#include "properties/script/question_text.h"
+#include "properties/lua/question_text.h"
 
 namespace scrutineer::cli {
 

@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
+#include "checks/suite/fingerprint.h"
 #include "cli/files/output.h"
-#include "cli/program_identity.h"
-#include "explorer/checkpoint/durable_file.h"
+#include "cli/system/errors.h"
+#include "cli/system/program_identity.h"
+#include "explorer/base/durable_file.h"
 #include "model/printable.h"
-#include "traces/suite/fingerprint.h"
 
 namespace scrutineer::cli {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "traces/suite/outcome_record.h"
-#include "traces/suite/suite.h"
+#include "checks/suite/outcome_record.h"
+#include "checks/suite/suite.h"
 
 namespace scrutineer::cli {
 

@@ -10,13 +10,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/errors.h"
+#include "cli/files/allowed_remarks.h"
+#include "cli/files/protocols.h"
 #include "cli/files/toml_file.h"
-#include "cli/options/allowed_remarks.h"
-#include "cli/protocols.h"
+#include "cli/system/errors.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
-#include "properties/script/question_text.h"
+#include "properties/lua/question_text.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -15,8 +15,8 @@
 
 #include <toml++/toml.h>
 
+#include "cli/files/protocols.h"
 #include "cli/files/question_table.h"
-#include "cli/protocols.h"
 
 namespace scrutineer::cli {
 

@@ -5,12 +5,12 @@
 #include <fmt/format.h>
 #include <boost/container_hash/hash.hpp>
 
-#include "cli/program_identity.h"
-#include "cli/protocols.h"
-#include "explorer/checkpoint/durable_file.h"
-#include "explorer/checkpoint/file_checksum.h"
-#include "model/kit/tables.h"
-#include "traces/served/services.h"
+#include "checks/protocols/kit_subject.h"
+#include "cli/files/protocols.h"
+#include "cli/system/program_identity.h"
+#include "explorer/base/durable_file.h"
+#include "explorer/base/file_checksum.h"
+#include "model/packed/tables.h"
 
 namespace scrutineer::cli {
 namespace {

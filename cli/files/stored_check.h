@@ -2,7 +2,7 @@
 //
 // A stored state is a row of numbers that the tables of its model give a meaning to. So a
 // checkpoint has a digest of these tables, and any build with the same tables can go on from it.
-// The search itself compares what tables do not hold (`explorer/checkpoint/of_search.h`).
+// The search itself compares what tables do not hold (`explorer/search/search_checkpoint.h`).
 //
 // A checkpoint of format 2 without a digest has the tables of version 0.1.0. `tests/released` pins
 // their digests: whoever changes tables must make `bring_up_to_date` refuse such states.
@@ -10,7 +10,7 @@
 
 #include <string>
 
-#include "traces/json/saved_check.h"
+#include "checks/report/saved_check.h"
 
 namespace scrutineer::cli {
 

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
 #include "cli/files/input.h"
 #include "cli/files/toml_fault.h"
+#include "cli/system/errors.h"
 
 namespace scrutineer::cli {
 

@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
 #include "cli/files/input.h"
-#include "cli/protocols.h"
+#include "cli/files/protocols.h"
+#include "cli/system/errors.h"
 #include "traces/json/place.h"
 #include "traces/text/file_ending.h"
 

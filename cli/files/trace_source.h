@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "cli/streams.h"
-#include "traces/protocol_services.h"
+#include "checks/subject/subject.h"
+#include "cli/system/streams.h"
 #include "traces/replay/exploration.h"
 
 namespace CLI {
@@ -24,7 +24,7 @@ void add_trace_property(CLI::App& command, std::string& property);
 /// or a path that does not end in .toml.
 [[nodiscard]] bool is_trace_name(const std::string& target);
 
-/// Reads `name`, of at most 64 MiB. `property`: see `traces/json/trace_file.h`; empty for none.
+/// Reads `name`, of at most 64 MiB. `property`: see `traces/replay/trace_file.h`; empty for none.
 /// Throws ConfigurationError that begins with the name.
 [[nodiscard]] std::unique_ptr<OpenedTrace> read_trace(const std::string& name,
                                                       const std::string& property,

@@ -9,10 +9,10 @@
 
 #include <fmt/format.h>
 
-#include "cli/arguments.h"
-#include "cli/errors.h"
-#include "cli/memory.h"
-#include "explorer/machine.h"
+#include "cli/options/arguments.h"
+#include "cli/system/errors.h"
+#include "cli/system/memory.h"
+#include "explorer/base/machine.h"
 #include "model/printable.h"
 #include "traces/text/amounts.h"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "checks/subject/outcome.h"
 #include "explorer/options.h"
-#include "traces/outcome.h"
 
 namespace scrutineer::cli {
 

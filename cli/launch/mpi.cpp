@@ -22,9 +22,9 @@
 #include <thread>
 #include <vector>
 
+#include "checks/subject/exit_status.h"
 #include "cli/launch/launch.h"
-#include "cli/signals.h"
-#include "traces/exit_status.h"
+#include "cli/system/signals.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/arguments.h"
+#include "cli/options/arguments.h"
 #include "cli/options/kinds.h"
 
 namespace scrutineer::cli {

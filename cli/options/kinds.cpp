@@ -6,7 +6,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/protocols.h"
+#include "cli/files/protocols.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::cli {

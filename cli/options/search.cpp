@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
 #include "cli/files/output_names.h"
 #include "cli/options/quantities.h"
-#include "traces/graph_file.h"
+#include "cli/system/errors.h"
+#include "traces/formats/graph_file.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -8,11 +8,11 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/errors.h"
+#include "checks/subject/subject.h"
 #include "cli/files/question_table.h"
+#include "cli/system/errors.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
-#include "traces/protocol_services.h"
 
 namespace scrutineer::cli {
 namespace {

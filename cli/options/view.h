@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "cli/terminal/terminal.h"
+#include "checks/report/text.h"
+#include "cli/system/terminal.h"
 #include "model/settings.h"
 #include "traces/formats/format_list.h"
-#include "traces/story.h"
-#include "traces/text/report.h"
+#include "traces/story/story.h"
 
 namespace CLI {
 class App;

@@ -5,8 +5,8 @@
 
 #include <toml++/toml.h>
 
+#include "checks/suite/suite.h"
 #include "cli/suite/matrix.h"
-#include "traces/suite/suite.h"
 
 namespace scrutineer::cli {
 

@@ -15,7 +15,7 @@
 
 #include <string>
 
-#include "traces/suite/suite.h"
+#include "checks/suite/suite.h"
 
 namespace scrutineer::cli {
 

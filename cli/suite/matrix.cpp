@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/errors.h"
+#include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/toml_file.h"
-#include "cli/protocols.h"
-#include "cli/subject.h"
+#include "cli/options/target.h"
+#include "cli/system/errors.h"
 #include "model/nearest_name.h"
 
 namespace scrutineer::cli {

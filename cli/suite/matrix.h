@@ -8,9 +8,9 @@
 
 #include <toml++/toml.h>
 
+#include "checks/subject/subject.h"
+#include "checks/suite/suite.h"
 #include "cli/files/question_table.h"
-#include "traces/protocol_services.h"
-#include "traces/suite/suite.h"
 
 namespace scrutineer::cli {
 

@@ -8,11 +8,11 @@
 
 #include <fmt/format.h>
 
-#include "cli/errors.h"
 #include "cli/files/input.h"
 #include "cli/files/output.h"
 #include "cli/files/output_names.h"
-#include "cli/terminal/inert_stream.h"
+#include "cli/system/errors.h"
+#include "cli/system/inert_stream.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/streams.h"
-#include "traces/reports/suite_report.h"
+#include "checks/suite/reports/suite_report.h"
+#include "cli/system/streams.h"
 
 namespace scrutineer::cli {
 

@@ -10,13 +10,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/errors.h"
+#include "checks/going_until.h"
 #include "cli/files/output.h"
+#include "cli/system/errors.h"
 #include "model/kit/action_words.h"
 #include "model/kit/rule_fault.h"
 #include "model/nearest_name.h"
 #include "model/printable.h"
-#include "traces/replay/going_until.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {

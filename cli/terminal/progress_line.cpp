@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/terminal/terminal.h"
+#include "cli/system/terminal.h"
 #include "model/printable.h"
 #include "traces/formats/text/line.h"
 #include "traces/text/amounts.h"

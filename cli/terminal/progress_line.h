@@ -8,7 +8,7 @@
 #include <iosfwd>
 #include <string>
 
-#include "cli/growth/forecast.h"
+#include "checks/forecast/forecast.h"
 #include "explorer/options.h"
 
 namespace scrutineer::cli {

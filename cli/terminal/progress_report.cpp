@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "cli/terminal/terminal.h"
+#include "cli/system/terminal.h"
 #include "model/printable.h"
 #include "traces/text/amounts.h"
 

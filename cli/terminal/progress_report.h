@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "cli/growth/forecast.h"
-#include "cli/streams.h"
+#include "checks/forecast/forecast.h"
+#include "cli/system/streams.h"
 #include "cli/terminal/progress_line.h"
 #include "explorer/options.h"
 

@@ -46,8 +46,8 @@
 #include <system_error>
 #include <vector>
 
-#include "explorer/checkpoint/durable_file.h"
-#include "explorer/checkpoint/file_checksum.h"
+#include "explorer/base/durable_file.h"
+#include "explorer/base/file_checksum.h"
 #include "explorer/checkpoint/manifest.h"
 #include "explorer/checkpoint/position.h"
 #include "explorer/ranks/ranks.h"

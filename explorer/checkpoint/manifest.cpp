@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "explorer/checkpoint/file_checksum.h"
+#include "explorer/base/file_checksum.h"
 
 namespace scrutineer {
 namespace {

@@ -11,9 +11,9 @@
 
 #include <vector>
 
+#include "explorer/base/workers.h"
 #include "explorer/graph/reached_graph.h"
 #include "explorer/graph/step_graph.h"
-#include "explorer/workers.h"
 
 namespace scrutineer {
 

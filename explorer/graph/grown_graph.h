@@ -16,11 +16,11 @@
 #include <utility>
 #include <vector>
 
+#include "explorer/base/state_index.h"
+#include "explorer/base/workers.h"
 #include "explorer/checkpoint/checkpoint.h"
-#include "explorer/graph/state_index.h"
 #include "explorer/graph/step_graph.h"
 #include "explorer/verdict.h"
-#include "explorer/workers.h"
 
 namespace scrutineer {
 

@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "explorer/base/state_hash.h"
 #include "explorer/graph/reached_graph.h"
-#include "explorer/state_hash.h"
 #include "explorer/store/state_store.h"
 #include "model/transition_system.h"
 #include "properties/property.h"

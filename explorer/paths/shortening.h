@@ -29,8 +29,8 @@
 #include <utility>
 #include <vector>
 
+#include "explorer/base/state_hash.h"
 #include "explorer/path.h"
-#include "explorer/state_hash.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 

@@ -25,9 +25,9 @@
 #include <optional>
 #include <vector>
 
-#include "explorer/graph/state_index.h"
+#include "explorer/base/state_index.h"
+#include "explorer/base/workers.h"
 #include "explorer/store/state_store.h"
-#include "explorer/workers.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 

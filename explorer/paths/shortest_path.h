@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
+#include "explorer/base/workers.h"
 #include "explorer/path.h"
 #include "explorer/store/state_store.h"
-#include "explorer/workers.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {

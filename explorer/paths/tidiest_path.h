@@ -32,7 +32,7 @@
 #include <utility>
 #include <vector>
 
-#include "explorer/graph/state_index.h"
+#include "explorer/base/state_index.h"
 #include "explorer/paths/graph.h"
 #include "explorer/paths/shortest_graph.h"
 #include "explorer/paths/shortest_path.h"

@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 #include "explorer/ranks/transport.h"
 
 namespace scrutineer {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 
 namespace scrutineer {
 

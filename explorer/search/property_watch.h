@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 #include "explorer/search/result.h"
 #include "properties/property.h"
 

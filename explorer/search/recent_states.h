@@ -16,7 +16,7 @@
 
 #include <boost/align/aligned_allocator.hpp>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {

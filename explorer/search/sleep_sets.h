@@ -41,8 +41,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "explorer/base/state_hash.h"
 #include "explorer/search/slab.h"
-#include "explorer/state_hash.h"
 #include "explorer/store/state_store.h"
 #include "model/transition_system.h"
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <type_traits>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
 
 namespace scrutineer {
 namespace {

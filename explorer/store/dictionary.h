@@ -9,7 +9,7 @@
 #include <memory>
 #include <span>
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 #include "explorer/store/mapped_pages.h"
 
 namespace scrutineer {

@@ -24,10 +24,10 @@
 #include <span>
 #include <vector>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
+#include "explorer/base/workers.h"
 #include "explorer/store/dictionary.h"
 #include "explorer/store/record_layout.h"
-#include "explorer/workers.h"
 
 namespace scrutineer {
 

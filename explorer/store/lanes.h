@@ -11,7 +11,7 @@
 #include <emmintrin.h>
 #endif
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 
 namespace scrutineer {
 

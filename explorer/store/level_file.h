@@ -12,7 +12,7 @@
 #include <span>
 #include <string>
 
-#include "explorer/checkpoint/durable_file.h"
+#include "explorer/base/durable_file.h"
 
 namespace scrutineer {
 

@@ -5,7 +5,7 @@
 #include <bit>
 #include <vector>
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 #include "explorer/store/lanes.h"
 
 namespace scrutineer {

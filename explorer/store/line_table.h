@@ -25,7 +25,7 @@
 #include <span>
 #include <utility>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
 #include "explorer/store/shard.h"
 
 namespace scrutineer {

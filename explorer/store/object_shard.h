@@ -24,7 +24,7 @@
 #include <limits>
 #include <vector>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
 #include "explorer/store/shard.h"
 
 namespace scrutineer {

@@ -11,12 +11,12 @@
 #include <span>
 #include <vector>
 
+#include "explorer/base/state_hash.h"
+#include "explorer/base/workers.h"
 #include "explorer/ranks/ranks.h"
-#include "explorer/state_hash.h"
 #include "explorer/store/object_shard.h"
 #include "explorer/store/round.h"
 #include "explorer/store/shard.h"
-#include "explorer/workers.h"
 
 namespace scrutineer {
 

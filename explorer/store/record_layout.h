@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "explorer/bytes.h"
+#include "explorer/base/bytes.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {

@@ -19,8 +19,8 @@
 #include <vector>
 
 #include "explorer/options.h"
-#include "explorer/ranks/owners.h"
 #include "explorer/store/level_log.h"
+#include "explorer/store/owners.h"
 #include "explorer/store/record_layout.h"
 #include "explorer/store/round.h"
 

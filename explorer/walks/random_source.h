@@ -12,7 +12,7 @@
 
 #include <cstdint>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
 
 namespace scrutineer {
 

@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-#include "explorer/state_hash.h"
+#include "explorer/base/state_hash.h"
 #include "explorer/walks/random_source.h"
 #include "model/transition_system.h"
 

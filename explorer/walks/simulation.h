@@ -24,10 +24,10 @@
 #include <utility>
 #include <vector>
 
+#include "explorer/base/workers.h"
 #include "explorer/path.h"
 #include "explorer/search/distinct_estimate.h"
 #include "explorer/walks/random_walk.h"
-#include "explorer/workers.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "model/kit/fields.h"
-#include "model/mitigations/surrounded.h"
+#include "model/raft/mitigations/surrounded.h"
 #include "model/raft/state.h"
 
 namespace scrutineer::raft {

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "model/kit/packed/world.h"
+#include "model/packed/world.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "model/kit/tables.h"
+#include "model/packed/tables.h"
 #include "model/raft/codec.h"
 #include "model/raft/protocols.h"
 

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "model/kit/serve.h"
-#include "model/mitigations/surrounded.h"
 #include "model/raft/guard_list.h"
+#include "model/raft/mitigations/surrounded.h"
 #include "model/raft/raft.h"
 
 namespace scrutineer::raft {

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "model/kit/protocol.h"
-#include "model/mitigations/environment.h"
+#include "model/raft/mitigations/environment.h"
 #include "model/raft/settings.h"
 
 namespace scrutineer::raft {

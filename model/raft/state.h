@@ -3,7 +3,7 @@
 //
 // Each struct lists its members once (`fields()`, see `model/kit/fields.h`). `members` of
 // Election.tla is here by its complement, `Server::removed`: the election never changes it, an
-// operator may (`model/mitigations/`).
+// operator may (`model/raft/mitigations/`).
 #pragma once
 
 #include <array>

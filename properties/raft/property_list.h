@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "model/mitigations/environment.h"
+#include "model/raft/mitigations/environment.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/settings.h"
 #include "properties/property.h"

@@ -1,9 +1,9 @@
 // The command line as a value.
-#include "cli/arguments.h"
+#include "cli/options/arguments.h"
 
 #include <doctest/doctest.h>
 
-#include "cli/errors.h"
+#include "cli/system/errors.h"
 #include "model/version.h"
 #include "tests/cli/json_run.h"
 

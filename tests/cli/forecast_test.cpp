@@ -1,6 +1,6 @@
 // What progress tells beyond counts: rates, trend, growth, the time to the memory limit, and a
 // range for the end only where there is ground for one.
-#include "cli/growth/forecast.h"
+#include "checks/forecast/forecast.h"
 
 #include <sstream>
 

@@ -1,5 +1,5 @@
 // What checkers were seen to do wrong, one case each, and that this program does not. (Failures in
-// the search itself are in tests/traces/honesty_test.cpp, those of gates in green_test.cpp, those
+// the search itself are in tests/checks/honesty_test.cpp, those of gates in green_test.cpp, those
 // of checkpoints with the checkpoints.)
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "cli/errors.h"
+#include "cli/system/errors.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

@@ -1,5 +1,5 @@
 // Questions in a line against the properties that are built in.
-#include "properties/script/questions.h"
+#include "properties/lua/questions.h"
 
 #include <filesystem>
 

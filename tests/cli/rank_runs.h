@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/protocols.h"
+#include "cli/files/protocols.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "cli/errors.h"
+#include "cli/system/errors.h"
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"
 #include "tests/cli/json_run.h"

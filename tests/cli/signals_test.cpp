@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <set>
 
-#include "cli/signals.h"
+#include "cli/system/signals.h"
 #include "tests/cli/running_program.h"
 
 namespace scrutineer::test {

@@ -3,13 +3,13 @@
 
 #include <set>
 
-#include "cli/errors.h"
+#include "checks/subject/subject.h"
 #include "cli/suite/file.h"
+#include "cli/system/errors.h"
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/cli/json_run.h"
-#include "traces/protocol_services.h"
 
 namespace scrutineer::test {
 namespace {

@@ -2,8 +2,8 @@
 // options that change what is said.
 #include <doctest/doctest.h>
 
+#include "checks/subject/exit_status.h"
 #include "tests/cli/json_run.h"
-#include "traces/exit_status.h"
 
 namespace scrutineer::test {
 namespace {

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/mitigations/environment.h"
+#include "model/raft/mitigations/environment.h"
 
 namespace scrutineer::mitigations {
 

@@ -1,11 +1,11 @@
 #include "tests/election/checks.h"
 
+#include "checks/progress/futures.h"
+#include "checks/protocols/kit_subject.h"
+#include "checks/protocols/raft/subject.h"
+#include "checks/safety/kit_check.h"
 #include "model/raft/setting_table.h"
-#include "traces/check/of_protocols.h"
-#include "traces/progress/futures.h"
-#include "traces/raft/services.h"
-#include "traces/served/proof.h"
-#include "traces/served/services.h"
+#include "traces/kit/proof.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "checks/protocols/raft/search.h"
+#include "checks/safety/simulation.h"
+#include "checks/subject/outcome.h"
 #include "properties/raft/property_list.h"
 #include "tests/election/readable_model.h"
 #include "traces/explain/trial.h"
-#include "traces/outcome.h"
-#include "traces/raft/check/search.h"
-#include "traces/served/terms.h"
-#include "traces/simulate.h"
+#include "traces/kit/terms.h"
 
 namespace scrutineer::raft {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "model/mitigations/surrounded.h"
+#include "model/raft/mitigations/surrounded.h"
 #include "model/raft/protocols.h"
 #include "properties/raft/property_list.h"
 #include "tests/election/action.h"

@@ -13,7 +13,7 @@
 
 #include "explorer/checkpoint/checkpoint.h"
 #include "explorer/paths/shortest_path.h"
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {

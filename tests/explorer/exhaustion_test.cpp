@@ -8,7 +8,7 @@
 
 #include "explorer/graph/reached_states.h"
 #include "explorer/paths/shortest_path.h"
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "tests/explorer/toy_models.h"
 #include "tests/run_program.h"
 #include "tests/skipping.h"

@@ -2,7 +2,7 @@
 
 #include "explorer/graph/components.h"
 #include "explorer/graph/reached_states.h"
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "explorer/verdict.h"
 #include "tests/explorer/toy_models.h"
 

@@ -1,7 +1,7 @@
 // Limits and interruptions: what they cover is exact, and never called more than incomplete.
 #include <doctest/doctest.h>
 
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "tests/explorer/toy_models.h"
 
 namespace scrutineer {

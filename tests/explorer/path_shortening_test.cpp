@@ -3,10 +3,10 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "explorer/walks/simulation.h"
 #include "tests/explorer/toy_models.h"
-#include "traces/check/judge.h"
+#include "traces/judge.h"
 
 namespace scrutineer {
 namespace {

@@ -1,12 +1,12 @@
 // The parallel search against the reference search and against exact counts.
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 
 #include <doctest/doctest.h>
 
 #include "explorer/paths/shortest_path.h"
-#include "explorer/search/reference.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
+#include "tests/explorer/reference_search.h"
 #include "tests/explorer/toy_models.h"
 #include "tests/model/packed_election.h"
 

@@ -6,7 +6,7 @@
 #include <limits>
 #include <set>
 
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "tests/explorer/toy_models.h"
 
 namespace scrutineer {

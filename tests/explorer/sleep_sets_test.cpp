@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"

@@ -5,8 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include "explorer/base/workers.h"
 #include "explorer/store/state_store.h"
-#include "explorer/workers.h"
 
 namespace scrutineer {
 namespace {

@@ -10,7 +10,7 @@
 #include <doctest/doctest.h>
 
 #include "explorer/paths/other_paths.h"
-#include "explorer/search.h"
+#include "explorer/search/search.h"
 #include "tests/explorer/every_path.h"
 #include "tests/explorer/toy_models.h"
 

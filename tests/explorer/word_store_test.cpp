@@ -7,11 +7,11 @@
 
 #include <doctest/doctest.h>
 
+#include "explorer/base/workers.h"
 #include "explorer/search/recent_states.h"
 #include "explorer/store/lanes.h"
 #include "explorer/store/line_table.h"
 #include "explorer/store/word_store.h"
-#include "explorer/workers.h"
 #include "tests/run_program.h"
 
 namespace scrutineer {

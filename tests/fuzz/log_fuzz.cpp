@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "audit/verdict/judgement.h"
 #include "cli/files/toml_fault.h"
-#include "traces/audit/cluster/judgement.h"
 
 namespace {
 

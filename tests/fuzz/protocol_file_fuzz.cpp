@@ -5,8 +5,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "model/kit/tables.h"
-#include "properties/script/protocol_file.h"
+#include "model/packed/tables.h"
+#include "properties/lua/protocol_file.h"
 
 namespace {
 

@@ -8,8 +8,8 @@
 #include <set>
 #include <sstream>
 
-#include "model/kit/tables.h"
 #include "model/kit/texts.h"
+#include "model/packed/tables.h"
 #include "model/raft/protocols.h"
 #include "tests/configurations.h"
 

@@ -3,9 +3,9 @@
 
 #include <set>
 
+#include "checks/protocols/raft/subject.h"
 #include "tests/configurations.h"
 #include "tests/traces/random_path.h"
-#include "traces/raft/services.h"
 
 namespace scrutineer::test {
 

@@ -8,13 +8,13 @@
 #include <string_view>
 #include <vector>
 
-#include "model/kit/packed/model.h"
-#include "model/kit/packed/world.h"
-#include "model/kit/reduction/sleeping.h"
+#include "checks/safety/kit_properties.h"
+#include "model/packed/model.h"
+#include "model/packed/world.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/reduction/reducer.h"
+#include "model/reduction/sleeping.h"
 #include "tests/election/readable_model.h"
-#include "traces/check/kit_properties.h"
 
 namespace scrutineer::raft {
 

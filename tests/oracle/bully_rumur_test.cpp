@@ -2,7 +2,7 @@
 // by Rumur here and now.
 #include <map>
 
-#include "cli/protocols.h"
+#include "cli/files/protocols.h"
 #include "tests/oracle/murphi.h"
 
 namespace scrutineer::test {

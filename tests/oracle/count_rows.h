@@ -7,10 +7,10 @@
 
 #include <doctest/doctest.h>
 
+#include "checks/protocols/raft/subject.h"
 #include "model/raft/setting_table.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
-#include "traces/raft/services.h"
 
 namespace scrutineer::test {
 

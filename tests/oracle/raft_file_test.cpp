@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "cli/protocols.h"
-#include "explorer/search.h"
+#include "checks/subject/subject.h"
+#include "cli/files/protocols.h"
+#include "explorer/search/search.h"
 #include "model/kit/readable_model.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
-#include "traces/protocol_services.h"
 
 namespace scrutineer::test {
 namespace {

@@ -12,9 +12,9 @@
 
 #include <doctest/doctest.h>
 
+#include "checks/protocols/raft/subject.h"
 #include "tests/configurations.h"
 #include "tests/oracle/murphi.h"
-#include "traces/raft/services.h"
 
 namespace scrutineer::test {
 

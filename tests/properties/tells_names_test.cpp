@@ -9,8 +9,8 @@
 
 #include "model/kit/readable_model.h"
 #include "model/kit/renaming.h"
-#include "properties/script/protocol_file.h"
-#include "properties/script/questions.h"
+#include "properties/lua/protocol_file.h"
+#include "properties/lua/questions.h"
 
 namespace scrutineer {
 namespace {

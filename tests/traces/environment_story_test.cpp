@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "tests/checks/raft_subjects.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
-#include "tests/traces/raft_subjects.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::test {

@@ -1,4 +1,4 @@
-#include "traces/graph_file.h"
+#include "traces/formats/graph_file.h"
 
 #include <sstream>
 

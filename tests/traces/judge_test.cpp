@@ -1,5 +1,5 @@
 // The judge has to reject what is no behaviour, or proves nothing.
-#include "traces/check/judge.h"
+#include "traces/judge.h"
 
 #include <doctest/doctest.h>
 

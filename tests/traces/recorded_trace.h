@@ -8,12 +8,12 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/checks/raft_subjects.h"
 #include "tests/election/checks.h"
-#include "tests/traces/raft_subjects.h"
 #include "traces/json/place.h"
-#include "traces/json/trace_file_definitions.h"
+#include "traces/kit/terms.h"
 #include "traces/replay/exploration.h"
-#include "traces/served/terms.h"
+#include "traces/replay/trace_file_definitions.h"
 
 namespace scrutineer::test {
 

@@ -1,12 +1,12 @@
 // The trace file: what is written is read back, what is not a trace is told with its place.
-#include "traces/json/trace_file.h"
+#include "traces/replay/trace_file.h"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/report/json.h"
 #include "tests/configurations.h"
 #include "tests/traces/recorded_trace.h"
-#include "traces/json/report.h"
 
 namespace scrutineer::test {
 namespace {

@@ -11,7 +11,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "tests/traces/raft_subjects.h"
+#include "tests/checks/raft_subjects.h"
 #include "traces/json/place.h"
 
 namespace scrutineer::test {

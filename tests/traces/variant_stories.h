@@ -10,9 +10,9 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/variants.h"
+#include "tests/checks/raft_subjects.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
-#include "tests/traces/raft_subjects.h"
 #include "tests/traces/random_path.h"
 
 namespace scrutineer::test {

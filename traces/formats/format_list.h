@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer {
 

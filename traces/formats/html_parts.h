@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <string>
 
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer::html {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer {
 

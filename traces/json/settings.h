@@ -5,7 +5,7 @@
 
 #include "model/settings.h"
 #include "traces/json/fields.h"
-#include "traces/story/value.h"
+#include "traces/value.h"
 
 namespace scrutineer {
 

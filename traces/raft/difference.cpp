@@ -6,7 +6,7 @@
 
 #include "model/raft/setting_table.h"
 #include "traces/raft/election_text.h"
-#include "traces/raft/surroundings/proof.h"
+#include "traces/raft/surroundings_proof.h"
 
 namespace scrutineer::raft {
 namespace {

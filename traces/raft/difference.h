@@ -7,8 +7,8 @@
 
 #include <string>
 
+#include "traces/kit/phrases.h"
 #include "traces/raft/history.h"
-#include "traces/served/phrases.h"
 
 namespace scrutineer::raft {
 

@@ -7,7 +7,7 @@
 
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
-#include "traces/json/trace_file_definitions.h"
+#include "traces/replay/trace_file_definitions.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "model/raft/codec.h"
 #include "traces/explain/wording.h"
-#include "traces/served/terms.h"
+#include "traces/kit/terms.h"
 
 namespace scrutineer::raft {
 

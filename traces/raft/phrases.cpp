@@ -13,7 +13,7 @@
 #include "traces/raft/proof.h"
 #include "traces/raft/rule_text.h"
 #include "traces/raft/server_text.h"
-#include "traces/raft/surroundings/text.h"
+#include "traces/raft/surroundings_text.h"
 #include "traces/story/field_values.h"
 #include "traces/text/settings.h"
 

@@ -1,7 +1,7 @@
 // What Raft says of its own traces.
 #pragma once
 
-#include "traces/served/phrases.h"
+#include "traces/kit/phrases.h"
 
 namespace scrutineer::raft {
 

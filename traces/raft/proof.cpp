@@ -7,7 +7,7 @@
 
 #include "traces/raft/election_text.h"
 #include "traces/raft/log_proof.h"
-#include "traces/raft/surroundings/proof.h"
+#include "traces/raft/surroundings_proof.h"
 #include "traces/raft/vote_loss.h"
 
 namespace scrutineer::raft {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "traces/raft/surroundings/text.h"
+#include "traces/raft/surroundings_text.h"
 
 namespace scrutineer::raft {
 namespace {

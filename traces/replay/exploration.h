@@ -16,7 +16,7 @@
 #include "model/kit/changes.h"
 #include "model/settings.h"
 #include "traces/replay/replay.h"
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer {
 

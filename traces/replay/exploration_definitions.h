@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "traces/check/judge.h"
-#include "traces/json/trace_file_definitions.h"
-#include "traces/protocol_services.h"
+#include "checks/subject/subject.h"
+#include "traces/judge.h"
 #include "traces/replay/exploration.h"
 #include "traces/replay/readable_terms.h"
+#include "traces/replay/trace_file_definitions.h"
 #include "traces/replay/why_not_definitions.h"
 
 namespace scrutineer {

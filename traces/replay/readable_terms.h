@@ -22,7 +22,7 @@
 //   tell_explained(TraceFileOf<M>)        Story
 //   outlook_on(TraceFileOf<M>, states)    std::vector<Outlook>
 //
-// And where it has questions about progress, of traces with a sequel (`traces/sequel.h`):
+// And where it has questions about progress, of traces with a sequel (`traces/story/sequel.h`):
 //
 //   is_answerable(TraceFileOf<M>)         whether the protocol has the goal of its question
 //   fault_of_sequel(TraceFileOf<M>)       std::optional<std::string>: why it is not true
@@ -38,7 +38,7 @@
 #include "explorer/path.h"
 #include "model/kit/changes.h"
 #include "model/kit/why.h"
-#include "traces/json/trace_file.h"
+#include "traces/replay/trace_file.h"
 
 namespace scrutineer {
 

@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "traces/json/fields.h"
-#include "traces/json/trace_file.h"
+#include "traces/replay/trace_file.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {

@@ -14,7 +14,7 @@
 #include "model/kit/changes.h"
 #include "model/kit/condition.h"
 #include "properties/property.h"
-#include "traces/sequel.h"
+#include "traces/story/sequel.h"
 
 namespace scrutineer {
 

@@ -9,7 +9,7 @@
 
 #include "model/kit/fields.h"
 #include "model/kit/links.h"
-#include "traces/story/value.h"
+#include "traces/value.h"
 
 namespace scrutineer::values {
 

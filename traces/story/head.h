@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
+#include "checks/subject/subject.h"
 #include "properties/property.h"
-#include "traces/protocol_services.h"
 
 namespace scrutineer {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer {
 

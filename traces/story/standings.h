@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "properties/property.h"
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer {
 

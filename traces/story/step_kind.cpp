@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "traces/suite/fingerprint.h"
+#include "checks/suite/fingerprint.h"
 
 namespace scrutineer {
 

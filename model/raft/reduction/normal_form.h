@@ -10,9 +10,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "model/kit/reduction/representatives.h"
 #include "model/raft/reduction/premises.h"
 #include "model/raft/reduction/snapshot.h"
+#include "model/reduction/representatives.h"
 
 namespace scrutineer::raft {
 

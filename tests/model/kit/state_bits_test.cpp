@@ -1,5 +1,5 @@
 // Sets of bits in vectors of every width, whichever this processor has, against plain words.
-#include "model/kit/state_bits.h"
+#include "model/packed/state_bits.h"
 
 #include <random>
 #include <type_traits>

@@ -11,8 +11,8 @@
 #include "tests/traces/explain/citations.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
-#include "traces/check/judge.h"
 #include "traces/explain/rerun.h"
+#include "traces/judge.h"
 #include "traces/raft/rule_text.h"
 
 namespace scrutineer::test {

@@ -14,6 +14,7 @@
 #include <set>
 #include <sstream>
 
+#include "checks/protocols/raft/subject.h"
 #include "model/raft/variants.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
@@ -21,7 +22,6 @@
 #include "tests/sanitized.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/variant_stories.h"
-#include "traces/raft/services.h"
 
 namespace scrutineer::test {
 namespace {

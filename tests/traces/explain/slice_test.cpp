@@ -9,16 +9,16 @@
 #include <memory>
 #include <numeric>
 
+#include "checks/protocols/kit_subject.h"
 #include "examples/ring/ring.h"
 #include "model/raft/variants.h"
+#include "tests/checks/guild.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
-#include "tests/traces/guild.h"
-#include "traces/check/judge.h"
 #include "traces/explain/causes.h"
+#include "traces/judge.h"
 #include "traces/raft/history.h"
 #include "traces/raft/proof.h"
-#include "traces/served/services.h"
 
 namespace scrutineer::test {
 namespace {

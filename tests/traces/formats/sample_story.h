@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer::test {
 

@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "traces/formats/format_list.h"
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer::diagram {
 

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "traces/formats/diagram/diagram.h"
-#include "traces/story.h"
+#include "traces/story/story.h"
 
 namespace scrutineer::diagram {
 

@@ -1,0 +1,105 @@
+#include "audit/model/server.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "audit/model/file_server.h"
+#include "audit/model/small_terms.h"
+#include "model/raft/guard_list.h"
+#include "model/raft/raft.h"
+
+namespace scrutineer::audit {
+namespace {
+
+std::string refusal_of(const kit::TurnNotes& notes, std::string_view decision) {
+  std::string text;
+  const auto add = [&](const std::vector<kit::Condition>& conditions) {
+    for (const kit::Condition& one : conditions) {
+      if (one.is_met()) continue;
+      text += (text.empty() ? "" : ", and ") + one.denial;
+      if (!one.setting.empty()) text += fmt::format(" ({})", one.setting);
+    }
+  };
+  add(notes.needs);
+  for (const kit::Decision& one : notes.decisions) {
+    if (one.name == decision) add(one.conditions);
+  }
+  return text;
+}
+
+raft::Settings settings_for(int servers, const raft::Guards& guards) {
+  raft::Settings settings;
+  settings.servers = servers;
+  settings.max_term = SmallTerms::greatest(2);  // its own and that of a message
+  settings.guards = guards;
+  settings.check_quorum = true;
+  settings.max_entries = kit::Entries::size_max;  // so that logs are compared
+  return settings;
+}
+
+// The handlers that `check` searches.
+class BuiltInServers final : public ModelServers {
+ public:
+  BuiltInServers(int servers, const raft::Guards& guards)
+      : settings_(settings_for(servers, guards)),
+        guards_{raft::guard_keys, raft::guards_off(guards)},
+        rules_(settings_, true) {}
+
+  [[nodiscard]] ModelTurn turn(ServerId me, const ModelServer& server, std::int64_t term,
+                               const Event& event, std::string_view decision) const override {
+    const SmallTerms terms = {term, event.term};
+    raft::Server before = static_cast<const raft::Server&>(server);
+    before.term = static_cast<std::uint8_t>(terms.small(term));
+    before.replica = {};
+    before.replica.log.push_back({1, 1});
+    before.replica.log.push_back({2, 1});
+    kit::TurnNotes notes;
+    const kit::Extent extent{settings_.servers, settings_.max_term, 0};
+    raft::Raft::Turn t(before, me, extent, guards_, decision.empty() ? nullptr : &notes);
+    run(t, event, static_cast<std::uint8_t>(terms.small(event.term)));
+
+    ModelTurn result;
+    result.server = {t.node()};
+    result.term = terms.real(t.node().term);
+    result.is_possible = t.is_possible();
+    result.grants = std::any_of(t.sent().begin(), t.sent().end(), [](const raft::Message& m) {
+      return m.type == raft::MessageType::vote && m.granted;
+    });
+    if (!decision.empty()) result.refusal = terms.with_real_terms(refusal_of(notes, decision));
+    return result;
+  }
+
+ private:
+  void run(raft::Raft::Turn& t, const Event& event, std::uint8_t term) const {
+    switch (event.kind) {
+      case Event::Kind::timeout: return rules_.time_out(t);
+      case Event::Kind::crash: return rules_.crash(t);
+      case Event::Kind::message: break;
+      case Event::Kind::lost_quorum:
+        for (const kit::Input<raft::Raft>& input : rules_.inputs()) {
+          if (input.text.name == "LoseQuorum") input.run(rules_, t, {});
+        }
+        return;
+    }
+    raft::Message message{event.type, term, static_cast<std::uint8_t>(event.from),
+                          static_cast<std::uint8_t>(t.me()), event.granted};
+    // The server has two entries, the last one of term 2; the other log is as the line says.
+    message.news.last_term = static_cast<std::uint8_t>(2 + event.log.term);
+    message.news.last_index = static_cast<std::uint8_t>(2 + event.log.index);
+    rules_.receive(t, message);
+  }
+
+  raft::Settings settings_;
+  kit::GuardList guards_;
+  raft::Raft rules_;
+};
+
+}  // namespace
+
+std::unique_ptr<const ModelServers> servers_under(const ModelRules& rules, int servers) {
+  if (rules.file) return servers_of_file(rules, servers);
+  return std::make_unique<const BuiltInServers>(servers, rules.settings.guards);
+}
+
+}  // namespace scrutineer::audit

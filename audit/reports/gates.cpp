@@ -1,0 +1,87 @@
+// The audit for CI: JUnit, one test case for each property, and SARIF 2.1.0, whose results point to
+// lines of the logs.
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "audit/reports/report.h"
+#include "checks/suite/reports/sarif_document.h"
+#include "checks/suite/reports/source_place.h"
+#include "traces/text/escaping.h"
+
+namespace scrutineer::audit {
+namespace {
+
+using GateJson = nlohmann::ordered_json;
+
+GateJson message_json(const std::string& text) { return {{"text", sarif_text(text)}}; }
+
+GateJson place_json(const Audit& audit, const Place& place) {
+  return {{"physicalLocation",
+           {{"artifactLocation", {{"uri", uri_of(audit.logs.files[place.file].path)}}},
+            {"region", {{"startLine", place.line}}}}}};
+}
+
+}  // namespace
+
+std::string audit_junit(const Audit& audit, bool is_strict) {
+  std::string cases;
+  std::size_t failures = 0;
+  std::size_t skipped = 0;
+  for (const Judgement& judgement : audit.judgements) {
+    cases += fmt::format("    <testcase classname=\"audit\" name=\"{}\" time=\"0.000\"",
+                         judgement.property);
+    if (judgement.standing == Standing::satisfied) {
+      cases += "/>\n";
+      continue;
+    }
+    const bool is_violated = judgement.standing == Standing::violated;
+    const bool is_failure = is_violated || (is_strict && !judgement.is_beyond_logs);
+    ++(is_failure ? failures : skipped);
+    const std::string_view type = is_violated ? "violated" : "not checked";
+    const std::string reason = markup_text(printable(judgement.reason));
+    cases += is_failure ? fmt::format(">\n      <failure type=\"{}\" message=\"{}\"></failure>\n",
+                                      type, reason)
+                        : fmt::format(">\n      <skipped type=\"{}\" message=\"{}\"></skipped>\n",
+                                      type, reason);
+    cases += "    </testcase>\n";
+  }
+  const std::string tally = fmt::format("tests=\"{}\" failures=\"{}\" errors=\"0\" time=\"0.000\"",
+                                        audit.judgements.size(), failures);
+  return fmt::format(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"audit\" {0}>\n"
+      "  <testsuite name=\"audit\" skipped=\"{1}\" {0}>\n{2}  </testsuite>\n</testsuites>\n",
+      tally, skipped, cases);
+}
+
+std::string audit_sarif(const Audit& audit) {
+  GateJson rules = GateJson::array();
+  GateJson results = GateJson::array();
+  GateJson notifications = GateJson::array();
+  for (std::size_t k = 0; k < audit.judgements.size(); ++k) {
+    const Judgement& judgement = audit.judgements[k];
+    const std::string sentence(judgement.sentence);
+    rules.push_back({{"id", judgement.property},
+                     {"shortDescription", message_json(sentence)},
+                     {"help", message_json("docs/audit.md")},
+                     {"defaultConfiguration", {{"level", "error"}}}});
+    if (judgement.standing == Standing::unchecked) {
+      notifications.push_back(
+          {{"level", "warning"},
+           {"message", message_json(fmt::format("{} cannot be checked: {}.", judgement.property,
+                                                judgement.reason))}});
+    }
+    if (judgement.standing != Standing::violated) continue;
+    GateJson places = GateJson::array();
+    for (const Place& place : judgement.places) {
+      if (place.line != 0) places.push_back(place_json(audit, place));
+    }
+    results.push_back({{"ruleId", judgement.property},
+                       {"ruleIndex", k},
+                       {"level", "error"},
+                       {"message", message_json(judgement.reason + ".")},
+                       {"locations", std::move(places)}});
+  }
+  return sarif_document(std::move(rules), std::move(notifications), true, std::move(results));
+}
+
+}  // namespace scrutineer::audit

@@ -1,0 +1,62 @@
+// What the logs prove, property by property: violated, with the lines; satisfied, with what that
+// rests on; or neither, with what the logs lack. Nothing is satisfied because nobody looked.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "audit/model/run.h"
+
+namespace scrutineer::audit {
+
+enum class Standing : std::uint8_t { satisfied, violated, unchecked };
+
+struct Judgement {
+  std::string_view property;  // the name that a check of the model has for it, where it has one
+  std::string_view sentence;
+  Standing standing = Standing::unchecked;
+  std::string reason;
+  std::vector<Place> places;    // of the lines that show it, if it is violated
+  bool is_beyond_logs = false;  // no log could help: this version does not check it
+};
+
+enum class LogVerdict : std::uint8_t { legal, illegal, unchecked };
+
+/// "legal", "illegal", "cannot be checked".
+[[nodiscard]] std::string_view verdict_name(LogVerdict verdict);
+
+/// All that is known of the logs.
+struct Audit {
+  Logs logs;
+  Cluster cluster;
+  std::vector<const Fact*> order;
+  History history;
+  ModelRun run;
+  std::vector<Judgement> judgements;
+  LogVerdict verdict = LogVerdict::unchecked;
+
+  /// Lines that no run of the model has; empty if nothing is proven against any.
+  [[nodiscard]] const std::vector<Misfit>& impossible_lines() const {
+    return run.lack.empty() && !run.is_filled_in ? run.unexplained : history.broken_rules;
+  }
+  [[nodiscard]] const std::string& name_of(Name node) const { return cluster.node(node).name; }
+  /// Its name, or its path where another log has the same name.
+  [[nodiscard]] std::string short_path(const LogFile& file) const;
+  /// "n1.log:88".
+  [[nodiscard]] std::string text_of(const Place& place) const;
+  /// "n1.log:88, n2.log:4"
+  [[nodiscard]] std::string text_of(const std::vector<Place>& places) const;
+};
+
+/// Why a file may hide the line of a fault; usually empty. `number` is one of `Logs::files`.
+[[nodiscard]] std::string unseen_in(const Audit& audit, std::uint32_t number);
+
+/// The five properties, of an audit that has all else but them.
+[[nodiscard]] std::vector<Judgement> judgements_on(const Audit& audit);
+
+/// `rules`: what the lines are held against.
+[[nodiscard]] Audit audit_logs(Logs logs, const ModelRules& rules = {});
+
+}  // namespace scrutineer::audit

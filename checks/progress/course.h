@@ -1,0 +1,92 @@
+// How a cluster may go on under some assumptions, as two graphs. The first has all that can be
+// reached while nodes and links fail. From its states the second goes on without faults and
+// repairs: there it is *calm*. `settle.cpp` looks for loops in the second one.
+//
+// In a calm graph a step is marked if it begins a new term. Where nothing is left to chance, a step
+// that does nothing and has no task says that the cluster may stay as it is.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checks/progress/futures.h"
+#include "explorer/graph/graph_checkpoint.h"
+
+namespace scrutineer::served {
+
+/// One thread at a time. It refers to what it is asked.
+class Course {
+ public:
+  using Node = StepGraph::Node;
+  /// Where faults may end.
+  struct Begin {
+    Node troubled = 0;
+    Node calm = 0;
+    ServerId chosen = no_server;  // whose timer alone fires from then on
+  };
+
+  Course() = default;
+  Course(const Course&) = delete;
+  Course& operator=(const Course&) = delete;
+  virtual ~Course() = default;
+
+  /// Finds both graphs, as far as `saved` does not have them. Between rounds it asks `limit`.
+  /// Returns why it did not come to its end; nothing if it did. Throws SettingError if the rules or
+  /// the goal name a term.
+  using Limit = std::function<std::optional<StopReason>(std::size_t states, std::size_t bytes)>;
+  virtual std::optional<StopReason> find(Workers& workers, const Limit& limit,
+                                         GraphCheckpoint& saved) = 0;
+
+  [[nodiscard]] virtual const FoundGraph& troubled() const = 0;
+  [[nodiscard]] virtual const FoundGraph& calm() const = 0;
+  /// In the order of the first graph; without those where nobody could be elected.
+  [[nodiscard]] const std::vector<Begin>& begins() const { return begins_; }
+  [[nodiscard]] std::uint64_t without_majority() const { return without_majority_; }
+  /// Whether a step was withheld where no node lags too far: see `lags_less`.
+  [[nodiscard]] bool is_held_back() const {
+    return troubled().is_held_back() || calm().is_held_back();
+  }
+  /// See `explorer/graph/fair_loops.h`.
+  [[nodiscard]] virtual bool ages(StepGraph::Task) const { return false; }
+  /// The types of messages that nobody takes where the bound on terms ends the way.
+  [[nodiscard]] virtual std::vector<std::string> untaken() const { return {}; }
+
+  // ---- with real terms, and with what does not matter; false if a trace has no room for the terms
+
+  /// A shortest way to there, for an empty path.
+  virtual bool go_to(const Begin& begin, Path<Model>& path) const = 0;
+  /// A step of the calm graph, from the state that stands for the end of the path.
+  virtual bool take(const StepGraph::Step& step, Path<Model>& path) const = 0;
+
+ protected:
+  std::vector<Begin> begins_;
+  std::uint64_t without_majority_ = 0;
+};
+
+/// Where messages are faster than timers, and where they take any time.
+[[nodiscard]] std::unique_ptr<Course> fast_course(const Asked& asked);
+[[nodiscard]] std::unique_ptr<Course> free_course(const Asked& asked);
+
+/// Tasks: what a server does by itself, and about whom; then deliveries.
+[[nodiscard]] inline StepGraph::Task task_of(const Action& input) {
+  constexpr std::size_t ids = servers_max + 1;
+  return static_cast<StepGraph::Task>((input.kind * ids + at(input.server)) * ids + at(input.peer));
+}
+inline constexpr StepGraph::Task first_delivery_task = 32768;
+/// Throws SettingError if there are too many messages.
+[[nodiscard]] inline StepGraph::Task delivery_task(std::size_t message) {
+  if (message + first_delivery_task >= StepGraph::no_task) {
+    throw SettingError("", "there are too many messages for a loop; accepted: lower bounds");
+  }
+  return static_cast<StepGraph::Task>(first_delivery_task + message);
+}
+/// Whether no delivery is demanded in a state: with fast messages, that none is possible.
+[[nodiscard]] inline bool is_at_rest(const StepGraph& graph, StepGraph::Node k) {
+  return graph.ready(k).empty() || graph.ready(k).back().task < first_delivery_task;
+}
+
+}  // namespace scrutineer::served

@@ -1,0 +1,306 @@
+#include "checks/progress/futures.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "checks/progress/combinations.h"
+#include "checks/protocols/kit_subject.h"
+#include "checks/safety/kit_check.h"
+#include "checks/safety/kit_reductions.h"
+#include "model/reduction/relative_terms.h"
+#include "properties/lua/question_text.h"
+
+namespace scrutineer::served {
+namespace {
+
+void require_askable(const Settings& settings, const FutureQuestion& question, bool is_relative) {
+  const Property<kit::Cluster> goal = goal_of(settings, question);
+  if (goal.reads_messages) {
+    throw SettingError("",
+                       "what can follow is asked of nodes, whatever is in flight; accepted: a goal "
+                       "without m");
+  }
+  const std::string_view history = settings.rules->record_name();
+  if (is_relative && std::find(goal.reads.begin(), goal.reads.end(), history) != goal.reads.end()) {
+    throw SettingError("", fmt::format("{} grows for ever, so it says nothing of what comes about "
+                                       "in the end; accepted: a goal without it",
+                                       history));
+  }
+}
+
+// `span`: of how many terms no node is behind another.
+void require_span(int span) {
+  if (span <= kit::span_max) return;
+  throw SettingError("max_term",
+                     fmt::format("the question is about any number of terms, and max_term says how "
+                                 "far a node may lag behind; accepted: 1 to {}",
+                                 kit::span_max));
+}
+
+// Of settings that a check would take: the question needs more terms than that.
+[[noreturn]] void refuse_size(const std::exception& error) {
+  throw SettingError(
+      "", fmt::format("with the terms that this question needs, {}; accepted: lower bounds",
+                      error.what()));
+}
+
+}  // namespace
+
+std::optional<StopReason> Effort::is_over() const {
+  const std::atomic<bool>* const is_asked = options_.stop_requested;
+  if (is_asked != nullptr && is_asked->load()) return StopReason::interrupted;
+  const auto& time_max = options_.limits.time_max;
+  if (time_max && Clock::now() - begin_ > *time_max) return StopReason::time_limit;
+  return std::nullopt;
+}
+
+std::optional<StopReason> Effort::operator()(std::size_t states, std::size_t bytes) const {
+  const Limits& limits = options_.limits;
+  if (limits.states_max && states > *limits.states_max) return StopReason::state_limit;
+  if (limits.memory_bytes_max && bytes > *limits.memory_bytes_max) return StopReason::memory_limit;
+  if (options_.on_progress && Clock::now() - told_ >= options_.progress_interval) {
+    told_ = Clock::now();
+    Progress progress;
+    progress.distinct = states;
+    progress.level_sizes = {states};
+    progress.memory_bytes = bytes;
+    progress.elapsed = told_ - begin_;
+    options_.on_progress(progress);
+  }
+  return is_over();
+}
+
+Property<kit::Cluster> goal_of(const Settings& settings, const FutureQuestion& question) {
+  return settings.services->cluster_property(settings, question.goal);
+}
+
+kit::TermRange terms_of_nodes(const kit::Protocol& rules, const kit::Cluster& state,
+                              ServerSet parts) {
+  kit::TermRange terms{kit::terms_max + 1, 0};
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (parts.contains(i)) terms = terms_in(rules.node_fields(), state.node[at(i)], terms);
+  }
+  return terms;
+}
+
+bool lags_less(const kit::Protocol& rules, const kit::Cluster& state, ServerSet parts, int span) {
+  kit::TermRange latest{kit::terms_max, 0};
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (!parts.contains(i)) continue;
+    const int own = terms_in(rules.node_fields(), state.node[at(i)], {0, 1}).greatest;
+    latest = {std::min(latest.least, own), std::max(latest.greatest, own)};
+  }
+  return latest.greatest - latest.least < span;
+}
+
+State lowered(const kit::Protocol& rules, State state, ServerSet parts) {
+  if (!kit::has_terms(rules)) return state;
+  kit::TermRange terms = terms_of_nodes(rules, state, parts);
+  for (const kit::Value one : state.messages) {
+    terms.least =
+        least_entry_term(rules.message_fields(), one, rules.envelope(one).type, terms.least);
+  }
+  state.records = {};
+  state.marks.clear();
+  state.seen = 0;
+  const int by = terms.least - kit::least_relative_term;
+  if (by <= 0 || terms.greatest == 0) return state;
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    kit::Value& node = state.node[at(i)];
+    if (parts.contains(i)) node = with_lower_terms(rules.node_fields(), node, by);
+  }
+  std::set<kit::Value> older;
+  for (const kit::Value one : state.messages) {
+    older.insert(aged(rules.message_fields(), one, rules.envelope(one).type, by));
+  }
+  state.messages.assign(older.begin(), older.end());
+  return state;
+}
+
+void refuse_named_term() {
+  throw SettingError("",
+                     "the question is about any number of terms, and a rule or the goal names one, "
+                     "or goes back to it; accepted: terms that are compared with each other");
+}
+
+bool can_tell_links(const kit::Machine& machine) {
+  return machine.bounds().needs_suspicion || machine.protocol().listens_to_any();
+}
+
+bool has_majority(const kit::Machine& machine, const State& state) {
+  const int servers = machine.bounds().servers;
+  for (ServerId i = 1; i <= servers; ++i) {
+    const bool is_up = machine.protocol().is_up(state.node[at(i)]);
+    if (is_up && 2 * machine.company_of(state, i).size() > servers) return true;
+  }
+  return false;
+}
+
+State moved(const kit::Protocol& from, State state, const kit::Protocol& to) {
+  using Fields = std::span<const kit::FieldPlace>;
+  const auto move = [](Fields here, kit::Value& value, Fields there) {
+    kit::Value other = 0;
+    for (std::size_t k = 0; k < here.size(); ++k) {
+      const std::uint64_t number = here[k].number_in(value);
+      if (here.size() != there.size() || number > there[k].limit) {
+        throw PackedOverflow("a member is beyond the bounds");
+      }
+      other |= (number ^ there[k].made) << there[k].shift;
+    }
+    value = other;
+  };
+  for (ServerId i = 1; i <= from.servers(); ++i) {
+    move(from.node_fields(), state.node[at(i)], to.node_fields());
+  }
+  for (std::size_t k = 0; k < from.services().size(); ++k) {
+    move(from.services()[k].fields, state.service[k], to.services()[k].fields);
+  }
+  for (kit::Value& one : state.marks) move(from.mark_fields(), one, to.mark_fields());
+  for (kit::Value& one : state.messages) move(from.message_fields(), one, to.message_fields());
+  return state;
+}
+
+bool extend(const kit::Machine& machine, Path<Model>& path, const StepCondition& is_right) {
+  std::optional<std::pair<Action, State>> step;
+  machine.for_each_step(end_of(path), [&](const Action& action, State next) {
+    if (!step && is_right(action, next)) step.emplace(action, std::move(next));
+  });
+  if (!step) return false;
+  path.steps.push_back(*std::move(step));
+  return true;
+}
+
+std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path, std::size_t step) {
+  while (step > 0 && !machine.kinds().is_fault(path.steps[step - 1].first.kind)) --step;
+  return step;
+}
+
+// `docs/reductions.md` has the reason for each line.
+ReductionPlan plan_future(const Settings& settings, const FutureQuestion& question,
+                          const ReductionNames& names) {
+  ReductionPlan plan;
+  ReductionNames kept;
+  const Property<kit::Cluster> goal = goal_of(settings, question);
+  const bool has_copies = settings.machine->bounds().network == kit::Network::duplicating;
+  for (const std::string& name : names) {
+    if (question.assumes(Assumption::fast)) {
+      plan.switched_off.push_back({name, "a timer waits for every message"});
+    } else if (question.is_of_end() && !has_copies && name != "symmetry") {
+      plan.switched_off.push_back({name, "a loop has to deliver each message"});
+    } else if (name == "symmetry" && !goal.is_symmetric && !goal.tells_names) {
+      plan.switched_off.push_back({name, goal.name + " may tell servers apart"});
+    } else {
+      kept.push_back(name);
+    }
+  }
+  ReductionPlan own = plan_reductions(*settings.machine, {goal}, kept);
+  plan.in_force = std::move(own.in_force);
+  for (SwitchedOff& one : own.switched_off) plan.switched_off.push_back(std::move(one));
+  if (question.is_of_end() &&
+      std::count(plan.in_force.begin(), plan.in_force.end(), "symmetry") > 0) {
+    plan.switched_off.push_back({"symmetry in loops", "fairness speaks of each server"});
+  }
+  return plan;
+}
+
+// Its machine begins where the user wants it.
+Settings Services::for_future(const scrutineer::Settings& values) const {
+  Settings settings = configured(values);
+  kit::Bounds bounds = settings.machine->bounds();
+  bounds.has_relative_terms = kit::has_relative_terms(values);
+  settings.machine = std::make_shared<const kit::Machine>(
+      settings.rules, bounds, end_of(path_after(Model(settings), start_.actions)));
+  return settings;
+}
+
+Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQuestion& question,
+                               const CheckOptions& options,
+                               const ReductionNames& reductions) const {
+  const Visit visit = visit_of(values, reductions);
+  const bool is_relative = kit::has_relative_terms(values);
+  const bool is_lowered = is_relative && !visit;  // by the kit
+  const int terms = kit::span_of(values);
+  if (is_lowered && !start_.actions.empty()) {
+    throw SettingError("terms", "terms is relative; accepted with a trace to start from: bounded");
+  }
+  if (is_lowered) require_span(terms);
+  const int span = is_lowered ? terms : terms - kit::least_relative_term + 1;
+  const auto lowering = [&] {
+    scrutineer::Settings own = kit::with_last_term(values, kit::terms_for_span(span));
+    assign_text(own, "terms", "relative");  // which a judge has to know
+    return for_future(own);
+  };
+  const Settings settings =
+      is_lowered ? lowering() : for_future(kit::with_last_term(values, terms));
+  require_askable(settings, question, is_relative);
+  // A leader may need one term more; where the way has a bound, each step may begin a term.
+  const auto widened = [&](const Settings& narrow) -> std::optional<Settings> {
+    const int last = kit::max_term_of(narrow.values);
+    const bool is_enough = last - terms >= static_cast<int>(std::max(1U, question.steps_max));
+    if (is_lowered || last == 0 || is_enough || last == kit::terms_max) return std::nullopt;
+    const scrutineer::Settings wide = kit::with_last_term(values, last + 1);
+    try {
+      require_supported(wide);
+    } catch (const SettingError&) {
+      return std::nullopt;  // no search has room for it
+    }
+    return for_future(wide);
+  };
+  // This too is a reduction, so it is off with all others.
+  const bool may_combine = is_relative && question.kind == FutureKind::possible &&
+                           question.steps_max == 0 && !reductions.empty() &&
+                           start_.actions.empty() && span > 1 && span <= kit::span_max;
+  std::optional<Future> proved;
+  CheckOptions left = options;
+  if (may_combine) {
+    const auto begin = std::chrono::steady_clock::now();
+    proved = judge_combinations(
+        {is_lowered ? settings : lowering(), question, options, reductions, span});
+    left = options.left_since(begin);
+  }
+  Future found = proved ? *std::move(proved)
+                        : find_traps({settings, question, left, reductions, terms}, visit, widened);
+  if (is_relative) found.span = span;
+  found.is_cut = is_relative;
+
+  if (found.trace == nullptr || start_.actions.empty()) return found;
+  std::vector<std::string> actions = start_.actions;
+  actions.insert(actions.end(), found.trace->actions().begin(), found.trace->actions().end());
+  found.trace = replayed(found.settings, {}, no_property, actions);
+  return found;
+}
+
+Future Services::foresee(const scrutineer::Settings& values, const FutureQuestion& question,
+                         const CheckOptions& options, const ReductionNames& reductions) const {
+  if (protocol_.within) {
+    throw SettingError("", "what can follow is asked of all states; accepted: no --within");
+  }
+  Future found;
+  if (!question.is_of_end()) {
+    try {
+      found = foresee_traps(values, question, options, reductions);
+    } catch (const kit::TooManyLocalStates& error) {
+      refuse_size(error);
+    } catch (const StateTooWide& error) {
+      refuse_size(error);
+    }
+  } else if (start_.actions.empty()) {
+    require_span(kit::span_of(values));
+    const Settings settings = configured(for_loops(values, question));
+    require_askable(settings, question, true);
+    found = find_unrest({settings, question, options, reductions, kit::span_of(values)});
+  } else {
+    throw SettingError("",
+                       "whether elections settle is asked from the first state on; accepted "
+                       "with a trace to start from: what is always possible");
+  }
+  FutureQuestion spelled = question;
+  spelled.goal = asked_as(properties_, question.goal);
+  found.sequel.question = spelled.spelled_out();
+  found.sequel.name = question.name();
+  return found;
+}
+
+}  // namespace scrutineer::served

@@ -1,0 +1,114 @@
+// What the two questions about the future of a cluster share (`possible.cpp`, `settle.cpp`).
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checks/subject/liveness.h"
+#include "checks/subject/options.h"
+#include "explorer/options.h"
+#include "explorer/verdict.h"
+#include "model/kit/term_shift.h"
+#include "traces/kit/terms.h"
+
+namespace scrutineer::served {
+
+/// How large a graph may be, and whether the user has asked for an end. It tells the progress too.
+class Effort {
+ public:
+  /// `options` must outlive it.
+  explicit Effort(const SearchOptions& options) : options_(options) {}
+  /// The limit that is reached; nothing if there is none. One thread.
+  std::optional<StopReason> operator()(std::size_t states, std::size_t bytes) const;
+  /// The same without regard to size. Any thread.
+  [[nodiscard]] std::optional<StopReason> is_over() const;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  const SearchOptions& options_;
+  Clock::time_point begin_ = Clock::now();
+  mutable Clock::time_point told_ = begin_;
+};
+
+/// Calls the function, from any thread, with each cluster of a search that has its own way to visit
+/// all of them, and does not go on from those of which it returns false. Returns why it ended.
+using Visit = std::function<StopReason(const kit::Bounds&, const CheckOptions&,
+                                       const std::function<bool(const kit::Cluster&)>&)>;
+
+/// A question with all that it takes to answer it. It refers to what it is made of.
+struct Asked {
+  const Settings& settings;  // of traces; its machine begins where the user wants it
+  const FutureQuestion& question;
+  const CheckOptions& options;
+  const ReductionNames& reductions;
+  int terms = 0;  // no later one has a state that is asked; or how far nodes may be apart, and one
+};
+
+/// Traps among the states that follow from the machine's first one; or among those that `visit`
+/// visits, if there is one. Terms are relative if the machine's are. Where the way to the goal
+/// meets the bound on terms, `widened` is asked for settings with a term more; it may have none.
+using Widened = std::function<std::optional<Settings>(const Settings&)>;
+[[nodiscard]] Future find_traps(const Asked& asked, const Visit& visit, const Widened& widened);
+
+/// Whether elections come to an end with the goal, or only, whether it comes about again and again.
+/// REQUIRES: settings as `for_loops` makes them.
+[[nodiscard]] Future find_unrest(const Asked& asked);
+/// The same configuration with room for terms. For fast messages also with a network without
+/// copies, and timers that wait for silence. Throws SettingError where the question has no meaning.
+[[nodiscard]] scrutineer::Settings for_loops(const scrutineer::Settings& values,
+                                             const FutureQuestion& question);
+
+/// Which of these reductions keep the answer to such a question, and why others do not.
+[[nodiscard]] ReductionPlan plan_future(const Settings& settings, const FutureQuestion& question,
+                                        const ReductionNames& names);
+
+/// The property that is to come about. REQUIRES: the protocol has it.
+[[nodiscard]] Property<kit::Cluster> goal_of(const Settings& settings,
+                                             const FutureQuestion& question);
+/// From the least to the greatest term that these nodes have, those of entries too.
+[[nodiscard]] kit::TermRange terms_of_nodes(const kit::Protocol& rules, const kit::Cluster& state,
+                                            ServerSet parts);
+/// Whether no node is `span` terms behind another, each taken by its latest term. A state may be
+/// beyond its tables all the same, where an entry, or a member that stays old, keeps terms from
+/// being lowered. Then nothing is proved of any number of terms, and this is what is said of it.
+[[nodiscard]] bool lags_less(const kit::Protocol& rules, const kit::Cluster& state, ServerSet parts,
+                             int span);
+inline constexpr std::string_view held_back_text =
+    "a node keeps a term that all have left behind, in an entry or in a member, so terms cannot be "
+    "lowered, and later ones were not searched";
+/// The state with terms as low as they can be, and without history: see `model/kit/term_shift.h`.
+/// Nodes that are no `parts` stay as they are.
+[[nodiscard]] State lowered(const kit::Protocol& rules, State state, ServerSet parts);
+/// For a goal that is true in some terms and not in the same state a term later.
+[[noreturn]] void refuse_named_term();
+/// Whether what a node does may depend on which links work.
+[[nodiscard]] bool can_tell_links(const kit::Machine& machine);
+
+/// Whether a node is linked both ways with a majority of all nodes, itself included, and they are
+/// up.
+[[nodiscard]] bool has_majority(const kit::Machine& machine, const State& state);
+
+/// The same state of the same protocol under other bounds. Throws PackedOverflow if it does not
+/// fit.
+[[nodiscard]] State moved(const kit::Protocol& from, State state, const kit::Protocol& to);
+
+[[nodiscard]] inline const State& end_of(const Path<Model>& path) {
+  return state_after(path, path.steps.size());
+}
+/// Adds the first step from the end of the path that meets the condition. Returns whether one does.
+using StepCondition = std::function<bool(const Action&, const State& next)>;
+[[nodiscard]] bool extend(const kit::Machine& machine, Path<Model>& path,
+                          const StepCondition& is_right);
+/// The last step up to this one that is a fault or a repair, counted from 1; 0 if none is.
+[[nodiscard]] std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path,
+                                     std::size_t step);
+/// The rules, with the state after `way` as their first one.
+[[nodiscard]] kit::Machine machine_after(const Settings& settings, const Path<Model>& way);
+/// Behaviours that begin there, told from the beginning of `way`.
+[[nodiscard]] std::vector<PropertyOutcome<Model>> told_whole(
+    const Path<Model>& way, std::vector<PropertyOutcome<kit::ReadableModel>> properties);
+
+}  // namespace scrutineer::served

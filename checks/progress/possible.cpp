@@ -1,0 +1,273 @@
+// Traps of any protocol of the kit: see `checks/subject/liveness.h`.
+//
+// Idea: all that matters of the reachable states are a few situations (`situations.h`). From most
+// of them a short way leads to the goal (`short_ways.h`). Of the others, the graph of all that
+// follows is made once, with every step, and walked backwards from the goal. What is not met is a
+// trap, unless it leads to where a bound withholds a step. The shortest way into one is the witness
+// of another search. Where the way may take so many steps only, a state from which it is longer
+// counts as a trap.
+//
+// Ranks share the two searches. Each makes the whole graph of what follows.
+#include <algorithm>
+
+#include "checks/progress/judges.h"
+#include "checks/progress/shifted_goal.h"
+#include "checks/progress/short_ways.h"
+#include "checks/progress/situations.h"
+#include "checks/safety/kit_properties.h"
+#include "explorer/graph/grown_graph.h"
+#include "model/kit/rule_fault.h"
+#include "traces/judge.h"
+
+namespace scrutineer::served {
+namespace {
+
+// One question with all that it takes to answer it.
+class TrapSearch {
+ public:
+  TrapSearch(const Asked& asked, Settings settings, const Visit& visit, const Effort& effort)
+      : settings_(std::move(settings)),
+        asked_{settings_, asked.question, asked.options, asked.reductions, asked.terms},
+        machine_(*settings_.machine),
+        steps_max_(asked.question.steps_max),
+        has_repairs_(asked.question.kind == FutureKind::possible),
+        is_relative_(machine_.bounds().has_relative_terms || visit != nullptr),
+        effort_(effort),
+        workers_(asked.options.search.threads),
+        situations_(asked_, visit),
+        goal_(on_packed<kit::state_words_max>(situations_.tables(),
+                                              situations_.reductions().symmetry,
+                                              {goal_of(settings_, asked.question)})
+                  .front()) {}
+
+  // `narrower`: null for the first. Returns nothing if `widen` has found settings that tell more.
+  std::optional<Future> run(const TrapSearch* narrower, const std::function<bool()>& widen) {
+    Future found;
+    found.settings = settings_.values;
+    found.stop =
+        narrower == nullptr ? situations_.collect() : situations_.take_over(narrower->situations_);
+    found.situations = situations_.all().size();
+    if (found.stop != StopReason::exhausted) return found;
+    if (is_relative_) {
+      ShiftedGoal(settings_, asked_.question).require_same(found.situations, [&](std::size_t k) {
+        return situations_.space().unpack(situations_.all()[k]);
+      });
+    }
+    const auto stop = asked_.options.search.ranks->any(judge_situations(found, widen));
+    if (stop == StopReason::max_term) return std::nullopt;
+    if (!stop && traps_.empty() && !open_.empty()) {
+      if (widen()) return std::nullopt;
+      if (!asked_.options.search.ranks->any(!have_ways_a_term_later(found))) open_.clear();
+      found.at_bound = open_.size();
+    }
+    if (stop) {
+      found.stop = *stop;
+    } else if (!traps_.empty()) {
+      go_into_trap(found);
+    } else if (!open_.empty()) {
+      go_to_bound(found);
+    } else if (asked_.options.search.ranks->any(situations_.is_held_back())) {
+      found.stop = StopReason::max_term;
+      found.open_reason = held_back_text;
+    } else {
+      found.is_vacuous = found.without_majority == found.situations;
+      found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
+    }
+    return found;
+  }
+
+ private:
+  using Packed = PackedSpace::State;
+  using Graph = GrownGraph<Packed>;
+
+  void for_each_step(const Packed& state, const ShortWays::Wanted& is_wanted,
+                     const ShortWays::Sink& sink) const {
+    auto note = [&](const kit::PackedAction& action, const Packed& next) {
+      if ((!has_repairs_ && machine_.kinds().is_fault(action.kind)) || !is_wanted(action)) return;
+      const Packed simple = situations_.simplified(next);
+      if (machine_.bounds().has_relative_terms && goal_.holds(simple) != goal_.holds(next)) {
+        refuse_named_term();
+      }
+      sink(action, simple);
+    };
+    situations_.space().for_each_successor(state, note);
+  }
+
+  // The situations that are asked, and from which no short way is found.
+  std::vector<Packed> far_ones(Future& found) {
+    struct Piece {
+      std::vector<Packed> far;
+      std::uint64_t without_majority = 0;
+      std::uint32_t steps_at_most = 0;
+    };
+    const std::vector<Packed>& all = situations_.all();
+    // Their number does not depend on that of the threads, so neither does the answer.
+    std::vector<Piece> pieces(std::min<std::size_t>(all.size() / 5000 + 1, 8));
+    workers_.for_each_index(pieces.size(), true, [&](std::size_t p) {
+      ShortWays ways([&](const auto&... all_of_it) { for_each_step(all_of_it...); }, goal_.holds,
+                     steps_max_);
+      for (std::size_t k = p; k < all.size() && !effort_.is_over(); k += pieces.size()) {
+        if (!has_repairs_ && !has_majority(machine_, situations_.space().unpack(all[k]))) {
+          ++pieces[p].without_majority;
+        } else if (!ways.has_way(all[k])) {
+          pieces[p].far.push_back(all[k]);
+        }
+      }
+      pieces[p].steps_at_most = ways.steps_at_most();
+    });
+    std::vector<Packed> far;
+    for (const Piece& piece : pieces) {
+      far.insert(far.end(), piece.far.begin(), piece.far.end());
+      found.without_majority += piece.without_majority;
+      found.steps_at_most = std::max(found.steps_at_most, piece.steps_at_most);
+    }
+    std::sort(far.begin(), far.end());
+    return far;
+  }
+
+  void expand(const Graph& future, StepGraph::Node k, Graph::Expansion& found) const {
+    found.has_goal = goal_.holds(future.state(k));
+    if (found.has_goal || (steps_max_ > 0 && future.depth(k) == steps_max_)) return;
+    for_each_step(
+        future.state(k), [](const kit::PackedAction&) { return true; },
+        [&](const kit::PackedAction&, Packed next) {
+          situations_.rename(next);
+          found.step(next);
+        });
+  }
+
+  // Returns why it did not come to its end; nothing if it did. Where a term is missing, the graph
+  // has all that comes of the others; so a large one is worth a try with a term more.
+  std::optional<StopReason> judge_situations(Future& found, const std::function<bool()>& widen) {
+    constexpr std::size_t large = 100'000;
+    const std::vector<Packed> far = far_ones(found);
+    if (const auto stop = effort_.is_over()) return stop;
+    Graph future;
+    for (const Packed& one : far) future.add(one);
+    const auto own = [&](StepGraph::Node k, Graph::Expansion& one) { expand(future, k, one); };
+    const auto limit = [&](std::size_t states, std::size_t bytes) {
+      return states > large && widen() ? StopReason::max_term : effort_(states, bytes);
+    };
+    if (const auto stop = future.follow(workers_, own, limit)) return stop;
+    const std::uint32_t steps_max = steps_max_ > 0 ? steps_max_ : StepGraph::never - 1;
+    const std::vector<std::uint32_t> steps_to_goal = future.graph().steps_to(future.has_goal());
+    TermBound bound(machine_);
+    std::vector<bool> is_cut(future.size());
+    for (StepGraph::Node k = 0; k < future.size(); ++k) {
+      if (steps_max_ == 0 ? steps_to_goal[k] != StepGraph::never : future.has_goal()[k]) continue;
+      const State state = situations_.space().unpack(future.state(k));
+      is_cut[k] = bound.stops_any(state);
+      if (!is_cut[k] && bound.fills_queue(state)) is_cut[k] = has_full_queue_ = true;
+    }
+    // Where a bound is met, the way goes on for a step at least.
+    const std::vector<std::uint32_t> steps_to_cut = future.graph().steps_to(is_cut);
+    for (StepGraph::Node k = 0; k < far.size(); ++k) {
+      if (steps_to_goal[k] <= steps_max) {
+        found.steps_at_most = std::max(found.steps_at_most, steps_to_goal[k]);
+      } else {
+        (steps_to_cut[k] < steps_max ? open_ : traps_).push_back(far[k]);
+      }
+    }
+    found.at_bound = open_.size();
+    found.failing = traps_.size();
+    return std::nullopt;
+  }
+
+  // Where no tables have room for the one term more that a leader needs, the plain rules do.
+  bool have_ways_a_term_later(Future& found) const {
+    const int last = kit::max_term_of(settings_.values);
+    if (is_relative_ || last != asked_.terms || last == 0 || last == kit::terms_max) return false;
+    std::uint32_t steps_at_most = found.steps_at_most;
+    try {
+      const Settings wide = with_values(settings_, kit::with_last_term(settings_.values, last + 1));
+      for (const Packed& one : open_) {
+        const State state =
+            moved(machine_.protocol(), situations_.space().unpack(one), *wide.rules);
+        const auto way = calm_future(wide, state, asked_.question, tried_states_max).way;
+        if (!way || effort_.is_over()) return false;
+        steps_at_most = std::max(steps_at_most, static_cast<std::uint32_t>(way->size()));
+      }
+    } catch (const SettingError&) {  // nor have the members of a node
+      return false;
+    } catch (const kit::RuleFault&) {
+      return false;
+    }
+    found.steps_at_most = steps_at_most;
+    return true;
+  }
+
+  void go_to_bound(Future& found) const {
+    if (const auto path = situations_.way_into(open_, found.stop)) {
+      found.first_open = TraceOf<Model>(Model(asked_.settings), *path).actions();
+    }
+    found.open_reason = has_full_queue_
+                            ? "the way may need a longer queue; a higher max_queue can decide it"
+                        : asked_.terms < kit::terms_max
+                            ? "the way may go beyond max_term; a higher one can decide it"
+                            : "the way may go beyond max_term, and no higher one can be asked for";
+  }
+
+  // With the least loss that makes it one; judged on plain states.
+  void go_into_trap(Future& found) const {
+    StopReason stop = StopReason::exhausted;
+    const std::optional<Path<Model>> path = situations_.way_into(traps_, stop);
+    if (!path) {
+      found.stop = stop;
+      found.open_reason =
+          "there is a trap, but the way into it has more terms than a trace can show";
+      return;
+    }
+    const State& end = end_of(*path);
+    const auto losses = all_losses(machine_, end, asked_.settings.values["max_losses"]);
+    for (const bool is_sure : {false, true}) {
+      for (const Sequel& loss : losses) {
+        const State trap = after_losses(machine_, end, loss);
+        if (is_sure && !situations_.is_one_of(trap, traps_)) continue;
+        const CalmFuture future = calm_future(asked_.settings, trap, asked_.question,
+                                              is_sure ? judged_states_max : tried_states_max);
+        if (future.way || future.is_at_bound || (!is_sure && !future.is_whole)) continue;
+        found.verdict = Verdict::violated;
+        found.sequel = loss;
+        found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), *path);
+        return;
+      }
+    }
+    throw TraceRejected("what was taken for a trap has a way to the goal");
+  }
+
+  Settings settings_;
+  Asked asked_;
+  const kit::Machine& machine_;
+  std::uint32_t steps_max_;
+  bool has_repairs_;
+  bool is_relative_;
+  const Effort& effort_;
+  Workers workers_;
+  Situations situations_;
+  Property<Packed> goal_;
+  std::vector<Packed> traps_, open_;  // ascending
+  bool has_full_queue_ = false;
+};
+
+}  // namespace
+
+Future find_traps(const Asked& asked, const Visit& visit, const Widened& widened) {
+  const Effort effort(asked.options.search);
+  std::unique_ptr<TrapSearch> narrower;
+  for (Settings settings = asked.settings;;) {
+    auto search = std::make_unique<TrapSearch>(asked, settings, visit, effort);
+    std::optional<bool> has_wider;  // to find that out takes tables
+    const auto widen = [&] {
+      if (!has_wider) {
+        std::optional<Settings> wider = widened(settings);
+        has_wider = wider.has_value();
+        if (wider) settings = *std::move(wider);
+      }
+      return *has_wider;
+    };
+    if (auto found = search->run(narrower.get(), widen)) return *std::move(found);
+    narrower = std::move(search);
+  }
+}
+
+}  // namespace scrutineer::served

@@ -1,0 +1,334 @@
+// Why a trace ends in a trap, or in a loop, in words: what can follow, who waits for whom, what
+// would end it, and which guard is off.
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/progress/demands.h"
+#include "checks/progress/futures.h"
+#include "checks/progress/judges.h"
+#include "checks/protocols/kit_subject.h"
+#include "model/kit/orderly.h"
+#include "model/kit/surroundings.h"
+#include "traces/kit/phrases.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::served {
+namespace {
+
+class SequelProof {
+ public:
+  explicit SequelProof(const TraceFile& trace)
+      : trace_(trace),
+        settings_(trace.settings),
+        machine_(*settings_.machine),
+        sequel_(*trace.sequel),
+        question_(question_of(trace)),
+        orderly_(machine_, kit::terms_max),
+        last_(trace.path.steps.size()),
+        begin_(last_ - sequel_.round) {}
+
+  std::vector<Sentence> sentences() && {
+    if (!question_.is_of_end()) {
+      of_trap();
+      return std::move(proof_);
+    }
+    of_calm();
+    of_round();
+    of_absent();
+    of_new_terms();
+    if (sequel_.terms_later == 0) of_refusals(state(last_), "", orderly_.heard(state(last_)));
+    of_way_out();
+    return std::move(proof_);
+  }
+
+ private:
+  [[nodiscard]] const State& state(std::size_t k) const { return state_after(trace_.path, k); }
+  [[nodiscard]] const Action& action(std::size_t step) const {
+    return trace_.path.steps[step - 1].first;
+  }
+  void say(std::string text, std::vector<std::size_t> steps = {}) {
+    std::erase(steps, 0);
+    proof_.push_back({std::move(text), std::move(steps)});
+  }
+
+  void of_trap() {
+    const State trap = after_losses(machine_, state(last_), sequel_);
+    const CalmFuture future = calm_future(settings_, trap, question_);
+    if (sequel_.losses() > 0) {
+      const bool would_help =
+          calm_future(settings_, state(last_), question_, tried_states_max).way.has_value();
+      say(fmt::format("{} is in flight after step {} is lost{}.",
+                      sequel_.loses_all ? "All that" : "Some of what", last_,
+                      would_help ? "; it could still have helped" : ""),
+          {last_ + 1});
+    }
+    const std::string following =
+        future.states == 1
+            ? "no other state can follow"
+            : fmt::format("{}{} states can follow{}", future.is_whole ? "" : "more than ",
+                          count_text(future.states), question_.bound_text());
+    say(fmt::format("If nothing fails any more{}, {}; {} is true in none{}.",
+                    question_.kind == FutureKind::possible ? "" : " or is repaired", following,
+                    question_.goal, future.is_whole ? "" : " of those that were judged again"),
+        {last_ + sequel_.losses()});
+    // What keeps everybody from acting now may pass; what does so in the end does not.
+    if (question_.steps_max > 0) return;
+    const bool goes_on = future.end && future.states > 1;
+    of_refusals(future.end.value_or(trap), goes_on ? ", in the end" : "", ServerSet::all());
+  }
+
+  // For everything that a node might do by itself and cannot: "Timeout(n1): it hears n2".
+  void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
+    for (const Action& input : machine_.all_inputs()) {
+      if (input.server != no_server && !nodes.contains(input.server)) continue;
+      const kit::ActionConditions conditions = conditions_of(settings_, here, input);
+      if (conditions.is_enabled()) continue;
+      say(fmt::format("{}{}: {}", describe(input, settings_), when, conditions.refusal()));
+    }
+  }
+
+  void of_calm() {
+    const std::size_t from = sequel_.calm_from;
+    const std::size_t fault = last_fault(machine_, trace_.path, from);
+    if (fault > 0) {
+      say(fmt::format("Nothing fails any more after step {}, and nothing is repaired.", fault),
+          {fault});
+    }
+    if (sequel_.chosen == no_server) return;
+    say(fmt::format("{} the timer of n{} alone fires{}.",
+                    from == 0 ? "From the beginning" : fmt::format("After step {}", from),
+                    sequel_.chosen,
+                    question_.assumes(Assumption::quiet)
+                        ? ", and only when nothing to it or from it is left to deliver"
+                        : ""),
+        {from});
+  }
+
+  [[nodiscard]] bool has_rest() const {
+    for (std::size_t k = begin_; k <= last_; ++k) {
+      if (orderly_.is_at_rest(state(k))) return true;
+    }
+    return false;
+  }
+
+  void of_round() {
+    const bool is_chance = question_.assumes(Assumption::chance);
+    if (sequel_.round == 0) {
+      say(fmt::format("Nothing more {}, and {} is not true.",
+                      is_chance ? "happens" : "has to happen", question_.goal),
+          {last_});
+    } else {
+      std::string text = round_text(sequel_, last_);
+      text[0] = 'S';
+      if (question_.assumes(Assumption::fast) && !has_rest()) {
+        text += ". Something is always in flight, so that no timer's turn comes.";
+      } else if (!is_chance) {
+        text += sequel_.is_shortest
+                    ? ". No shorter round from there meets all that is assumed."
+                    : ". It meets all that is assumed; a shorter round may do so too.";
+      } else if (question_.kind == FutureKind::settles) {
+        text += ". Whatever else happens, it comes to no end.";
+      } else {
+        text += fmt::format(". Whatever else happens, {} is not true again.", question_.goal);
+      }
+      say(std::move(text), {begin_ + 1, last_});
+    }
+    if (!is_chance) say(fmt::format("This is assumed: {}.", question_.fairness.sentences()));
+    const bool has_copies = machine_.bounds().network == kit::Network::duplicating;
+    if (question_.assumes(Assumption::delivery) && has_copies && !state(last_).messages.empty()) {
+      say("Every other message can arrive as well, again and again, and changes nothing of this.");
+    }
+  }
+
+  void of_absent() {
+    const State& end = state(last_);
+    const ServerSet heard = orderly_.heard(end);
+    for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
+      if (!heard.contains(i)) {
+        say(fmt::format("n{} is down, or nobody hears it, so it counts as down.", i), {last_});
+      }
+      for (ServerId j = i + 1; j <= machine_.bounds().servers && heard.contains(i); ++j) {
+        const bool is_deaf = end.cut.contains(j, i);
+        if (!heard.contains(j) || (!is_deaf && !end.cut.contains(i, j))) continue;
+        say(is_deaf && end.cut.contains(i, j)
+                ? fmt::format("n{} and n{} do not hear each other.", i, j)
+                : fmt::format("n{} does not hear n{}.", is_deaf ? i : j, is_deaf ? j : i));
+      }
+    }
+  }
+
+  void of_new_terms() {
+    std::vector<std::string> texts;
+    std::vector<std::size_t> steps;
+    for (std::size_t k = begin_ + 1; k <= last_; ++k) {
+      if (terms_between(settings_, state(k - 1), state(k)) <= 0) continue;
+      texts.push_back(fmt::format("{} at step {}", describe(action(k), settings_), k));
+      steps.push_back(k);
+    }
+    if (steps.empty()) return;
+    say(fmt::format("A new term begins with {}.", fmt::join(texts, ", and with ")),
+        std::move(steps));
+    for (std::size_t k = begin_ + 1; k <= last_ && machine_.bounds().needs_suspicion; ++k) {
+      if (!Demands(machine_, question_).is_timeout(action(k))) continue;
+      State linked = state(k - 1);
+      linked.cut = {};
+      const ServerId i = action(k).server;
+      const ServerId unheard = machine_.heard_by(linked, i);
+      if (unheard == no_server) continue;
+      say(fmt::format("At step {0} n{1} has waited in vain for n{2}, a {3}. A message from n{2} "
+                      "would have kept its timer from firing.",
+                      k, i, unheard, machine_.protocol().signaller()),
+          {k});
+    }
+  }
+
+  // The fewest steps from any point of the loop to the goal.
+  void of_way_out() {
+    constexpr std::size_t states_max = 2000;
+    if (question_.assumes(Assumption::chance)) return;
+    const FutureQuestion asked{FutureKind::unrepaired, question_.goal};
+    std::optional<std::pair<std::size_t, std::vector<Action>>> best;
+    for (std::size_t k = begin_; k < std::max(last_, begin_ + 1); ++k) {
+      auto way = calm_future(settings_, orderly_.without_unheard(state(k)), asked, states_max).way;
+      if (way && (!best || way->size() < best->second.size())) best.emplace(k, *std::move(way));
+    }
+    if (!best || best->second.empty()) return;
+    const auto& [after, way] = *best;
+    std::vector<std::string> texts;
+    for (const Action& one : way) texts.push_back(describe(one, settings_));
+    std::string waiting;
+    if (machine_.kinds().is_delivery(way.back().kind)) {
+      const kit::Envelope envelope = machine_.protocol().envelope(way.back().message);
+      waiting = fmt::format("n{} waits for n{}: ", envelope.to, envelope.from);
+    }
+    const std::string instead =
+        after < last_ ? fmt::format("{} comes first", describe(action(after + 1), settings_))
+                      : "nothing that is assumed makes that happen";
+    say(fmt::format("{}{} would be true if {} were followed by {}. But {}.", waiting,
+                    question_.goal, after == 0 ? "the first state" : fmt::format("step {}", after),
+                    fmt::join(texts, ", "), instead),
+        {after});
+  }
+
+  const TraceFile& trace_;
+  const Settings& settings_;
+  const kit::Machine& machine_;
+  const Sequel& sequel_;
+  FutureQuestion question_;
+  kit::Orderly orderly_;
+  std::size_t last_, begin_;
+  std::vector<Sentence> proof_;
+};
+
+// The same actions under other rules, as far as they are possible there.
+TraceFile taken_again(const TraceFile& trace, const Settings& there) {
+  TraceFile other = trace;
+  other.settings = there;
+  other.path = {{there.machine->initial(), {}}};
+  for (const auto& step : trace.path.steps) {
+    const std::string text = describe(step.first, trace.settings);
+    const auto is_same = [&](const Action& action, const State&) {
+      return describe(action, there) == text;
+    };
+    if (!extend(*there.machine, other.path, is_same)) break;
+  }
+  return other;
+}
+
+// Puts these rules right. Returns whether that makes it no counterexample; then the story says so.
+bool add_repair(Story& story, const TraceFile& trace, const std::vector<BrokenRule>& rules,
+                const RulePlaces& repair, const scrutineer::Settings& right) {
+  scrutineer::Settings values = trace.settings.values;
+  for (const std::size_t k : repair) {
+    values.set(setting_named(values.table(), rules[k].key), right[rules[k].key]);
+  }
+  TraceFile other = taken_again(trace, with_values(trace.settings, values));
+  const std::size_t legal = other.path.steps.size();
+  Contrast contrast{
+      names_text(rules, repair), std::min(legal + 1, trace.path.steps.size()), "", "", {}};
+  if (legal < trace.path.steps.size()) {
+    contrast.difference =
+        fmt::format("With {}, step {} is not possible: {}.", repair_text(rules, repair), legal + 1,
+                    describe(trace.path.steps[legal].first, trace.settings));
+    contrast.consequence = "So this schedule does not lead there.";
+  } else {
+    const std::optional<Objection> objection = objection_to(other);
+    if (!objection) return false;
+    contrast.difference = fmt::format("With {}, the same steps are possible, but {}.",
+                                      repair_text(rules, repair), objection->text);
+    contrast.consequence = "So they are no counterexample.";
+    for (const Action& action : objection->way) {
+      auto next = other.settings.machine->after(end_of(other.path), action);
+      if (!next) break;
+      other.path.steps.emplace_back(action, *std::move(next));
+    }
+  }
+  Explanation& explanation = story.explanation;
+  std::vector<std::string> texts;
+  for (const std::size_t k : repair) {
+    texts.push_back(fmt::format("{}; the rule is: {}.", rules[k].state, rules[k].rule));
+    explanation.blamed.push_back(rules[k].key);
+  }
+  explanation.broken_rule = {fmt::format("{}", fmt::join(texts, " ")), {}};
+  for (const auto& step : other.path.steps)
+    contrast.actions.push_back(describe(step.first, other.settings));
+  explanation.contrast = std::move(contrast);
+  other.sequel.reset();
+  story.passing.push_back(tell(other));
+  return true;
+}
+
+}  // namespace
+
+void tell_sequel(Story& story, const TraceFile& trace) {
+  const Sequel& sequel = *trace.sequel;
+  FutureQuestion question = question_of(trace);
+  for (const NamedQuestion& one : trace.settings.services->questions()) {
+    if (sequel.name.substr(0, sequel.name.find(' ')) != one.name) continue;
+    question.called = one.name;
+    question.meaning = one.sentence;
+  }
+  story.property = sequel.name;
+  story.kind = PropertyKind::invariant;
+  story.sentence = question.sentence();
+  story.properties.insert(story.properties.begin(), story.property);
+  story.kinds.insert(story.kinds.begin(), story.kind);
+  for (Moment& moment : story.moments) {
+    const bool is_last = &moment == &story.moments.back();
+    moment.properties.insert(moment.properties.begin(),
+                             is_last ? Standing::violated : Standing::holds);
+  }
+  story.losses = sequel.losses();
+  if (!question.is_of_end()) return;
+  const std::size_t length = story.length();
+  story.loop = {length - sequel.round,
+                sequel.round > 0 ? round_text(sequel, length) : "it may stay so for ever"};
+  story.moments.back().remarks.push_back(story.loop->text);
+  if (sequel.calm_from == 0 || sequel.calm_from == length) return;
+  story.moments[sequel.calm_from].remarks.push_back(
+      sequel.chosen == no_server
+          ? "nothing fails any more from here on"
+          : fmt::format("from here on only the timer of n{} fires", sequel.chosen));
+}
+
+void explain_sequel(Story& story, const TraceFile& trace) {
+  story.explanation.proof = SequelProof(trace).sentences();
+  const Phrases& phrases = trace.settings.services->phrases();
+  const scrutineer::Settings& values = trace.settings.values;
+  const scrutineer::Settings right = phrases.right(values);
+  std::vector<BrokenRule> rules;
+  RulePlaces all;
+  for (const Setting& row : right.table()) {
+    if (right.get(row) == values.get(row)) continue;
+    all.push_back(rules.size());
+    rules.push_back(phrases.broken(row, values, right));
+  }
+  for (const std::size_t k : all) {
+    if (add_repair(story, trace, rules, {k}, right)) return;
+  }
+  if (all.size() > 1) (void)add_repair(story, trace, rules, all, right);
+}
+
+}  // namespace scrutineer::served

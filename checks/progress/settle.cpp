@@ -1,0 +1,307 @@
+// Whether elections come to an end: see `checks/subject/liveness.h`.
+//
+// Idea: in the calm graph of a course (`course.h`) a state has settled if it is followed by no
+// state without the goal and by no new term; for what has to come about again and again only, if it
+// has the goal. Walks backwards from these tell which states may still settle. The others never do,
+// whatever is assumed. Where chance decides, that is all. Else a loop may go on for ever though a
+// way leads out of it, so each fair one counts too (`explorer/graph/fair_loops.h`).
+//
+// The counterexample is the shortest way onto any of these loops, and once around. It is taken
+// again with real terms, and judged (`loop_judge.cpp`).
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/progress/course.h"
+#include "checks/progress/judges.h"
+#include "explorer/graph/components.h"
+#include "explorer/graph/fair_loops.h"
+#include "model/kit/surroundings.h"
+#include "traces/judge.h"
+
+namespace scrutineer::served {
+namespace {
+
+using Node = StepGraph::Node;
+using Step = StepGraph::Step;
+
+class Settling {
+ public:
+  explicit Settling(const Asked& asked)
+      : asked_(asked),
+        is_recurring_(asked.question.kind == FutureKind::recurs),
+        workers_(asked.options.search.threads),
+        course_(asked.question.assumes(Assumption::fast) ? fast_course(asked) : free_course(asked)),
+        calm_(course_->calm()),
+        graph_(calm_.graph()) {}
+
+  Future run() {
+    Future found;
+    found.settings = asked_.settings.values;
+    found.span = asked_.terms;
+    const auto stop = find_graphs();
+    found.without_majority = course_->without_majority();
+    found.situations = course_->begins().size() + found.without_majority;
+    found.stop = stop.value_or(StopReason::exhausted);
+    if (stop) return found;
+    const auto is_any = [](const std::vector<bool>& all) {
+      return std::find(all.begin(), all.end(), true) != all.end();
+    };
+    found.is_cut = is_any(course_->troubled().is_at_bound()) || is_any(calm_.is_at_bound());
+    judge();
+    const std::vector<bool> leads_to_unrest = graph_.leading_to(is_lost_);
+    const std::vector<bool> leads_to_bound = graph_.leading_to(is_undecided_);
+    for (const Course::Begin& begin : course_->begins()) {
+      if (leads_to_unrest[begin.calm]) {
+        ++found.failing;
+      } else if (leads_to_bound[begin.calm]) {
+        ++found.at_bound;
+      }
+    }
+    if (found.failing > 0) {
+      tell_nearest(found);
+    } else if (found.at_bound > 0 || course_->is_held_back()) {
+      found.stop = StopReason::max_term;
+      found.open_reason = open_reason();
+    } else {
+      found.is_vacuous = is_recurring_ && !is_any(without_goal_);
+      found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
+    }
+    complete(asked_.options.search);
+    return found;
+  }
+
+ private:
+  std::optional<StopReason> find_graphs() {
+    const Effort effort(asked_.options.search);
+    GraphCheckpoint saved(asked_.options.search);
+    const auto limit = [&](std::size_t states, std::size_t bytes) {
+      const std::optional<StopReason> stop = effort(states, bytes);
+      saved.write_if_due(stop.has_value());
+      return stop;
+    };
+    return course_->find(workers_, limit, saved);
+  }
+
+  // Of each calm state, what may become of it.
+  void judge() {
+    const std::size_t size = calm_.size();
+    without_goal_ = calm_.has_goal();
+    without_goal_.flip();
+    std::vector<bool> is_restless = without_goal_;
+    for (Node k = 0; k < size; ++k) {
+      for (const Step& step : graph_.steps(k)) is_restless[k] = is_restless[k] || step.is_marked;
+    }
+    const std::vector<bool> may_pass_bound = graph_.leading_to(calm_.is_at_bound());
+    std::vector<bool> is_settled =
+        is_recurring_ ? calm_.has_goal() : graph_.leading_to(is_restless);
+    for (Node k = 0; k < size && !is_recurring_; ++k) {
+      is_settled[k] = !is_settled[k] && !may_pass_bound[k];
+    }
+    const std::vector<bool> may_settle = graph_.leading_to(is_settled);
+    for (Node k = 0; k < size; ++k) {
+      is_lost_.push_back(!may_settle[k] && !may_pass_bound[k]);
+      is_undecided_.push_back(!may_settle[k] && may_pass_bound[k]);
+    }
+    std::vector<bool> inside = is_recurring_ ? without_goal_ : std::vector<bool>(size, true);
+    add_loops(inside, 0);
+    const FutureQuestion& question = asked_.question;
+    if (!question.assumes(Assumption::fast) || question.assumes(Assumption::chance)) return;
+    // Where messages never end, no timer's turn ever comes.
+    for (Node k = 0; k < size; ++k) inside[k] = inside[k] && !is_at_rest(graph_, k);
+    add_loops(inside, first_delivery_task);
+  }
+
+  // Of one kind.
+  struct Loops {
+    std::vector<Node> components;
+    StepGraph::Task first_demanded;
+    std::vector<bool> is_on_fair_one;
+  };
+  [[nodiscard]] LoopQuestion asking(const Loops& loops, const std::vector<bool>& sought) const {
+    return {graph_, loops.components, sought,
+            [&](StepGraph::Task task) { return course_->ages(task); }, loops.first_demanded};
+  }
+
+  // Those that need not be left. Where the bound on terms withholds what somebody waits for, nobody
+  // knows.
+  void add_loops(const std::vector<bool>& inside, StepGraph::Task first_demanded) {
+    Loops& loops = loops_.emplace_back(Loops{strong_components(graph_, inside, workers_),
+                                             first_demanded, std::vector<bool>(calm_.size())});
+    if (asked_.question.assumes(Assumption::chance)) return;
+    LoopQuestion question = asking(loops, without_goal_);
+    const std::vector<bool> fair = fair_loops(question);
+    question.demands_withheld = false;
+    const std::vector<bool> perhaps = fair_loops(question);
+    for (Node k = 0; k < calm_.size(); ++k) {
+      if (!inside[k]) continue;  // though it may have a step to itself
+      loops.is_on_fair_one[k] = fair[k];
+      is_lost_[k] = is_lost_[k] || fair[k];
+      is_undecided_[k] = is_undecided_[k] || perhaps[k];
+    }
+  }
+
+  [[nodiscard]] std::string open_reason() const {
+    if (course_->is_held_back()) return std::string(held_back_text);
+    const std::vector<std::string> untaken = course_->untaken();
+    if (!untaken.empty()) {
+      return fmt::format(
+          "{} is refused and stays in flight, its old term with it, so that no max_lag is enough; "
+          "a function that returns takes a message, one that `needs` something else does not",
+          fmt::join(untaken, ", "));
+    }
+    return asked_.terms < kit::span_max
+               ? "the way may go beyond max_lag; a higher one can decide it"
+               : "the way may go beyond max_lag, and no higher one can be asked for";
+  }
+
+  // What is known of a component, at its least state.
+  struct Traits {
+    bool is_left = false;
+    bool has_goal = false;
+    bool has_rest = false;  // a state where messages do not keep timers waiting
+    bool has_later_terms = false;
+  };
+  [[nodiscard]] std::vector<Traits> traits() const {
+    const std::vector<Node>& components = loops_.front().components;
+    std::vector<Traits> all(calm_.size());
+    for (Node k = 0; k < calm_.size(); ++k) {
+      Traits& one = all[components[k]];
+      one.has_goal = one.has_goal || !without_goal_[k];
+      one.has_rest = one.has_rest || is_at_rest(graph_, k);
+      for (const Step& step : graph_.steps(k)) {
+        const bool stays = components[step.to] == components[k];
+        one.is_left = one.is_left || !stays;
+        one.has_later_terms = one.has_later_terms || (stays && step.is_marked);
+      }
+    }
+    return all;
+  }
+
+  // Where a round may begin. With fast messages that is a state of rest, and one with the goal: so
+  // the round shows how it is lost.
+  [[nodiscard]] std::vector<bool> entries(const std::vector<Traits>& all) const {
+    const std::vector<Node>& components = loops_.front().components;
+    const bool is_fast = asked_.question.assumes(Assumption::fast);
+    std::vector<bool> is_best(calm_.size());  // of components
+    std::vector<bool> found(calm_.size());
+    for (const bool is_choosy : {true, false}) {
+      for (Node k = 0; k < calm_.size(); ++k) {
+        const Traits& one = all[components[k]];
+        if (!loops_.front().is_on_fair_one[k] && (!is_lost_[k] || one.is_left)) continue;
+        if (is_fast && is_at_rest(graph_, k) != one.has_rest) continue;
+        if (is_choosy ? is_fast && without_goal_[k] == one.has_goal : is_best[components[k]])
+          continue;
+        found[k] = true;
+        if (is_choosy) is_best[components[k]] = true;
+      }
+    }
+    return found;
+  }
+
+  void tell_nearest(Future& found) const {
+    const std::vector<Traits> all = traits();
+    const std::vector<bool> is_first_kind = entries(all);
+    std::vector<bool> is_entry = is_first_kind;
+    for (Node k = 0; k < calm_.size() && loops_.size() > 1; ++k) {
+      is_entry[k] = is_entry[k] || loops_.back().is_on_fair_one[k];
+    }
+    const std::vector<std::uint32_t> steps = graph_.steps_to(is_entry);
+    const auto& begins = course_->begins();
+    const Course::Begin& begin = *std::ranges::min_element(begins, {}, [&](const auto& one) {
+      return std::uint64_t{course_->troubled().depth(one.troubled)} + steps[one.calm];
+    });
+    const std::vector<Node> way = graph_.way(begin.calm, [&](Node k) { return is_entry[k]; });
+    // What is never left is shown with the terms that it begins.
+    const Node entry = way.back();
+    const Loops& loops = is_first_kind[entry] ? loops_.front() : loops_.back();
+    const bool seeks_term =
+        !loops.is_on_fair_one[entry] && all[loops.components[entry]].has_later_terms;
+    const std::vector<bool> sought = seeks_term ? std::vector<bool>(calm_.size()) : without_goal_;
+    const FairRound round = fair_round(asking(loops, sought), entry);
+    found.sequel.chosen = begin.chosen;
+    found.sequel.is_shortest = round.is_shortest;
+    if (!tell(begin, way, round.steps, found)) {
+      found.stop = StopReason::max_term;
+      found.open_reason = fmt::format(
+          "a loop was found, but a trace of it needs more than {} terms, so it was not judged",
+          kit::terms_max);
+    }
+  }
+
+  bool tell(const Course::Begin& begin, const std::vector<Node>& way,
+            const std::vector<Step>& round, Future& found) const {
+    Path<Model> path;
+    path.initial = asked_.settings.machine->initial();
+    Node at = way.front();
+    const auto take = [&](const Step& step) {
+      const bool stays = step == Step{std::exchange(at, step.to)};
+      return stays || course_->take(step, path);
+    };
+    if (!course_->go_to(begin, path)) return false;
+    Sequel& sequel = found.sequel;
+    sequel.calm_from = path.steps.size();
+    for (std::size_t k = 1; k < way.size(); ++k) {
+      const auto steps = graph_.steps(at);
+      if (!take(*std::ranges::find(steps, way[k], &Step::to))) return false;
+    }
+    // A message that the graph takes for another may be one that only the first round has.
+    std::optional<Objection> objection;
+    for (int rounds = 0; rounds < kit::terms_max; ++rounds) {
+      const std::size_t before = path.steps.size();
+      if (!std::all_of(round.begin(), round.end(), take)) return false;
+      sequel.round = path.steps.size() - before;
+      sequel.terms_later = terms_between(asked_.settings, state_after(path, before), end_of(path));
+      objection = objection_to_loop(asked_.settings, path, asked_.question, sequel);
+      if (objection) continue;
+      if (sequel.chosen == no_server) {
+        sequel.calm_from = last_fault(*asked_.settings.machine, path, sequel.calm_from);
+      }
+      found.verdict = Verdict::violated;
+      found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), std::move(path));
+      return true;
+    }
+    throw TraceRejected("what was taken for a loop is none: " + objection->text);
+  }
+
+  const Asked& asked_;
+  bool is_recurring_;
+  Workers workers_;
+  std::unique_ptr<Course> course_;
+  const FoundGraph& calm_;
+  const StepGraph& graph_;
+  std::vector<bool> without_goal_;
+  std::vector<bool> is_lost_;  // never to settle again, or not for certain
+  std::vector<bool> is_undecided_;
+  std::vector<Loops> loops_;  // all; with fast messages and no chance, then those without a rest
+};
+
+}  // namespace
+
+scrutineer::Settings for_loops(const scrutineer::Settings& given, const FutureQuestion& question) {
+  scrutineer::Settings values = kit::with_last_term(given, kit::terms_max);
+  const Setting* const timeouts = find_setting(values.table(), "timeouts");
+  const bool is_fast = question.assumes(Assumption::fast);
+  if (timeouts == nullptr && (is_fast || question.assumes(Assumption::alone))) {
+    throw SettingError("",
+                       "nothing says which timers wait while somebody is heard; accepted: a "
+                       "protocol with waits_for_silence, or the assumptions delivery and timers");
+  }
+  if (is_fast) {
+    values.set(*timeouts, 1);
+    if (kit::bounds_of(values).network == kit::Network::duplicating) {
+      assign_text(values, "network", "at-most-once");
+    }
+  } else if (question.kind == FutureKind::settles && timeouts != nullptr &&
+             values.get(*timeouts) == 0) {
+    throw SettingError("timeouts",
+                       "timeouts is any, so whoever is elected may be deposed for ever; accepted "
+                       "where somebody is to lead for good: suspect");
+  }
+  return values;
+}
+
+Future find_unrest(const Asked& asked) { return Settling(asked).run(); }
+
+}  // namespace scrutineer::served

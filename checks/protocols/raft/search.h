@@ -1,0 +1,52 @@
+// Searches of an election, which brings its own reductions.
+//
+// The search is that of every protocol (`checks/safety/packed_check.h`).
+#pragma once
+
+#include <functional>
+
+#include "checks/subject/options.h"
+#include "checks/subject/outcome.h"
+#include "model/kit/readable_model.h"
+#include "model/raft/reduction/reduction_list.h"
+#include "model/raft/settings.h"
+#include "properties/raft/property_list.h"
+
+namespace scrutineer::raft {
+
+/// The reductions among those chosen that a check of these properties can have.
+[[nodiscard]] ReductionPlan plan_check(const Settings& settings, const PropertyChoice& properties,
+                                       const ReductionChoice& choice);
+
+/// Searches, with exactly these reductions. The traces have the history that the properties read.
+/// Throws TooWide if the settings need a wider state than any search supports, and
+/// std::invalid_argument for reductions that `plan_check` does not allow, and UnavailableProperty
+/// for a property that says nothing here, before anything is searched; TraceRejected and
+/// PackedOverflow on a fault of this program. REQUIRES of these settings: !is_full(settings).
+/// With relative terms the counts are those of the search that has them, and traces come from one
+/// up to max_term. What only later terms decide is undecided (StopReason::max_term).
+/// `questions` are the user's, and come before the witnesses; they may throw TellsServersApart.
+/// REQUIRES: no questions with relative terms.
+[[nodiscard]] Outcome<kit::ReadableModel> search(
+    const Settings& settings, const PropertyChoice& properties, const CheckOptions& options,
+    const ReductionChoice& reductions = {},
+    const std::vector<Property<kit::Cluster>>& questions = {});
+
+/// Throws TooWide if no search supports such states, whichever properties are asked.
+void require_narrow(const Settings& settings);
+
+/// With room for the messages of old terms: settings of a search with relative terms, in which no
+/// server is `settings.max_term` behind another.
+[[nodiscard]] Settings with_old_term(Settings settings);
+
+/// Calls `visit`, from any thread, with each cluster of that search, at least once and up to what
+/// its reductions merge, and does not go on from those of which it returns false. Returns why the
+/// search ended.
+[[nodiscard]] StopReason visit_relative(const Settings& settings, const ReductionChoice& reductions,
+                                        const CheckOptions& options,
+                                        const std::function<bool(const kit::Cluster&)>& visit);
+
+/// Throws SettingError where relative terms are asked for and have no meaning.
+void require_comparable_terms(const Settings& settings);
+
+}  // namespace scrutineer::raft

@@ -1,0 +1,160 @@
+#include "checks/report/json.h"
+
+#include <algorithm>
+
+#include "checks/report/plan.h"
+#include "checks/subject/subject.h"
+#include "model/version.h"
+#include "properties/lua/question_text.h"
+#include "traces/json/settings.h"
+
+namespace scrutineer {
+namespace {
+
+// As strings: the numbers may be larger than those of JSON's readers.
+Json shortest_json(const std::optional<ShortestCount>& shortest) {
+  if (!shortest) return {};
+  return {{"paths", shortest->paths}, {"paths_up_to_naming", shortest->paths_up_to_naming}};
+}
+
+Json sentence_json(const Sentence& sentence) {
+  return {{"text", sentence.text}, {"steps", sentence.steps}};
+}
+
+Json rule_json(const Explanation& explanation) {
+  if (!explanation.broken_rule) return {};
+  Json json = {{"settings", explanation.blamed}};
+  json.update(sentence_json(*explanation.broken_rule));
+  return json;
+}
+
+Json contrast_json(const std::optional<Contrast>& contrast) {
+  if (!contrast) return {};
+  return {{"step", contrast->step},
+          {"difference", contrast->difference},
+          {"consequence", contrast->consequence},
+          {"actions", contrast->actions}};
+}
+
+Json explanation_json(const Explanation& explanation) {
+  Json json = {{"proof", Json::array()},
+               {"rule", rule_json(explanation)},
+               {"contrast", contrast_json(explanation.contrast)},
+               {"unneeded_steps", Json::array()}};
+  for (const Sentence& one : explanation.proof) json["proof"].push_back(sentence_json(one));
+  for (std::size_t k = 0; k < explanation.is_needed.size(); ++k) {
+    if (!explanation.is_needed[k]) json["unneeded_steps"].push_back(k + 1);
+  }
+  return json;
+}
+
+// Why the trace of a property is as it is; null without a trace.
+Json explanation_json(const ToldProperty& one, const ReportSubject& subject,
+                      const std::vector<const Story*>& told) {
+  if (!one.trace) return {};
+  const auto story = std::find_if(told.begin(), told.end(),
+                                  [&](const Story* other) { return other->property == one.name; });
+  return explanation_json(story != told.end() ? (*story)->explanation
+                                              : told_trace(subject, one).explanation);
+}
+
+// What follows its trace.
+Json future_json(const Future& future) {
+  const FutureQuestion& question = future.question;
+  return {{"settings", settings_json(future.settings)},
+          {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
+          {"situations", future.situations},
+          {"combinations", future.combinations},
+          {"failing", future.failing},
+          {"at_bound", future.at_bound},
+          {"first_at_bound", future.first_open},
+          {"steps_at_most", future.steps_at_most},
+          {"without_majority", future.without_majority},
+          {"cut", future.is_cut},
+          {"sequel", future.trace ? sequel_json(future.sequel, future.trace->length()) : Json()}};
+}
+
+Json properties_json(const ToldOutcome& outcome, const ReportSubject& subject,
+                     const std::vector<const Story*>& told) {
+  Json json = Json::array();
+  for (const auto& one : outcome.properties) {
+    const Settings& settings = one.future ? one.future->settings : subject.settings;
+    json.push_back(
+        {{"name", one.name},
+         {"kind", one.future ? "progress" : property_kind_name(one.kind)},
+         {"verdict", verdict_name(one.verdict)},
+         {"length", one.trace ? Json(one.length()) : Json()},
+         {"shortest", shortest_json(one.shortest)},
+         {"explanation", explanation_json(one, subject, told)},
+         {"trace",
+          one.trace ? subject.protocol->trace_json(settings, one.name, *one.trace) : Json()}});
+    if (one.future) json.back()["future"] = future_json(*one.future);
+    // A result can be read without the file that has the question.
+    const std::string asked = asked_as(subject.protocol->properties(), one.name);
+    if (asked != one.name) json.back()["question"] = asked;
+    for (const TracePointer& other : one.others) {
+      json.back()["others"].push_back(
+          subject.protocol->trace_json(subject.settings, one.name, *other));
+    }
+  }
+  return json;
+}
+
+template <class T>
+Json optional_json(const std::optional<T>& value) {
+  return value ? Json(*value) : Json();
+}
+
+Json remarks_json(const ToldOutcome& outcome) {
+  Json json = Json::array();
+  for (const Remark& remark : outcome.remarks) {
+    json.push_back({{"subject", remark.subject},
+                    {"text", remark.text},
+                    {"decisive", remark.is_decisive},
+                    {"allowed", remark.is_allowed}});
+  }
+  return json;
+}
+
+Json limits_json(const Limits& limits, StopReason stop) {
+  Json seconds;
+  if (limits.time_max) seconds = std::chrono::duration<double>(*limits.time_max).count();
+  return {{"states_max", optional_json(limits.states_max)},
+          {"memory_bytes_max", optional_json(limits.memory_bytes_max)},
+          {"seconds_max", seconds},
+          {"reached", is_limit(stop) ? Json(stop_reason_name(stop)) : Json()}};
+}
+
+}  // namespace
+
+std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome,
+                        const std::vector<const Story*>& told) {
+  Json json = Json::object();
+  json["schema"] = json_schema_version;
+  json["program"] = "scrutineer";
+  json["version"] = version;
+  json["model"] = subject.protocol->reference();
+  json["variant"] = subject.variant;
+  json["description"] = subject.description;
+  json["verdict"] = verdict_name(outcome.verdict);
+  json["stop"] = stop_reason_name(outcome.stop);
+  json["settings"] = settings_json(subject.settings);
+  json["properties"] = properties_json(outcome, subject, told);
+  json["remarks"] = remarks_json(outcome);
+  json["distinct"] = outcome.distinct;
+  json["generated"] = outcome.generated;
+  json["expanded"] = outcome.expanded;
+  json["depth"] = outcome.depth;
+  json["levels"] = outcome.levels;
+  json["actions"] = Json::object();
+  for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
+  json["limits"] = limits_json(subject.limits, outcome.stop);
+  add_plan(json, subject.reductions);
+  json["storage"] = "exact";
+  json["seconds"] = outcome.seconds;
+  json["memory_bytes"] = subject.peak_memory_bytes;
+  // A file's name may have any bytes; JSON has UTF-8 only.
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace scrutineer

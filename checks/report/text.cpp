@@ -1,0 +1,377 @@
+#include "checks/report/text.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/report/shown_values.h"
+#include "checks/subject/liveness.h"
+#include "checks/subject/subject.h"
+#include "explorer/graph/components.h"
+#include "model/kit/surroundings.h"
+#include "model/printable.h"
+#include "traces/formats/text.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer {
+namespace {
+
+using One = ToldProperty;
+
+bool is_violated(const One& one) { return one.verdict == PropertyVerdict::violated; }
+
+std::string limit_text(const ReportSubject& subject, const ToldOutcome& outcome) {
+  const Limits& limits = subject.limits;
+  switch (outcome.stop) {
+    case StopReason::state_limit:
+      return fmt::format("the limit of {} states was reached",
+                         count_text(limits.states_max.value_or(0)));
+    case StopReason::memory_limit:
+      return limits.memory_bytes_max ? fmt::format("the memory limit of {} was reached",
+                                                   size_text(*limits.memory_bytes_max))
+                                     : std::string("memory ran out");
+    case StopReason::disk_full: return "the disk is full";
+    case StopReason::time_limit: {
+      const auto max = limits.time_max.value_or(std::chrono::milliseconds{0});
+      return fmt::format("the time limit of {:g} s was reached",
+                         std::chrono::duration<double>(max).count());
+    }
+    case StopReason::interrupted: return "the search was interrupted";
+    case StopReason::constraint: return "only states within the constraint were expanded";
+    case StopReason::max_term: return open_text(outcome);
+    case StopReason::exhausted:
+    case StopReason::witnessed:
+    case StopReason::violation: break;
+  }
+  return "";
+}
+
+std::string length_text(const One& one) {
+  return steps_text(one.length(), one.future ? one.future->sequel.losses() : 0);
+}
+
+// What an answer about the future rests on.
+std::string future_text(const One& one) {
+  const Future& future = *one.future;
+  if (future.stop == StopReason::violation) return "undecided; the check had ended before";
+  const std::string all = fmt::format("{} situations", count_text(future.situations));
+  const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
+  std::string text;
+  if (one.verdict == PropertyVerdict::violated) {
+    text = fmt::format("violated in {}, and in {} of {}", length_text(one),
+                       count_text(future.failing), all);
+  } else if (one.verdict == PropertyVerdict::undecided) {
+    text = fmt::format("undecided; {} were found", all);
+  } else if (future.is_vacuous) {
+    text = answered == 0 ? fmt::format("vacuous: none of {} is asked", all)
+                         : fmt::format("vacuous: it is never otherwise, from each of {} on", all);
+  } else if (future.combinations > 0) {
+    text = fmt::format(
+        "holds from all {} combinations of live nodes' states, reachable or not, in {} cases",
+        count_text(future.combinations), count_text(future.situations));
+  } else if (answered == future.situations) {
+    text = fmt::format("holds from each of {}", all);
+  } else {
+    text = fmt::format("holds from {} of {}", count_text(answered), all);
+  }
+  if (future.steps_at_most > 0) {
+    text += fmt::format("; the way takes at most {}", steps_text(future.steps_at_most));
+  }
+  if (future.at_bound > 0) {
+    text +=
+        fmt::format("; in {} of them a bound withholds the answer", count_text(future.at_bound));
+  }
+  if (!future.first_open.empty()) {
+    text += fmt::format(", first after {}", fmt::join(future.first_open, ", "));
+  }
+  if (future.without_majority > 0) {
+    text +=
+        fmt::format("; in {} of them nobody has a majority", count_text(future.without_majority));
+  }
+  return text;
+}
+
+// What --another found. The walk is bounded, so nothing says that there are no more.
+std::string others_text(const One& one, std::size_t asked) {
+  if (asked == 0) return "";
+  if (!one.shortest) return "; no other way was looked for: there are too many states";
+  if (one.others.empty()) return "; no other way was found";
+  return fmt::format("; {} other way{} shown too", one.others.size(),
+                     one.others.size() == 1 ? " is" : "s are");
+}
+
+std::string property_line(const One& one, const ToldOutcome& outcome, std::size_t others_max) {
+  if (one.future) return fmt::format("  {}\n    {}\n", printable(one.name), future_text(one));
+  std::string text;
+  switch (one.verdict) {
+    case PropertyVerdict::holds:
+      text = one.kind == PropertyKind::reachable
+                 ? fmt::format("holds: witness after {}", steps_text(one.length()))
+                 : "holds";
+      break;
+    case PropertyVerdict::violated:
+      text = fmt::format("violated in {}", steps_text(one.length()));
+      text += is_trace_shown(outcome.properties, one)
+                  ? others_text(one, others_max)
+                  : fmt::format("; --property {} shows them", one.name);
+      break;
+    case PropertyVerdict::undecided:
+      text = outcome.stop != StopReason::constraint ? "undecided: the search ended before"
+             : one.kind == PropertyKind::reachable  ? "undecided: no witness within the constraint"
+                                                    : "undecided: holds within the constraint";
+      break;
+    case PropertyVerdict::expectation_not_met:
+      text = "expectation not met: no reachable state is a witness";
+      break;
+    case PropertyVerdict::vacuous: text = "vacuous: what it speaks of never happens"; break;
+  }
+  return fmt::format("  {:<18} {}\n", printable(one.name), printable(text));
+}
+
+std::string counts_text(const ReportSubject& subject, const ToldOutcome& outcome) {
+  std::vector<std::string> actions;
+  for (const auto& [name, count] : outcome.actions) {
+    if (count > 0) actions.push_back(fmt::format("{} {}", name, count_text(count)));
+  }
+  const double rate =
+      outcome.seconds > 0 ? static_cast<double>(outcome.distinct) / outcome.seconds : 0;
+  std::string text = fmt::format(
+      "states      {} distinct{}, {} generated, depth {}\n"
+      "cost        {:.2f} s ({} states/s), {} at the peak\n",
+      count_text(outcome.distinct), subject.reductions.in_force.empty() ? "" : " up to reductions",
+      count_text(outcome.generated), outcome.depth, outcome.seconds,
+      count_text(static_cast<std::uint64_t>(rate)), size_text(subject.peak_memory_bytes));
+  if (outcome.stop == StopReason::constraint) {
+    text += "covered     every state within the constraint, and the first ones outside\n";
+  } else if (outcome.stop != StopReason::exhausted) {
+    text += fmt::format("covered     {} of the {} states were expanded\n",
+                        count_text(outcome.expanded), count_text(outcome.distinct));
+  }
+  text += fmt::format("actions     {}\n", fmt::join(actions, ", "));
+  if (outcome.graph) {
+    const GraphAnalysis analysis = analyse(*outcome.graph);
+    text += fmt::format(
+        "graph       {} of {} states, {} transitions, {} strongly connected "
+        "components, {} terminal states\n",
+        count_text(outcome.graph->states.size()), count_text(outcome.graph->states_reached),
+        count_text(outcome.graph->transitions.size()), count_text(analysis.strong_components),
+        count_text(analysis.terminal_states));
+  }
+  return text;
+}
+
+std::string finding_text(const ToldOutcome& outcome, PropertyVerdict verdict,
+                         bool is_witness = false) {
+  std::vector<std::string> parts;
+  for (const One& one : outcome.properties) {
+    if (one.verdict != verdict || (one.kind == PropertyKind::reachable) != is_witness) continue;
+    if (one.future && verdict == PropertyVerdict::holds) continue;  // it has a claim of its own
+    parts.push_back(is_violated(one) ? fmt::format("{} in {}", one.name, length_text(one))
+                                     : one.name);
+  }
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+// "HOLDS: election_safety, vote_once; witnessed: leader_elected".
+std::string holds_text(const ToldOutcome& outcome) {
+  if (outcome.properties.empty()) {
+    return "HOLDS, vacuously: no property was checked, every state was visited";
+  }
+  std::vector<std::string> claims = {finding_text(outcome, PropertyVerdict::holds)};
+  const std::string seen = finding_text(outcome, PropertyVerdict::holds, true);
+  if (!seen.empty()) claims.push_back("witnessed: " + seen);
+  for (const One& one : outcome.properties) {
+    if (one.future) claims.push_back(one.future->question.claim());
+  }
+  std::erase(claims, "");
+  if (!claims.empty()) return fmt::format("HOLDS: {}", fmt::join(claims, "; "));
+  return fmt::format("HOLDS, though it says nothing here: {}",
+                     finding_text(outcome, PropertyVerdict::vacuous));
+}
+
+// "dead-parts, symmetry (facts off: ...)".
+std::string reductions_text(const ReductionPlan& plan) {
+  std::string text =
+      plan.in_force.empty() ? "none" : fmt::format("{}", fmt::join(plan.in_force, ", "));
+  std::vector<std::string> parts;
+  for (std::size_t k = 0; k < plan.switched_off.size();) {
+    const std::string& reason = plan.switched_off[k].reason;
+    std::vector<std::string> off;
+    for (; k < plan.switched_off.size() && plan.switched_off[k].reason == reason; ++k) {
+      off.push_back(plan.switched_off[k].name);
+    }
+    parts.push_back(fmt::format("{} off: {}", fmt::join(off, ", "), reason));
+  }
+  if (!parts.empty()) text += fmt::format(" ({})", fmt::join(parts, "; "));
+  return text;
+}
+
+bool has_search(const ToldOutcome& outcome) {
+  return outcome.properties.empty() || outcome.properties[0].future == nullptr;
+}
+
+// The terms of a trace may be higher than max_term, which then is about the distance between them.
+std::string future_bounds(const ReportSubject& subject, const Future& future) {
+  const int terms = future.span > 0 ? future.span : kit::max_term_of(subject.settings);
+  const Settings settings = kit::with_last_term(future.settings, terms);
+  std::vector<std::string> parts = {subject.protocol->bounds_text(settings)};
+  const std::string constraint = subject.protocol->constraint();
+  if (!constraint.empty()) parts.push_back(printable(constraint));
+  if (future.span > 0) {
+    const std::string last = fmt::format("max_term {}", future.span);
+    if (const std::size_t at = parts[0].find(last); at != std::string::npos) {
+      parts[0].replace(at, last.size(), fmt::format("max_lag {}", future.span - 1));
+    }
+    const std::string distance =
+        fmt::format(", while no server{} is more than max_lag behind",
+                    future.question.assumes(Assumption::fast) ? " or message" : "");
+    parts.push_back("any number of terms" + (future.is_cut ? distance : ""));
+  }
+  if (future.question.is_of_end()) {
+    parts.push_back(future.question.fairness.sentences());
+    if (settings["max_crashes"] + settings["max_cuts"] > 0) {
+      parts.emplace_back(
+          "who is down or unheard in the end counts as down, with the state that it began in");
+    }
+  } else {
+    parts.push_back(fmt::format("max_losses {}", settings["max_losses"]));
+  }
+  return fmt::format("within {}; reductions {}; no sleep sets\n", fmt::join(parts, "; "),
+                     printable(reductions_text(future.reductions)));
+}
+
+Story told(const ReportSubject& subject, const One& one, const Trace& trace,
+           const std::optional<ShortestCount>& shortest) {
+  const TraceSubject of{subject.variant, subject.description, subject.settings, one.name};
+  Story story = told(*subject.protocol, of, one, trace, shortest);
+  add_shown_values(story, *subject.protocol, one.future ? one.future->settings : subject.settings,
+                   subject.shown);
+  return story;
+}
+
+}  // namespace
+
+std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcome) {
+  std::string head;
+  switch (outcome.verdict) {
+    case Verdict::holds:
+      head = holds_text(outcome);
+      if (outcome.stop == StopReason::exhausted && subject.protocol->leaves_states_out()) {
+        head += " (no state was outside of the constraint)";
+      }
+      break;
+    case Verdict::violated:
+      head = fmt::format("VIOLATED: {}", finding_text(outcome, PropertyVerdict::violated));
+      if (is_limit(outcome.stop)) head += fmt::format(" ({})", limit_text(subject, outcome));
+      break;
+    case Verdict::incomplete:
+      if (outcome.stop == StopReason::constraint) {
+        head =
+            "INCOMPLETE: nothing was violated within the constraint; what is outside was left out";
+        break;
+      }
+      head = fmt::format("INCOMPLETE: {}; nothing is proved", limit_text(subject, outcome));
+      break;
+    case Verdict::expectation_not_met:
+      head = fmt::format("EXPECTATION NOT MET: {}", unmet_text(outcome));
+      break;
+  }
+  std::string text = printable(head) + "\n";
+  if (has_search(outcome)) {
+    const std::string constraint = subject.protocol->constraint();
+    text += fmt::format("  within {}{}; reductions {}; storage exact\n",
+                        subject.protocol->bounds_text(subject.settings),
+                        constraint.empty() ? "" : "; " + printable(constraint),
+                        printable(reductions_text(subject.reductions)));
+  }
+  for (const One& one : outcome.properties) {
+    if (!one.future || one.future->stop == StopReason::violation) continue;
+    text += outcome.properties.size() > 1 ? fmt::format("  {}: ", printable(one.name)) : "  ";
+    text += future_bounds(subject, *one.future);
+  }
+  return text;
+}
+
+std::string remarks_text(const std::vector<Remark>& remarks) {
+  std::vector<std::string> lines;
+  for (const Remark& remark : remarks) {
+    std::string line =
+        fmt::format("  {}{}\n", printable(remark.text), remark.is_allowed ? " (allowed)" : "");
+    // Guards that cannot matter together have one sentence.
+    if (std::find(lines.begin(), lines.end(), line) != lines.end()) continue;
+    lines.push_back(std::move(line));
+  }
+  return lines.empty() ? "" : fmt::format("remarks\n{}", fmt::join(lines, ""));
+}
+
+std::string unmet_text(const ToldOutcome& outcome) {
+  std::vector<std::string> reasons;
+  for (const One& one : outcome.properties) {
+    if (!one.future || one.verdict != PropertyVerdict::vacuous) continue;
+    reasons.push_back(fmt::format("within the bounds nothing ever puts {} to the test", one.name));
+  }
+  const std::string unseen = finding_text(outcome, PropertyVerdict::expectation_not_met, true);
+  if (!unseen.empty()) {
+    reasons.push_back(fmt::format("no state within the bounds is a witness of {}", unseen));
+  }
+  for (const Remark& remark : outcome.remarks) {
+    if (!remark.is_decisive || remark.is_allowed) continue;
+    if (std::find(reasons.begin(), reasons.end(), remark.text) != reasons.end()) continue;
+    reasons.push_back(remark.text);
+  }
+  return fmt::format("{}", fmt::join(reasons, "; "));
+}
+
+Story told_trace(const ReportSubject& subject, const One& one) {
+  return told(subject, one, *one.trace, one.shortest);
+}
+
+bool is_trace_shown(const std::vector<One>& properties, const One& one) {
+  if (!is_violated(one)) return false;
+  return one.stops_search ||
+         std::none_of(properties.begin(), properties.end(),
+                      [](const One& other) { return is_violated(other) && other.stops_search; });
+}
+
+std::vector<Story> told_counterexamples(const ReportSubject& subject,
+                                        const std::vector<One>& properties) {
+  std::vector<Story> stories;
+  for (const One& one : properties) {
+    if (!is_trace_shown(properties, one)) continue;
+    stories.push_back(told_trace(subject, one));
+    for (const TracePointer& other : one.others) {
+      stories.push_back(told(subject, one, *other, std::nullopt));
+      stories.back().is_another = true;
+    }
+  }
+  return stories;
+}
+
+std::vector<Story> told_counterexamples(const ReportSubject& subject, const ToldOutcome& outcome) {
+  return told_counterexamples(subject, outcome.properties);
+}
+
+std::string report_head(const ReportSubject& subject, const std::vector<Story>& stories,
+                        const RenderOptions& view) {
+  std::string text = text_of_head(subject.variant, subject.description, view);
+  for (const Story& story : stories) text += "\n" + text_of_trace(story, view);
+  text += "\n";
+  return text;
+}
+
+std::string report_text(const ReportSubject& subject, const ToldOutcome& outcome,
+                        const std::vector<Story>& stories, const RenderOptions& view) {
+  std::string text = report_head(subject, stories, view);
+  if (!outcome.properties.empty()) text += "properties\n";
+  for (const One& one : outcome.properties) text += property_line(one, outcome, subject.others_max);
+  text += remarks_text(outcome.remarks);
+  if (has_search(outcome)) text += counts_text(subject, outcome);
+  return text + verdict_line(subject, outcome);
+}
+
+std::string report_text(const ReportSubject& subject, const ToldOutcome& outcome) {
+  return report_text(subject, outcome, told_counterexamples(subject, outcome), {});
+}
+
+}  // namespace scrutineer

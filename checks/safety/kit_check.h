@@ -1,0 +1,48 @@
+// A whole check of any protocol of the kit, compiled once for all of them.
+#pragma once
+
+#include <functional>
+#include <stdexcept>
+#include <vector>
+
+#include "checks/safety/simulation.h"
+#include "checks/subject/options.h"
+#include "checks/subject/outcome.h"
+#include "model/kit/readable_model.h"
+#include "model/packed/tables.h"
+#include "model/reductions.h"
+#include "properties/property.h"
+
+namespace scrutineer {
+
+/// A state needs more bits than any search supports; `what()` says how many.
+class StateTooWide : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+/// Throws StateTooWide if no search supports the states of these tables.
+void require_narrow(const kit::Tables& tables);
+
+/// The same properties, asked of whole worlds.
+[[nodiscard]] std::vector<Property<kit::World>> on_worlds(
+    const std::vector<Property<kit::Cluster>>& properties);
+
+/// Searches all states of `model`, up to exactly these reductions, and tells, for each property,
+/// the verdict and the tidiest of the shortest traces. The search runs on packed states, with sleep
+/// sets where nothing is reduced; the judge replays each trace with the handlers. Throws
+/// StateTooWide, TellsServersApart, kit::TooManyLocalStates, kit::OutOfRange for a member outside
+/// of its range, std::invalid_argument for a property without its function, TraceRejected, and what
+/// handlers and properties throw. States of which one of `within` is false are not expanded; if
+/// there were any, nothing is said to hold.
+[[nodiscard]] Outcome<kit::ReadableModel> check(
+    const kit::ReadableModel& model, const std::vector<Property<kit::Cluster>>& properties,
+    const CheckOptions& options = {}, const ReductionNames& reductions = {},
+    const std::vector<Property<kit::Cluster>>& within = {});
+
+/// Walks at random over the same. A state outside of `within` is a dead end. Throws as `check`.
+[[nodiscard]] SimulationOutcome<kit::ReadableModel> simulate(
+    const kit::ReadableModel& model, const std::vector<Property<kit::Cluster>>& properties,
+    const SimulationOptions& options, const std::vector<Property<kit::Cluster>>& within = {});
+
+}  // namespace scrutineer

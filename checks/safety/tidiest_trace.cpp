@@ -1,0 +1,119 @@
+#include "checks/safety/tidiest_trace.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "checks/safety/cycle_types.h"
+#include "checks/safety/shortest.h"
+#include "traces/story/step_kind.h"
+
+namespace scrutineer {
+namespace {
+
+// Who acts; nobody where all do, or where something arrives at a service.
+ServerId acting_in(const kit::Machine& machine, const kit::Action& action) {
+  if (machine.kinds().is_delivery(action.kind)) {
+    const kit::Envelope envelope = machine.protocol().envelope(action.message);
+    return machine.protocol().service_of(envelope.type) < 0 ? envelope.to : no_server;
+  }
+  const kit::InputText* const common = machine.common_input(action);
+  if (common == nullptr || !common->chooses_one) return action.server;
+  ServerId chosen = 1;
+  while (!action.chosen.contains(chosen)) ++chosen;
+  return chosen;
+}
+
+Path<kit::ReadableModel> readable(const PackedSpace& space, const Path<PackedSpace>& path) {
+  Path<kit::ReadableModel> told{{space.unpack(path.initial), {}}};
+  for (const auto& [action, state] : path.steps) {
+    told.steps.emplace_back(space.unpack(action), space.unpack(state));
+  }
+  return told;
+}
+
+}  // namespace
+
+TidiestTraces::TidiestTraces(const PackedCheck& check) : check_(check) {}
+TidiestTraces::~TidiestTraces() = default;
+
+ActionTerms<PackedSpace> TidiestTraces::terms_for(const PackedSpace& space,
+                                                  const Property<kit::Cluster>& property) const {
+  const kit::Machine& machine = check_.model.machine();
+  ActionTerms<PackedSpace> terms;
+  terms.actors = static_cast<std::size_t>(machine.bounds().servers);
+  terms.actor = [&](const PackedSpace::Action& action) {
+    return static_cast<Actor>(acting_in(machine, space.unpack(action)));
+  };
+  terms.is_fault = [&](const PackedSpace::Action& action) {
+    return machine.kinds().is_fault(action.kind);
+  };
+  terms.kind = [&](const PackedSpace::Action& action) {
+    return step_kind(kit::describe(machine, space.unpack(action)));
+  };
+  terms.others = [&](const PackedSpace::Action& packed) -> std::uint32_t {
+    const kit::Action action = space.unpack(packed);
+    const std::uint32_t all = (2U << static_cast<unsigned>(machine.bounds().servers)) - 1;
+    if (machine.common_input(action) != nullptr) return all;
+    if (!machine.kinds().is_input(action.kind)) return 0;
+    const kit::InputText& input =
+        machine.protocol().inputs()[machine.kinds().input_of(action.kind)];
+    return input.service >= 0 ? 1U : 0U;
+  };
+  // A search under symmetry has compared the property's answers under all names.
+  const bool is_known = check_.orbits != nullptr && property.is_symmetric;
+  if (is_known || check_.reductions.symmetry != nullptr) add_renamings(space, terms);
+  return terms;
+}
+
+void TidiestTraces::add_renamings(const PackedSpace& space, ActionTerms<PackedSpace>& terms) const {
+  const kit::Machine& machine = check_.model.machine();
+  terms.canonical = [this, &machine](const PackedSpace::State& state, ActorNames& names) {
+    PackedSpace::State words = state;
+    const kit::ServerOrder order = check_.orbits != nullptr
+                                       ? check_.orbits->represent(words)
+                                       : check_.reductions.symmetry->rename_least(words);
+    for (std::size_t place = 1; place <= at(machine.bounds().servers); ++place) {
+      names.set(order[place], static_cast<Actor>(place));
+    }
+    return words;
+  };
+  const std::vector<CycleType> types = cycle_types(machine.bounds().servers);
+  // From a state that tells servers apart, a path with other names is another one.
+  const kit::World start = machine.initial();
+  const kit::Cluster& initial = start;
+  const bool is_symmetric = std::all_of(types.begin(), types.end(), [&](const CycleType& type) {
+    return kit::renamed(machine.protocol(), initial, type.names) == initial;
+  });
+  if (!is_symmetric) return;
+  for (std::size_t k = 1; k < types.size(); ++k) {
+    const auto fixes = [&space, &machine, names = types[k].names](const auto& action) {
+      const kit::Action one = space.unpack(action);
+      return kit::renamed(machine, one, names) == one;
+    };
+    terms.renamings.push_back({types[k].size, fixes});
+  }
+}
+
+std::optional<Shortest<kit::ReadableModel>> TidiestTraces::of(std::size_t property,
+                                                              std::size_t length,
+                                                              const Contains& contains,
+                                                              const WalkLimits& limits) const {
+  if (space_ == nullptr) space_ = std::make_unique<const PackedSpace>(check_.tables);
+  const PackedSpace& space = *space_;
+  const Property<kit::Cluster>& asked = check_.properties.at(property);
+  ShortestView<PackedSpace> view{length, contains, {}};
+  if (asked.kind == PropertyKind::step_invariant) {
+    view.is_last_step = [&](const PackedSpace::State& before, const PackedSpace::State& after) {
+      return !asked.holds_on_step(space.unpack(before), space.unpack(after));
+    };
+  }
+  auto found = shortest_of(space, view, terms_for(space, asked), limits);
+  if (!found) return std::nullopt;
+  Shortest<kit::ReadableModel> shortest{readable(space, found->path), std::move(found->count)};
+  for (const Path<PackedSpace>& other : found->others) {
+    shortest.others.push_back(readable(space, other));
+  }
+  return shortest;
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,46 @@
+// The tidiest of the shortest traces of a check, and how many there are.
+//
+// `explorer/paths/tidiest_path.h` has the method; here are a protocol's terms: who acts, what is a
+// fault, and that servers are interchangeable, where they are.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "checks/safety/packed_check.h"
+#include "checks/safety/packed_space.h"
+#include "explorer/paths/walk_limits.h"
+
+namespace scrutineer {
+
+template <class Model>
+struct ActionTerms;
+
+/// For one check, which must outlive it. One call at a time.
+class TidiestTraces {
+ public:
+  explicit TidiestTraces(const PackedCheck& check);
+  ~TidiestTraces();
+
+  /// Whether a state is on a shortest path, so many steps from the first one.
+  using Contains = std::function<bool(std::size_t level, const PackedSpace::State& state)>;
+
+  /// The tidiest path of `length` steps that decides the property at this position of the list.
+  /// Empty if it needs more than `limits` allow, or if a stop was requested.
+  [[nodiscard]] std::optional<Shortest<kit::ReadableModel>> of(std::size_t property,
+                                                               std::size_t length,
+                                                               const Contains& contains,
+                                                               const WalkLimits& limits) const;
+
+ private:
+  [[nodiscard]] ActionTerms<PackedSpace> terms_for(const PackedSpace& space,
+                                                   const Property<kit::Cluster>& property) const;
+  void add_renamings(const PackedSpace& space, ActionTerms<PackedSpace>& terms) const;
+
+  const PackedCheck& check_;
+  mutable std::unique_ptr<const PackedSpace> space_;  // made when first needed
+};
+
+}  // namespace scrutineer

@@ -1,0 +1,80 @@
+// What can follow from every reachable state: the answers to questions about progress.
+// `docs/progress.md` explains them at length.
+//
+// *Always possible* (CTL: AG EF goal). A *trap* is a state from which the goal can no longer be
+// reached by calm steps: messages are delivered, timers fire, servers restart, links heal, and
+// nothing new fails. Nothing in flight is lost by itself, so it would always count as help;
+// therefore a loss is a fault of its own, which comes before the calm steps. *Possible without
+// repairs* leaves out restarts and healing, and asks only where a majority is up and connected.
+//
+// *Settles* (FG: the goal stays true and no new term begins) and *again and again* (GF goal) are
+// about what a cluster ends up with once nothing fails any more. A violation is a loop, or a
+// standstill, that all assumptions allow (`properties/fairness.h`). Under `chance` that is one
+// which cannot be left: any other is left with probability 1.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "explorer/verdict.h"
+#include "model/reductions.h"
+#include "model/settings.h"
+#include "properties/future_question.h"
+#include "traces/story/sequel.h"
+#include "traces/trace.h"
+
+namespace scrutineer {
+
+struct Future {
+  FutureQuestion question;  // that it answers
+  Verdict verdict = Verdict::incomplete;
+  StopReason stop = StopReason::exhausted;  // `violation`: another property's; it was not asked
+  ReductionPlan reductions = {};
+  /// What the answer and the trace are about: those of the check, with what the question adds.
+  Settings settings;
+  /// The states that were asked, without what cannot matter to the answer.
+  std::uint64_t situations = 0;
+  /// Where no search was needed: how many combinations of the states of nodes have a way, reachable
+  /// or not. `situations` then counts the cases that they fall into. Else 0.
+  std::uint64_t combinations = 0;
+  std::uint64_t failing = 0;           // traps among them, or those that may never settle
+  std::uint64_t at_bound = 0;          // where only a step that a bound withholds can tell
+  std::uint64_t without_majority = 0;  // that were not asked: nobody could be elected
+  std::uint32_t steps_at_most = 0;  // that it takes from a situation to the goal, where a way leads
+  /// Of an answer about any number of terms: no server is so many behind another. 0 where terms
+  /// have their bound.
+  int span = 0;
+  bool is_cut = false;  // that span was ever in the way
+  /// Of what has to come about again and again: it is true in every state, so nothing is proved.
+  bool is_vacuous = false;
+
+  // ---- of an answer that is open
+  std::string open_reason = {};              // and what may decide it
+  std::vector<std::string> first_open = {};  // the steps to the nearest situation at a bound
+
+  /// A shortest way into a trap; or into what never settles, and once around there. Null for none.
+  TracePointer trace;
+  Sequel sequel = {};  // of that trace
+};
+
+class ProtocolServices;
+struct Story;
+struct TraceSubject;
+
+/// Adds it as the last property. The verdict of the outcome becomes the worse of the two.
+void add_answer(ToldOutcome& outcome, std::shared_ptr<const Future> answer);
+/// The reverse of that, for all answers: what is left is the outcome of the ordinary search.
+[[nodiscard]] std::vector<std::shared_ptr<const Future>> take_answers(ToldOutcome& outcome);
+
+/// Why an outcome is open that ended with StopReason::max_term.
+[[nodiscard]] std::string open_text(const ToldOutcome& outcome);
+
+/// The trace of a property, told and explained; with what follows it, where that was asked.
+/// `subject`: of the check.
+[[nodiscard]] Story told(const ProtocolServices& protocol, TraceSubject subject,
+                         const ToldProperty& one, const Trace& trace,
+                         const std::optional<ShortestCount>& shortest);
+
+}  // namespace scrutineer

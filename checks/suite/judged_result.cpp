@@ -1,0 +1,186 @@
+// From the outcome of a run's search to its result.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "checks/report/shown_values.h"
+#include "checks/subject/liveness.h"
+#include "checks/subject/subject.h"
+#include "checks/suite/comparison.h"
+#include "checks/suite/fingerprint.h"
+#include "checks/suite/suite_search.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer {
+namespace {
+
+std::string limit_reason(const SuiteRun& run, const RunResult& result, bool is_deadline) {
+  switch (result.outcome->stop) {
+    case StopReason::state_limit:
+      return fmt::format("the budget of {} states was used up",
+                         count_text(run.budget.states_max.value_or(0)));
+    case StopReason::memory_limit:
+      if (run.budget.memory_bytes_max) {
+        return fmt::format("the memory budget of {} was used up",
+                           size_text(*run.budget.memory_bytes_max));
+      }
+      return result.limits.memory_bytes_max
+                 ? fmt::format("the memory limit of {} was reached",
+                               size_text(*result.limits.memory_bytes_max))
+                 : std::string("memory ran out");
+    case StopReason::disk_full: return "the disk is full";
+    case StopReason::time_limit:
+      if (is_deadline) return "the deadline came before its end";
+      return fmt::format("the time budget of {:g} s was used up",
+                         std::chrono::duration<double>(*run.budget.time_max).count());
+    case StopReason::interrupted: return "interrupted before its end";
+    case StopReason::constraint: return "only states within the constraint were expanded";
+    case StopReason::max_term: return open_text(*result.outcome);
+    case StopReason::exhausted:
+    case StopReason::witnessed:
+    case StopReason::violation: break;
+  }
+  return "";
+}
+
+bool is_in_baseline(const Bug& bug, const SuiteRun& run, const Baseline& baseline) {
+  if (baseline.has(bug.fingerprint)) return true;
+  if (find_setting(run.settings.table(), "mitigations.leases") == nullptr) return false;
+  return std::ranges::any_of(baseline.entries(), [&](const BaselineEntry& entry) {
+    return entry.run == run.name && entry.fingerprint.starts_with(bug.property + "-") &&
+           is_first_form_of(entry.slice, bug.property, bug.slice);
+  });
+}
+
+std::vector<Bug> bugs_of(const SuiteRun& run, const ToldOutcome& outcome,
+                         const Baseline* baseline) {
+  std::vector<Bug> bugs;
+  for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
+    const ToldProperty& one = outcome.properties[p];
+    if (one.verdict != PropertyVerdict::violated) continue;
+    Bug bug;
+    bug.property = one.name;
+    bug.outcome = p;
+    const TraceSubject of{run.variant, run.description, run.settings, one.name};
+    bug.story = told(*run.protocol, of, one, *one.trace, std::nullopt);
+    add_shown_values(bug.story, *run.protocol, one.future ? one.future->settings : run.settings,
+                     run.shown);
+    bug.slice =
+        run.protocol->canonical_slice(one.future ? one.future->settings : run.settings, one.name,
+                                      *one.trace, bug.story.explanation.is_needed);
+    bug.fingerprint = fingerprint(one.name, bug.slice);
+    if (is_expected_violation(run.expectation, one)) {
+      bug.standing = BugStanding::expected;
+    } else if (baseline != nullptr && is_in_baseline(bug, run, *baseline)) {
+      bug.standing = BugStanding::known;
+    }
+    bugs.push_back(std::move(bug));
+  }
+  return bugs;
+}
+
+bool is_standing(const std::vector<Bug>& bugs, const std::string& property, BugStanding standing) {
+  return std::any_of(bugs.begin(), bugs.end(), [&](const Bug& bug) {
+    return bug.property == property && bug.standing == standing;
+  });
+}
+
+// What fails for known bugs alone is known.
+void forgive_known(RunResult& result) {
+  const auto any = [&](BugStanding standing) {
+    return std::any_of(result.bugs.begin(), result.bugs.end(),
+                       [&](const Bug& bug) { return bug.standing == standing; });
+  };
+  const bool is_all_known = any(BugStanding::known) && !any(BugStanding::fresh);
+  for (Comparison& one : result.comparisons) {
+    if (one.status != RunStatus::failed) continue;
+    const bool is_violation_verdict =
+        one.what == "verdict" && result.outcome->verdict == Verdict::violated;
+    if ((is_violation_verdict && is_all_known) ||
+        (one.is_property && is_standing(result.bugs, one.what, BugStanding::known))) {
+      one.status = RunStatus::known;
+    }
+  }
+}
+
+bool is_without_question(const SuiteRun& run) {
+  const Expectation& expected = run.expectation;
+  return run.properties.asked().empty() && !expected.distinct && !expected.generated &&
+         !expected.depth;
+}
+
+// What the run allows: by name, or because it expects just that.
+std::set<std::string> allowed_in(const SuiteRun& run) {
+  std::set<std::string> allowed = run.allowed;
+  for (const PropertyExpectation& one : run.expectation.properties) {
+    if (one.verdict == PropertyVerdict::expectation_not_met ||
+        one.verdict == PropertyVerdict::vacuous) {
+      allowed.insert(one.property);
+    }
+  }
+  return allowed;
+}
+
+void conclude(const SuiteRun& run, RunResult& result, bool is_deadline, bool is_strict) {
+  result.status = RunStatus::passed;
+  for (const Comparison& one : result.comparisons) {
+    if (one.status <= result.status) continue;
+    result.status = one.status;
+    result.reason = one.reason;
+  }
+  // A suite may expect that its budget is too small, but neither the deadline nor an interruption.
+  const StopReason stop = result.outcome->stop;
+  const bool is_own_limit = !is_deadline && stop != StopReason::interrupted &&
+                            expected_verdict(run.expectation) == Verdict::incomplete;
+  const bool is_cut = is_limit(stop) && !is_own_limit;
+  if (is_cut && result.status <= RunStatus::undecided) {
+    result.status = RunStatus::undecided;
+    result.reason = limit_reason(run, result, is_deadline);
+  }
+  if (!is_strict || result.status >= RunStatus::failed) return;
+  if (is_without_question(run)) {
+    result.status = RunStatus::failed;
+    result.reason = "strict: no property is checked and no count is expected";
+    return;
+  }
+  for (const Remark& remark : result.remarks) {
+    if (remark.is_allowed) continue;
+    result.status = RunStatus::failed;
+    result.reason = "strict: " + remark.text;
+    return;
+  }
+}
+
+}  // namespace
+
+std::string_view status_name(RunStatus status) {
+  switch (status) {
+    case RunStatus::passed: return "passed";
+    case RunStatus::known: return "known";
+    case RunStatus::undecided: return "not decided";
+    case RunStatus::failed: return "failed";
+    case RunStatus::error: break;
+  }
+  return "error";
+}
+
+RunResult judged_result(const SuiteRun& run, ToldOutcome outcome, const ReductionPlan& reductions,
+                        const Limits& limits, bool is_deadline, const SuiteOptions& options) {
+  RunResult result;
+  result.reductions = reductions;
+  result.limits = limits;
+  run.protocol->weigh(outcome, {run.settings, run.properties, reductions.in_force, allowed_in(run),
+                                true, options.stop_requested});
+  result.outcome = std::move(outcome);
+  result.comparisons = compare(run.expectation, *result.outcome);
+  result.remarks = result.outcome->remarks;
+  if (run.expectation.verdict == Verdict::expectation_not_met) {
+    for (Remark& remark : result.remarks) remark.is_allowed |= remark.is_decisive;
+  }
+  result.bugs = bugs_of(run, *result.outcome, options.baseline);
+  forgive_known(result);
+  conclude(run, result, is_deadline, options.is_strict);
+  return result;
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,197 @@
+// JUnit XML, in the dialect that Jenkins published as a schema (junit-10.xsd) and that the others
+// read: one test suite per run, one test case per thing that was expected of it.
+//
+// One cause is one failure. What else goes wrong with it (the verdict, a property whose violation
+// is a part of the same counterexample) is skipped, and says which case has the failure: a number
+// of failures that grows with the number of names for one bug tells nobody how many bugs there are.
+//
+// The search decides all cases of a run at once, so the first one has the whole of its time, and
+// the times of the cases add up to that of the run.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "checks/suite/reports/suite_report.h"
+#include "traces/text/escaping.h"
+
+namespace scrutineer {
+namespace {
+
+struct Case {
+  std::string name;
+  RunStatus status = RunStatus::passed;
+  std::string message;
+  std::string body;
+  std::string told_by;  // the case that has the failure for the same cause; empty for none
+};
+
+// Not decided is skipped, but a failure in a strict gate: dashboards show skipped cases in green.
+struct Tally {
+  std::size_t tests = 0;
+  std::size_t failures = 0;
+  std::size_t errors = 0;
+  std::size_t skipped = 0;
+};
+
+const Bug* find_bug(const RunResult& result, const std::string& property) {
+  const auto found = std::find_if(result.bugs.begin(), result.bugs.end(),
+                                  [&](const Bug& bug) { return bug.property == property; });
+  return found == result.bugs.end() ? nullptr : &*found;
+}
+
+// The property whose counterexample has the violation of `bug` in it.
+std::string teller_of(const RunResult& result, const Bug& bug) {
+  const auto found = std::find_if(result.bugs.begin(), result.bugs.end(), [&](const Bug& other) {
+    return is_reported(result, other) && other.standing <= bug.standing;
+  });
+  return found == result.bugs.end() ? "" : found->property;
+}
+
+Case property_case(const SuiteRun& run, const RunResult& result, const PropertyStatus& one) {
+  Case result_case{one.name, one.status, one.reason, "", ""};
+  const Bug* const bug = find_bug(result, one.name);
+  if (bug == nullptr || bug->standing == BugStanding::expected) return result_case;
+  if (is_reported(result, *bug)) {
+    result_case.body = fmt::format("{}\nfingerprint {}\n\n{}", bounds_line(run, result),
+                                   bug->fingerprint, bug_trace(*bug));
+  } else if (one.status == RunStatus::failed) {
+    result_case.told_by = teller_of(result, *bug);
+  }
+  return result_case;
+}
+
+std::vector<Case> cases_of(const SuiteRun& run, const RunResult& result, bool is_strict) {
+  if (!result.outcome) return {{"verdict", result.status, result.reason, "", ""}};
+  std::vector<Case> cases;
+  for (const Comparison& one : result.comparisons) {
+    if (!one.is_property) cases.push_back({one.what, one.status, one.reason, "", ""});
+  }
+  // A limit keeps a run from passing even where every comparison is as expected.
+  if (result.status == RunStatus::undecided && cases[0].status == RunStatus::passed) {
+    cases[0].status = RunStatus::undecided;
+    cases[0].message = result.reason;
+  }
+  for (const PropertyStatus& one : property_statuses(result)) {
+    cases.push_back(property_case(run, result, one));
+    const bool has_failure = one.status == RunStatus::failed && cases.back().told_by.empty();
+    const bool is_first = cases[0].status == RunStatus::failed && cases[0].told_by.empty();
+    if (has_failure && is_first) cases[0].told_by = one.name;
+  }
+  for (const Remark& remark : result.remarks) {
+    const bool is_failure = is_strict && !remark.is_allowed;
+    const auto told = std::find_if(cases.begin(), cases.end(), [&](const Case& one) {
+      return one.status == RunStatus::failed && one.told_by.empty() &&
+             one.message.find(remark.text) != std::string::npos;
+    });
+    cases.push_back({fmt::format("remark: {}", remark.subject),
+                     is_failure ? RunStatus::failed : RunStatus::passed, remark.text, "",
+                     is_failure && told != cases.end() ? told->name : ""});
+  }
+  // Whatever a run fails for, some case of it fails.
+  const bool is_shown = std::any_of(cases.begin(), cases.end(), [](const Case& one) {
+    return one.status == RunStatus::failed && one.told_by.empty();
+  });
+  if (result.status == RunStatus::failed && !is_shown) {
+    cases[0] = {cases[0].name, RunStatus::failed, result.reason, "", ""};
+  }
+  return cases;
+}
+
+// The element that tells the status of a case; empty where there is nothing to tell. A limit is one
+// cause, and the verdict tells of it.
+std::string_view element_of(const Case& one, const RunResult& result, bool is_strict) {
+  if (!one.told_by.empty()) return "skipped";
+  const bool is_strict_failure = is_strict && one.status == RunStatus::undecided &&
+                                 one.name == "verdict" &&
+                                 (!result.outcome || is_limit(result.outcome->stop));
+  if (one.status == RunStatus::error) return "error";
+  if (one.status == RunStatus::failed || is_strict_failure) return "failure";
+  if (one.status == RunStatus::undecided) return "skipped";
+  return one.message.empty() ? "" : "system-out";
+}
+
+std::string case_text(const Case& one, std::string_view element, const SuiteRun& run,
+                      double seconds) {
+  std::string text = fmt::format("    <testcase classname=\"{}\" name=\"{}\" time=\"{:.3f}\"",
+                                 markup_text(run.name), markup_text(one.name), seconds);
+  if (element.empty()) return text + "/>\n";
+  std::string message = one.message;
+  if (!one.told_by.empty()) message += fmt::format("; the failure is that of {}", one.told_by);
+  message = markup_text(message);
+  const std::string body = markup_text(one.body);
+  if (element == "system-out") {
+    text += fmt::format(">\n      <system-out>{}{}{}</system-out>\n", message,
+                        body.empty() ? "" : "\n", body);
+  } else {
+    text += fmt::format(">\n      <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n", element,
+                        status_name(one.status), message, body);
+  }
+  return text + "    </testcase>\n";
+}
+
+void count(std::string_view element, Tally& tally) {
+  ++tally.tests;
+  if (element == "error") ++tally.errors;
+  if (element == "failure") ++tally.failures;
+  if (element == "skipped") ++tally.skipped;
+}
+
+std::string properties_text(const SuiteRun& run, const RunResult& result) {
+  std::string text = "    <properties>\n";
+  const auto add = [&](std::string_view name, std::string_view value) {
+    text += fmt::format("      <property name=\"{}\" value=\"{}\"/>\n", name, markup_text(value));
+  };
+  add("variant", run.variant);
+  for (const Setting& setting : run.settings.table()) {
+    add(setting.key, value_text(setting, run.settings));
+  }
+  add("found", found_line(result));
+  if (result.outcome) {
+    add("distinct", fmt::format("{}", result.outcome->distinct));
+    add("generated", fmt::format("{}", result.outcome->generated));
+    add("depth", fmt::format("{}", result.outcome->depth));
+  }
+  for (const Bug& bug : result.bugs) add("fingerprint", bug.fingerprint);
+  return text + "    </properties>\n";
+}
+
+std::string tally_text(const Tally& tally, double seconds) {
+  return fmt::format("tests=\"{}\" failures=\"{}\" errors=\"{}\" time=\"{:.3f}\"", tally.tests,
+                     tally.failures, tally.errors, seconds);
+}
+
+std::string run_text(const SuiteReport& report, const SuiteRun& run, const RunResult& result,
+                     Tally& all) {
+  Tally tally;
+  const bool was_searched = result.outcome && !result.is_cached;
+  const double seconds = was_searched ? result.outcome->seconds : 0;
+  std::string cases;
+  for (const Case& one : cases_of(run, result, report.is_strict)) {
+    const std::string_view element = element_of(one, result, report.is_strict);
+    cases += case_text(one, element, run, tally.tests == 0 ? seconds : 0);
+    count(element, tally);
+  }
+  all.tests += tally.tests;
+  all.failures += tally.failures;
+  all.errors += tally.errors;
+  const std::string timestamp =
+      report.begin.empty() ? "" : fmt::format(" timestamp=\"{}\"", report.begin);
+  return fmt::format("  <testsuite name=\"{}\" skipped=\"{}\" {}{}>\n{}{}  </testsuite>\n",
+                     markup_text(run.name), tally.skipped, tally_text(tally, seconds), timestamp,
+                     properties_text(run, result), cases);
+}
+
+}  // namespace
+
+std::string suite_junit(const SuiteReport& report) {
+  Tally all;
+  std::string suites;
+  for (std::size_t k = 0; k < report.results.size(); ++k) {
+    suites += run_text(report, report.suite.runs[k], report.results[k], all);
+  }
+  return fmt::format(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"{}\" {}>\n{}</testsuites>\n",
+      markup_text(report.suite.file), tally_text(all, report.seconds), suites);
+}
+
+}  // namespace scrutineer

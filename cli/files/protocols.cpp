@@ -1,0 +1,154 @@
+#include "cli/files/protocols.h"
+
+#include <functional>
+#include <map>
+#include <stdexcept>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "checks/protocols/raft/examples.h"
+#include "checks/protocols/raft/subject.h"
+#include "cli/files/input.h"
+#include "cli/system/errors.h"
+#include "model/kit/rule_fault.h"
+#include "model/nearest_name.h"
+#include "properties/bully/properties.h"
+#include "properties/lua/protocol_file.h"
+#include "traces/text/file_ending.h"
+
+namespace scrutineer::cli {
+namespace {
+
+std::string& name() {
+  static std::string program = "scrutineer";
+  return program;
+}
+
+// A protocol is made when it is asked for: that takes a millisecond, a small check a dozen.
+struct Offer {
+  std::string_view name;
+  std::function<const ProtocolServices*()> services;
+  std::string_view (*examples)(std::string_view command) = nullptr;
+};
+template <class P>
+const ProtocolServices* services_of(auto properties) {
+  static const served::Services all(serve<P>(properties()));
+  return &all;
+}
+std::vector<Offer>& list() {
+  static std::vector<Offer> all = {
+      {raft::protocol_name, [] { return &raft::services(); }, raft::examples_of},
+      {bully::Bully::name, [] { return services_of<bully::Bully>(bully::properties); }},
+  };
+  return all;
+}
+
+// By name; each is read once.
+std::map<std::string, served::Services>& files() {
+  static std::map<std::string, served::Services> known;
+  return known;
+}
+
+const ProtocolServices& protocol_in_file(const std::string& path) {
+  constexpr std::uint64_t bytes_max = std::uint64_t{1} << 20U;
+  const auto found = files().find(path);
+  if (found != files().end()) return found->second;
+  const std::string text = read_input(path, "a protocol file", bytes_max);
+  try {
+    return files().try_emplace(path, read_protocol(path, text)).first->second;
+  } catch (const kit::RuleFault& fault) {
+    throw ConfigurationError(fault.what());
+  } catch (const std::invalid_argument& error) {  // names that cannot stand side by side
+    throw ConfigurationError(fmt::format("{}: {}", path, error.what()));
+  }
+}
+
+}  // namespace
+
+std::vector<const ProtocolServices*> protocols() {
+  std::vector<const ProtocolServices*> all;
+  for (const Offer& one : list()) all.push_back(one.services());
+  return all;
+}
+
+void offer(const ProtocolServices& only, std::string program) {
+  list() = {{only.name(), [&only] { return &only; }}};
+  name() = std::move(program);
+}
+
+const std::string& program_name() { return name(); }
+
+std::string default_target() { return std::string(list().front().name); }
+
+std::string_view default_examples(std::string_view command) {
+  return list().front().examples == nullptr ? "" : list().front().examples(command);
+}
+
+bool is_protocol_file(std::string_view name) { return !protocol_file_in(name).empty(); }
+
+FoundVariant variant_in_file(const std::string& name) {
+  const std::size_t end = protocol_file_in(name).size();
+  const std::string path = name.substr(0, end);
+  const ProtocolServices& protocol = protocol_in_file(path);
+  if (end == name.size()) return {&protocol, &protocol.variants().front()};
+  const std::string variant = name.substr(end + 1);
+  const FoundVariant found = find_variant(variant, &protocol);
+  if (found.variant != nullptr) return found;
+  const std::vector<std::string_view> names = protocol.variant_names();
+  throw ConfigurationError(fmt::format("{} has no variant '{}'{}; accepted: {}", path, variant,
+                                       did_you_mean(variant, names), fmt::join(names, ", ")));
+}
+
+std::function<std::shared_ptr<const kit::Protocol>(const kit::Extent&)> rules_of_file(
+    const ProtocolServices& protocol, const Settings& values) {
+  // What a file describes is served by its handlers.
+  return [services = static_cast<const served::Services*>(&protocol),
+          values](const kit::Extent& extent) { return services->rules_within(extent, values); };
+}
+
+const ProtocolServices* find_protocol(std::string_view name) {
+  if (is_protocol_file(name)) return &protocol_in_file(std::string(name));
+  for (const Offer& one : list()) {
+    if (one.name == name) return one.services();
+  }
+  return nullptr;
+}
+
+std::vector<std::string_view> protocol_names() {
+  std::vector<std::string_view> names;
+  for (const Offer& one : list()) names.push_back(one.name);
+  return names;
+}
+
+FoundVariant find_variant(std::string_view name, const ProtocolServices* of) {
+  const auto variant_of = [&](const ProtocolServices* protocol) -> FoundVariant {
+    for (const Variant& variant : protocol->variants()) {
+      if (variant.name == name) return {protocol, &variant};
+    }
+    return {};
+  };
+  if (of != nullptr) return variant_of(of);
+  for (const Offer& one : list()) {
+    if (const FoundVariant found = variant_of(one.services()); found.variant) return found;
+  }
+  return {};
+}
+
+std::vector<const ProtocolServices*> known_protocols() {
+  std::vector<const ProtocolServices*> all = protocols();
+  for (const auto& [name, protocol] : files()) all.push_back(&protocol);
+  return all;
+}
+
+std::vector<std::string_view> variant_names() {
+  std::vector<std::string_view> names;
+  for (const ProtocolServices* protocol : protocols()) {
+    const std::vector<std::string_view> own = protocol->variant_names();
+    names.insert(names.end(), own.begin(), own.end());
+  }
+  return names;
+}
+
+}  // namespace scrutineer::cli

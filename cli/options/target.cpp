@@ -1,0 +1,217 @@
+#include "cli/options/target.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cli/files/protocols.h"
+#include "cli/files/question_table.h"
+#include "cli/files/settings_file.h"
+#include "cli/files/trace_source.h"
+#include "cli/system/errors.h"
+#include "model/kit/rule_fault.h"
+#include "model/nearest_name.h"
+#include "properties/lua/question_text.h"
+#include "traces/judge.h"
+#include "traces/replay/trace_file.h"
+#include "traces/text/file_ending.h"
+
+namespace scrutineer::cli {
+namespace {
+
+[[noreturn]] void reject_variant(const std::string& name) {
+  const std::vector<std::string_view> names = variant_names();
+  throw UsageError(fmt::format(
+      "unknown variant '{}'{}; accepted: {}, or a file: settings *.toml, a protocol *.lua", name,
+      did_you_mean(name, names), fmt::join(names, ", ")));
+}
+
+// The sentence of a variant says which guards are on.
+bool has_guards_of(const Variant& variant, const Settings& settings) {
+  const SettingTable table = settings.table();
+  return std::all_of(table.begin(), table.end(), [&](const Setting& setting) {
+    return !setting.key.starts_with("guards.") ||
+           settings.get(setting) == variant.settings.get(setting);
+  });
+}
+
+// What the file asks for, where a question about what follows names no goal: the same question, or
+// what some state is to have. The protocol's own goal, if it asks for neither.
+std::string with_goal_of_file(FutureQuestion question, const ReportSubject& subject) {
+  const auto known = subject.protocol->properties();
+  std::vector<std::string> goals;
+  for (const std::string& text : subject.properties) {
+    const auto is_named = [&](const PropertyText& one) {
+      return one.name == text && one.kind == PropertyKind::reachable;
+    };
+    if (const auto future = future_question(text)) {
+      goals.push_back(future->goal);
+    } else if (named_question(subject.protocol->questions(), text)) {
+      goals.push_back(text);
+    } else if (is_sought(text) || std::any_of(known.begin(), known.end(), is_named)) {
+      goals.push_back(text);
+    }
+  }
+  if (goals.size() > 1) {
+    throw UsageError(
+        fmt::format("{} asks whether {} can come about; accepted: one of them, with --property",
+                    subject.variant, fmt::join(property_names_in(goals), ", ")));
+  }
+  if (!goals.empty()) question.goal = goals.front();
+  return question.name();
+}
+
+}  // namespace
+
+// A key given twice is a slip, not an order of precedence.
+TypedSettings typed_settings(const std::string& servers, const std::string& max_term,
+                             const std::vector<std::string>& words) {
+  TypedSettings settings;
+  if (!servers.empty()) settings.emplace_back("servers", servers);
+  if (!max_term.empty()) settings.emplace_back("max_term", max_term);
+  for (const std::string& word : words) {
+    const std::size_t equals = word.find('=');
+    if (equals == std::string::npos || equals == 0) {
+      throw UsageError(fmt::format("--set is '{}'; accepted: KEY=VALUE", word));
+    }
+    settings.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+  }
+  for (auto one = settings.begin(); one != settings.end(); ++one) {
+    const auto again = std::find_if(one + 1, settings.end(),
+                                    [&](const auto& other) { return other.first == one->first; });
+    if (again == settings.end()) continue;
+    throw UsageError(
+        fmt::format("{} is given twice, as {} and {}", one->first, one->second, again->second));
+  }
+  return settings;
+}
+
+std::string description_of(const Variant& variant, const Settings& settings, bool is_named) {
+  const std::string changes = differences(settings, variant.settings);
+  if (is_named && has_guards_of(variant, settings)) {
+    return changes.empty() ? std::string(variant.sentence)
+                           : fmt::format("{}; with {}", variant.sentence, changes);
+  }
+  return fmt::format("variant {}{}{}", variant.name, changes.empty() ? "" : " with ", changes);
+}
+
+bool is_file_name(const std::string& target) {
+  return has_ending(target, ".toml") || is_protocol_file(target) ||
+         target.find('/') != std::string::npos;
+}
+
+ReportSubject subject_of(const std::string& target, const TypedSettings& settings) {
+  ReportSubject subject;
+  subject.variant = target;
+  const bool is_file = is_file_name(target) && !is_protocol_file(target);
+  const Variant* variant = nullptr;
+  if (is_protocol_file(target)) {
+    const FoundVariant found = variant_in_file(target);
+    subject.protocol = found.protocol;
+    variant = found.variant;
+    subject.settings = variant->settings;
+  } else if (is_file) {
+    const FileSettings file = read_settings_file(target);
+    subject.protocol = file.protocol;
+    subject.settings = file.settings;
+    subject.allowed = file.allowed;
+    subject.properties = file.properties;
+    subject.questions = file.questions;
+    subject.shown = file.shown;
+    variant = file.variant;
+  } else {
+    const FoundVariant found = find_variant(target);
+    variant = found.variant;
+    if (variant == nullptr) reject_variant(target);
+    subject.protocol = found.protocol;
+    subject.settings = variant->settings;
+  }
+  try {
+    for (const auto& [key, value] : settings) assign_text(subject.settings, key, value);
+    subject.protocol->require_supported(subject.settings);
+  } catch (const SettingError& error) {
+    throw ConfigurationError(error.what());
+  }
+  subject.description = description_of(*variant, subject.settings, !is_file);
+  return subject;
+}
+
+ReportSubject subject_from(const std::string& trace, const std::string& at,
+                           const TypedSettings& settings, const Streams& streams) {
+  const SourcedTrace source = read_sourced_trace(trace, "", streams);
+  const std::unique_ptr<OpenedTrace>& opened = source.trace;
+  const std::size_t last = opened->length();
+  std::size_t step = last;
+  if (!at.empty()) {
+    const auto [end, error] = std::from_chars(at.data(), at.data() + at.size(), step);
+    if (error != std::errc() || end != at.data() + at.size() || step > last) {
+      throw UsageError(
+          fmt::format("--at is '{}'; accepted: a step of {}, 0 to {}", at, trace, last));
+    }
+  }
+  const Replay replay = opened->replay(false);
+  if (replay.fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
+  StartPoint start{fmt::format("step {} of {}", step, trace), {}};
+  const std::unique_ptr<Exploration> steps = opened->explore(step);
+  for (std::size_t k = 1; k <= step; ++k) start.actions.push_back(steps->action(k));
+
+  ReportSubject subject;
+  const TraceSubject& from = opened->subject();
+  subject.variant = from.variant;
+  subject.protocol = &source.protocol->starting(start);
+  subject.settings = moved_to(subject.protocol->settings(), from.settings);
+  try {
+    for (const auto& [key, value] : settings) assign_text(subject.settings, key, value);
+    subject.protocol->require_supported(subject.settings);
+    if (!settings.empty()) {
+      (void)subject.protocol->replayed(subject.settings, {}, no_property, start.actions);
+    }
+  } catch (const SettingError& error) {
+    throw ConfigurationError(error.what());
+  } catch (const TraceRejected& error) {
+    throw ConfigurationError(
+        fmt::format("{} is no behaviour under these settings: {}", trace, error.what()));
+  }
+  subject.description = fmt::format("from step {} of {} on", step, trace);
+  // Where nobody names a property, the question that the trace answers is asked on.
+  const std::string question = asked_as(subject.protocol->properties(), from.property);
+  if (is_question(question)) subject.properties.push_back(question);
+  return subject;
+}
+
+PropertyChoice chosen_properties(const std::vector<std::string>& typed, ReportSubject& subject) {
+  std::vector<std::string> names = with_questions(typed, subject.questions);
+  const bool are_named = !std::all_of(names.begin(), names.end(), is_constraint);
+  for (const std::string& text : subject.properties) {
+    if (!are_named || is_constraint(text)) names.push_back(text);
+  }
+  for (std::string& name : names) {
+    const auto future = future_question(name);
+    if (future && future->goal.empty()) name = with_goal_of_file(*future, subject);
+  }
+  const ProtocolServices& asked = subject.protocol->asking(names);
+  if (&asked != subject.protocol) {
+    subject.protocol = &asked;
+    subject.settings = moved_to(asked.settings(), subject.settings);
+    try {
+      asked.require_supported(subject.settings);
+    } catch (const SettingError& error) {
+      throw ConfigurationError(error.what());
+    }
+  }
+  try {
+    PropertyChoice choice = subject.protocol->choose(subject.settings, property_names_in(names));
+    subject.protocol->require_available(choice, subject.settings);
+    return choice;
+  } catch (const kit::RuleFault& error) {
+    throw ConfigurationError(with_place(error.what(), subject.questions));
+  } catch (const UnavailableProperty& error) {
+    throw ConfigurationError(error.what());
+  } catch (const UnknownProperty& error) {
+    throw UsageError(error.what());
+  }
+}
+
+}  // namespace scrutineer::cli

@@ -1,0 +1,150 @@
+// Memory order: oneTBB orders everything before the loop before every body, and every body before
+// the end of the loop. Its shared library is not instrumented, so ThreadSanitizer cannot see
+// that; the two counters below repeat the order in terms that it sees, at a few nanoseconds a
+// body. What oneTBB's own task objects carry, a pointer and a range, is read in one function that
+// is not instrumented (`Piece`). Exceptions are carried over by `run` for the same reason.
+#include "explorer/base/workers.h"
+
+#include <sys/mman.h>
+
+#include <atomic>
+#include <chrono>
+#include <exception>
+#include <mutex>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include <oneapi/tbb/blocked_range.h>
+#include <oneapi/tbb/global_control.h>
+#include <oneapi/tbb/parallel_for.h>
+#include <oneapi/tbb/partitioner.h>
+#include <oneapi/tbb/task_arena.h>
+
+#include "explorer/base/machine.h"
+
+namespace scrutineer {
+namespace {
+
+// How many of `wanted` threads, the caller included, the system lets exist at once.
+unsigned startable(unsigned wanted) {
+  // oneTBB needs room beside them: version 2022 spins for ever if its first allocation fails.
+  constexpr std::size_t room_bytes = std::size_t{8} << 20U;
+  void* const room = mmap(nullptr, room_bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (room == MAP_FAILED) return 1;
+  std::vector<std::thread> threads;
+  std::atomic<bool> is_over{false};
+  try {
+    threads.reserve(wanted);
+    while (threads.size() + 1 < wanted) {
+      threads.emplace_back([&is_over] { is_over.wait(false); });
+    }
+  } catch (const std::exception&) {
+    // std::system_error or std::bad_alloc: the limit is found.
+    if (!threads.empty()) {
+      // One less: what a worker allocates for itself needs room too.
+      is_over.store(true);
+      is_over.notify_all();
+      threads.back().join();
+      threads.pop_back();
+    }
+  }
+  is_over.store(true);
+  is_over.notify_all();
+  const auto count = static_cast<unsigned>(threads.size()) + 1;
+  for (std::thread& thread : threads) thread.join();
+  munmap(room, room_bytes);
+  return count;
+}
+
+}  // namespace
+
+class Workers::Arena {
+ public:
+  using Body = FunctionRef<void(std::size_t)>;
+
+  // oneTBB starts at most as many workers as there are processors unless told otherwise.
+  explicit Arena(unsigned threads)
+      : limit_(oneapi::tbb::global_control::max_allowed_parallelism, threads),
+        arena_(static_cast<int>(threads)) {}
+
+  void for_each_index(std::size_t count, const Body& body) {
+    failure_ = nullptr;  // of a loop that oneTBB itself could not begin
+    has_failed_.store(false);
+    begun_.fetch_add(1, std::memory_order_release);
+    arena_.execute([&] {
+      oneapi::tbb::parallel_for(Range(0, count, 1), Piece{this, &body},
+                                oneapi::tbb::simple_partitioner{});
+    });
+    (void)done_.load(std::memory_order_acquire);
+    if (std::exception_ptr failure = std::exchange(failure_, nullptr)) {
+      std::rethrow_exception(std::move(failure));
+    }
+  }
+
+  // Has the workers started now, while there is room for them: waits a moment for all of them.
+  void meet(unsigned threads) {
+    std::atomic<unsigned> arrived{0};
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(5);
+    for_each_index(threads, [&](std::size_t) {
+      arrived.fetch_add(1);
+      while (arrived.load() < threads && std::chrono::steady_clock::now() < deadline) {
+        std::this_thread::yield();
+      }
+    });
+  }
+
+ private:
+  using Range = oneapi::tbb::blocked_range<std::size_t>;
+
+  struct Piece {
+    Arena* arena;
+    const Body* body;
+    __attribute__((no_sanitize("thread"))) void operator()(const Range& range) const {
+      arena->run(*body, range.begin(), range.end());
+    }
+  };
+
+  __attribute__((noinline)) void run(const Body& body, std::size_t begin, std::size_t end) {
+    (void)begun_.load(std::memory_order_acquire);
+    try {
+      for (std::size_t i = begin; i != end && !has_failed_.load(); ++i) body(i);
+    } catch (...) {
+      const std::lock_guard lock(failure_mutex_);
+      if (!failure_) failure_ = std::current_exception();
+      has_failed_.store(true);
+    }
+    done_.fetch_add(1, std::memory_order_release);
+  }
+
+  oneapi::tbb::global_control limit_;
+  oneapi::tbb::task_arena arena_;
+  std::atomic<std::size_t> begun_{0};
+  std::atomic<std::size_t> done_{0};
+  std::atomic<bool> has_failed_{false};  // the rest of the loop is left out
+  std::mutex failure_mutex_;
+  std::exception_ptr failure_;  // the first one; guarded by the mutex
+};
+
+Workers::Workers(unsigned threads) : threads_(threads != 0 ? threads : default_threads()) {}
+
+Workers::~Workers() = default;
+
+void Workers::for_each_index(std::size_t count, bool is_worth_threads,
+                             FunctionRef<void(std::size_t)> body) {
+  if (threads_ == 1 || count < 2 || !is_worth_threads) {
+    for (std::size_t i = 0; i < count; ++i) body(i);
+    return;
+  }
+  if (!arena_) {
+    // oneTBB ends the process where the system refuses it a thread (for want of address space,
+    // say). So as many are asked for as there can be: that changes no result.
+    threads_ = startable(threads_);
+    if (threads_ == 1) return for_each_index(count, false, body);
+    arena_ = std::make_unique<Arena>(threads_);
+    arena_->meet(threads_);
+  }
+  arena_->for_each_index(count, body);
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,121 @@
+// The rules of a protocol file as a protocol of the kit: another implementation of its one class.
+//
+// Idea: a search asks for what each event does to each local state once (`tables.h`). So it does
+// not matter how slowly a rule runs, and an interpreted one is searched at the speed of a compiled
+// one. Whoever runs rules on whole states (the judge, explanations) asks again and again; their
+// answers are kept here.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <shared_mutex>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include <boost/container_hash/hash.hpp>
+
+#include "model/kit/protocol.h"
+#include "model/lua/declarations.h"
+#include "model/lua/interpreter.h"
+
+namespace scrutineer::script {
+
+/// Where members lie in a value, the first on top. Throws kit::RuleFault beyond 64 bits.
+/// `whose`: "a node".
+[[nodiscard]] std::vector<kit::FieldPlace> places_of(std::string_view whose,
+                                                     const std::vector<kit::FieldText>& fields,
+                                                     const kit::Extent& extent,
+                                                     const std::string& file);
+
+/// Turns throw kit::RuleFault. Any thread.
+class ScriptedProtocol final : public kit::Protocol {
+ public:
+  ScriptedProtocol(const std::shared_ptr<const Script>& script, const Configuration& configuration);
+
+  /// What the file says of its protocol under this configuration.
+  [[nodiscard]] const Declarations& said() const { return said_; }
+
+  [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 20U; }
+  [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
+  [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return said_.inputs; }
+  [[nodiscard]] std::span<const kit::ServiceText> services() const override { return services_; }
+  [[nodiscard]] std::span<const std::string_view> types() const override { return said_.types; }
+  [[nodiscard]] int service_of(unsigned) const override { return -1; }
+  [[nodiscard]] unsigned orders() const override { return 0; }
+  [[nodiscard]] unsigned records() const override;
+  [[nodiscard]] std::string_view record_name() const override { return said_.history; }
+  [[nodiscard]] std::string record_text(unsigned k) const override;
+  [[nodiscard]] std::span<const std::string_view> sights() const override { return {}; }
+  [[nodiscard]] unsigned seen_in(std::span<const int>) const override { return 0; }
+  [[nodiscard]] std::span<const kit::FieldPlace> mark_fields() const override { return {}; }
+  [[nodiscard]] std::string_view mark_name() const override { return {}; }
+  [[nodiscard]] std::span<const kit::FieldPlace> node_fields() const override { return node_; }
+  [[nodiscard]] std::span<const kit::FieldPlace> message_fields() const override { return shown_; }
+
+  [[nodiscard]] kit::Value initial(ServerId) const override { return 0; }
+  [[nodiscard]] bool is_up(kit::Value node) const override {
+    return node_.back().number_in(node) != 0;
+  }
+  [[nodiscard]] kit::Envelope envelope(kit::Value message) const override;
+  [[nodiscard]] kit::Outcome turn(ServerId me, kit::Value node, const kit::Event& event,
+                                  kit::TurnNotes* notes = nullptr) const override;
+
+  [[nodiscard]] int signal(kit::Value node) const override;
+  [[nodiscard]] kit::Heed heeds(ServerId me, kit::Value node) const override;
+  [[nodiscard]] std::string_view signaller() const override { return said_.signaller; }
+  [[nodiscard]] bool listens(unsigned type) const override { return said_.hears[type]; }
+  [[nodiscard]] int company(kit::Value) const override { return said_.company; }
+  [[nodiscard]] bool tears(unsigned) const override { return false; }
+  [[nodiscard]] std::string_view torn_name() const override { return {}; }
+  [[nodiscard]] bool is_used(unsigned) const override { return true; }
+
+ private:
+  struct Asked {
+    ServerId me;
+    kit::Value node;
+    kit::Event event;
+    bool operator==(const Asked&) const = default;
+    friend std::size_t hash_value(const Asked& asked) {
+      std::size_t seed = boost::hash<kit::Value>()(asked.node);
+      boost::hash_combine(seed, asked.me);
+      boost::hash_combine(seed, static_cast<int>(asked.event.kind));
+      boost::hash_combine(seed, asked.event.number);
+      boost::hash_combine(seed, asked.event.message);
+      boost::hash_combine(seed, asked.event.service);
+      boost::hash_combine(seed, asked.event.peer);
+      boost::hash_combine(seed, asked.event.chosen.is_me);
+      boost::hash_combine(seed, asked.event.hears);
+      return seed;
+    }
+  };
+
+  [[nodiscard]] kit::Outcome run(ServerId me, kit::Value node, const kit::Event& event,
+                                 kit::TurnNotes* notes) const;
+  [[nodiscard]] bool run_handler(ServerId me, const kit::Event& event) const;
+  [[nodiscard]] const std::vector<kit::FieldPlace>* service_in(const kit::Event& event) const;
+  void read_outcome(kit::Outcome& outcome) const;
+  [[nodiscard]] kit::Value pack_sent() const;
+  void read_notes(kit::TurnNotes& notes) const;
+  [[nodiscard]] std::string told(ServerId me, kit::Value node, const kit::Event& event) const;
+
+  kit::Extent extent_;
+  mutable std::mutex running_;
+  mutable Interpreter interpreter_;
+  Declarations said_;
+  std::vector<kit::FieldPlace> node_;
+  std::vector<kit::FieldPlace> message_;  // as the prelude has them
+  std::vector<kit::FieldPlace> shown_;    // the same as texts have them
+  std::vector<std::vector<kit::FieldPlace>> service_fields_;
+  std::vector<kit::ServiceText> services_;
+  std::vector<std::string> site_names_;  // "line 12"
+
+  mutable std::shared_mutex knowing_;
+  mutable std::unordered_map<Asked, kit::Outcome, boost::hash<Asked>> known_;
+  mutable std::unordered_map<kit::Value, int> signals_;
+  mutable std::map<std::pair<ServerId, kit::Value>, kit::Heed> heeds_;
+};
+
+}  // namespace scrutineer::script

@@ -1,0 +1,159 @@
+// Facts: messages in flight that amount to the same are one.
+//
+// Idea. In a network that delivers a message again and again, what counts is what can still be made
+// to happen, not who may say so. A message is *covered* by another one to the same node if, in the
+// node's local state and in all that it may still come to, its delivery does what a delivery of the
+// other does, or nothing. Then it can be dropped: whatever it would do, the other can do at the
+// same moment. Of messages that cover each other the first one stands for all, whichever was sent.
+// (So "n2 has term 5" is one fact, by whatever refusal n1 would learn it.)
+//
+// Whether two deliveries do the same is in the tables: the same next local state, the same history,
+// and messages that amount to the same for whoever gets them. That last condition refers to itself.
+// It is the greatest relation that fulfils it, and found as such: all messages are taken for equal
+// until they are told apart (partition refinement, as in Paige and Tarjan, "Three Partition
+// Refinement Algorithms", 1987).
+//
+// While links may fail, only messages of one sender are compared, since they are lost together. In
+// the other networks there are no facts: where a message is delivered once, two do more than one.
+// Where terms are relative, a message also has to be covered once all terms are lowered, and by one
+// of its sender that is no younger: loops are asked whether each message arrives in the end.
+// `docs/reductions.md` has the proofs.
+//
+// Rejected: rules that an author writes down (Raft's election has such, which know even more: see
+// model/raft/reduction/facts.h); comparing local states too, which takes the tables to a second
+// power.
+#pragma once
+
+#include <array>
+#include <bit>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/packed/state_bits.h"
+#include "model/packed/tables.h"
+#include "model/reduction/next_locals.h"
+
+namespace scrutineer::kit {
+
+/// Immutable; any thread.
+class Facts {
+ public:
+  explicit Facts(const Tables& tables, const Withheld& withheld = nullptr);
+
+  /// Why there are none: "..."; empty if some messages amount to the same.
+  [[nodiscard]] const std::string& obstacle() const { return obstacle_; }
+
+  /// A row says what a node makes of its messages in some of its local states. This is where the
+  /// row of each node begins. Slot 0 is for marks and for messages to services, which never merge.
+  using Rows = std::array<std::uint32_t, servers_max + 1>;
+  /// REQUIRES of this and what follows: no obstacle.
+  [[nodiscard]] std::uint32_t row_of(std::size_t i, std::uint64_t local) const {
+    return row_of_[i][local];
+  }
+  [[nodiscard]] Rows rows_of(std::span<const std::uint64_t> words) const {
+    Rows rows{};
+    for (std::size_t i = 1; i <= servers_; ++i) rows[i] = row_of(i, node_[i].read(words));
+    return rows;
+  }
+  /// The place of a bit in the row of its receiver, counted over all rows.
+  [[nodiscard]] std::size_t cell_of(const Rows& rows, std::size_t bit) const {
+    return std::size_t{rows[column_[bit].to]} + column_[bit].place;
+  }
+  [[nodiscard]] std::size_t cell_count() const { return cells_.size(); }
+  /// The bit of the first message that amounts to the same. A representative has that one.
+  [[nodiscard]] std::uint16_t first_of(const Rows& rows, std::size_t bit) const {
+    return cells_[cell_of(rows, bit)].first;
+  }
+
+  /// The state with those messages that represent all of its own.
+  template <std::size_t Count>
+  [[nodiscard]] Words<Count> merged(const Words<Count>& state) const {
+    return merged(state, state, {});  // no node has row 0, so all are looked at
+  }
+  /// The same after a step from `parent`, which is merged and has these rows. It looks only at new
+  /// messages, and at those to a node with a new row. REQUIRES: all new ones are in
+  /// `news_for(parent)`.
+  template <std::size_t Count>
+  [[nodiscard]] Words<Count> merged(const Words<Count>& state, const Words<Count>& parent,
+                                    const Rows& before) const {
+    const Rows rows = rows_of(state);
+    unsigned moved = 0;
+    for (std::size_t i = 1; i <= servers_; ++i) moved |= unsigned{rows[i] != before[i]} << i;
+    StateBits<Count> open(all_inboxes_);
+    StateBits<Count> bits(state);
+    open.remove(parent);
+    for (; moved != 0; moved &= moved - 1) {
+      const auto i = static_cast<std::size_t>(std::countr_zero(moved));
+      open.add(inbox_[i]);
+      bits.keep(kept_by(rows[i]));
+    }
+    const BitList list(open.keep(bits.words()).words());
+    bool has_other_first = false;
+    for (const std::uint16_t bit : list) {
+      bits.keep(kept_by(cell_of(rows, bit)));
+      has_other_first |= first_of(rows, bit) != bit;
+    }
+    if (has_other_first) {
+      const Words<Count> kept = bits.words();
+      for (const std::uint16_t bit : list) {
+        const std::uint16_t first = first_of(rows, bit);
+        if (first != bit && has_bit(kept, bit)) bits.flip_bit(bit).flip_bit(first);
+      }
+    }
+    return bits.words();
+  }
+  /// All bits but the messages that would add nothing to a merged state: the dead ones, and those
+  /// that another one covers. They add nothing after any step either, unless it loses messages.
+  template <std::size_t Count>
+  [[nodiscard]] Words<Count> news_for(const Words<Count>& state, const Rows& rows) const {
+    const BitList list(StateBits<Count>(state).keep(all_inboxes_).words());
+    StateBits<Count> bits(kept_by(rows[1]));
+    for (std::size_t i = 2; i <= servers_; ++i) bits.keep(kept_by(rows[i]));
+    for (const std::uint16_t bit : list) bits.keep(kept_by(cell_of(rows, bit)));
+    return bits.words();
+  }
+  /// Whether a step takes a message to a node out of flight.
+  template <std::size_t Count>
+  [[nodiscard]] bool loses_any(const Words<Count>& before, const Words<Count>& after) const {
+    return !StateBits<Count>(before).remove(after).keep(all_inboxes_).is_empty();
+  }
+
+ private:
+  class Finding;
+  using MaskNumbers = std::map<WideState, std::uint32_t>;
+  void add_row(const std::vector<std::uint64_t>& relation, std::span<const std::size_t> bits,
+               MaskNumbers& numbers);
+  void add_cell(std::size_t first, const WideState& dropped, MaskNumbers& numbers);
+
+  [[nodiscard]] const WideState& kept_by(std::size_t cell) const {
+    return masks_[cells_[cell].kept].words;
+  }
+
+  struct Cell {
+    // Of `masks_`: all but what the message covers. Of two that cover each other the earlier stays.
+    std::uint32_t kept;
+    std::uint16_t first;
+  };
+  struct Column {
+    std::uint16_t to = 0;
+    std::uint16_t place = 0;
+  };
+  struct alignas(64) Mask {
+    WideState words;
+  };
+
+  std::string obstacle_;
+  std::size_t servers_;
+  std::array<BitField, servers_max + 1> node_;
+  std::array<std::vector<std::uint32_t>, servers_max + 1> row_of_;  // by local state
+  std::vector<Column> column_;                                      // by bit of a state
+  std::array<WideState, servers_max + 1> inbox_{};                  // the messages to a node
+  WideState all_inboxes_{};
+  std::vector<Cell> cells_;  // a node's row begins with one for no message, which drops the dead
+  std::vector<Mask> masks_;
+};
+
+}  // namespace scrutineer::kit

@@ -1,0 +1,67 @@
+// Any number of terms, for any protocol whose tables allow it.
+//
+// Idea: once every node has left a term behind, all terms are lowered by one (`term_shift.h`).
+// Messages of terms that are over for everybody become one class for each type and link. That is
+// sound if no rule can tell the difference, and the tables say whether one can: each row is held
+// against the row that lowering makes of it. So nothing rests on the type of a member, and a
+// protocol file that compares a term with a number is refused like any other.
+//
+// What became history is forgotten, so this is for questions that do not read it.
+// `docs/reductions.md` has the proof. Rejected: keeping old messages apart; a network that
+// duplicates would then never be in the same state twice.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "model/kit/term_shift.h"
+#include "model/packed/tables.h"
+
+namespace scrutineer::kit {
+
+/// The greatest term of tables in which nodes may be less than `span` terms apart: there is one for
+/// old messages, and one for the step that goes too far.
+[[nodiscard]] constexpr int terms_for_span(int span) { return span + least_relative_term; }
+
+[[nodiscard]] bool has_terms(const Protocol& protocol);
+/// Throws SettingError where the number of old messages would count. That takes no tables.
+void require_copies(const Machine& machine);
+
+/// Immutable; any thread. `parts` are the nodes that count: the others stay as they are.
+class RelativeTerms {
+ public:
+  /// REQUIRES: tables with relative terms. Throws SettingError that
+  /// names a row which is another one in later terms, or goes back to an earlier term.
+  explicit RelativeTerms(std::shared_ptr<const Tables> tables);
+
+  void forget_history(std::span<std::uint64_t> words) const;
+  /// Lowers all terms as far as that goes. Returns whether it did.
+  bool lower(std::span<std::uint64_t> words, ServerSet parts) const;
+  /// Whether a node is `span` terms behind another, or an old entry has kept terms from being
+  /// lowered for as long. REQUIRES: tables up to `terms_for_span(span)`.
+  [[nodiscard]] bool is_beyond(std::span<const std::uint64_t> words, ServerSet parts,
+                               int span) const;
+  [[nodiscard]] int latest_term(std::span<const std::uint64_t> words, ServerSet parts) const {
+    return terms_of(words, parts).greatest;
+  }
+
+ private:
+  static constexpr std::uint32_t none = ~std::uint32_t{0};
+  struct Local {
+    TermRange terms;  // without those of entries
+    std::uint32_t lowered = none;
+  };
+
+  [[nodiscard]] TermRange terms_of(std::span<const std::uint64_t> words, ServerSet parts) const;
+  bool lower_once(std::span<std::uint64_t> words, ServerSet parts) const;
+
+  std::shared_ptr<const Tables> tables_;
+
+  std::array<std::vector<Local>, servers_max + 1> locals_;
+  std::vector<std::pair<std::uint16_t, std::uint32_t>> aging_;  // bits of messages: from, to
+  std::vector<std::uint64_t> kept_;                             // by word: what is no history
+};
+
+}  // namespace scrutineer::kit

@@ -1,0 +1,73 @@
+// Two halves of a cluster that refuse each other (databendlabs/openraft issue 1796), where that
+// takes seconds: of five servers, and in all of Raft.
+#include <doctest/doctest.h>
+
+#include <fstream>
+
+#include <fmt/format.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "cli/files/protocols.h"
+#include "tests/checks/progress/plain_graph.h"
+
+namespace scrutineer::test {
+
+TEST_CASE("possible (slow): no two halves refuse each other where the term is told, nor of 3 or 5" *
+          doctest::test_suite("unsanitized")) {
+  const ProtocolServices& file =
+      *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/openraft-1796.lua");
+  for (const auto& [servers, tells_term] :
+       {std::pair("4", "true"), {"3", "false"}, {"5", "false"}}) {
+    const auto& servers_here = servers;  // clang 14 captures no structured binding
+    CAPTURE(servers_here);
+    Settings settings(file.settings());
+    assign_text(settings, "servers", servers);
+    if (settings["servers"] == 3) assign_text(settings, "max_term", "3");
+    assign_text(settings, "guards.tell_the_term", tells_term);
+    CHECK(foreseen(file, settings, {FutureKind::possible, "leader"}).verdict == Verdict::holds);
+  }
+}
+
+TEST_CASE(
+    "possible (slow): in all of Raft two halves refuse each other where denials tell no term" *
+    doctest::test_suite("unsanitized")) {
+  StartPoint start{"the end of the story", {}};
+  std::ifstream story(SCRUTINEER_SOURCE_DIR "/examples/two-halves.txt");
+  for (std::string line; std::getline(story, line) && !line.starts_with("save");) {
+    start.actions.push_back(line);
+  }
+  REQUIRE(start.actions.size() == 20);
+  const ProtocolServices& raft = cli::find_protocol("raft")->starting(start);
+  Settings settings(raft.settings());
+  for (const auto& [key, value] : {std::pair("servers", "4"),
+                                   {"max_term", "3"},
+                                   {"max_entries", "1"},
+                                   {"max_crashes", "1"},
+                                   {"max_cuts", "1"},
+                                   {"pre_vote", "true"}}) {
+    assign_text(settings, key, value);
+  }
+  const FutureQuestion question{FutureKind::possible, "leader_followed"};
+  CHECK(foreseen(raft, settings, question).failing == 0);
+  assign_text(settings, "guards.pre_vote_tells_term", "false");
+  assign_text(settings, "max_losses", "0");  // the partition has lost enough
+  const Future found = foreseen(raft, settings, question);
+  REQUIRE(found.verdict == Verdict::violated);
+  CHECK(found.trace->length() == 20);
+
+  // Without that loss a request tells the later term to the one that has the entry.
+  std::vector<std::string> way = start.actions;
+  way.back() = "ReceiveRequestVote(t2 n3>n2)";
+  way.emplace_back("Timeout(n2)");
+  for (const char* kind : {"PreVote", "Vote"}) {
+    for (const int other : {3, 4}) {
+      way.push_back(fmt::format("ReceiveRequest{}(t3 n2>n{} last t1 of 1)", kind, other));
+      way.push_back(fmt::format("Receive{}(t3 n{}>n2 granted)", kind, other));
+    }
+  }
+  const served::Settings plain = dynamic_cast<const served::Services&>(raft).configured(settings);
+  CHECK(served::goal_of(plain, question)
+            .holds(served::end_of(served::path_after(served::Model(plain), way))));
+}
+
+}  // namespace scrutineer::test

@@ -1,0 +1,145 @@
+// What follows from the lists of members alone. (Proofs by causes are in `proof.cpp`.)
+#include "traces/kit/phrases.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "model/kit/texts.h"
+#include "traces/text/settings.h"
+
+namespace scrutineer::served {
+namespace {
+
+// "the role of n2 is leader and ..."; the first few.
+std::string differences(const Settings& there, const State& here, const State& other) {
+  constexpr std::size_t shown_max = 2;
+  std::vector<std::string> parts;
+  for (const kit::Change& change : changes_between(here, other, there)) {
+    if (parts.size() == shown_max) break;
+    parts.push_back(fmt::format("{} is {}", change.what, change.after));
+  }
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+// Both ways.
+Phrases::Signs signs_by_members(std::span<const kit::FieldPlace> fields, kit::Value value) {
+  const std::string text = kit::describe("", fields, value);
+  return text.empty() ? Phrases::Signs{"-", "-"} : Phrases::Signs{text.substr(1), text.substr(1)};
+}
+
+}  // namespace
+
+std::size_t Fork::steps_before() const {
+  const auto end = run.step_of.begin() + static_cast<std::ptrdiff_t>(step() - 1);
+  return run.step_of.begin() == end ? 0 : *std::max_element(run.step_of.begin(), end);
+}
+
+std::vector<std::size_t> steps_left_out(const Fork& fork) {
+  std::vector<std::size_t> steps;
+  for (std::size_t k = fork.step() + 1; k <= fork.run.step_of.size(); ++k) {
+    if (fork.run.step_of[k - 1] == 0) steps.push_back(k);
+  }
+  return steps;
+}
+
+// One that is as in the beginning says nothing, unless it is a choice or a term.
+std::string Phrases::text_of(const Settings&, const kit::FieldPlace& field,
+                             kit::Value value) const {
+  const std::uint64_t number = field.number_in(value);
+  const bool is_always = !field.is_quiet && (field.kind == kit::FieldKind::choice ||
+                                             field.kind == kit::FieldKind::term);
+  return !is_always && number == field.made ? "" : kit::text_of(field, number);
+}
+
+Phrases::Signs Phrases::signs_of(const Settings& settings, kit::Value node) const {
+  return signs_by_members(settings.rules->node_fields(), node);
+}
+Phrases::Signs Phrases::signs_of_service(const Settings& settings, std::size_t service,
+                                         kit::Value state) const {
+  return signs_by_members(settings.rules->services()[service].fields, state);
+}
+
+Phrases::Signs Phrases::key(const Settings&) const {
+  constexpr std::string_view text = "what is as in the beginning is left out";
+  return {std::string(text), std::string(text)};
+}
+
+bool Phrases::has_lane(const Settings&, std::size_t) const { return true; }
+
+std::vector<Phrases::Derived> Phrases::derived(const Settings&, const State&) const { return {}; }
+
+std::string_view Phrases::remark_on_record(const ServerSet&) const { return ""; }
+
+// What became history: "elected in term 1: n1 n3", "decided index 1 ...".
+std::vector<std::string> Phrases::remarks(const Settings& settings, const State& before,
+                                          const Action&, const State& after) const {
+  const kit::Protocol& protocol = *settings.rules;
+  std::vector<std::string> texts;
+  for (unsigned k = 0; k < protocol.records(); ++k) {
+    const ServerSet now = recorded(after, k);
+    if (now == recorded(before, k)) continue;
+    const std::string names = kit::names_in(now);  // in braces
+    texts.push_back(fmt::format("{}: {}{}", protocol.record_text(k),
+                                names.substr(1, names.size() - 2), remark_on_record(now)));
+  }
+  for (const kit::Value mark : after.marks) {
+    if (std::binary_search(before.marks.begin(), before.marks.end(), mark)) continue;
+    texts.push_back(kit::describe(protocol.mark_name(), protocol.mark_fields(), mark));
+  }
+  return texts;
+}
+
+scrutineer::Settings Phrases::right(const scrutineer::Settings& values) const {
+  scrutineer::Settings right = values;
+  for (const Setting& row : values.table()) {
+    if (row.key.starts_with(guard_prefix)) right.set(row, row.usual);
+  }
+  return right;
+}
+
+BrokenRule Phrases::broken(const Setting& row, const scrutineer::Settings& values,
+                           const scrutineer::Settings& right) const {
+  const std::string name(row.key.substr(row.key.find('.') + 1));
+  const bool is_choice = row.type == SettingType::choice;
+  return {std::string(row.key), name,
+          fmt::format("The guard {} is {}", name, is_choice ? value_text(row, values) : "off"),
+          std::string(row.sentence), is_choice ? value_text(row, right) : "on"};
+}
+
+// Without what only broken rules look at.
+State Phrases::comparable(const Settings&, const Settings& there, State state) const {
+  for (ServerId i = 1; i <= there.machine->bounds().servers; ++i) {
+    state.node[at(i)] = without_aside(*there.rules, state.node[at(i)]);
+  }
+  return state;
+}
+
+bool Phrases::falls_away(const Settings&, const State&, const Action&) const { return false; }
+
+std::vector<Sentence> Phrases::allowance(std::string_view, bool) const { return {}; }
+
+std::string Phrases::difference(const Fork& fork, Citations& cite) const {
+  const std::string when = cite.step(fork.step());
+  if (!fork.is_possible()) {
+    return fmt::format("{} is not possible: {}", when,
+                       conditions_of(fork.there, fork.before(), fork.action()).refusal());
+  }
+  const State& here = state_after(fork.slice.path, fork.step());
+  return fmt::format("after {} {}", when,
+                     differences(fork.there, comparable(fork.here, fork.there, here),
+                                 comparable(fork.here, fork.there, fork.after())));
+}
+
+std::string Phrases::consequence(const Fork& fork, Citations& cite) const {
+  const std::vector<std::size_t> missing = steps_left_out(fork);
+  const std::string then =
+      missing.empty() ? "Then it is true that"
+                      : fmt::format("Then {} {} not possible, and it is true that",
+                                    cite.steps(missing), missing.size() == 1 ? "is" : "are");
+  return fmt::format("{} {}.", then, property_named(Model(fork.there), fork.property).sentence);
+}
+
+}  // namespace scrutineer::served

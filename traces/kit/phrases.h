@@ -1,0 +1,116 @@
+// What a protocol says of its own traces, beyond the lists of its members.
+//
+// Idea: without a word of its own a protocol is told, and its counterexamples are explained, by
+// what the kit knows of it. Whatever it can say better it says by overriding one of these
+// functions; the search for needed steps, the rules to blame and the run that keeps the property
+// are the same for all.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "traces/explain/broken_rule.h"
+#include "traces/explain/slice.h"
+#include "traces/explain/wording.h"
+#include "traces/kit/terms.h"
+
+namespace scrutineer::served {
+
+/// The needed steps of a counterexample under the rules that broke it, and with some put right.
+struct Fork {
+  const Settings& here;
+  const Settings& there;
+  const Slice& slice;  // here
+  const Rerun& run;    // there
+  std::string_view property;
+
+  /// The first step of the slice that goes otherwise, and how far the other run is by then.
+  [[nodiscard]] std::size_t step() const { return run.differs_at; }
+  [[nodiscard]] const Action& action() const { return slice.path.steps[step() - 1].first; }
+  [[nodiscard]] bool is_possible() const { return run.step_of[step() - 1] != 0; }
+  [[nodiscard]] std::size_t steps_before() const;
+  [[nodiscard]] const State& before() const { return state_after(run.path, steps_before()); }
+  /// REQUIRES: is_possible().
+  [[nodiscard]] const State& after() const {
+    return state_after(run.path, run.step_of[step() - 1]);
+  }
+};
+
+/// Immutable; any thread. REQUIRES of settings: they are of the protocol that has these phrases.
+class Phrases {
+ public:
+  Phrases() = default;
+  Phrases(const Phrases&) = delete;
+  Phrases& operator=(const Phrases&) = delete;
+  virtual ~Phrases() = default;
+
+  // ---- states and steps
+
+  /// A member of a node or a service; "" for one that is not worth telling.
+  [[nodiscard]] virtual std::string text_of(const Settings& settings, const kit::FieldPlace& field,
+                                            kit::Value value) const;
+  /// What a lane says of a node, and briefly; and how to read it.
+  struct Signs {
+    std::string text;
+    std::string brief;
+  };
+  [[nodiscard]] virtual Signs signs_of(const Settings& settings, kit::Value node) const;
+  /// The same of a service, by its place.
+  [[nodiscard]] virtual Signs signs_of_service(const Settings& settings, std::size_t service,
+                                               kit::Value state) const;
+  [[nodiscard]] virtual Signs key(const Settings& settings) const;
+  /// Whether this service, by its place, has a lane: it may never do anything under such settings.
+  [[nodiscard]] virtual bool has_lane(const Settings& settings, std::size_t service) const;
+  /// What is to be said of a step beside its action: "elected in term 1: n1 n3".
+  [[nodiscard]] virtual std::vector<std::string> remarks(const Settings& settings,
+                                                         const State& before, const Action& action,
+                                                         const State& after) const;
+  /// What follows there those of whom something is recorded now; nothing by default.
+  [[nodiscard]] virtual std::string_view remark_on_record(const ServerSet& servers) const;
+  /// Variables of the protocol's specification that follow from the state and are no member of it.
+  struct Derived {
+    Variable variable;
+    Value value;
+  };
+  [[nodiscard]] virtual std::vector<Derived> derived(const Settings& settings,
+                                                     const State& state) const;
+
+  // ---- counterexamples
+
+  /// Why the end of a behaviour decides the trial's property. `numbers`: what the steps are called.
+  [[nodiscard]] virtual std::vector<Sentence> proof(const Settings& settings, const Trial& trial,
+                                                    const WorldPath& path,
+                                                    const std::vector<std::size_t>& numbers) const;
+
+  /// Whether its proofs are complete as they are. Else the needed steps that they leave out are
+  /// told before their last sentence (`traces/explain/uncited_causes.h`).
+  [[nodiscard]] virtual bool tells_causes() const { return false; }
+
+  /// The settings with every rule as it should be.
+  [[nodiscard]] virtual scrutineer::Settings right(const scrutineer::Settings& values) const;
+  /// A rule that is not, in words; `row`: its setting.
+  [[nodiscard]] virtual BrokenRule broken(const Setting& row, const scrutineer::Settings& values,
+                                          const scrutineer::Settings& right) const;
+  /// A state as far as it can be compared under both rules.
+  [[nodiscard]] virtual State comparable(const Settings& here, const Settings& there,
+                                         State state) const;
+  /// Whether a step is about something that the rules there do without.
+  [[nodiscard]] virtual bool falls_away(const Settings& there, const State& before,
+                                        const Action& action) const;
+  /// What is said where the property falls although every rule is right; `is_right`: here already.
+  /// Nothing by default.
+  [[nodiscard]] virtual std::vector<Sentence> allowance(std::string_view property,
+                                                        bool is_right) const;
+
+  /// What happens at the fork under the other rules: "n2 denies n3 its vote at step 7". Goes on
+  /// from "With persist_vote on, ". Cites the fork's step first.
+  [[nodiscard]] virtual std::string difference(const Fork& fork, Citations& cite) const;
+  /// How the schedule goes on there; a sentence.
+  [[nodiscard]] virtual std::string consequence(const Fork& fork, Citations& cite) const;
+};
+
+/// The steps of the slice after the fork that are not possible there.
+[[nodiscard]] std::vector<std::size_t> steps_left_out(const Fork& fork);
+
+}  // namespace scrutineer::served

@@ -1,0 +1,371 @@
+#include "traces/kit/proof.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "model/kit/changes.h"
+#include "model/kit/texts.h"
+#include "model/kit/why.h"
+#include "traces/explain/slice.h"
+#include "traces/explain/uncited_causes.h"
+#include "traces/explain/wording.h"
+#include "traces/kit/contrast.h"
+#include "traces/kit/phrases.h"
+
+namespace scrutineer::served {
+namespace {
+
+// What a server has to do with the property: the members of its state that matter, as a mask.
+struct Lasting {
+  ServerId server;
+  kit::Value members;
+};
+
+struct Member {
+  kit::Value mask = 0;  // of all its parts
+  bool is_read = false;
+};
+
+// Those of a server's state. `is_read`: the property may read it.
+std::vector<Member> members_for(const Trial& trial) {
+  const std::vector<std::string_view>& reads = trial.property().reads;
+  std::vector<Member> members;
+  std::string_view last;
+  for (const kit::FieldPlace& field : trial.machine().protocol().node_fields()) {
+    if (field.member.empty() || field.member != last) members.emplace_back();
+    last = field.member;
+    members.back().mask |= field.mask() << field.shift;
+    members.back().is_read |=
+        reads.empty() || std::find(reads.begin(), reads.end(), field.name) != reads.end();
+  }
+  return members;
+}
+
+// The servers without whose present state the property would be as yet undecided; if no single one
+// is to blame and `or_changed`, all that ever changed. Of a server's members those that matter by
+// themselves; all if none does.
+std::vector<Lasting> deciding(const Trial& trial, const WorldPath& path, bool or_changed) {
+  constexpr kit::Value all = ~kit::Value{0};
+  const State& end = state_after(path, path.steps.size());
+  const auto matters = [&](ServerId i, kit::Value members) {
+    State other = end;
+    kit::Value& node = other.node[at(i)];
+    node = (node & ~members) | (path.initial.node[at(i)] & members);
+    return !trial.decides(state_after(path, path.steps.size() - 1), other);
+  };
+  const std::vector<Member> all_members = members_for(trial);
+  std::vector<Lasting> alone;
+  std::vector<Lasting> changed;
+  for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
+    if (end.node[at(i)] == path.initial.node[at(i)]) continue;
+    changed.push_back({i, all});
+    if (!matters(i, all)) continue;
+    kit::Value members = 0;
+    for (const Member& member : all_members) {
+      if (matters(i, member.mask)) members |= member.mask;
+    }
+    alone.push_back({i, members == 0 ? all : members});
+  }
+  return alone.empty() && or_changed ? changed : alone;
+}
+
+// A member of a server's state that the last step changed.
+struct Turn {
+  ServerId server;
+  kit::Value member;  // as a mask
+};
+
+// The changes without which the last step would not decide the property. Of a property about steps
+// all of that step if no single one is to blame.
+std::vector<Turn> deciding_turns(const Trial& trial, const WorldPath& path) {
+  const State& before = state_after(path, path.steps.size() - 1);
+  const State& end = state_after(path, path.steps.size());
+  const std::vector<Member> members = members_for(trial);
+  std::vector<Turn> alone;
+  std::vector<Turn> all;
+  for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
+    const kit::Value changed = before.node[at(i)] ^ end.node[at(i)];
+    for (const auto& [member, is_read] : members) {
+      if ((changed & member) == 0 || !is_read) continue;
+      all.push_back({i, member});
+      State earlier = before;
+      State later = end;
+      earlier.node[at(i)] ^= changed & member;
+      later.node[at(i)] ^= changed & member;
+      const bool matters = !trial.decides(before, later) || !trial.decides(earlier, end);
+      if (matters) alone.push_back(all.back());
+    }
+  }
+  const bool is_of_step = trial.property().kind == PropertyKind::step_invariant;
+  return alone.empty() && is_of_step ? all : alone;
+}
+
+// The members that matter beside these changes: what stayed as it was.
+std::vector<Lasting> without_turns(std::vector<Lasting> standings, const std::vector<Turn>& turns) {
+  for (Lasting& one : standings) {
+    for (const Turn& turn : turns) {
+      if (one.server != turn.server) continue;
+      one.members = one.members == ~kit::Value{0} ? 0 : one.members & ~turn.member;
+    }
+  }
+  std::erase_if(standings, [](const Lasting& one) { return one.members == 0; });
+  return standings;
+}
+
+// The changes of members that no standing speaks of: they are again as in the beginning.
+std::vector<Turn> beside(std::vector<Turn> turns, const std::vector<Lasting>& standings) {
+  std::erase_if(turns, [&](const Turn& turn) {
+    return std::any_of(standings.begin(), standings.end(), [&](const Lasting& one) {
+      return one.server == turn.server && (one.members & turn.member) != 0;
+    });
+  });
+  return turns;
+}
+
+// The marks without which the property would be as yet undecided; all if no single one matters, but
+// some do.
+std::vector<kit::Value> deciding_marks(const Trial& trial, const WorldPath& path) {
+  const State& end = state_after(path, path.steps.size());
+  const auto matter = [&](const auto& is_gone) {
+    State other = end;
+    std::erase_if(other.marks, is_gone);
+    return !trial.decides(state_after(path, path.steps.size() - 1), other);
+  };
+  if (end.marks.empty() || !matter([](kit::Value) { return true; })) return {};
+  std::vector<kit::Value> alone;
+  for (const kit::Value mark : end.marks) {
+    if (matter([&](kit::Value one) { return one == mark; })) alone.push_back(mark);
+  }
+  return alone.empty() ? end.marks : alone;
+}
+
+// What was recorded of a server, without which the property would be as yet undecided.
+struct Record {
+  ServerId server;
+  unsigned number;
+};
+std::vector<Record> deciding_records(const Trial& trial, const WorldPath& path) {
+  const State& end = state_after(path, path.steps.size());
+  std::vector<Record> alone;
+  for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
+    for (unsigned k = 0; k < trial.machine().protocol().records(); ++k) {
+      State other = end;
+      other.records[at(i)] &= ~(std::uint32_t{1} << k);
+      const bool is_needed = other.records != end.records &&
+                             !trial.decides(state_after(path, path.steps.size() - 1), other);
+      if (is_needed) alone.push_back({i, k});
+    }
+  }
+  return alone;
+}
+
+// A behaviour with the numbers of its steps in the trace, for sentences on it.
+class Teller {
+ public:
+  Teller(const ProtocolServices& services, const Trial& trial, const WorldPath& path,
+         const std::vector<std::size_t>& numbers)
+      : services_(services),
+        trial_(trial),
+        path_(path),
+        numbers_(numbers),
+        sent_at_(sending_steps(trial.machine(), path)) {}
+
+  // "decided entry 1:n1 at 1 in t3: at step 19, ReceiveAppendReply(...), which n3 sent at step 16."
+  [[nodiscard]] Sentence sentence_on(kit::Value mark) {
+    std::size_t since = 1;
+    const auto is_left = [&](std::size_t k) {
+      const std::vector<kit::Value>& marks = state_after(path_, k).marks;
+      return std::binary_search(marks.begin(), marks.end(), mark);
+    };
+    while (!is_left(since)) ++since;
+    const kit::Protocol& protocol = trial_.machine().protocol();
+    Citations cite(&numbers_);
+    const std::string text =
+        kit::describe(protocol.mark_name(), protocol.mark_fields(), mark) + ": at ";
+    const std::string when = cite.step(since);
+    return cite.sentence(text + when + ", " + cause_text(since, false, cite) + ".");
+  }
+
+  // "n1 was elected in term 1 at step 5, ReceiveVote(...), which n2 sent at step 3."
+  [[nodiscard]] Sentence sentence_on(const Record& record) {
+    std::size_t since = 1;
+    const auto is_recorded = [&](std::size_t k) {
+      return (state_after(path_, k).records[at(record.server)] >> record.number & 1U) != 0;
+    };
+    while (!is_recorded(since)) ++since;
+    Citations cite(&numbers_);
+    const std::string when = cite.step(since);
+    return cite.sentence(fmt::format("n{} was {} at {}, {}.", record.server,
+                                     trial_.machine().protocol().record_text(record.number), when,
+                                     cause_text(since, false, cite)));
+  }
+
+  // "n1: coordinator n1 since step 7, ReceiveAnswer(n3>n1), which n3 sent at step 5; before
+  // that came ReceiveAnswer(n2>n1) at step 6, which n2 sent at step 3."
+  [[nodiscard]] Sentence sentence_on(const Lasting& standing) {
+    constexpr std::size_t earlier_max = 2;  // a longer list is the table again
+    const auto [i, members] = standing;
+    const auto members_after = [&, i = i, members = members](std::size_t k) {
+      return state_after(path_, k).node[at(i)] & members;
+    };
+    std::size_t since = path_.steps.size();
+    while (since > 1 && members_after(since) == members_after(since - 1)) --since;
+    std::vector<kit::FieldPlace> fields;  // those that matter
+    for (const kit::FieldPlace& field : trial_.machine().protocol().node_fields()) {
+      if (((field.mask() << field.shift) & members) != 0) fields.push_back(field);
+    }
+    const std::string node = kit::describe("", fields, state_after(path_, since).node[at(i)]);
+    // A word of a member's own fits a sentence; other members are quoted as the table has them.
+    const bool is_word = fields.size() == 1 && !fields[0].words.empty();
+    Citations cite(&numbers_);
+    std::string text = fmt::format("n{}{}{} since {}, {}", i, is_word ? " has been" : ":", node,
+                                   cite.step(since), cause_text(since, false, cite));
+    std::vector<std::string> earlier;
+    for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max; --k) {
+      const bool is_changed =
+          state_after(path_, k).node[at(i)] != state_after(path_, k - 1).node[at(i)];
+      if (is_changed && sent_at_[k] != 0) earlier.push_back(cause_text(k, true, cite));
+    }
+    if (!earlier.empty())
+      text += fmt::format("; before that came {}", fmt::join(earlier, ", and "));
+    return cite.sentence(text + ".");
+  }
+
+  // "The voted_for of n2 had been n2 since step 2, Timeout(n2), and became n1 at step 3,
+  // ReceiveRequestVote(t1 n1>n2), which n1 sent at step 1."
+  [[nodiscard]] Sentence sentence_on(const Turn& turn) {
+    const auto value_after = [&](std::size_t k) {
+      return state_after(path_, k).node[at(turn.server)] & turn.member;
+    };
+    const std::size_t last = path_.steps.size();
+    std::size_t since = last - 1;
+    while (since > 0 && value_after(since) == value_after(since - 1)) --since;
+    const State& before = state_after(path_, last - 1);
+    State after = before;
+    after.node[at(turn.server)] ^= value_after(last - 1) ^ value_after(last);
+    const kit::Change change = kit::changes_between(trial_.machine(), before, after).at(0);
+    // "The term of n1", and of "whether n1 is up" the name.
+    const bool is_up = change.what.starts_with("whether");
+    const std::string what = is_up ? fmt::format("n{}", turn.server) : "T" + change.what.substr(1);
+    Citations cite(&numbers_);
+    std::string text = fmt::format("{} had been {} ", what, change.before);
+    if (since == 0) {
+      text += "from the beginning,";
+    } else {
+      const std::string when = cite.step(since);
+      text += fmt::format("since {}, {},", when, cause_text(since, false, cite));
+    }
+    const std::string when = cite.step(last);
+    text += fmt::format(" and became {} at {}, ", change.after, when);
+    return cite.sentence(text + cause_text(last, false, cite) + ".");
+  }
+
+  // "Take(n2) was possible at step 5 because me.age >= settings.lease (me.age is 2, settings.lease
+  // is 2)." Of what a node did by itself in the end, as its file says it; nothing of other steps.
+  [[nodiscard]] std::optional<Sentence> sentence_on_last_input() {
+    const kit::Machine& machine = trial_.machine();
+    const std::size_t last = path_.steps.size();
+    const kit::Action& action = path_.steps[last - 1].first;
+    const bool is_of_file = !services_.place_of_step(machine.kinds().names.at(action.kind)).empty();
+    const State& before = state_after(path_, last - 1);
+    const auto events = machine.events_of(before, action);
+    if (!is_of_file || !machine.kinds().is_input(action.kind) || events.size() != 1) return {};
+    std::vector<kit::Condition> needs = kit::conditions_of(machine, before, action).enabling;
+    std::erase_if(needs, [up = fmt::format("n{} is up", action.server)](const kit::Condition& one) {
+      return one.text == up;
+    });
+    if (needs.empty()) return {};
+    std::vector<std::string> reasons;
+    for (const kit::Condition& one : needs) {
+      const bool is_choice = needs.size() > 1 && one.text.find(" or ") != std::string::npos;
+      reasons.push_back(is_choice ? "(" + one.text + ")" : one.text);
+    }
+    Citations cite(&numbers_);
+    const std::string when = cite.step(last);
+    return cite.sentence(fmt::format("{} was possible at {} because {}.",
+                                     kit::describe(machine, action), when,
+                                     fmt::join(reasons, " and ")));
+  }
+
+ private:
+  // "ReceiveVote(n3>n1) (my-raft.lua:97) at step 6, which n3 sent at step 5". The line of a rule is
+  // said once in a proof.
+  [[nodiscard]] std::string cause_text(std::size_t k, bool says_when, Citations& cite) {
+    const kit::Action& action = path_.steps[k - 1].first;
+    std::string text = kit::describe(trial_.machine(), action);
+    const std::string place =
+        services_.place_of_step(trial_.machine().kinds().names.at(action.kind));
+    if (!place.empty() && placed_.insert(action.kind).second) text += fmt::format(" ({})", place);
+    if (says_when) text += " at " + cite.step(k);
+    if (sent_at_[k] == 0) return text;
+    const ServerId from = trial_.machine().protocol().envelope(action.message).from;
+    return text + fmt::format(", which n{} sent at {}", from, cite.step(sent_at_[k]));
+  }
+
+  const ProtocolServices& services_;
+  const Trial& trial_;
+  const WorldPath& path_;
+  const std::vector<std::size_t>& numbers_;
+  std::vector<std::size_t> sent_at_;
+  std::set<unsigned> placed_;  // kinds of steps whose line is said
+};
+
+}  // namespace
+
+std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& trial,
+                                     const WorldPath& path,
+                                     const std::vector<std::size_t>& numbers) const {
+  Teller teller(*settings.services, trial, path, numbers);
+  std::vector<Sentence> proof;
+  const std::vector<Record> records = deciding_records(trial, path);
+  for (const Record& one : records) proof.push_back(teller.sentence_on(one));
+  std::vector<Turn> turns = deciding_turns(trial, path);
+  const bool is_of_step = trial.property().kind == PropertyKind::step_invariant;
+  std::vector<Lasting> standings = deciding(trial, path, records.empty() && turns.empty());
+  if (is_of_step) {
+    standings = without_turns(std::move(standings), turns);
+  } else {
+    turns = beside(std::move(turns), standings);
+  }
+  for (const Lasting& one : standings) proof.push_back(teller.sentence_on(one));
+  for (const Turn& one : turns) proof.push_back(teller.sentence_on(one));
+  for (const kit::Value mark : deciding_marks(trial, path)) {
+    proof.push_back(teller.sentence_on(mark));
+  }
+  if (auto reason = teller.sentence_on_last_input()) proof.push_back(*std::move(reason));
+  const bool is_witness = trial.property().kind == PropertyKind::reachable;
+  proof.push_back({(is_witness ? "So it is reached that " : "So it is not true that ") +
+                       trial.property().sentence + ".",
+                   {}});
+  return proof;
+}
+
+Explained explain(const Settings& settings, std::string_view property, const Path<Model>& path) {
+  Explained explained;
+  if (path.steps.empty()) return explained;
+  Explanation& explanation = explained.explanation;
+  const Trial trial = trial_of(settings, property);
+  const Phrases& phrases = settings.services->phrases();
+  Slice slice =
+      slice_of(trial, path, [&](const WorldPath& part, const std::vector<std::size_t>& numbers) {
+        return phrases.proof(settings, trial, part, numbers);
+      });
+  explanation.proof = slice.proof;
+  if (!phrases.tells_causes()) {
+    const std::vector<Sentence> more = uncited_causes(trial.machine(), path, slice);
+    explanation.proof.insert(explanation.proof.end() - 1, more.begin(), more.end());
+  }
+  explanation.is_needed = std::move(slice.is_needed);
+  explanation.causes = std::move(slice.causes);
+  explanation.is_slice_verified = slice.grade != SliceGrade::whole;
+  if (trial.property().kind != PropertyKind::reachable)
+    add_contrast(settings, property, slice, explained);
+  return explained;
+}
+
+}  // namespace scrutineer::served

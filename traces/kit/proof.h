@@ -1,0 +1,32 @@
+// Why a behaviour of a served protocol breaks a property, or reaches it.
+//
+// Idea: without words of the protocol there still is a proof by causes. For each server whose state
+// decides the property: since when it is so, by which message, sent when; and the messages that
+// changed it before. The needed steps, the rule to blame and the contrast are those of
+// `traces/explain/`, and the texts come from the lists of members.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "traces/explanation.h"
+#include "traces/kit/terms.h"
+
+namespace scrutineer::served {
+
+/// The schedule of a contrast as a behaviour: it keeps the property throughout.
+struct PassingRun {
+  Settings settings;  // with the guards on that the violation is due to
+  Path<Model> path;
+};
+
+struct Explained {
+  Explanation explanation;
+  std::optional<PassingRun> passing;  // beside a contrast
+};
+
+/// Of `path`, whose end decides `property`; empty if it has no steps.
+[[nodiscard]] Explained explain(const Settings& settings, std::string_view property,
+                                const Path<Model>& path);
+
+}  // namespace scrutineer::served

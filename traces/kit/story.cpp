@@ -1,0 +1,379 @@
+// Traces of a protocol of the kit as stories, and why they are as they are.
+#include "checks/protocols/kit_subject.h"
+#include "traces/kit/phrases.h"
+#include "traces/kit/proof.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/progress/judges.h"
+#include "model/kit/texts.h"
+#include "traces/replay/trace_file_definitions.h"
+#include "traces/story/field_values.h"
+#include "traces/story/head.h"
+#include "traces/story/message_fates.h"
+#include "traces/story/standings.h"
+
+namespace scrutineer::served {
+namespace {
+
+using kit::FieldKind;
+using kit::FieldPlace;
+
+// Whether a lane says it by itself: `up` is its tone.
+bool is_shown(const FieldPlace& field) { return field.name != "up"; }
+
+LaneState lane_state(const Settings& settings, std::span<const FieldPlace> fields, kit::Value value,
+                     Phrases::Signs signs, bool is_up = true) {
+  LaneState lane;
+  for (const FieldPlace& field : fields) {
+    if (!is_shown(field)) continue;
+    lane.fields.push_back(settings.services->phrases().text_of(settings, field, value));
+    const bool is_tone = lane.tone.empty() && field.kind == FieldKind::choice && !field.is_quiet;
+    if (!is_tone) continue;
+    lane.tone = lane.fields.back();
+    // A node that is down is in no other state that one would speak of.
+    if (!is_up && field.number_in(value) == field.made) lane.fields.back() = "down";
+  }
+  lane.text = std::move(signs.text);
+  lane.brief = std::move(signs.brief);
+  return lane;
+}
+
+// By their places, those of which anything is told.
+std::vector<std::size_t> services_with_lanes(const Settings& settings) {
+  std::vector<std::size_t> places;
+  for (std::size_t k = 0; k < settings.rules->services().size(); ++k) {
+    if (settings.services->phrases().has_lane(settings, k)) places.push_back(k);
+  }
+  return places;
+}
+
+// From the first place on at which a log no longer has its entry.
+std::vector<std::string> lost_entries(const Settings& settings, kit::Value before,
+                                      kit::Value after) {
+  std::vector<std::string> lost;
+  for (const FieldPlace& field : settings.rules->node_fields()) {
+    if (field.kind != FieldKind::entries) continue;
+    const auto had = kit::Entries::from_mask(field.number_in(before));
+    const auto has = kit::Entries::from_mask(field.number_in(after));
+    for (int k = 1; k <= had.size(); ++k) {
+      if (had.first(k) == has.first(k)) continue;
+      lost.push_back(kit::text_of(field, had.first(k).after(k - 1).mask()));
+    }
+  }
+  return lost;
+}
+
+LaneState lane_state(const Settings& settings, kit::Value node) {
+  const kit::Protocol& protocol = *settings.rules;
+  const bool is_up = protocol.is_up(node);
+  LaneState lane = lane_state(settings, protocol.node_fields(), node,
+                              settings.services->phrases().signs_of(settings, node), is_up);
+  lane.is_up = is_up;
+  if (!lane.is_up) lane.tone = "down";
+  lane.rank = 0;
+  for (const FieldPlace& field : protocol.node_fields()) {
+    const bool is_state = field.kind == FieldKind::choice || field.kind == FieldKind::flag;
+    if (is_state && is_shown(field) && field.number_in(node) != field.made) lane.rank = 1;
+  }
+  if (protocol.signal(node) > 0) lane.rank = 2;
+  return lane;
+}
+
+std::vector<std::string> shown_names(std::span<const FieldPlace> fields) {
+  std::vector<std::string> names;
+  for (const FieldPlace& field : fields) {
+    if (is_shown(field)) names.emplace_back(field.called());
+  }
+  return names;
+}
+
+// "{ type: Str, from: Int }"
+std::string record_type(std::span<const FieldPlace> fields) {
+  std::vector<std::string> members;
+  for (const FieldPlace& field : fields) {
+    const std::string type =
+        values::variable_type(field.kind).substr(std::string("Int -> ").size());
+    members.push_back(fmt::format("{}: {}", values::variable_name(field.name), type));
+  }
+  return fmt::format("{{ {} }}", fmt::join(members, ", "));
+}
+
+std::vector<Variable> variables_of(const Settings& settings) {
+  const kit::Machine& machine = *settings.machine;
+  const kit::Protocol& protocol = machine.protocol();
+  std::vector<Variable> variables;
+  for (const FieldPlace& field : protocol.node_fields()) {
+    variables.push_back({values::variable_name(field.name), values::variable_type(field.kind)});
+  }
+  for (const kit::ServiceText& service : protocol.services()) {
+    variables.push_back({std::string(service.name), record_type(service.fields)});
+  }
+  variables.push_back(
+      {"msgs", values::messages_type(machine.bounds(), record_type(protocol.message_fields()))});
+  variables.push_back({"cut", "Set(<<Int, Int>>)"});
+  variables.push_back({"crashes", "Int"});
+  variables.push_back({"cuts", "Int"});
+  if (protocol.records() > 0) {
+    variables.push_back({std::string(protocol.record_name()), "Int -> Set(Int)"});
+  }
+  if (!protocol.mark_fields().empty()) {
+    variables.push_back({std::string(protocol.mark_name()),
+                         fmt::format("Set({})", record_type(protocol.mark_fields()))});
+  }
+  for (const std::string_view sight : protocol.sights()) {
+    variables.push_back({std::string(sight), "Bool"});
+  }
+  for (auto& one : settings.services->phrases().derived(settings, machine.initial())) {
+    variables.push_back(std::move(one.variable));
+  }
+  return variables;
+}
+
+Value record_of(std::span<const FieldPlace> fields, kit::Value value) {
+  Value::Record record;
+  for (const FieldPlace& field : fields) {
+    record.fields.push_back(
+        {values::variable_name(field.name), values::of_field(field, field.number_in(value))});
+  }
+  return {std::move(record)};
+}
+
+std::vector<NamedValue> values_in(const State& state, const Settings& settings) {
+  const kit::Machine& machine = *settings.machine;
+  const kit::Protocol& protocol = machine.protocol();
+  const int servers = machine.bounds().servers;
+  std::vector<NamedValue> all;
+  for (const FieldPlace& field : protocol.node_fields()) {
+    all.emplace_back(values::variable_name(field.name),
+                     values::function(1, servers, [&](ServerId i) {
+                       return values::of_field(field, field.number_in(state.node[at(i)]));
+                     }));
+  }
+  for (std::size_t k = 0; k < protocol.services().size(); ++k) {
+    const kit::ServiceText& service = protocol.services()[k];
+    all.emplace_back(service.name, record_of(service.fields, state.service[k]));
+  }
+  std::vector<values::Carried> messages;
+  for (const kit::Value one : state.messages) {
+    const kit::Envelope envelope = protocol.envelope(one);
+    messages.push_back({envelope.from, envelope.to, record_of(protocol.message_fields(), one)});
+  }
+  all.emplace_back("msgs", values::of_messages(machine.bounds(), std::move(messages)));
+  all.emplace_back("cut", values::set_of(state.cut, servers));
+  all.emplace_back("crashes", values::integer(state.crashes));
+  all.emplace_back("cuts", values::integer(state.cuts));
+  if (const auto records = static_cast<int>(protocol.records()); records > 0) {
+    all.emplace_back(protocol.record_name(), values::function(1, records, [&](int k) {
+                       return values::set_of(recorded(state, static_cast<unsigned>(k - 1)));
+                     }));
+  }
+  if (!protocol.mark_fields().empty()) {
+    Value::Set marks;
+    for (const kit::Value mark : state.marks) {
+      marks.elements.push_back(record_of(protocol.mark_fields(), mark));
+    }
+    all.emplace_back(protocol.mark_name(), Value{std::move(marks)});
+  }
+  for (std::size_t k = 0; k < protocol.sights().size(); ++k) {
+    all.emplace_back(protocol.sights()[k], values::truth(((state.seen >> k) & 1U) != 0));
+  }
+  for (auto& one : settings.services->phrases().derived(settings, state)) {
+    all.emplace_back(std::move(one.variable.name), std::move(one.value));
+  }
+  return all;
+}
+
+std::optional<std::size_t> actor_lane(const Settings& settings, const Action& action) {
+  const kit::Machine& machine = *settings.machine;
+  const int service =
+      machine.kinds().is_delivery(action.kind)
+          ? settings.rules->service_of(settings.rules->envelope(action.message).type)
+          : -1;
+  if (service >= 0) {
+    const std::vector<std::size_t> lanes = services_with_lanes(settings);
+    const auto place = std::find(lanes.begin(), lanes.end(), static_cast<std::size_t>(service));
+    if (place == lanes.end()) return std::nullopt;
+    return static_cast<std::size_t>(machine.bounds().servers + (place - lanes.begin()));
+  }
+  const ServerId i = machine.actor_of(action);
+  return i == no_server ? std::nullopt : std::optional(at(i) - 1);
+}
+
+void tell_action(Moment& moment, const Action& action, const Settings& settings) {
+  const kit::Machine& machine = *settings.machine;
+  const kit::ActionKinds& kinds = machine.kinds();
+  moment.action = describe(action, settings);
+  moment.action_kind = kinds.names.at(action.kind);
+  moment.is_fault = kinds.is_fault(action.kind);
+  moment.actor = actor_lane(settings, action);
+  if (kinds.is_delivery(action.kind)) {
+    moment.parameters = {{"m", record_of(machine.protocol().message_fields(), action.message)}};
+  } else if (action.kind == kinds.cut_link || action.kind == kinds.heal_link) {
+    for (const auto& [from, to] : kit::all_links(machine.bounds().servers)) {
+      if (action.links.contains(from, to)) moment.parameters = {{"l", values::link(from, to)}};
+    }
+  } else if (kinds.is_of_links(action.kind)) {
+    moment.parameters = {{"c", values::set_of(action.links, machine.bounds().servers)}};
+  } else if (const kit::InputText* const common = machine.common_input(action)) {
+    if (common->chosen.empty()) return;
+    moment.parameters = {{std::string(common->chosen), values::set_of(action.chosen)}};
+  } else {
+    moment.parameters = {{"i", values::integer(action.server)}};
+    if (action.peer != no_server) {
+      moment.parameters.emplace_back("j", values::integer(action.peer));
+    }
+    const bool has_amount = kinds.is_input(action.kind) &&
+                            settings.rules->inputs()[kinds.input_of(action.kind)].amounts > 0;
+    if (has_amount) moment.parameters.emplace_back("p", values::integer(action.amount));
+  }
+}
+
+Moment moment_of(const State* before, const Action* action, const State& state,
+                 const Settings& settings) {
+  const kit::Machine& machine = *settings.machine;
+  Moment moment;
+  moment.action = "(initial)";
+  if (action != nullptr) tell_action(moment, *action, settings);
+  for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
+    moment.lanes.push_back(lane_state(settings, state.node[at(i)]));
+    if (before == nullptr) continue;
+    moment.lanes.back().is_changed = before->node[at(i)] != state.node[at(i)];
+    moment.lanes.back().lost = lost_entries(settings, before->node[at(i)], state.node[at(i)]);
+  }
+  const Phrases& phrases = settings.services->phrases();
+  for (const std::size_t k : services_with_lanes(settings)) {
+    const kit::Value value = state.service[k];
+    moment.lanes.push_back(lane_state(settings, machine.protocol().services()[k].fields, value,
+                                      phrases.signs_of_service(settings, k, value)));
+    // It may count what it never tells.
+    moment.lanes.back().is_changed =
+        before != nullptr &&
+        phrases.signs_of_service(settings, k, before->service[k]).text != moment.lanes.back().text;
+  }
+  for (const auto& [from, to] : kit::all_links(machine.bounds().servers)) {
+    if (state.cut.contains(from, to)) moment.failed_links.emplace_back(at(from) - 1, at(to) - 1);
+  }
+  if (!state.cut.is_empty()) {
+    moment.failed_links_text =
+        kit::describe(state.cut, machine.bounds().cut, machine.bounds().servers);
+  }
+  if (before != nullptr) moment.remarks = phrases.remarks(settings, *before, *action, state);
+  moment.variables = values_in(state, settings);
+  return moment;
+}
+
+std::vector<Lane> lanes_of(const Settings& settings) {
+  std::vector<Lane> lanes;
+  for (ServerId i = 1; i <= settings.machine->bounds().servers; ++i) {
+    lanes.push_back({fmt::format("n{}", i), shown_names(settings.rules->node_fields())});
+  }
+  for (const std::size_t k : services_with_lanes(settings)) {
+    const kit::ServiceText& service = settings.rules->services()[k];
+    lanes.push_back({std::string(service.name), shown_names(service.fields)});
+  }
+  return lanes;
+}
+
+void explain_losses(Story& story) {
+  for (const Moment& moment : story.moments) {
+    for (const LaneState& lane : moment.lanes) {
+      if (lane.lost.empty()) continue;
+      const std::string more = "; " + struck_text(lane.lost.front()) + " lost in this step";
+      story.key += more;
+      story.brief_key += more;
+      return;
+    }
+  }
+}
+
+// Lanes of services are counted as if each had one.
+void close_ranks(const Settings& settings, std::vector<Transit>& transits) {
+  const std::vector<std::size_t> services = services_with_lanes(settings);
+  const auto servers = static_cast<std::size_t>(settings.machine->bounds().servers);
+  for (Transit& transit : transits) {
+    if (transit.to < servers) continue;
+    const auto place = std::find(services.begin(), services.end(), transit.to - servers);
+    transit.to = servers + static_cast<std::size_t>(place - services.begin());
+  }
+}
+
+}  // namespace
+
+std::string Services::bounds_text(const scrutineer::Settings& settings) const {
+  const bool has_cuts = settings["max_cuts"] > 0;
+  const bool has_queues = kit::bounds_of(settings).has_queues();
+  return settings_text(settings, [&](const Setting& row) {
+    const bool is_of_terms = row.key == "terms" || row.key == "max_lag";
+    if (row.key == "max_losses" || (is_of_terms && settings.get(row) == 0)) return false;
+    return (has_cuts || !row.key.starts_with("cut")) && (has_queues || row.key != "max_queue");
+  });
+}
+
+std::vector<Lane> Services::lanes(const scrutineer::Settings& values) const {
+  return lanes_of(configured(values));
+}
+
+Story tell(const TraceFile& trace) {
+  const Settings& settings = trace.settings;
+  const Services& services = *settings.services;
+  const Model model(settings);
+  const std::vector<Property<State>> properties = properties_told(model, trace.property);
+
+  Story story = begin_story(services, trace.variant, trace.description, settings.values);
+  story.lanes = lanes_of(settings);  // also of what is there for this property only
+  tell_properties(story, properties);
+  Phrases::Signs key = services.phrases().key(settings);
+  story.key = std::move(key.text);
+  story.brief_key = std::move(key.brief);
+  story.variables = variables_of(settings);
+
+  MessageTracing messages(*settings.machine);
+  story.moments.push_back(moment_of(nullptr, nullptr, trace.path.initial, settings));
+  tell_standings<State>(story.moments.back(), nullptr, properties, nullptr, trace.path.initial);
+  const State* before = &trace.path.initial;
+  for (const auto& [action, state] : trace.path.steps) {
+    Moment moment = moment_of(before, &action, state, settings);
+    tell_standings<State>(moment, &story.moments.back(), properties, before, state);
+    story.moments.push_back(std::move(moment));
+    messages.add_step(*before, &action, state);
+    before = &state;
+  }
+  const auto losses = losses_after(*settings.machine, *before, trace.sequel.value_or(Sequel{}));
+  for (const auto& [text, state] : losses) {
+    Moment moment = moment_of(nullptr, nullptr, state, settings);
+    moment.action = text;
+    moment.action_kind = "Lose";
+    moment.is_fault = true;
+    moment.properties = story.moments.back().properties;
+    story.moments.push_back(std::move(moment));
+    messages.add_step(*before, nullptr, state);
+    before = &state;
+  }
+  if (trace.sequel) tell_sequel(story, trace);
+  explain_losses(story);
+  MessageFates fates = std::move(messages).finished();
+  close_ranks(settings, fates.transits);
+  tell_messages(story, std::move(fates));
+  story.document = [trace] { return trace_file_text(trace); };
+  return story;
+}
+
+Story tell_explained(const TraceFile& trace) {
+  Story story = tell(trace);
+  if (trace.sequel) explain_sequel(story, trace);
+  if (trace.property == no_property) return story;
+  Explained explained = explain(trace.settings, trace.property, trace.path);
+  story.explanation = std::move(explained.explanation);
+  if (!explained.passing) return story;
+  TraceFile passing = trace;
+  passing.settings = std::move(explained.passing->settings);
+  passing.path = std::move(explained.passing->path);
+  story.passing.push_back(tell(passing));
+  return story;
+}
+
+}  // namespace scrutineer::served
