@@ -15,19 +15,18 @@
 #include <fmt/ranges.h>
 
 #include "checks/safety/kit_properties.h"
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/commands/check.h"
 #include "cli/commands/list.h"
 #include "cli/files/protocols.h"
 #include "cli/launch/job.h"
-#include "cli/launch/launch.h"
 #include "cli/options/arguments.h"
 #include "cli/system/errors.h"
-#include "cli/system/inert_stream.h"
 #include "cli/system/signals.h"
+#include "cli/system/streams.h"
 #include "explorer/checkpoint/checkpoint.h"
-#include "model/kit/rule_fault.h"
-#include "model/printable.h"
+#include "model/kit/condition.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

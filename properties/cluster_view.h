@@ -13,7 +13,6 @@
 
 #include "model/kit/machine.h"
 #include "properties/property.h"
-#include "properties/rebound.h"
 
 namespace scrutineer {
 

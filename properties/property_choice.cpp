@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 
 namespace scrutineer {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "properties/future_question.h"
+#include "properties/liveness.h"
 #include "properties/property.h"
 
 namespace scrutineer {

@@ -25,12 +25,12 @@
 #include <utility>
 #include <vector>
 
-#include "model/kit/guard.h"
+#include "model/kit/bounds.h"
+#include "model/kit/condition.h"
 #include "model/kit/serve.h"
-#include "model/kit/surroundings.h"
 #include "model/settings.h"
 #include "properties/cluster_view.h"
-#include "properties/future_question.h"
+#include "properties/liveness.h"
 
 namespace scrutineer {
 

@@ -158,7 +158,7 @@ if(SCRUTINEER_SANITIZE)
     file(GLOB_RECURSE judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/audit/*.cpp)
     list(FILTER judging_sources EXCLUDE REGEX /audit/reports/)
     add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp ${judging_sources}
-                   ${PROJECT_SOURCE_DIR}/cli/files/toml_fault.cpp
+                   ${PROJECT_SOURCE_DIR}/cli/files/toml_file.cpp
                    ${PROJECT_SOURCE_DIR}/traces/text/amounts.cpp
                    ${PROJECT_SOURCE_DIR}/traces/text/decoding.cpp
                    ${PROJECT_BINARY_DIR}/format_texts.cpp)

@@ -28,7 +28,7 @@ struct ClusterNode {
   bool is_member = true;        // false: no list of members has it
   bool is_nameless = false;     // its lines do not say whose they are, so that it may be any member
   bool has_other_name = false;  // its log is called as those of members are, and no member is
-  // Why its lines prove nothing by their order: see `audit/cluster/sorted_lines.h`. Usually
+  // Why its lines prove nothing by their order: see `audit/cluster/repairs.h`. Usually
   // empty.
   std::string distrust;
   std::vector<Fact> facts;  // `node` and `peer` are numbers of nodes, from 1
@@ -82,5 +82,19 @@ struct Cluster {
 
 /// Whether `a` comes before `b`, numbers in them by their value.
 [[nodiscard]] bool is_before_by_number(const std::string& a, const std::string& b);
+
+// -------------------------------------------------------------------------------------------------
+// A server that was removed, emptied and added again under its old name, as a new volume of a
+// container is. It is another server by Raft, which owes nothing to the votes of the old one.
+//
+// The others tell: between its last line and its new start some list of members lacked it. Without
+// that, a server that begins with nothing has lost its store, which is no excuse.
+
+/// Sets `Fact::is_new_server`. REQUIRES: clocks are compared.
+void find_new_servers(const Logs& logs, Cluster& cluster);
+
+/// The lines with which all servers start in one earlier term after all of them had stopped, as
+/// after a restore from a snapshot; usually empty. REQUIRES: clocks are compared.
+[[nodiscard]] std::vector<Place> common_fresh_start(const Cluster& cluster);
 
 }  // namespace scrutineer::audit

@@ -1,13 +1,12 @@
-#include "audit/model/file_server.h"
+#include "audit/model/server.h"
 
 #include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
 
-#include "audit/model/small_terms.h"
+#include "model/kit/condition.h"
 #include "model/kit/protocol.h"
-#include "model/kit/rule_fault.h"
 
 namespace scrutineer::audit {
 namespace {

@@ -1,4 +1,4 @@
-#include "audit/model/replay.h"
+#include "audit/model/run.h"
 
 #include <algorithm>
 #include <set>
@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "audit/cluster/gaps.h"
-#include "audit/model/hypotheses.h"
 #include "audit/model/server.h"
 
 namespace scrutineer::audit {

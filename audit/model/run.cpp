@@ -6,9 +6,10 @@
 #include <fmt/format.h>
 
 #include "audit/cluster/common_order.h"
-#include "audit/model/file_server.h"
-#include "audit/model/replay.h"
+#include "audit/model/server.h"
 #include "audit/model/silent_steps.h"
+#include "model/raft/setting_table.h"
+#include "model/raft/variants.h"
 #include "model/servers.h"
 
 namespace scrutineer::audit {
@@ -104,6 +105,27 @@ ModelRun find_model_run(const Logs& logs, const Cluster& cluster,
   if (!run.unexplained.empty() && is_usual(rules))
     run.broken_guards = guards_to_blame(logs, cluster, order);
   return run;
+}
+
+std::vector<std::string_view> model_variants() {
+  std::vector<std::string_view> names;
+  for (const auto& family : {raft::variants(), raft::full_variants()}) {
+    for (const raft::Variant& one : family) names.push_back(one.name);
+  }
+  return names;
+}
+
+ModelRules rules_of(std::string_view variant) {
+  for (const auto& family : {raft::variants(), raft::full_variants()}) {
+    for (const raft::Variant& one : family) {
+      if (one.name == variant) return {std::string(variant), one.settings};
+    }
+  }
+  return {};
+}
+
+ModelRules rules_from(std::string_view variant, const Settings& settings) {
+  return {std::string(variant), raft::settings_of(moved_to(raft::plain_table(), settings))};
 }
 
 }  // namespace scrutineer::audit

@@ -1,4 +1,4 @@
-#include "audit/model/unsaved_steps.h"
+#include "audit/model/run.h"
 
 #include <algorithm>
 #include <span>

@@ -6,11 +6,9 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
-#include "audit/reading/line_order.h"
+#include "audit/reading/damaged_lines.h"
 #include "audit/reading/lines.h"
-#include "audit/reading/odd_lines.h"
 #include "audit/reading/piece.h"
-#include "audit/reading/wrapped_lines.h"
 
 namespace scrutineer::audit {
 
@@ -394,6 +392,79 @@ void LogReader::note_time(const Stamp& stamp) {
   // A number that looks like a time is not one.
   if (log.last != no_time && std::abs(stamp.time - log.last) > year) return;
   log.last = stamp.time;
+}
+
+// -------------------------------------------------------------------------------------------------
+// What was read from all logs, and what was not.
+
+void UnreadLines::add(std::uint64_t number, std::uint32_t in_formats) {
+  if (!numbers.empty() && numbers.back() == number) return;
+  if (count++ == 0) line = number;
+  if (in_formats != 0 || example.empty()) numbers.push_back(number);
+  formats |= in_formats;
+}
+
+void Logs::leave_out(const Fact& fact, const std::string& why, bool could_matter) {
+  files[fact.place.file].left_out[why].add(fact.place.line,
+                                           could_matter ? UnreadLines::any_format : 0);
+}
+
+bool Logs::can_matter(const UnreadLines& lines) const {
+  return std::ranges::any_of(files, [&](const LogFile& file) {
+    return std::ranges::any_of(
+        file.formats, [&](const auto& one) { return (lines.formats >> one.first & 1U) != 0; });
+  });
+}
+
+bool Logs::has_all_terms() const {
+  return std::all_of(files.begin(), files.end(), [&](const LogFile& file) {
+    return std::all_of(file.formats.begin(), file.formats.end(),
+                       [&](const auto& one) { return formats[one.first].has_all_terms; });
+  });
+}
+
+std::vector<Member> Logs::members() const {
+  std::vector<Member> all;
+  for (const auto& list : member_lists) all.insert(all.end(), list.begin(), list.end());
+  for (const auto& [id, address] : addresses) all.push_back({id, address});
+  return all;
+}
+
+void join_years(Logs& logs) {
+  std::vector<LogFile*> files;
+  for (LogFile& file : logs.files) {
+    if (file.first != no_time) files.push_back(&file);
+  }
+  const auto has_no_period = [&](const LogFile* file) {
+    return file->period == 0 || file->period != files.front()->period;
+  };
+  if (files.size() < 2 || std::any_of(files.begin(), files.end(), has_no_period)) return;
+  const Time period = files.front()->period;
+  std::stable_sort(files.begin(), files.end(),
+                   [](const LogFile* a, const LogFile* b) { return a->first < b->first; });
+  Time end = files.front()->last;
+  Time begin = files.front()->first;  // behind the longest gap within the year
+  Time longest = 0;
+  for (const LogFile* const file : files) {
+    if (file->first - end > longest) {
+      longest = file->first - end;
+      begin = file->first;
+    }
+    end = std::max(end, file->last);
+  }
+  if (longest <= files.front()->first + period - end) return;
+  const auto is_moved = [&](const LogFile& file) {
+    return file.first != no_time && file.first < begin;
+  };
+  for (Fact& fact : logs.facts) {
+    if (fact.time != no_time && is_moved(logs.files[fact.place.file])) fact.time += period;
+  }
+  for (LogFile& file : logs.files) {
+    if (!is_moved(file)) continue;
+    file.first += period;
+    file.last += period;
+    for (Time& sign : file.signs_of_life) sign += period;
+  }
 }
 
 }  // namespace scrutineer::audit

@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 
 #include "audit/reports/report.h"
-#include "checks/suite/reports/sarif_document.h"
 #include "checks/suite/reports/source_place.h"
 #include "traces/text/escaping.h"
 

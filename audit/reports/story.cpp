@@ -14,9 +14,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "audit/reports/marked_lines.h"
 #include "audit/reports/report.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 
 namespace scrutineer::audit {
 namespace {

@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "audit/reports/report.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 #include "traces/formats/text/line.h"
 #include "traces/text/amounts.h"
 

@@ -6,9 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "audit/reports/marked_lines.h"
 #include "audit/reports/report.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 #include "traces/formats/text/line.h"
 
 namespace scrutineer::audit {

@@ -6,6 +6,10 @@
 #include <initializer_list>
 #include <numeric>
 
+#include <fmt/format.h>
+
+#include "traces/text/escaping.h"
+
 namespace scrutineer {
 namespace {
 
@@ -177,6 +181,187 @@ std::optional<ExpectedCost> Growth::foresee(const Bounds& bounds, const BegunSea
     }
   }
   return at(cost->states, cost->doubt);
+}
+
+}  // namespace scrutineer
+
+namespace scrutineer::cli {
+namespace {
+
+constexpr double window = 30;  // seconds
+
+double rate(double before, double after, double seconds) {
+  return seconds > 0 ? std::max(0.0, after - before) / seconds : 0;
+}
+
+}  // namespace
+
+std::optional<std::pair<double, double>> seconds_left(const Progress& progress,
+                                                      double expanded_per_second) {
+  const BegunSearch begun{progress.level_sizes, progress.expanded, {}};
+  const auto expected = begun.foresee();
+  constexpr double doubt_max = 6;  // a wider range says nothing
+  if (!expected || expected->doubt > doubt_max || expanded_per_second <= 0) return std::nullopt;
+  const auto until = [&](double states) {
+    // What was found has to be expanded, whatever comes.
+    const double all = std::max(states, static_cast<double>(progress.distinct));
+    return (all - static_cast<double>(progress.expanded)) / expanded_per_second;
+  };
+  return std::pair(until(expected->states / expected->doubt),
+                   until(expected->states * expected->doubt));
+}
+
+Forecast::Sample Forecast::at(double seconds) const {
+  const auto after = std::find_if(samples_.begin(), samples_.end(),
+                                  [&](const Sample& sample) { return sample.seconds >= seconds; });
+  if (after == samples_.begin()) return samples_.front();
+  if (after == samples_.end()) return samples_.back();
+  const Sample& a = *(after - 1);
+  const Sample& b = *after;
+  const double part = (seconds - a.seconds) / (b.seconds - a.seconds);
+  return {seconds, a.distinct + part * (b.distinct - a.distinct),
+          a.expanded + part * (b.expanded - a.expanded)};
+}
+
+Outlook Forecast::look(const Progress& progress) {
+  Outlook outlook;
+  outlook.memory_bytes_max = memory_bytes_max_;
+  if (progress.is_restoring) return outlook;
+  const Sample now{progress.elapsed.count(), static_cast<double>(progress.distinct),
+                   static_cast<double>(progress.expanded)};
+  // The run began with what was restored; how long that took is not known here, hence the first
+  // sample of a resumed search is its first progress.
+  if (samples_.empty() && progress.restored == 0) samples_.push_back({});
+  if (samples_.empty() || now.seconds > samples_.back().seconds) samples_.push_back(now);
+  while (samples_.size() > 2 && samples_[1].seconds < now.seconds - 2 * window) {
+    samples_.pop_front();
+  }
+
+  const double half = std::min(window, (now.seconds - samples_.front().seconds) / 2);
+  constexpr double halves_min = 2;  // seconds; below, the whole is told and no trend
+  const double span = half < halves_min ? 2 * half : half;
+  const Sample recent = at(now.seconds - span);
+  outlook.states_per_second = rate(recent.distinct, now.distinct, span);
+  if (half >= halves_min) {
+    const double before = rate(at(now.seconds - 2 * half).distinct, recent.distinct, half);
+    if (before > 0) outlook.trend = outlook.states_per_second / before - 1;
+  }
+  const auto& sizes = progress.level_sizes;
+  if (progress.level > 0 && sizes.size() > progress.level) {
+    outlook.growth = static_cast<double>(sizes[progress.level]) /
+                     static_cast<double>(std::max<std::uint64_t>(sizes[progress.level - 1], 1));
+  }
+  if (progress.distinct > 0 && progress.memory_bytes > 0) {
+    outlook.bytes_per_state =
+        static_cast<double>(progress.memory_bytes) / static_cast<double>(progress.distinct);
+  }
+  if (memory_bytes_max_ && outlook.bytes_per_state && outlook.states_per_second > 0) {
+    const std::uint64_t room =
+        *memory_bytes_max_ - std::min(*memory_bytes_max_, progress.memory_bytes);
+    outlook.seconds_to_memory_limit =
+        static_cast<double>(room) / (*outlook.bytes_per_state * outlook.states_per_second);
+  }
+  outlook.seconds_left = seconds_left(progress, rate(recent.expanded, now.expanded, span));
+  return outlook;
+}
+
+}  // namespace scrutineer::cli
+
+namespace scrutineer {
+namespace {
+
+constexpr double plot_left = 70, plot_right = 610, plot_top = 50, plot_bottom = 370;
+// To be told apart in grey and by those who see no red or no green (Okabe and Ito).
+constexpr std::array colours = {"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00"};
+
+class Plot {
+ public:
+  explicit Plot(const std::vector<PlottedSearch>& searches) : searches_(searches) {
+    for (const PlottedSearch& one : searches) {
+      first_ = std::min(first_, one.value);
+      last_ = std::max(last_, one.value);
+      decades_ = std::max(decades_, std::ceil(std::log10(one.states)));
+    }
+  }
+
+  std::string drawn(const std::string& title, const std::string& bound) {
+    text_ = fmt::format(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 760 420\" "
+        "font-family=\"sans-serif\" font-size=\"13\">\n"
+        "<rect width=\"760\" height=\"420\" fill=\"#ffffff\"/>\n"
+        "<text x=\"{}\" y=\"28\" font-size=\"15\">{}</text>\n",
+        plot_left, markup_text(title));
+    for (int decade = 0; decade <= static_cast<int>(decades_); ++decade) draw_decade(decade);
+    for (int value = first_; value <= last_; ++value) {
+      add_text(x_of(value), plot_bottom + 20, "middle", fmt::format("{}", value));
+    }
+    add_text((plot_left + plot_right) / 2, plot_bottom + 42, "middle", bound);
+    std::size_t colour = 0;
+    for (std::size_t k = 0; k < searches_.size(); ++colour) k = draw_line(k, colour);
+    return text_ + "</svg>\n";
+  }
+
+ private:
+  [[nodiscard]] double x_of(int value) const {
+    return first_ == last_
+               ? (plot_left + plot_right) / 2
+               : plot_left + (plot_right - plot_left) * (value - first_) / (last_ - first_);
+  }
+  [[nodiscard]] double y_of(double states) const {
+    return plot_bottom - (plot_bottom - plot_top) * std::log10(states) / decades_;
+  }
+
+  void add_text(double x, double y, const char* anchor, const std::string& text) {
+    text_ += fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n", x, y,
+                         anchor, markup_text(text));
+  }
+  void draw_decade(int decade) {
+    const double y = y_of(std::pow(10, decade));
+    text_ +=
+        fmt::format("<line x1=\"{}\" y1=\"{:.1f}\" x2=\"{}\" y2=\"{:.1f}\" stroke=\"#dddddd\"/>\n",
+                    plot_left, y, plot_right, y);
+    static constexpr std::array units = {"", "k", "M", "G", "T", "P"};
+    const auto unit = std::min(static_cast<std::size_t>(decade) / 3, units.size() - 1);
+    add_text(
+        plot_left - 8, y + 4, "end",
+        fmt::format("{:.0f} {}", std::pow(10, decade - 3 * static_cast<int>(unit)), units[unit]));
+  }
+
+  // From the search at `begin` on; returns the place after the last one of its line.
+  std::size_t draw_line(std::size_t begin, std::size_t number) {
+    const char* const colour = colours[number % colours.size()];
+    std::size_t k = begin;
+    for (; k < searches_.size() && searches_[k].line == searches_[begin].line; ++k) {
+      const PlottedSearch& one = searches_[k];
+      const double x = x_of(one.value);
+      const double y = y_of(one.states);
+      if (k > begin) {
+        text_ += fmt::format(
+            "<line x1=\"{:.1f}\" y1=\"{:.1f}\" x2=\"{:.1f}\" y2=\"{:.1f}\" stroke=\"{}\"{}/>\n",
+            x_of(searches_[k - 1].value), y_of(searches_[k - 1].states), x, y, colour,
+            one.is_foreseen ? " stroke-dasharray=\"4 4\"" : "");
+      }
+      text_ +=
+          fmt::format("<circle cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"4\" fill=\"{}\" stroke=\"{}\"/>\n",
+                      x, y, one.is_foreseen ? "#ffffff" : colour, colour);
+    }
+    add_text(x_of(searches_[k - 1].value) + 10, y_of(searches_[k - 1].states) + 4, "start",
+             searches_[begin].line);
+    return k;
+  }
+
+  const std::vector<PlottedSearch>& searches_;
+  int first_ = 1 << 30;
+  int last_ = 0;
+  double decades_ = 1;
+  std::string text_;
+};
+
+}  // namespace
+
+std::string growth_svg(const std::string& title, const std::string& bound,
+                       const std::vector<PlottedSearch>& searches) {
+  return Plot(searches).drawn(title, bound);
 }
 
 }  // namespace scrutineer

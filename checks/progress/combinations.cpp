@@ -1,10 +1,9 @@
-#include "checks/progress/combinations.h"
+#include "checks/progress/futures.h"
 
 #include <algorithm>
 #include <numeric>
 #include <set>
 
-#include "checks/progress/shifted_goal.h"
 #include "checks/progress/short_ways.h"
 #include "checks/safety/kit_properties.h"
 #include "explorer/graph/graph_checkpoint.h"

@@ -8,8 +8,7 @@
 #include <set>
 
 #include "checks/progress/course.h"
-#include "checks/progress/demands.h"
-#include "checks/progress/shifted_goal.h"
+#include "checks/progress/futures.h"
 #include "model/kit/orderly.h"
 
 namespace scrutineer::served {

@@ -8,13 +8,11 @@
 // The first graph is up to symmetry. The second is not: fairness speaks of each server, and a loop
 // that only exchanges two names is no loop.
 #include "checks/progress/course.h"
-#include "checks/progress/demands.h"
-#include "checks/progress/shifted_goal.h"
+#include "checks/progress/futures.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
-#include "checks/safety/kit_reductions.h"
-#include "checks/safety/packed_space.h"
+#include "checks/safety/packed_check.h"
 #include "model/kit/orderly.h"
 #include "model/reduction/relative_terms.h"
 

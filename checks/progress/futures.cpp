@@ -5,10 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "checks/progress/combinations.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/kit_check.h"
-#include "checks/safety/kit_reductions.h"
 #include "model/reduction/relative_terms.h"
 #include "properties/lua/question_text.h"
 

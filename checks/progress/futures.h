@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string>
@@ -11,7 +12,8 @@
 #include "checks/subject/options.h"
 #include "explorer/options.h"
 #include "explorer/verdict.h"
-#include "model/kit/term_shift.h"
+#include "model/kit/bounds.h"
+#include "model/kit/renaming.h"
 #include "traces/kit/terms.h"
 
 namespace scrutineer::served {
@@ -79,7 +81,7 @@ using Widened = std::function<std::optional<Settings>(const Settings&)>;
 inline constexpr std::string_view held_back_text =
     "a node keeps a term that all have left behind, in an entry or in a member, so terms cannot be "
     "lowered, and later ones were not searched";
-/// The state with terms as low as they can be, and without history: see `model/kit/term_shift.h`.
+/// The state with terms as low as they can be, and without history: see `model/kit/renaming.h`.
 /// Nodes that are no `parts` stay as they are.
 [[nodiscard]] State lowered(const kit::Protocol& rules, State state, ServerSet parts);
 /// For a goal that is true in some terms and not in the same state a term later.
@@ -110,5 +112,91 @@ using StepCondition = std::function<bool(const Action&, const State& next)>;
 /// Behaviours that begin there, told from the beginning of `way`.
 [[nodiscard]] std::vector<PropertyOutcome<Model>> told_whole(
     const Path<Model>& way, std::vector<PropertyOutcome<kit::ReadableModel>> properties);
+
+// -------------------------------------------------------------------------------------------------
+// Whether a goal names a term.
+//
+// An answer about any number of terms rests on a goal that only compares them. Tables end a few
+// terms on, and `a.term <= 4` is true in all of them. So the goal is asked of the same nodes in
+// every term that a state can have at all, and has to give one answer.
+
+/// Any thread. It refers to the rules of the settings that it is made of.
+class ShiftedGoal {
+ public:
+  /// `first`: the term that states are lowered to.
+  ShiftedGoal(const Settings& settings, const FutureQuestion& question,
+              int first = kit::least_relative_term)
+      : first_(first),
+        rules_(*settings.rules),
+        goal_(goal_of(settings, question)),
+        wide_(with_all_terms(settings)),
+        wide_goal_(goal_of(wide_, question)) {}
+
+  /// Throws SettingError if the answer for this state is another in other terms. A state in an
+  /// earlier term than `first` stands for no later one, and passes; so does one with more than
+  /// nodes and links.
+  void require_same(const State& given) const {
+    const kit::TermRange terms = terms_of_nodes(rules_, given, ServerSet::all());
+    if (terms.greatest == 0 || terms.least < first_) return;
+    if (!rules_.services().empty() || !given.marks.empty()) return;
+    const kit::Protocol& wide = *wide_.rules;
+    const bool answer = goal_.holds(given);
+    const State state = moved(rules_, given, wide);
+    State other = state;
+    for (int by = terms.least - first_; terms.greatest - by <= wide.extent().terms; --by) {
+      for (ServerId i = 1; i <= wide.servers(); ++i) {
+        other.node[at(i)] = with_lower_terms(wide.node_fields(), state.node[at(i)], by);
+      }
+      if (wide_goal_.holds(other) != answer) refuse_named_term();
+    }
+  }
+
+  /// The same of some thousand of `count` states, spread over all; state_at(k) gives one.
+  template <class StateAt>
+  void require_same(std::size_t count, const StateAt& state_at) const {
+    for (std::size_t k = 0; k < count; k += count / 5000 + 1) require_same(state_at(k));
+  }
+
+ private:
+  // As they are, where a node has no room for more.
+  [[nodiscard]] static Settings with_all_terms(const Settings& settings) {
+    try {
+      return with_values(settings, kit::with_last_term(settings.values, kit::terms_max));
+    } catch (const SettingError&) {
+      return settings;
+    }
+  }
+
+  int first_;
+  const kit::Protocol& rules_;
+  Property<kit::Cluster> goal_;
+  Settings wide_;
+  Property<kit::Cluster> wide_goal_;
+};
+
+// -------------------------------------------------------------------------------------------------
+// A proof that there is no trap, without a search for the states that can be reached.
+//
+// Idea: once everything in flight is lost and all is repaired, a state is no more than one local
+// state for each node. If the goal is possible from every such combination, reachable or not, there
+// is no trap. Broken rules can reach billions of states, and yet "somebody stands anew, the others
+// vote" works from all of them.
+//
+// There are billions of combinations too, so they are not taken one by one. A handler reads only
+// its node and a message. So a way that works from one combination works from all in which each
+// node can take its part: its steps are possible, they send what the way delivers, and the node
+// ends as the goal saw it. That is a set of local states for each node, and any choice from these
+// sets is settled at once: a *case*. What is left is split into more such products. (So a SAT
+// solver widens one model to a cube, and goes on with the rest.)
+//
+// A combination without a way proves nothing, since it may be out of reach. Then the search
+// decides (`possible.cpp`). Rejected: following each combination up to symmetry; four servers that
+// never clear their votes have hundreds of millions.
+
+/// Whether the goal is always possible, with repairs and in any number of steps. Returns an answer
+/// that holds, or one that the user has cut short; nothing where this kind of proof fails or does
+/// not apply. REQUIRES: a machine with relative terms, up to `terms_for_span(asked.terms)`. Throws
+/// SettingError for a goal that names a term. Collective.
+[[nodiscard]] std::optional<Future> judge_combinations(const Asked& asked);
 
 }  // namespace scrutineer::served

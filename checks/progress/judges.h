@@ -3,12 +3,16 @@
 // before anybody sees it, and `replay` asks them again.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
-#include "properties/future_question.h"
+#include "model/kit/machine.h"
+#include "properties/liveness.h"
 #include "traces/kit/terms.h"
 #include "traces/story/sequel.h"
 
@@ -65,5 +69,90 @@ inline constexpr std::size_t tried_states_max = 5000;
 /// (`checks/progress/sequel_story.cpp`).
 void tell_sequel(Story& story, const TraceFile& trace);
 void explain_sequel(Story& story, const TraceFile& trace);
+
+// -------------------------------------------------------------------------------------------------
+// Where the bound on terms, or that on queues, alone decides what nodes can do.
+
+/// Whether the bound on terms alone keeps a live node from something: from what it does by itself,
+/// or from what it would do with a message. One thread.
+class TermBound {
+ public:
+  explicit TermBound(const kit::Machine& machine)
+      : machine_(machine), rules_(machine.protocol()), inputs_(machine.all_inputs()) {}
+
+  bool stops(ServerId i, kit::Value node, kit::Value message) {
+    kit::Event event;
+    event.kind = kit::Event::Kind::delivery;
+    event.message = message;
+    return stops(i, node, event);
+  }
+  bool stops_any(const State& world) {
+    for (const Action& input : inputs_) {
+      if (stops(world, input)) return true;
+    }
+    return std::any_of(world.messages.begin(), world.messages.end(), [&](kit::Value message) {
+      const kit::Envelope envelope = rules_.envelope(message);
+      if (rules_.service_of(envelope.type) >= 0) return false;
+      return !world.cut.contains(envelope.from, envelope.to) &&
+             stops(envelope.to, world.node[at(envelope.to)], message);
+    });
+  }
+
+  /// Whether a calm step sends what finds its queue full.
+  [[nodiscard]] bool fills_queue(const State& state) const {
+    bool is_dropped = false;
+    if (!machine_.bounds().has_queues()) return false;
+    machine_.for_each_step(state, [&](const Action& action, const State& next) {
+      if (machine_.kinds().is_fault(action.kind)) return;
+      for (const auto& [node, event] : machine_.events_of(state, action)) {
+        const auto sent = rules_.turn(node, state.node[at(node)], event).sent;
+        for (const kit::Value message : sent) {
+          const kit::Envelope envelope = rules_.envelope(message);
+          if (rules_.service_of(envelope.type) >= 0 ||
+              state.cut.contains(envelope.from, envelope.to))
+            continue;
+          const bool is_taken =
+              event.kind == kit::Event::Kind::delivery && event.message == message;
+          const auto gained = std::ranges::count(next.messages, message) -
+                              std::ranges::count(state.messages, message) + (is_taken ? 1 : 0);
+          is_dropped = is_dropped || gained < std::ranges::count(sent, message);
+        }
+      }
+    });
+    return is_dropped;
+  }
+
+  // What all nodes do together is possible only if it is so for each of them.
+  bool stops(const State& world, const Action& input) {
+    bool is_any_stopped = false;
+    for (const auto& [i, event] : machine_.events_of(world, input)) {
+      if (i == no_server) continue;
+      const kit::Value node = world.node[at(i)];
+      const bool is_stopped = stops(i, node, event);
+      if (!is_stopped && !rules_.turn(i, node, event).is_possible) return false;
+      is_any_stopped = is_any_stopped || is_stopped;
+    }
+    return is_any_stopped;
+  }
+
+ private:
+  bool stops(ServerId i, kit::Value node, const kit::Event& event) {
+    const auto [place, is_new] = known_.emplace(std::tuple(i, node, event), false);
+    if (!is_new || !rules_.is_up(node)) return place->second;
+    kit::TurnNotes notes;
+    notes.has_texts = false;
+    if (rules_.turn(i, node, event, &notes).is_possible) return false;
+    const auto is_met_or_of_terms = [](const kit::Condition& one) {
+      return one.is_met() || one.setting == "max_term";
+    };
+    place->second = std::all_of(notes.needs.begin(), notes.needs.end(), is_met_or_of_terms);
+    return place->second;
+  }
+
+  const kit::Machine& machine_;
+  const kit::Protocol& rules_;
+  std::vector<Action> inputs_;
+  std::map<std::tuple<ServerId, kit::Value, kit::Event>, bool> known_;
+};
 
 }  // namespace scrutineer::served

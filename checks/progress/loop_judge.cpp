@@ -14,13 +14,11 @@
 #include <fmt/format.h>
 
 #include "checks/progress/course.h"
-#include "checks/progress/demands.h"
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
-#include "checks/progress/term_bound.h"
 #include "explorer/graph/grown_graph.h"
+#include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
-#include "model/kit/surroundings.h"
 
 namespace scrutineer::served {
 namespace {

@@ -10,13 +10,13 @@
 // Ranks share the two searches. Each makes the whole graph of what follows.
 #include <algorithm>
 
+#include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
-#include "checks/progress/shifted_goal.h"
 #include "checks/progress/short_ways.h"
 #include "checks/progress/situations.h"
 #include "checks/safety/kit_properties.h"
 #include "explorer/graph/grown_graph.h"
-#include "model/kit/rule_fault.h"
+#include "model/kit/condition.h"
 #include "traces/judge.h"
 
 namespace scrutineer::served {

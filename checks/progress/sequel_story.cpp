@@ -5,12 +5,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/progress/demands.h"
+#include "checks/progress/course.h"
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
 #include "checks/protocols/kit_subject.h"
+#include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
-#include "model/kit/surroundings.h"
 #include "traces/kit/phrases.h"
 #include "traces/text/amounts.h"
 

@@ -4,7 +4,7 @@
 // state without the goal and by no new term; for what has to come about again and again only, if it
 // has the goal. Walks backwards from these tell which states may still settle. The others never do,
 // whatever is assumed. Where chance decides, that is all. Else a loop may go on for ever though a
-// way leads out of it, so each fair one counts too (`explorer/graph/fair_loops.h`).
+// way leads out of it, so each fair one counts too (`explorer/graph/components.h`).
 //
 // The counterexample is the shortest way onto any of these loops, and once around. It is taken
 // again with real terms, and judged (`loop_judge.cpp`).
@@ -16,8 +16,7 @@
 #include "checks/progress/course.h"
 #include "checks/progress/judges.h"
 #include "explorer/graph/components.h"
-#include "explorer/graph/fair_loops.h"
-#include "model/kit/surroundings.h"
+#include "model/kit/bounds.h"
 #include "traces/judge.h"
 
 namespace scrutineer::served {

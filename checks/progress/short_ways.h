@@ -15,7 +15,7 @@
 #include <optional>
 #include <vector>
 
-#include "checks/safety/packed_space.h"
+#include "checks/safety/packed_check.h"
 #include "explorer/base/state_index.h"
 
 namespace scrutineer::served {

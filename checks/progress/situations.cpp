@@ -6,7 +6,6 @@
 
 #include "checks/progress/judges.h"
 #include "checks/safety/kit_check.h"
-#include "checks/safety/kit_reductions.h"
 #include "checks/safety/packed_check.h"
 #include "explorer/base/state_index.h"
 

@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "checks/progress/futures.h"
-#include "checks/progress/term_bound.h"
-#include "checks/safety/packed_space.h"
+#include "checks/progress/judges.h"
+#include "checks/safety/packed_check.h"
 #include "model/reduction/relative_terms.h"
 
 namespace scrutineer::served {

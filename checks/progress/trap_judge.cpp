@@ -7,7 +7,6 @@
 
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
-#include "checks/progress/term_bound.h"
 #include "checks/protocols/kit_subject.h"
 #include "explorer/base/state_index.h"
 #include "properties/lua/question_text.h"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
-#include "checks/safety/kit_reductions.h"
 
 namespace scrutineer::served {
 

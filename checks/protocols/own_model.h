@@ -37,10 +37,10 @@
 #include "checks/protocols/own_description.h"
 #include "checks/safety/model_check.h"
 #include "checks/safety/simulation.h"
-#include "checks/subject/asked_properties.h"
+#include "checks/subject/outcome.h"
 #include "explorer/base/state_hash.h"
 #include "model/settings.h"
-#include "properties/rebound.h"
+#include "properties/property.h"
 #include "traces/text/settings.h"
 
 namespace scrutineer {

@@ -5,15 +5,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/subject/asked_properties.h"
 #include "checks/subject/liveness.h"
+#include "checks/subject/outcome.h"
 #include "explorer/checkpoint/checkpoint.h"
-#include "model/kit/action_words.h"
-#include "model/kit/rule_fault.h"
-#include "model/nearest_name.h"
+#include "model/kit/actions.h"
+#include "model/kit/condition.h"
+#include "model/user_text.h"
 #include "traces/replay/replay_definitions.h"
-#include "traces/story/head.h"
-#include "traces/story/standings.h"
+#include "traces/story/moments.h"
 #include "traces/text/settings.h"
 
 namespace scrutineer::own {

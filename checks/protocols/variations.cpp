@@ -11,7 +11,7 @@
 
 #include "checks/progress/futures.h"
 #include "checks/protocols/kit_subject.h"
-#include "model/kit/rule_fault.h"
+#include "model/kit/condition.h"
 #include "properties/lua/questions.h"
 
 namespace scrutineer::served {

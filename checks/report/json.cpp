@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
-#include "checks/report/plan.h"
+#include <nlohmann/json.hpp>
+
 #include "checks/subject/subject.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
-#include "traces/json/settings.h"
+#include "traces/json/fields.h"
 
 namespace scrutineer {
 namespace {
@@ -155,6 +156,23 @@ std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome
   json["memory_bytes"] = subject.peak_memory_bytes;
   // A file's name may have any bytes; JSON has UTF-8 only.
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+void add_plan(nlohmann::ordered_json& json, const ReductionPlan& plan) {
+  json["reductions"] = plan.in_force;
+  json["reductions_off"] = nlohmann::ordered_json::array();
+  for (const SwitchedOff& off : plan.switched_off) {
+    json["reductions_off"].push_back({{"name", off.name}, {"reason", off.reason}});
+  }
+}
+
+ReductionPlan read_plan(const nlohmann::ordered_json& json) {
+  ReductionPlan plan;
+  json.at("reductions").get_to(plan.in_force);
+  for (const auto& off : json.at("reductions_off")) {
+    plan.switched_off.push_back({off.at("name"), off.at("reason")});
+  }
+  return plan;
 }
 
 }  // namespace scrutineer

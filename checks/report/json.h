@@ -4,7 +4,10 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "checks/report/text.h"
+#include "model/reductions.h"
 
 namespace scrutineer {
 
@@ -17,5 +20,14 @@ inline constexpr int json_schema_version = 1;
 /// others are explained here.
 [[nodiscard]] std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome,
                                       const std::vector<const Story*>& told = {});
+
+// -------------------------------------------------------------------------------------------------
+// The reductions of a check as JSON: in results, checkpoints and the cache alike.
+
+/// Adds the members "reductions" and "reductions_off"; see docs/json-schema.md.
+void add_plan(nlohmann::ordered_json& json, const ReductionPlan& plan);
+
+/// The inverse; names are taken as they are. Throws nlohmann::json::exception.
+[[nodiscard]] ReductionPlan read_plan(const nlohmann::ordered_json& json);
 
 }  // namespace scrutineer

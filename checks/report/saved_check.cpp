@@ -6,7 +6,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "checks/report/plan.h"
+#include "checks/report/json.h"
 #include "checks/subject/subject.h"
 #include "properties/lua/question_text.h"
 

@@ -18,7 +18,8 @@ struct SavedCheck {
   PropertyChoice properties;
   bool continue_after_violation = false;
   std::chrono::milliseconds checkpoint_interval{0};
-  std::string tables = {};  // see `cli/files/stored_check.h`; version 0.1.0 did not always store it
+  std::string tables =
+      {};  // see `cli/files/checkpoint_folder.h`; version 0.1.0 did not always store it
 };
 
 /// As one JSON object, for `Checkpoint::begin`.

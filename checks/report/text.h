@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "explorer/options.h"
+#include "explorer/walks/simulation.h"
 #include "model/reductions.h"
 #include "model/settings.h"
 #include "properties/lua/question_text.h"
@@ -71,5 +72,33 @@ struct ReportSubject {
 /// Why the expectation was not met: the witnesses that were never reached, and the remarks that
 /// refute a "holds". Empty if it was.
 [[nodiscard]] std::string unmet_text(const ToldOutcome& outcome);
+
+// -------------------------------------------------------------------------------------------------
+// The outcome of a simulation as text for a person.
+
+/// The whole report: counterexamples (`stories`, those of `told_counterexamples` or none), a line a
+/// property with the walk that met it, what was walked, and last the verdict line. Ends with a
+/// newline. `options`: of the simulation.
+[[nodiscard]] std::string simulation_text(const ReportSubject& subject,
+                                          const SimulationOptions& options,
+                                          const ToldSimulation& outcome,
+                                          const std::vector<Story>& stories,
+                                          const RenderOptions& view);
+
+/// The verdict line alone, which names the bounds, the walks and the seed, and claims neither that
+/// anything holds nor that a trace is shortest. Ends with a newline.
+[[nodiscard]] std::string simulation_verdict(const ReportSubject& subject,
+                                             const SimulationOptions& options,
+                                             const ToldSimulation& outcome);
+
+// -------------------------------------------------------------------------------------------------
+// A trace with what a reader wants to follow in it: expressions over the state.
+
+class ProtocolServices;
+
+/// Adds to the remarks of a story what these expressions are: in the beginning, and where that
+/// changes. REQUIRES: the story is one of `protocol` under `settings`. Throws kit::RuleFault.
+void add_shown_values(Story& story, const ProtocolServices& protocol, const Settings& settings,
+                      const std::vector<std::string>& expressions);
 
 }  // namespace scrutineer

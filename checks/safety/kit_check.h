@@ -2,6 +2,8 @@
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <span>
 #include <stdexcept>
 #include <vector>
 
@@ -10,6 +12,7 @@
 #include "checks/subject/outcome.h"
 #include "model/kit/readable_model.h"
 #include "model/packed/tables.h"
+#include "model/reduction/represented_model.h"
 #include "model/reductions.h"
 #include "properties/property.h"
 
@@ -44,5 +47,22 @@ void require_narrow(const kit::Tables& tables);
 [[nodiscard]] SimulationOutcome<kit::ReadableModel> simulate(
     const kit::ReadableModel& model, const std::vector<Property<kit::Cluster>>& properties,
     const SimulationOptions& options, const std::vector<Property<kit::Cluster>>& within = {});
+
+// -------------------------------------------------------------------------------------------------
+// What a search of any protocol of the kit leaves out, by name: see
+// `model/reduction/represented_model.h`.
+
+[[nodiscard]] std::span<const ReductionText> kit_reductions();
+
+/// Those of these names, which leave alone what `withheld` says.
+[[nodiscard]] kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables,
+                                              const ReductionNames& names,
+                                              const kit::Withheld& withheld = nullptr);
+
+/// Which of these are of use and sound in a check of these properties, and why others are not.
+/// Throws as `check` of `of_protocols.h`.
+[[nodiscard]] ReductionPlan plan_reductions(const kit::Machine& machine,
+                                            const std::vector<Property<kit::Cluster>>& properties,
+                                            const ReductionNames& names);
 
 }  // namespace scrutineer

@@ -15,13 +15,12 @@
 #include <fmt/format.h>
 
 #include "explorer/base/state_hash.h"
-#include "model/packed/projection.h"
 #include "model/packed/reading.h"
 #include "model/packed/world.h"
-#include "model/reduction/suspect_steps.h"
+#include "model/reduction/local_steps.h"
 #include "model/reduction/symmetry.h"
 #include "model/zeroed.h"
-#include "properties/rebound.h"
+#include "properties/property.h"
 
 namespace scrutineer {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "explorer/base/state_index.h"
-#include "explorer/paths/shortest_graph.h"
+#include "explorer/paths/shortest_path.h"
 
 namespace scrutineer {
 namespace {

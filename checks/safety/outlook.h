@@ -21,7 +21,7 @@
 #include <span>
 #include <vector>
 
-#include "checks/safety/packed_space.h"
+#include "checks/safety/packed_check.h"
 #include "properties/property.h"
 #include "traces/explanation.h"
 

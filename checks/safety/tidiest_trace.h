@@ -5,13 +5,15 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "checks/safety/packed_check.h"
-#include "checks/safety/packed_space.h"
-#include "explorer/paths/walk_limits.h"
+#include "explorer/paths/graph.h"
+#include "model/kit/renaming.h"
 
 namespace scrutineer {
 
@@ -42,5 +44,17 @@ class TidiestTraces {
   const PackedCheck& check_;
   mutable std::unique_ptr<const PackedSpace> space_;  // made when first needed
 };
+
+// -------------------------------------------------------------------------------------------------
+// The renamings of servers, up to the lengths of their cycles.
+
+/// A renaming that stands for all that have cycles of the same lengths.
+struct CycleType {
+  kit::NewNames names{};
+  std::uint64_t size = 1;  // how many renamings there are of this type
+};
+
+/// Every type of cycles of `servers` servers, the identity first; the sizes add up to servers!.
+[[nodiscard]] std::vector<CycleType> cycle_types(int servers);
 
 }  // namespace scrutineer

@@ -9,7 +9,7 @@
 //
 // *Settles* (FG: the goal stays true and no new term begins) and *again and again* (GF goal) are
 // about what a cluster ends up with once nothing fails any more. A violation is a loop, or a
-// standstill, that all assumptions allow (`properties/fairness.h`). Under `chance` that is one
+// standstill, that all assumptions allow (`properties/liveness.h`). Under `chance` that is one
 // which cannot be left: any other is left with probability 1.
 #pragma once
 
@@ -21,7 +21,7 @@
 #include "explorer/verdict.h"
 #include "model/reductions.h"
 #include "model/settings.h"
-#include "properties/future_question.h"
+#include "properties/liveness.h"
 #include "traces/story/sequel.h"
 #include "traces/trace.h"
 

@@ -1,6 +1,7 @@
 // What a check has to tell: the search's summary, and for each property verdict and trace.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include "explorer/path.h"
 #include "explorer/verdict.h"
 #include "properties/property.h"
+#include "properties/property_choice.h"
 #include "traces/explanation.h"
 
 namespace scrutineer {
@@ -113,5 +115,63 @@ template <class Model>
 struct Outcome : OutcomeSummary {
   std::vector<PropertyOutcome<Model>> properties;
 };
+
+// -------------------------------------------------------------------------------------------------
+// The properties that a check has, out of all that its protocol declares.
+
+/// The chosen ones among `all`, in the order of `all`.
+template <class State>
+[[nodiscard]] std::vector<Property<State>> chosen_among(std::vector<Property<State>> all,
+                                                        const PropertyChoice& choice) {
+  const auto is_in = [](const std::vector<std::string_view>& names, const auto& one) {
+    return std::find(names.begin(), names.end(), one.name) != names.end();
+  };
+  std::erase_if(all, [&](const auto& one) {
+    return !is_in(one.premise_of.empty() ? choice.names : choice.witnesses, one);
+  });
+  std::stable_partition(all.begin(), all.end(),
+                        [](const auto& one) { return one.premise_of.empty(); });
+  // A witness that is the premise of several properties is sought once.
+  const auto is_same = [](const auto& a, const auto& b) { return a.name == b.name; };
+  all.erase(std::unique(all.begin(), all.end(), is_same), all.end());
+  for (auto& one : all) {
+    one.stops_search = one.premise_of.empty() && (one.stops_search || choice.companions_stop);
+  }
+  return all;
+}
+
+/// What is known of them before the check.
+template <class State>
+[[nodiscard]] std::vector<PropertySummary> summaries_of(
+    const std::vector<Property<State>>& properties) {
+  std::vector<PropertySummary> all;
+  for (const Property<State>& one : properties) all.push_back(summary_of(one));
+  return all;
+}
+
+// -------------------------------------------------------------------------------------------------
+// The exit statuses of the program: the verdict's, and those of sysexits.h for what went wrong.
+
+enum ExitStatus : int {
+  exit_holds = 0,
+  exit_violated = 1,
+  exit_incomplete = 2,
+  exit_expectation_not_met = 3,
+  exit_usage = 64,
+  exit_bad_configuration = 65,
+  exit_internal_error = 70,
+  exit_output_error = 74,
+  exit_signal_base = 128,  // plus the signal's number: 130 after SIGINT, 143 after SIGTERM
+};
+
+[[nodiscard]] constexpr int exit_status_of(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::holds: return exit_holds;
+    case Verdict::violated: return exit_violated;
+    case Verdict::incomplete: return exit_incomplete;
+    case Verdict::expectation_not_met: break;
+  }
+  return exit_expectation_not_met;
+}
 
 }  // namespace scrutineer

@@ -24,7 +24,7 @@
 #include "explorer/walks/simulation.h"
 #include "model/reductions.h"
 #include "model/settings.h"
-#include "properties/lua/reading.h"
+#include "properties/lua/question_text.h"
 #include "properties/property_choice.h"
 #include "traces/replay/exploration.h"
 #include "traces/story/story.h"

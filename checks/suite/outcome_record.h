@@ -9,6 +9,9 @@
 #include <string>
 #include <string_view>
 
+#include <nlohmann/json_fwd.hpp>
+
+#include "checks/subject/liveness.h"
 #include "checks/suite/suite.h"
 #include "traces/trace.h"
 
@@ -37,5 +40,19 @@ class NotARecord : public std::runtime_error {
 /// whose traces the judge does not accept.
 [[nodiscard]] ToldOutcome read_outcome_record(std::string_view text, const std::string& key,
                                               const SuiteRun& run);
+
+// -------------------------------------------------------------------------------------------------
+// The answer to a question about what follows, as a part of a record: see `outcome_record.h`.
+//
+// What can be checked again at once is checked: that the trace is a behaviour under its settings.
+// That nothing leads out of its end takes the search itself; there the record's checksum has to do.
+
+[[nodiscard]] nlohmann::ordered_json future_record(const Future& future);
+
+/// The same answer again, to this question of the run. Throws NotARecord, TraceRejected, and what
+/// JSON throws.
+[[nodiscard]] std::shared_ptr<const Future> read_future_record(const nlohmann::ordered_json& json,
+                                                               const SuiteRun& run,
+                                                               const FutureQuestion& question);
 
 }  // namespace scrutineer

@@ -9,8 +9,8 @@
 
 #include "checks/check.h"
 #include "checks/subject/subject.h"
-#include "explorer/base/machine.h"
-#include "model/kit/rule_fault.h"
+#include "explorer/base/workers.h"
+#include "model/kit/condition.h"
 
 namespace scrutineer {
 namespace {

@@ -17,7 +17,6 @@
 #include <vector>
 
 #include "checks/suite/baseline.h"
-#include "checks/suite/run_result.h"
 #include "checks/suite/suite.h"
 #include "traces/trace.h"
 
@@ -49,6 +48,17 @@ struct SuiteOptions {
 /// One result a run, in their order. An exception of a run becomes its error. Nothing but the
 /// members that tell times, memory or the cache differs between numbers of threads.
 [[nodiscard]] std::vector<RunResult> run_suite(const Suite& suite, const SuiteOptions& options);
+
+/// One comparison for the verdict and for each other thing that is expected. Whatever a search that
+/// met a limit can no longer decide is undecided; what it refutes all the same has failed.
+[[nodiscard]] std::vector<Comparison> compare(const Expectation& expectation,
+                                              const ToldOutcome& outcome);
+
+/// Whether this property, found violated, is what the suite expects: by its name, or because the
+/// verdict "violated" is expected by itself; and what only goes along with an expected violation (a
+/// companion, see Property) needs no name.
+[[nodiscard]] bool is_expected_violation(const Expectation& expectation,
+                                         const ToldProperty& property);
 
 /// The result of a run whose search had this outcome, witnesses included: compared, with remarks
 /// and bugs. `limits` were in force; `is_deadline` says that their time was the suite's.

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "checks/protocols/kit_subject.h"
-#include "checks/vacuity/advice.h"
+#include "checks/vacuity/small_searches.h"
 #include "checks/vacuity/twins.h"
 #include "model/reduction/relative_terms.h"
 #include "traces/judge.h"

@@ -10,10 +10,9 @@
 
 #include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
-#include "checks/vacuity/advice.h"
 #include "checks/vacuity/idle_guards.h"
+#include "checks/vacuity/small_searches.h"
 #include "checks/vacuity/twins.h"
-#include "checks/vacuity/unseen_actions.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::served {

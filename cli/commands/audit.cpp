@@ -16,24 +16,23 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "audit/model/file_server.h"
-#include "audit/model/variants.h"
+#include "audit/model/run.h"
+#include "audit/model/server.h"
 #include "audit/reading/follower.h"
 #include "audit/reports/report.h"
 #include "audit/reports/run_trace.h"
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/input.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
-#include "cli/files/toml_fault.h"
+#include "cli/files/toml_file.h"
 #include "cli/options/trace_output.h"
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
-#include "model/nearest_name.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 #include "traces/formats/format_list.h"
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -8,14 +8,14 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/protocols.h"
 #include "cli/files/trace_source.h"
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "cli/terminal/explore_session.h"
 #include "cli/terminal/line_editor.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/decoding.h"
 

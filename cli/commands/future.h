@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "cli/options/command.h"
-#include "properties/future_question.h"
+#include "properties/liveness.h"
 
 namespace scrutineer::cli {
 

@@ -10,11 +10,10 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "checks/forecast/plot.h"
-#include "checks/subject/exit_status.h"
+#include "checks/forecast/growth.h"
+#include "checks/subject/outcome.h"
 #include "cli/commands/growth/growing_search.h"
 #include "cli/files/output.h"
-#include "cli/files/output_names.h"
 #include "cli/files/protocols.h"
 #include "cli/options/properties.h"
 #include "cli/options/quantities.h"
@@ -24,11 +23,10 @@
 #include "cli/system/errors.h"
 #include "cli/system/memory.h"
 #include "cli/system/signals.h"
-#include "cli/terminal/progress_line.h"
-#include "model/nearest_name.h"
-#include "model/printable.h"
+#include "cli/terminal/progress_report.h"
+#include "model/user_text.h"
 #include "traces/text/amounts.h"
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -7,10 +7,10 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/commands/templates.h"
 #include "cli/system/errors.h"
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

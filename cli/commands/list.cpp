@@ -11,8 +11,7 @@
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
 #include "model/lua/prelude.h"
-#include "model/nearest_name.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::cli {

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/protocols.h"
 #include "cli/options/command_tree.h"
 #include "model/version.h"

@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

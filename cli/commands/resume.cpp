@@ -7,12 +7,12 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands/check.h"
-#include "cli/files/allowed_remarks.h"
+#include "cli/files/checkpoint_folder.h"
 #include "cli/files/protocols.h"
-#include "cli/files/stored_check.h"
+#include "cli/files/settings_file.h"
 #include "cli/options/search.h"
 #include "cli/system/errors.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

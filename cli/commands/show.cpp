@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/report/shown_values.h"
-#include "checks/subject/exit_status.h"
+#include "checks/report/text.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/output.h"
 #include "cli/files/trace_source.h"
 #include "cli/options/trace_output.h"

@@ -8,10 +8,9 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/report/simulation_text.h"
-#include "checks/subject/exit_status.h"
+#include "checks/report/text.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/output.h"
-#include "cli/files/output_names.h"
 #include "cli/files/protocols.h"
 #include "cli/options/properties.h"
 #include "cli/options/quantities.h"
@@ -21,8 +20,8 @@
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
-#include "cli/terminal/fitted_text.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/system/streams.h"
+#include "cli/terminal/progress_report.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {

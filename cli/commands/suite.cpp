@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "checks/suite/suite_search.h"
 #include "cli/files/result_cache.h"
 #include "cli/options/quantities.h"
@@ -19,8 +19,8 @@
 #include "cli/system/errors.h"
 #include "cli/system/memory.h"
 #include "cli/system/signals.h"
-#include "cli/terminal/fitted_text.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/system/streams.h"
+#include "cli/terminal/progress_report.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -7,11 +7,11 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
-#include "model/kit/action_words.h"
-#include "model/printable.h"
+#include "model/kit/actions.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

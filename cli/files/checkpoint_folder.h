@@ -34,4 +34,25 @@ class CheckpointFolder {
   std::string last_failure_;
 };
 
+// -------------------------------------------------------------------------------------------------
+// Whether the check in a checkpoint means to this program what it meant to the one that stored it.
+//
+// A stored state is a row of numbers that the tables of its model give a meaning to. So a
+// checkpoint has a digest of these tables, and any build with the same tables can go on from it.
+// The search itself compares what tables do not hold (`explorer/search/search_checkpoint.h`).
+//
+// A checkpoint of format 2 without a digest has the tables of version 0.1.0. `tests/released` pins
+// their digests: whoever changes tables must make `bring_up_to_date` refuse such states.
+
+/// The digest of the model's tables. For a model that a user compiled into a program, it is the
+/// identity of that program: any of its functions may have changed with a build.
+[[nodiscard]] std::string tables_identity(const SavedCheck& check);
+
+/// Whether the check is of a protocol file whose text has changed since it was stored.
+[[nodiscard]] bool has_changed_file(const SavedCheck& stored);
+
+/// Gives a stored check the program, tables and reductions of today. Returns why its states cannot
+/// be used with these; empty if nothing here speaks against them.
+[[nodiscard]] std::string bring_up_to_date(SavedCheck& stored);
+
 }  // namespace scrutineer::cli

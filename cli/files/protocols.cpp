@@ -8,15 +8,14 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
-#include "checks/protocols/raft/examples.h"
 #include "checks/protocols/raft/subject.h"
 #include "cli/files/input.h"
 #include "cli/system/errors.h"
-#include "model/kit/rule_fault.h"
-#include "model/nearest_name.h"
+#include "model/kit/condition.h"
+#include "model/user_text.h"
 #include "properties/bully/properties.h"
 #include "properties/lua/protocol_file.h"
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
-#include "checks/suite/fingerprint.h"
+#include "checks/suite/baseline.h"
 #include "cli/files/output.h"
 #include "cli/system/errors.h"
 #include "cli/system/program_identity.h"
 #include "explorer/base/durable_file.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 

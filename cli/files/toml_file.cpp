@@ -1,10 +1,13 @@
 #include "cli/files/toml_file.h"
 
+#include <algorithm>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "cli/files/input.h"
-#include "cli/files/toml_fault.h"
 #include "cli/system/errors.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 
@@ -81,6 +84,149 @@ void apply_setting(Settings& settings, const std::string& path, const std::strin
   } catch (const SettingError& error) {
     reject_node(path, node, error.what());
   }
+}
+
+namespace {
+
+constexpr std::size_t key_parts_max = 16;  // ours have three
+constexpr std::size_t toml_depth_max = 32;
+constexpr std::size_t toml_line_bytes_max = 65536;
+
+bool is_word(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+         c == '-' || c == '+';
+}
+
+bool is_key_begin(char c) { return c == '"' || c == '\'' || (is_word(c) && c != '+'); }
+
+// Goes through a text once, and knows no more of TOML than where strings, comments, headers of
+// tables and keys are.
+class Scan {
+ public:
+  explicit Scan(std::string_view text) : text_(text) {}
+
+  std::optional<TomlFault> run() {
+    while (at_ < text_.size()) {
+      const char c = text_[at_];
+      std::optional<TomlFault> found;
+      if (c == '"' || c == '\'') {
+        found = take_string(c);
+        is_line_begin_ = false;
+      } else if (c == '#') {
+        at_ = std::min(text_.find('\n', at_), text_.size());
+      } else {
+        found = take(c);
+      }
+      if (found) return found;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  // A character outside of strings and comments.
+  std::optional<TomlFault> take(char c) {
+    ++at_;
+    if (static_cast<unsigned char>(c) >= 0x80) {
+      const std::string_view rest = text_.substr(at_ - 1);
+      return fault(
+          fmt::format("a character beyond ASCII, '{}', stands outside of quotes; accepted: plain "
+                      "quotes and spaces",
+                      rest.substr(0, utf8_length(rest))));
+    }
+    if (c == '\n') {
+      ++line_;
+      is_line_begin_ = open_.empty();
+      parts_ = 1;
+      return std::nullopt;
+    }
+    if (c == ' ' || c == '\t' || c == '\r') return std::nullopt;
+    if (static_cast<unsigned char>(c) < 0x20) {
+      return fault("a control character stands outside of quotes; accepted: text");
+    }
+    if (c == '.' && ++parts_ > key_parts_max) {
+      return fault(fmt::format("a key has more than {} parts; accepted: fewer", key_parts_max));
+    }
+    if (std::string_view("=,[]{}").find(c) != std::string_view::npos) parts_ = 1;
+    const bool is_header = c == '[' && is_line_begin_;
+    is_line_begin_ = false;
+    if (is_header) return take_header();
+    if (c == '[' || c == '{') open_ += c;
+    if (open_.size() > toml_depth_max) {
+      return fault(fmt::format("nested too deep; accepted: {} levels", toml_depth_max));
+    }
+    if ((c != ']' && c != '}') || open_.empty()) return std::nullopt;
+    const char opened = std::exchange(open_.back(), '\0');
+    open_.pop_back();
+    if (opened == (c == ']' ? '[' : '{')) return std::nullopt;
+    return fault(fmt::format("'{}' is closed by '{}'; accepted: brackets in pairs", opened, c));
+  }
+
+  // After the first bracket of [table] or [[table]].
+  std::optional<TomlFault> take_header() {
+    open_ = "[";
+    if (at_ < text_.size() && text_[at_] == '[') {
+      open_ += '[';
+      ++at_;
+    }
+    at_ = std::min(text_.find_first_not_of(" \t", at_), text_.size());
+    if (at_ < text_.size() && is_key_begin(text_[at_])) return std::nullopt;
+    return fault("a table has no name; accepted: [name] or [[name]]");
+  }
+
+  std::optional<TomlFault> take_string(char quote) {
+    if (at_ > 0 && is_word(text_[at_ - 1])) {
+      return fault("a quote stands within a word; accepted: quotes around the whole of it");
+    }
+    const TomlFault endless = fault("a string has no end; accepted: a quote as at its beginning");
+    const bool is_long = text_.substr(at_, 3) == std::string(3, quote);
+    const std::size_t width = is_long ? 3 : 1;
+    for (at_ += width; at_ < text_.size(); ++at_) {
+      const char c = text_[at_];
+      const bool is_escape = c == '\\' && quote == '"';
+      if (is_escape && ++at_ == text_.size()) break;
+      if (text_[at_] == '\n') {
+        if (!is_long) return endless;
+        ++line_;
+      }
+      if (is_escape || c != quote || (is_long && text_.substr(at_, 3) != std::string(3, quote))) {
+        continue;
+      }
+      at_ += width;
+      // Two quotes more belong to a long string's text.
+      for (int k = 0; k < 2 && is_long && at_ < text_.size() && text_[at_] == quote; ++k) ++at_;
+      return std::nullopt;
+    }
+    return endless;
+  }
+
+  [[nodiscard]] TomlFault fault(std::string reason) const { return {line_, std::move(reason)}; }
+
+  std::string_view text_;
+  std::size_t at_ = 0;
+  std::size_t line_ = 1;
+  std::string open_;       // the brackets without an end so far
+  std::size_t parts_ = 1;  // of the key, so far
+  bool is_line_begin_ = true;
+};
+
+}  // namespace
+
+std::optional<TomlFault> toml_fault(std::string_view text) {
+  for (std::size_t at = 0, line = 1, begin = 0; at < text.size();) {
+    const std::size_t length = utf8_length(text.substr(at));
+    if (length == 0)
+      return TomlFault{line, "the line is not UTF-8; accepted: a file saved as UTF-8 or UTF-16"};
+    if (text[at] == '\n') {
+      ++line;
+      begin = at + 1;
+    }
+    at += length;
+    if (at - begin > toml_line_bytes_max) {
+      return TomlFault{
+          line, fmt::format("the line is too long; accepted: {} bytes", toml_line_bytes_max)};
+    }
+  }
+  return Scan(text).run();
 }
 
 }  // namespace scrutineer::cli

@@ -1,6 +1,8 @@
 // TOML files as people write them: errors name the file, the line and what is accepted.
 #pragma once
 
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,5 +38,21 @@ void require_short(const std::string& path, std::string_view key, const toml::ar
 /// Sets the setting `key`, dotted, to the value of `node`. Throws ConfigurationError.
 void apply_setting(Settings& settings, const std::string& path, const std::string& key,
                    const toml::node& node);
+
+// -------------------------------------------------------------------------------------------------
+// What a TOML text may have that toml++ (3.3) cannot take, found before the library sees it.
+//
+// The library trusts the text in a few places. A key of 200,000 parts becomes as many tables, each
+// in the one before, whose removal overflows the stack. Where a table's name or a value has to
+// begin it only asserts that none of `[#`, `[[=`, `[}` stands there; without assertions the
+// compiler takes it for granted. Letters beyond ASCII outside of quotes are looked up in tables
+// that do not have them. All other faults are its own to report.
+
+struct TomlFault {
+  std::size_t line = 0;
+  std::string reason;
+};
+
+[[nodiscard]] std::optional<TomlFault> toml_fault(std::string_view text);
 
 }  // namespace scrutineer::cli

@@ -12,7 +12,7 @@
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
 #include "traces/json/place.h"
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 namespace {

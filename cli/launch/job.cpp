@@ -12,8 +12,8 @@
 #include "cli/options/arguments.h"
 #include "cli/system/errors.h"
 #include "cli/system/memory.h"
-#include "explorer/base/machine.h"
-#include "model/printable.h"
+#include "explorer/base/workers.h"
+#include "model/user_text.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {

@@ -3,12 +3,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "checks/subject/outcome.h"
 #include "explorer/options.h"
+#include "explorer/ranks/ranks.h"
 
 namespace scrutineer::cli {
 
@@ -44,5 +46,13 @@ struct JobUsage {
 /// `is_quiet`: only notes on what went wrong.
 [[nodiscard]] JobUsage usage_of(const SearchOptions& options, const OutcomeSummary& outcome,
                                 bool is_quiet);
+
+// -------------------------------------------------------------------------------------------------
+// How a process finds the other ranks of its job. A build has one of two definitions: `mpi.cpp`, or
+// `no_mpi.cpp`.
+
+/// Joins the job that mpirun or srun has started; null in a build without MPI. Once in a process.
+/// The destructor of the transport waits for all ranks.
+[[nodiscard]] std::unique_ptr<Transport> join_job();
 
 }  // namespace scrutineer::cli

@@ -22,8 +22,8 @@
 #include <thread>
 #include <vector>
 
-#include "checks/subject/exit_status.h"
-#include "cli/launch/launch.h"
+#include "checks/subject/outcome.h"
+#include "cli/launch/job.h"
 #include "cli/system/signals.h"
 
 namespace scrutineer::cli {

@@ -1,4 +1,4 @@
-#include "cli/launch/launch.h"
+#include "cli/launch/job.h"
 
 namespace scrutineer::cli {
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/files/output_names.h"
+#include "cli/files/output.h"
 #include "cli/options/quantities.h"
 #include "cli/system/errors.h"
 #include "traces/formats/graph_file.h"

@@ -7,16 +7,15 @@
 #include <fmt/ranges.h>
 
 #include "cli/files/protocols.h"
-#include "cli/files/question_table.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
-#include "model/kit/rule_fault.h"
-#include "model/nearest_name.h"
+#include "model/kit/condition.h"
+#include "model/user_text.h"
 #include "properties/lua/question_text.h"
 #include "traces/judge.h"
 #include "traces/replay/trace_file.h"
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 namespace {

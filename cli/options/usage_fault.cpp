@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

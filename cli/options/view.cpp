@@ -9,10 +9,10 @@
 #include <CLI/CLI.hpp>
 
 #include "checks/subject/subject.h"
-#include "cli/files/question_table.h"
+#include "cli/files/settings_file.h"
 #include "cli/system/errors.h"
-#include "model/kit/rule_fault.h"
-#include "model/nearest_name.h"
+#include "model/kit/condition.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checks/report/text.h"
-#include "cli/system/terminal.h"
+#include "cli/system/streams.h"
 #include "model/settings.h"
 #include "traces/formats/format_list.h"
 #include "traces/story/story.h"

@@ -1,4 +1,4 @@
-#include "cli/suite/expectation.h"
+#include "cli/suite/file.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "cli/files/toml_file.h"
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

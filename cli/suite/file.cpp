@@ -6,19 +6,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/files/allowed_remarks.h"
 #include "cli/files/protocols.h"
-#include "cli/files/question_table.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/toml_file.h"
 #include "cli/options/quantities.h"
 #include "cli/options/view.h"
-#include "cli/suite/expectation.h"
-#include "cli/suite/matrix.h"
 #include "cli/system/errors.h"
-#include "model/kit/rule_fault.h"
-#include "model/nearest_name.h"
-#include "model/printable.h"
+#include "model/kit/condition.h"
+#include "model/user_text.h"
 #include "properties/lua/question_text.h"
 
 namespace scrutineer::cli {

@@ -1,4 +1,4 @@
-#include "cli/suite/matrix.h"
+#include "cli/suite/file.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,7 +12,7 @@
 #include "cli/files/toml_file.h"
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 
 namespace scrutineer::cli {
 namespace {

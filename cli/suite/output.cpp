@@ -10,9 +10,8 @@
 
 #include "cli/files/input.h"
 #include "cli/files/output.h"
-#include "cli/files/output_names.h"
 #include "cli/system/errors.h"
-#include "cli/system/inert_stream.h"
+#include "cli/system/streams.h"
 
 namespace scrutineer::cli {
 namespace {

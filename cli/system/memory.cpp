@@ -11,7 +11,7 @@
 #include <fstream>
 #include <limits>
 
-#include "explorer/base/machine.h"
+#include "explorer/base/workers.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -3,12 +3,15 @@
 #include <unistd.h>
 
 #include <ostream>
+#include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "cli/system/terminal.h"
-#include "model/printable.h"
+#include "cli/system/streams.h"
+#include "model/user_text.h"
+#include "traces/formats/text/line.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {
@@ -96,5 +99,132 @@ void ProgressReport::show(const CheckpointNote& note, const std::string& folder)
                               note.is_last ? "" : "; the search goes on")
                << std::endl;
 }
+
+namespace {
+
+// A part of the line. Of two that do not both fit, the one of the lower rank stays.
+struct Part {
+  std::string text;
+  int rank;
+};
+
+std::string frontier_text(const Progress& progress, const Outlook& outlook) {
+  const double left = progress.frontier == 0 ? 0
+                                             : 100.0 * static_cast<double>(progress.frontier_left) /
+                                                   static_cast<double>(progress.frontier);
+  const std::string growth = outlook.growth ? fmt::format(", x{:.2f}", *outlook.growth) : "";
+  return fmt::format("frontier {} ({:.0f}% left{})", count_text(progress.frontier), left, growth);
+}
+
+std::string rate_text(const Progress& progress, const Outlook& outlook) {
+  const double seconds = progress.elapsed.count();
+  double rate = outlook.states_per_second;
+  if (rate == 0 && seconds > 0) {
+    rate = static_cast<double>(progress.distinct - progress.restored) / seconds;
+  }
+  const std::string trend = outlook.trend ? fmt::format(" ({:+.0f}%)", 100 * *outlook.trend) : "";
+  if (rate < 1e5) return fmt::format("{}/s{}", count_text(static_cast<std::uint64_t>(rate)), trend);
+  return fmt::format("{:.2f} M/s{}", rate / 1e6, trend);
+}
+
+std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
+  std::vector<Part> parts = {{fmt::format("{:.1f} s", progress.elapsed.count()), 0}};
+  if (progress.is_restoring) {
+    parts.push_back({fmt::format("{} of {} states of the checkpoint are read",
+                                 count_text(progress.distinct), count_text(progress.restored)),
+                     0});
+    return parts;
+  }
+  parts.push_back({fmt::format("level {}", progress.level), 1});
+  parts.push_back({fmt::format("{} states", count_text(progress.distinct)), 0});
+  parts.push_back({rate_text(progress, outlook), 2});
+  parts.push_back({frontier_text(progress, outlook), 3});
+  parts.push_back({size_text(progress.memory_bytes), 5});
+  if (progress.ranks.size() > 1) {
+    const auto fullest = std::ranges::max_element(progress.ranks, {}, &RankLoad::memory_bytes);
+    const double rate = static_cast<double>(fullest->generated) / progress.elapsed.count();
+    parts.push_back({fmt::format("(fullest: rank {}, {}, {:.1f} M transitions/s)",
+                                 fullest - progress.ranks.begin(), size_text(fullest->memory_bytes),
+                                 rate / 1e6),
+                     6});
+  }
+  if (outlook.bytes_per_state) {
+    parts.push_back({fmt::format("{:.1f} B/state", *outlook.bytes_per_state), 7});
+  }
+  if (outlook.seconds_to_memory_limit) {
+    parts.push_back(
+        {fmt::format("memory limit in {}", span_text(*outlook.seconds_to_memory_limit)), 6});
+  }
+  if (outlook.seconds_left) {
+    parts.push_back({fmt::format("{} to {} left", span_text(outlook.seconds_left->first),
+                                 span_text(outlook.seconds_left->second)),
+                     4});
+  }
+  return parts;
+}
+
+std::string joined(const std::vector<Part>& parts, int rank_max) {
+  std::string text;
+  for (const Part& part : parts) {
+    if (part.rank > rank_max) continue;
+    text += (text.empty() ? "" : "  ") + part.text;
+  }
+  return text;
+}
+
+// The first `columns` characters of a text in UTF-8.
+std::string beginning(const std::string& text, std::size_t columns) {
+  if (columns_of(text) <= columns) return text;
+  std::size_t end = text.size();
+  while (columns_of(std::string_view(text).substr(0, end)) > columns) --end;
+  return text.substr(0, end);
+}
+
+}  // namespace
+
+std::string span_text(double seconds) {
+  if (seconds < 99.5) return fmt::format("{:.0f} s", seconds);
+  if (seconds < 99.5 * 60) return fmt::format("{:.0f} min", seconds / 60);
+  if (seconds < 48 * 3600) return fmt::format("{:.1f} h", seconds / 3600);
+  if (seconds < 1000.0 * 86400) return fmt::format("{:.1f} days", seconds / 86400);
+  return "years";
+}
+
+std::string progress_text(const Progress& progress, const Outlook& outlook, std::size_t columns) {
+  const std::vector<Part> parts = parts_of(progress, outlook);
+  int rank = 7;
+  std::string text = joined(parts, rank);
+  while (columns != 0 && rank > 0 && text.size() > columns) text = joined(parts, --rank);
+  return text;
+}
+
+std::size_t ProgressLine::columns() const {
+  if (!is_terminal_) return 0;
+  // One column less, so that the cursor stays on the line; asked each time, for windows change.
+  return (columns_ != 0 ? columns_ : describe_terminal(STDERR_FILENO).columns) - 1;
+}
+
+void ProgressLine::show(const Progress& progress, const std::string& name) {
+  const std::size_t room = columns();
+  std::string head = name.empty() ? "" : printable(name) + "  ";
+  if (room != 0 && columns_of(head) > room / 2) head = beginning(head, room / 2 - 5) + "...  ";
+  show_text(head + progress_text(progress, {}, room == 0 ? 0 : room - columns_of(head)));
+}
+
+void ProgressLine::show_text(const std::string& text) {
+  if (is_terminal_) {
+    out_ << "\r\x1b[K" << beginning(text, columns()) << std::flush;
+  } else {
+    out_ << text << std::endl;
+  }
+  is_shown_ = true;
+}
+
+void ProgressLine::clear() {
+  if (is_terminal_ && is_shown_) out_ << "\r\x1b[K" << std::flush;
+  is_shown_ = false;
+}
+
+ProgressLine::~ProgressLine() { clear(); }
 
 }  // namespace scrutineer::cli

@@ -36,6 +36,7 @@
 // what is written in one go takes about a second for each gigabyte).
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -47,9 +48,9 @@
 #include <vector>
 
 #include "explorer/base/durable_file.h"
-#include "explorer/base/file_checksum.h"
 #include "explorer/checkpoint/manifest.h"
 #include "explorer/checkpoint/position.h"
+#include "explorer/options.h"
 #include "explorer/ranks/ranks.h"
 #include "explorer/store/placement.h"
 
@@ -156,5 +157,23 @@ class Checkpoint {
   std::string failure_;
   bool is_lost_ = false;
 };
+
+// -------------------------------------------------------------------------------------------------
+// What a search tells of its checkpoint.
+
+/// Tells whoever watches a search what its checkpoint has, after a write that took so long.
+/// REQUIRES: the options have one.
+inline void tell_of_checkpoint(const SearchOptions& options, std::chrono::duration<double> seconds,
+                               bool is_last) {
+  if (!options.on_checkpoint) return;
+  const Checkpoint& folder = *options.checkpoint;
+  CheckpointNote note;
+  note.states = folder.position() ? folder.position()->states_found() : 0;
+  note.bytes = folder.states_bytes();
+  note.seconds = seconds;
+  note.is_last = is_last;
+  note.failure = folder.failure();
+  options.on_checkpoint(note);
+}
 
 }  // namespace scrutineer

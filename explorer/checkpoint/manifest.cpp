@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "explorer/base/file_checksum.h"
+#include "explorer/base/durable_file.h"
 
 namespace scrutineer {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <cstring>
 
-#include "explorer/checkpoint/note.h"
+#include "explorer/checkpoint/checkpoint.h"
 
 namespace scrutineer {
 

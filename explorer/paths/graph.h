@@ -9,13 +9,19 @@
 // of faults. A step without an actor (the network's) changes nobody.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
 
-#include "explorer/paths/count.h"
+#include <boost/multiprecision/cpp_int.hpp>
 
 namespace scrutineer {
+
+// -------------------------------------------------------------------------------------------------
+// How many paths: exact, however many there are.
+
+using PathCount = boost::multiprecision::cpp_int;
 
 /// Parts of a model that act have numbers from 1 to `actors_max`; 0 is nobody.
 using Actor = std::uint8_t;
@@ -88,6 +94,16 @@ class PathGraph {
   std::size_t actors_;
   std::vector<Level> levels_;
   std::vector<PathCount> paths_;  // of level 0
+};
+
+// -------------------------------------------------------------------------------------------------
+// How far the walk over all shortest paths may go (`tidiest_path.h`).
+
+struct WalkLimits {
+  std::uint64_t nodes_max = 100'000;
+  std::uint64_t edges_max = 2'000'000;
+  std::size_t others_max = 0;  // how many paths are wanted beside the tidiest
+  const std::atomic<bool>* stop_requested = nullptr;
 };
 
 }  // namespace scrutineer

@@ -34,9 +34,7 @@
 
 #include "explorer/base/state_index.h"
 #include "explorer/paths/graph.h"
-#include "explorer/paths/shortest_graph.h"
 #include "explorer/paths/shortest_path.h"
-#include "explorer/paths/walk_limits.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {

@@ -13,16 +13,141 @@
 // the order of shards, which scatters relatives (the filter then finds 2 % of what it finds now).
 #pragma once
 
+#include <algorithm>
+#include <bit>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
-#include "explorer/search/passes.h"
 #include "explorer/search/recent_states.h"
 #include "explorer/search/slab.h"
 #include "explorer/search/sleep_sets.h"
 #include "explorer/store/state_store.h"
 
 namespace scrutineer {
+
+// -------------------------------------------------------------------------------------------------
+// The successors of a slab in passes, each of which leaves fewer of them.
+//
+// Idea: a representative costs more than all else, and most successors need none. Four in ten
+// change nothing that matters, and a third of the others came a moment ago. But no processor can
+// guess which, and each wrong guess throws away the look-ups that it had begun for the next
+// successors. So each question is a pass over a list, which keeps or drops without a branch.
+// (Databases select rows that way: Ross, "Selection Conditions in Main Memory", TODS 2004.) The
+// order stays that of generation.
+//
+// Rejected: one function that takes a successor all the way. It is shorter, and
+// `explorer/search/round.h` has it for models whose states may be costly to copy.
+
+/// A packed model that finds a representative in two parts. The first is cheap, and a `simplifier`
+/// of one thread does it for the successors of one state:
+///   begin(parent)             comes first;
+///   is_idle(parent, next)     true only if `parent` represents `next`, and no property can tell
+///                             the two apart;
+///   simplified(parent, next)  a state with the same representative as `next`.
+template <class Model>
+concept HasSimplifier = requires(const Model& model, typename Model::State state) {
+  { model.simplifier().is_idle(state, state) } -> std::same_as<bool>;
+  model.represent_simplified(state);
+};
+
+/// A list that takes or refuses a value without a branch.
+template <class T>
+class Selection {
+ public:
+  __attribute__((always_inline)) void add_if(bool is_wanted, const T& value) {
+    if (size_ == room_.size()) [[unlikely]]
+      grow();
+    room_[size_].value = value;
+    size_ += std::size_t{is_wanted};
+  }
+  /// Drops the states that the filter knows, and notes the others. The first loop fetches all of
+  /// their entries at once.
+  template <class Filter>
+  void drop_known(Filter& recent) {
+    places_.resize(room_.size());
+    for (std::size_t k = 0, end = size_; k < end; ++k) places_[k] = recent.ask_for(room_[k].value);
+    std::size_t kept = 0;
+    for (std::size_t k = 0, end = size_; k < end; ++k) {
+      const bool is_known = recent.note(room_[k].value, places_[k]);
+      room_[kept] = room_[k];
+      kept += std::size_t{!is_known};
+    }
+    size_ = kept;
+  }
+  void clear() { size_ = 0; }
+  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] T& operator[](std::size_t k) { return room_[k].value; }
+
+ private:
+  struct alignas(std::min<std::size_t>(std::bit_ceil(sizeof(T)), 64)) Slot {  // in few cache lines
+    T value;
+  };
+  __attribute__((noinline)) void grow() { room_.resize(2 * size_ + 16); }
+
+  std::vector<Slot> room_;
+  std::vector<std::size_t> places_;
+  std::size_t size_ = 0;
+};
+
+/// Expands the states of a level with ordinals [from, to) into `slab`.
+template <HasSimplifier Model>
+void expand_in_passes(const Model& model, const StateStore<typename Model::State>& store,
+                      std::size_t level, std::uint64_t from, std::uint64_t to, Slab<Model>& slab) {
+  using State = typename Model::State;
+  using Action = typename Model::Action;
+  constexpr std::size_t waiting_max = 64;  // they stay in the first-level cache
+  const bool watches_steps = slab.watch.watches_steps();
+  const bool has_representatives = is_reduced(model);
+  auto& recent = recent_states<State, RecentUse::candidates>();
+  auto& recent_successors = recent_states<State, RecentUse::successors>();
+  recent.clear(to - from);
+  if (has_representatives) recent_successors.clear(to - from);
+  auto simplifier = model.simplifier();
+  Selection<Action> actions;
+  Selection<State> steps;       // of one state; of several where they need no more than the filter
+  Selection<State> simplified;  // of several
+  Selection<State>& waiting = has_representatives ? simplified : steps;
+
+  const auto send_waiting = [&] {
+    if (has_representatives) {
+      waiting.drop_known(recent_successors);
+      for (std::size_t k = 0; k < waiting.size(); ++k) model.represent_simplified(waiting[k]);
+    }
+    waiting.drop_known(recent);
+    for (std::size_t k = 0; k < waiting.size(); ++k) store.push(slab.successors, waiting[k]);
+    waiting.clear();
+  };
+  std::uint64_t place = from;
+  store.for_each_of_level(level, from, to, [&](const State& state) {
+    // The one hot call of the program: inlined wherever the model has a successor.
+    const auto see = [&](const Action& action, const State& next) __attribute__((always_inline)) {
+      ++slab.actions.at(model.kind(action));
+      const bool is_step = !simplifier.is_idle(state, next);
+      if (watches_steps) actions.add_if(is_step, action);
+      steps.add_if(is_step, next);
+    };
+    actions.clear();
+    const std::size_t first = steps.size();
+    simplifier.begin(state);
+    model.for_each_successor(state, see);
+    for (std::size_t k = 0; k < actions.size(); ++k) {
+      slab.watch.see_step(state, place, actions[k], steps[first + k]);
+    }
+    if (has_representatives) {
+      for (std::size_t k = 0; k < steps.size(); ++k) {
+        const State simple = simplifier.simplified(state, steps[k]);
+        simplified.add_if(!simplifier.is_idle(state, simple), simple);
+      }
+      steps.clear();
+    }
+    if (waiting.size() >= waiting_max) send_waiting();
+    ++slab.expanded;
+    ++place;
+  });
+  send_waiting();
+}
 
 /// Expands the states of a level with ordinals [from, to) into `slab`. A self-loop is counted and
 /// goes no further: it leads to a known state, and step invariants hold on it (see Property).

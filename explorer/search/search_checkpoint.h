@@ -33,7 +33,7 @@
 #include <fmt/format.h>
 
 #include "explorer/base/state_index.h"
-#include "explorer/checkpoint/note.h"
+#include "explorer/checkpoint/checkpoint.h"
 #include "explorer/options.h"
 #include "explorer/search/property_watch.h"
 #include "explorer/search/result.h"

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "explorer/search/property_watch.h"
-#include "explorer/search/step_filter.h"
 #include "explorer/store/state_store.h"
 
 namespace scrutineer {

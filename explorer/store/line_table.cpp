@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "explorer/base/bytes.h"
-#include "explorer/store/lanes.h"
 
 namespace scrutineer {
 namespace {

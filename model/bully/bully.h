@@ -13,7 +13,7 @@
 #include <string_view>
 #include <tuple>
 
-#include "model/kit/guard.h"
+#include "model/kit/condition.h"
 #include "model/kit/serve.h"
 #include "model/settings.h"
 

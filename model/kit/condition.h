@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,34 @@ struct Decision {
     }
     return true;
   }
+};
+
+}  // namespace scrutineer::kit
+
+// -------------------------------------------------------------------------------------------------
+// A rule of a protocol that can be switched off, to see what it is for.
+
+namespace scrutineer {
+
+/// Its setting is `guards.KEY`. Its place in the protocol's list is its number for
+/// `TurnBase::is_off` and the like.
+struct Guard {
+  std::string_view key;       // "forward_only_higher"
+  std::string_view sentence;  // what is true while it is on
+  std::string_view source = {};
+};
+
+}  // namespace scrutineer
+
+// -------------------------------------------------------------------------------------------------
+// What an author's rule can do wrong, as far as only running it shows.
+
+namespace scrutineer::kit {
+
+/// A rule that cannot be carried out. `what()` says where and why, in one line.
+class RuleFault : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
 };
 
 }  // namespace scrutineer::kit

@@ -16,7 +16,7 @@
 
 #include <boost/container/small_vector.hpp>
 
-#include "model/kit/action_kinds.h"
+#include "model/kit/actions.h"
 #include "model/kit/bounds.h"
 #include "model/kit/links.h"
 #include "model/kit/protocol.h"

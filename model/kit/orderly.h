@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "model/kit/term_shift.h"
+#include "model/kit/renaming.h"
 
 namespace scrutineer::kit {
 

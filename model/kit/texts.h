@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/kit/machine.h"
 
@@ -33,5 +34,23 @@ namespace scrutineer::kit {
 /// Every node, the failed links, the messages in flight: "n1 normal coordinator n3; n2 normal
 /// down; Answer n2>n1".
 [[nodiscard]] std::string describe(const Machine& machine, const World& world);
+
+// -------------------------------------------------------------------------------------------------
+// What differs between two states, member by member, in words: what a step changed, or where a file
+// and the model disagree.
+
+/// One member of one node, one message, or one variable of the whole.
+struct Change {
+  std::string what;    // "the term of n2", "Answer n2>n1"
+  std::string before;  // "1", "not in flight"
+  std::string after;   // "2", "in flight"
+
+  bool operator==(const Change&) const = default;
+};
+
+/// Nodes first, then what became history, faults, and messages in their order. Empty exactly if the
+/// states are equal. REQUIRES: both are states of this machine. Any thread.
+[[nodiscard]] std::vector<Change> changes_between(const Machine& machine, const World& before,
+                                                  const World& after);
 
 }  // namespace scrutineer::kit

@@ -12,9 +12,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/kit/rule_fault.h"
+#include "model/kit/condition.h"
 #include "model/lua/prelude.h"
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 
 namespace scrutineer::script {
 namespace {

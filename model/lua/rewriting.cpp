@@ -6,12 +6,10 @@
 #include <utility>
 
 #include <fmt/format.h>
-
-#include "model/kit/rule_fault.h"
-#include "model/lua/bare_text.h"
-#include "model/lua/grammar.h"
-
 #include <tao/pegtl/contrib/parse_tree.hpp>
+
+#include "model/kit/condition.h"
+#include "model/lua/grammar.h"
 
 namespace scrutineer::script {
 namespace {
@@ -386,6 +384,37 @@ Rewritten rewritten(const Places& places, std::string_view text) {
   result.text += writer.write(block);
   result.text.append(block.m_end.data, text.data() + text.size());
   return result;
+}
+
+namespace {
+
+struct ToBlanks {
+  template <class Input>
+  static void apply(const Input& piece, std::string& text, const char* begin) {
+    for (const char* c = piece.begin(); c != piece.end(); ++c) {
+      if (*c != '\n') text[static_cast<std::size_t>(c - begin)] = ' ';
+    }
+  }
+};
+template <class Rule>
+struct OfPieces : grammar::nothing<Rule> {};
+template <>
+struct OfPieces<grammar::comment> : ToBlanks {};
+template <>
+struct OfPieces<grammar::text> {
+  template <class Input>
+  static void apply(const Input& piece, std::string& text, const char* begin) {
+    const bool is_sentence = piece.string_view().find(' ') != std::string_view::npos;
+    if (is_sentence) ToBlanks::apply(piece, text, begin);
+  }
+};
+}  // namespace
+
+std::string without_remarks(std::string_view text) {
+  std::string bare(text);
+  tao::pegtl::memory_input input(text.data(), text.size(), "");
+  tao::pegtl::parse<grammar::pieces, OfPieces>(input, bare, text.data());
+  return bare;
 }
 
 }  // namespace scrutineer::script

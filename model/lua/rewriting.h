@@ -63,4 +63,12 @@ struct Places {
 /// REQUIRES: a text that Lua accepts. Throws kit::RuleFault, which begins with the place.
 [[nodiscard]] Rewritten rewritten(const Places& places, std::string_view text);
 
+// -------------------------------------------------------------------------------------------------
+// The text of a protocol file without what only people read.
+
+/// The same text with blanks for comments, and for texts of more than a word: names that stand in
+/// the rest are those that the file uses. Lines and columns stay. REQUIRES: a text that Lua
+/// accepts.
+[[nodiscard]] std::string without_remarks(std::string_view text);
+
 }  // namespace scrutineer::script

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "model/kit/rule_fault.h"
+#include "model/kit/condition.h"
 #include "model/kit/texts.h"
-#include "model/lua/choices.h"
-#include "model/printable.h"
+#include "model/lua/declarations.h"
+#include "model/user_text.h"
 
 namespace scrutineer::script {
 namespace {

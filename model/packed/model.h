@@ -9,6 +9,7 @@
 // The meaning is `machine.h`; tests hold the two together state by state.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstdint>
@@ -359,10 +360,459 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
   if (tables_->kinds().torn < tables_->kinds().count) torn_deliveries(s, p, sink);
 }
 
-}  // namespace scrutineer::kit
+// -------------------------------------------------------------------------------------------------
+// Faults on packed states: crashes, restarts, partitions, and links that fail or heal one by one.
+//
+// Definitions of `model/packed/model.h`, which includes this file.
 
-#include "model/packed/deliveries.h"  // the rest
-#include "model/packed/faults.h"
-#include "model/packed/inputs.h"
-#include "model/packed/links.h"
-#include "model/packed/queues.h"
+template <std::size_t Count>
+template <class Sink>
+void PackedModel<Count>::all_faults(const State& s, const Parent& p, Sink& sink) const {
+  faults(s, p, sink);
+  if (tables_->bounds().max_cuts == 0) return;
+  if (tables_->bounds().cut == CutKind::groups) {
+    partitions(s, sink);
+  } else {
+    link_changes(s, sink);
+  }
+}
+
+template <std::size_t Count>
+template <class Sink>
+void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) const {
+  const BitField& crashes = tables_->layout().crashes;
+  const auto count = crashes.read(s);
+  const bool may_crash = count < static_cast<std::uint64_t>(tables_->bounds().max_crashes);
+  for (std::size_t i = 1; may_crash && i <= servers_; ++i) {
+    const Effect& effect = tables_->of_crash(id(i))[p.local[i]];
+    if (!effect.is_possible()) continue;
+    State next = seen(moved(s, i, p.local[i], effect, p.lost));
+    crashes.write(next, count + 1);
+    sink(action_of(tables_->kinds().crash, i), next);
+  }
+  for (std::size_t i = 1; i <= servers_; ++i) {
+    const Effect& effect = tables_->of_restart(id(i))[p.local[i]];
+    if (!effect.is_possible()) continue;
+    sink(action_of(tables_->kinds().restart, i), seen(moved(s, i, p.local[i], effect, p.lost)));
+  }
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, AnySink sink) const {
+  const BitField& crashes = tables_->layout().crashes;
+  const auto count = crashes.read(s);
+  if (count >= static_cast<std::uint64_t>(tables_->bounds().max_crashes)) return;
+  const auto tear = [&](std::uint16_t message, const State& taken) {
+    const Envelope& envelope = tables_->messages()[message].envelope;
+    if (!tables_->protocol().tears(envelope.type)) return;
+    const auto to = static_cast<std::size_t>(envelope.to);
+    const bool hears_any = tables_->protocol().listens(envelope.type) && hears(s, p, to);
+    const std::size_t way = Way::torn | (hears_any ? Way::hearing : 0);
+    const Effect& effect = tables_->of_delivery(message, way)[p.local[to]];
+    if (!effect.is_possible()) return;
+    State next = seen(moved(taken, to, p.local[to], effect, p.lost));
+    crashes.write(next, count + 1);
+    sink(action_of(tables_->kinds().torn, message), next);
+  };
+  if (has_queues_) {
+    for (const Head& head : heads_of(s, p)) tear(head.message, without_head(s, head));
+    return;
+  }
+  for (std::size_t w = 0; w < Count; ++w) {
+    std::uint64_t rest = s[w] & all_messages_[w] & ~p.failed[w];
+    for (; rest != 0; rest &= rest - 1) {
+      State taken = s;
+      if (!is_duplicating_) taken[w] ^= rest & (~rest + 1);
+      tear(delivery_at_bit_[w * 64 + static_cast<std::size_t>(std::countr_zero(rest))].number,
+           taken);
+    }
+  }
+}
+
+template <std::size_t Count>
+template <class Sink>
+void PackedModel<Count>::partitions(const State& s, Sink& sink) const {
+  const Layout& layout = tables_->layout();
+  const std::uint64_t cut = layout.cut.read(s);
+  const std::uint64_t cuts = layout.cuts.read(s);
+  const bool may_cut = cuts < static_cast<std::uint64_t>(tables_->bounds().max_cuts);
+  const bool loses = tables_->bounds().cut_messages == CutMessages::lost;
+  for (std::size_t code = 0; code < splits_; ++code) {
+    const bool only_heals = only_heals_[cut * splits_ + code] != 0;
+    if (code == cut || (!only_heals && !may_cut)) continue;
+    State next = loses ? without(s, messages_over_[code]) : s;
+    layout.cut.write(next, code);
+    if (!only_heals) layout.cuts.write(next, cuts + 1);
+    sink(action_of(tables_->kinds().partition, code), next);
+  }
+}
+
+template <std::size_t Count>
+template <class Sink>
+void PackedModel<Count>::link_changes(const State& s, Sink& sink) const {
+  const Layout& layout = tables_->layout();
+  const std::uint64_t cut = layout.cut.read(s);
+  const std::uint64_t cuts = layout.cuts.read(s);
+  const bool may_cut = cuts < static_cast<std::uint64_t>(tables_->bounds().max_cuts);
+  const bool loses = tables_->bounds().cut_messages == CutMessages::lost;
+  const std::size_t links = messages_over_.size();
+  for (std::size_t k = 0; may_cut && k < links; ++k) {
+    if (((cut >> k) & 1U) != 0) continue;
+    State next = loses ? without(s, messages_over_[k]) : s;
+    layout.cut.write(next, cut | (std::uint64_t{1} << k));
+    layout.cuts.write(next, cuts + 1);
+    sink(action_of(tables_->kinds().cut_link, k), next);
+  }
+  for (std::size_t k = 0; k < links; ++k) {
+    if (((cut >> k) & 1U) == 0) continue;
+    State next = s;
+    layout.cut.write(next, cut & ~(std::uint64_t{1} << k));
+    sink(action_of(tables_->kinds().heal_link, k), next);
+  }
+}
+
+// -------------------------------------------------------------------------------------------------
+// Events in which others take part, on packed states: inputs with a service or about another
+// server, those that all nodes take together, and messages to services.
+//
+// Definitions of `model/packed/model.h`, which includes this file.
+
+// The bit of an input. (Two that share one are looked at together.)
+[[nodiscard]] constexpr std::uint64_t bit_of_input(unsigned kind) {
+  return std::uint64_t{1} << (kind % 64);
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::index_shared() {
+  const ActionKinds& kinds = tables_->kinds();
+  for (std::size_t k = 0; k < tables_->protocol().services().size(); ++k) {
+    may_want_[k].resize(tables_->service_states(k).size());
+  }
+  for (unsigned kind = kinds.first_shared; kind < kinds.first_post; ++kind) {
+    const unsigned input = kinds.input_of(kind);
+    const bool is_common = tables_->protocol().inputs()[input].is_common;
+    for (std::size_t i = 1; i <= servers_; ++i) {
+      may_share_[i].resize(tables_->locals(id(i)).size());
+      for (const SharedEffects& by_service : tables_->of_shared(input, id(i))) {
+        for (const std::vector<SharedEffect>& effects : by_service) {
+          for (std::size_t l = 0; l < effects.size(); ++l) {
+            const bool matters = effects[l].is_possible() && (effects[l].is_wanted || !is_common);
+            if (matters) may_share_[i][l] |= bit_of_input(kind);
+          }
+        }
+      }
+    }
+    const int service = tables_->protocol().inputs()[input].service;
+    for (const std::vector<SharedEffect>& effects : tables_->all_service_turns(input)) {
+      for (std::size_t s = 0; s < effects.size(); ++s) {
+        const bool matters = effects[s].is_possible() && effects[s].is_wanted;
+        if (matters) may_want_[static_cast<std::size_t>(service)][s] |= bit_of_input(kind);
+      }
+    }
+  }
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::shared_inputs(const State& s, const Parent& p, AnySink sink) const {
+  const ActionKinds& kinds = tables_->kinds();
+  std::uint64_t possible = 0;
+  for (std::size_t k = 0; k < tables_->protocol().services().size(); ++k) {
+    possible |= may_want_[k][tables_->layout().service[k].read(s)];
+  }
+  for (std::size_t i = 1; i <= servers_; ++i) possible |= may_share_[i][p.local[i]];
+  for (unsigned kind = kinds.first_shared; kind < kinds.first_post; ++kind) {
+    if ((possible & bit_of_input(kind)) == 0) continue;
+    const unsigned input = kinds.input_of(kind);
+    const InputText& text = tables_->protocol().inputs()[input];
+    if (text.is_common) {
+      common_input(s, p, input, sink);
+      continue;
+    }
+    for (std::size_t i = 1; i <= servers_; ++i) {
+      if ((may_share_[i][p.local[i]] & bit_of_input(kind)) == 0) continue;
+      const std::span<const SharedEffects> all = tables_->of_shared(input, id(i));
+      for (std::size_t way = 0; way < all.size(); ++way) {
+        std::size_t parameter = text.has_peer ? i << peer_bits | (way + 1) : i;
+        if (text.amounts > 0) parameter = i << peer_bits | way;
+        shared(s, p, i, text.service, all[way], action_of(kind, parameter), sink);
+      }
+    }
+  }
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::shared(const State& s, const Parent& p, std::size_t i, int service,
+                                const SharedEffects& effects, const Action& action,
+                                AnySink sink) const {
+  const BitField place =
+      service < 0 ? BitField{} : tables_->layout().service[static_cast<std::size_t>(service)];
+  const SharedEffect& effect = effects[place.read(s)][p.local[i]];
+  if (!effect.is_possible()) return;
+  State next = moved(s, i, p.local[i], effect, p.lost);
+  if (service >= 0) place.write(next, effect.service);
+  sink(action, seen(next));
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::common_input(const State& s, const Parent& p, unsigned input,
+                                      AnySink sink) const {
+  const InputText& text = tables_->protocol().inputs()[input];
+  if (text.chooses_one) {
+    for (std::size_t k = 1; k <= servers_; ++k) {
+      const int signal = signal_[k][p.local[k]];
+      taken_by_all(s, p, input, ServerSet::from_mask(std::uint64_t{1} << (k - 1)), signal, sink);
+    }
+    return;
+  }
+  // Whoever may be chosen, and who has to be.
+  std::uint64_t may = 0;
+  std::uint64_t must = 0;
+  for (std::size_t i = 1; i <= servers_; ++i) {
+    const std::span<const SharedEffects> all = tables_->of_shared(input, id(i));
+    const std::uint64_t bit = std::uint64_t{1} << (i - 1);
+    if (!text.chosen.empty() && all[1][0][p.local[i]].is_possible()) may |= bit;
+    if (!all[0][0][p.local[i]].is_possible()) must |= bit;
+  }
+  for (std::uint64_t chosen = 0;; chosen = (chosen - may) & may) {
+    if ((must & ~chosen) == 0) {
+      taken_by_all(s, p, input, ServerSet::from_mask(chosen), 0, sink);
+    }
+    if (chosen == may) return;
+  }
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned input,
+                                      ServerSet chosen, int signal, AnySink sink) const {
+  State next = s;
+  bool is_wanted = false;
+  for (std::size_t i = 1; i <= servers_; ++i) {
+    const std::size_t way = Tables::place_of({chosen.contains(id(i)), signal, 0});
+    const SharedEffect& effect = tables_->of_shared(input, id(i))[way][0][p.local[i]];
+    if (!effect.is_possible()) return;
+    is_wanted = is_wanted || effect.is_wanted;
+    next = moved(next, i, p.local[i], effect, p.lost);
+  }
+  const int service = tables_->protocol().inputs()[input].service;
+  if (service >= 0) {
+    const Layout& layout = tables_->layout();
+    int latest = static_cast<int>(layout.record.size());
+    while (latest > 0 && layout.record[static_cast<std::size_t>(latest) - 1].read(s) == 0) --latest;
+    const BitField& place = layout.service[static_cast<std::size_t>(service)];
+    const SharedEffect& effect = tables_->of_service(input, {false, signal, latest})[place.read(s)];
+    if (!effect.is_possible()) return;
+    is_wanted = is_wanted || effect.is_wanted;
+    place.write(next, effect.service);
+  }
+  if (is_wanted) sink(action_of(tables_->kinds().kind_of(input), chosen.mask()), seen(next));
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::post_deliveries(const State& s, const Parent& p, AnySink sink) const {
+  for (std::size_t w = 0; w < Count; ++w) {
+    for (std::uint64_t rest = s[w] & all_posts_[w]; rest != 0; rest &= rest - 1) {
+      const Delivery& delivery =
+          delivery_at_bit_[w * 64 + static_cast<std::size_t>(std::countr_zero(rest))];
+      State taken = s;
+      taken[w] ^= rest & (~rest + 1);
+      shared(taken, p, delivery.to, tables_->messages()[delivery.number].service,
+             tables_->of_post(delivery.number), action_of(delivery.kind, delivery.number), sink);
+    }
+  }
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::look(State& next) const {
+  std::array<int, servers_max> signals{};
+  for (std::size_t i = 1; i <= servers_; ++i) signals[i - 1] = signal_[i][local(next, i)];
+  const BitField& place = tables_->layout().seen;
+  place.write(next, place.read(next) | tables_->protocol().seen_in({signals.data(), servers_}));
+}
+
+// -------------------------------------------------------------------------------------------------
+// Links that are queues, on packed states: a field for each, the codes of its messages side by
+// side.
+//
+// Such a state has no bit for a message, and no sleep sets: the order of two sends to one link
+// matters.
+//
+// Definitions of `model/packed/model.h`, which includes this file.
+
+template <std::size_t Count>
+void PackedModel<Count>::settle(State& next, std::size_t i, std::uint32_t local,
+                                const Effect& effect, const State& lost) const {
+  if (has_queues_) enqueue_all(next, effect.gain, lost);
+  const bool goes_down = is_down_[i][local] == 0 && is_down_[i][effect.next] != 0;
+  if (goes_down) next = without(next, messages_of_[i]);
+}
+
+template <std::size_t Count>
+void PackedModel<Count>::enqueue_all(State& next, std::uint32_t gain, const State& lost) const {
+  const Layout& layout = tables_->layout();
+  for (const std::uint16_t message : tables_->gains()[gain].sent) {
+    if (layout.message_bit[message] != Layout::no_bit) continue;  // to a service
+    const auto [link, code] = layout.place_in_queue[message];
+    const Queue& queue = layout.queue[link];
+    const std::uint64_t content = queue.place.read(next);
+    // As `enqueue`, but without a branch on the content. A full queue has no free place.
+    std::uint64_t added = 0;
+    std::uint64_t waiting = code * std::uint64_t{queue.place.read(lost) == 0};
+    for (unsigned shift = 0; shift < queue.place.width; shift += queue.code_bits) {
+      const std::uint64_t here = waiting * std::uint64_t{(content >> shift) == 0};
+      added |= here << shift;
+      waiting ^= here;
+    }
+    for (std::size_t w = 0; w < Count; ++w) {
+      next[w] |= added << queue.place.shift & word_masks[queue.place.word][w];
+    }
+  }
+}
+
+// Of the links that work, ascending.
+template <std::size_t Count>
+typename PackedModel<Count>::Heads PackedModel<Count>::heads_of(const State& s,
+                                                                const Parent& p) const {
+  Heads heads;
+  const std::vector<Queue>& queues = tables_->layout().queue;
+  for (std::size_t k = 0; k < queues.size(); ++k) {
+    const std::uint64_t content = queues[k].place.read(s);
+    if (content == 0 || queues[k].place.read(p.failed) != 0) continue;
+    const std::uint64_t code = content & ((std::uint64_t{1} << queues[k].code_bits) - 1);
+    heads.push_back({queues[k].message[code - 1], static_cast<std::uint16_t>(k)});
+  }
+  std::sort(heads.begin(), heads.end());
+  return heads;
+}
+
+template <std::size_t Count>
+typename PackedModel<Count>::State PackedModel<Count>::without_head(State s,
+                                                                    const Head& head) const {
+  const Queue& queue = tables_->layout().queue[head.queue];
+  const std::uint64_t content = queue.place.read(s);
+  const std::uint64_t flipped = (content ^ content >> queue.code_bits) << queue.place.shift;
+  for (std::size_t w = 0; w < Count; ++w) s[w] ^= flipped & word_masks[queue.place.word][w];
+  return s;
+}
+
+template <std::size_t Count>
+template <class Sink>
+void PackedModel<Count>::queue_deliveries(const State& s, const Parent& p, Sink& sink) const {
+  for (const Head& head : heads_of(s, p)) {
+    const Envelope& envelope = tables_->messages()[head.message].envelope;
+    const auto to = static_cast<std::uint32_t>(envelope.to);
+    const Effect* const hearing = has_listeners_ ? effects_hearing(head.message) : nullptr;
+    const Effect& effect =
+        effect_of(s, p, {0, 0, to, tables_->of_delivery(head.message).data(), hearing});
+    if (!effect.is_possible()) continue;  // its receiver is down
+    sink(action_of(tables_->kinds().delivery_of(envelope.type), head.message),
+         seen(moved(without_head(s, head), to, p.local[to], effect, p.lost)));
+  }
+}
+
+// -------------------------------------------------------------------------------------------------
+// Deliveries on packed states, where a link is a set with a bit for each message.
+//
+// Definitions of `model/packed/model.h`, which includes this file.
+
+template <std::size_t Count>
+template <bool IsPlain, class Sink>
+void PackedModel<Count>::deliveries(const State& s, const Parent& p, Sink& sink) const {
+  State ready;
+  for (std::size_t w = 0; w < Count; ++w) ready[w] = s[w] & all_messages_[w] & ~p.failed[w];
+  const BitList list(ready);
+  if constexpr (is_in_vectors) {  // their tables are larger than the cache
+    for (const std::uint16_t bit : list) {
+      const Delivery& delivery = delivery_at_bit_[bit];
+      __builtin_prefetch(&delivery.effects[p.local[delivery.to]]);
+    }
+  }
+  State consumed = s;
+  const State& taken = is_duplicating_ ? s : consumed;
+  for (const std::uint16_t bit : list) {
+    const Delivery& delivery = delivery_at_bit_[bit];
+    const std::uint32_t here = p.local[delivery.to];
+    const Effect& effect = IsPlain ? delivery.effects[here] : effect_of(s, p, delivery);
+    if (!effect.is_possible()) continue;  // its receiver is down
+    if (!is_duplicating_) {
+      if constexpr (Count % 2 == 0) {
+        consumed = StateBits<Count>(s).flip_bit(bit).words();
+      } else {
+        consumed = s;
+        consumed[bit / 64] ^= std::uint64_t{1} << (bit % 64);
+      }
+    }
+    const Action action = action_of(delivery.kind, delivery.number);
+    if constexpr (IsPlain) {
+      sink(action, after(taken, delivery.to, here, effect, p.lost));
+    } else {
+      sink(action, seen(moved(taken, delivery.to, here, effect, p.lost)));
+    }
+  }
+}
+
+// -------------------------------------------------------------------------------------------------
+// Links on packed states: what they carry, which have failed, and whom a node hears over them.
+//
+// Definitions of `model/packed/model.h`, which includes this file.
+
+template <std::size_t Count>
+void PackedModel<Count>::index_links() {
+  has_faults_ = true;
+  if (tables_->bounds().cut == CutKind::links) {
+    for (const auto& [from, to] : all_links(tables_->bounds().servers)) {
+      messages_over_.push_back(messages_where([from = from, to = to](const Envelope& envelope) {
+        return envelope.from == from && envelope.to == to;
+      }));
+    }
+    return;
+  }
+  const std::vector<LinkSet> splits = partition_splits(tables_->bounds().servers);
+  splits_ = splits.size();
+  for (const LinkSet& from : splits) {
+    messages_over_.push_back(messages_where(
+        [&](const Envelope& envelope) { return from.contains(envelope.from, envelope.to); }));
+    for (const LinkSet& to : splits) only_heals_.push_back(to.is_subset_of(from) ? 1 : 0);
+  }
+}
+
+// The messages whose link has failed, and those that cannot be sent.
+template <std::size_t Count>
+void PackedModel<Count>::set_links(const State& s, State& failed, State& lost) const {
+  const std::uint64_t cut = tables_->layout().cut.read(s);
+  if (tables_->bounds().cut == CutKind::groups) {
+    failed = messages_over_[cut];
+  } else {
+    for (std::uint64_t rest = cut; rest != 0; rest &= rest - 1) {
+      const State& over = messages_over_[static_cast<std::size_t>(std::countr_zero(rest))];
+      for (std::size_t w = 0; w < Count; ++w) failed[w] |= over[w];
+    }
+  }
+  if (tables_->bounds().cut_messages == CutMessages::lost) lost = failed;
+}
+
+// See Protocol::signal.
+template <std::size_t Count>
+bool PackedModel<Count>::hears(const State& s, const Parent& p, std::size_t i) const {
+  const LinkSet cut = tables_->cut_code().decode(tables_->layout().cut.read(s));
+  const Heeded& heeded = heeds_[i][p.local[i]];
+  for (std::size_t other = 1; other <= servers_; ++other) {
+    const int signal = signal_[other][p.local[other]];
+    const bool counts = signal != 0 && signal >= heeded.least && heeded.of.contains(id(other));
+    if (other != i && counts && !cut.contains(id(other), id(i))) return true;
+  }
+  return false;
+}
+
+// See Protocol::company.
+template <std::size_t Count>
+bool PackedModel<Count>::is_isolated(const State& s, const Parent& p, std::size_t i) const {
+  const LinkSet cut = tables_->cut_code().decode(tables_->layout().cut.read(s));
+  int company = 1;
+  for (std::size_t j = 1; j <= servers_; ++j) {
+    if (j == i || is_down_[j][p.local[j]] != 0) continue;
+    company += cut.contains(id(i), id(j)) || cut.contains(id(j), id(i)) ? 0 : 1;
+  }
+  return company < tables_->protocol().company(tables_->locals(id(i))[p.local[i]]);
+}
+
+}  // namespace scrutineer::kit

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "model/kit/rule_fault.h"
-#include "model/kit/term_shift.h"
+#include "model/kit/condition.h"
+#include "model/kit/renaming.h"
 
 namespace scrutineer::kit {
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "model/packed/tables.h"
-#include "model/raft/codec.h"
 #include "model/raft/protocols.h"
 
 namespace scrutineer::raft {

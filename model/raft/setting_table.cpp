@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "model/kit/entries.h"
-#include "model/kit/surroundings.h"
+#include "model/kit/bounds.h"
+#include "model/kit/fields.h"
 #include "model/raft/guard_list.h"
 
 namespace scrutineer::raft {

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "model/kit/bounds.h"
-#include "model/raft/mitigations/settings.h"
+#include "model/raft/mitigations/environment.h"
 #include "model/servers.h"
 
 namespace scrutineer::raft {

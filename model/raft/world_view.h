@@ -24,7 +24,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "model/raft/codec.h"
+#include "model/raft/protocols.h"
 #include "model/zeroed.h"
 
 namespace scrutineer::raft {

@@ -16,7 +16,7 @@
 
 #include "model/packed/state_bits.h"
 #include "model/packed/tables.h"
-#include "model/reduction/next_locals.h"
+#include "model/reduction/local_steps.h"
 
 namespace scrutineer::kit {
 

@@ -9,7 +9,7 @@
 
 #include <boost/container_hash/hash.hpp>
 
-#include "model/kit/term_shift.h"
+#include "model/kit/renaming.h"
 
 namespace scrutineer::kit {
 namespace {

@@ -20,7 +20,7 @@
 // `docs/reductions.md` has the proofs.
 //
 // Rejected: rules that an author writes down (Raft's election has such, which know even more: see
-// model/raft/reduction/facts.h); comparing local states too, which takes the tables to a second
+// model/raft/reduction/messages.h); comparing local states too, which takes the tables to a second
 // power.
 #pragma once
 
@@ -34,7 +34,7 @@
 
 #include "model/packed/state_bits.h"
 #include "model/packed/tables.h"
-#include "model/reduction/next_locals.h"
+#include "model/reduction/local_steps.h"
 
 namespace scrutineer::kit {
 

@@ -16,7 +16,7 @@
 #include <span>
 #include <vector>
 
-#include "model/kit/term_shift.h"
+#include "model/kit/renaming.h"
 #include "model/packed/tables.h"
 
 namespace scrutineer::kit {

@@ -22,6 +22,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -113,5 +114,13 @@ class Symmetry {
   WideState listed_{};                       // the bits of messages and marks
   WideState nameless_{};                     // those that no renaming changes
 };
+
+// -------------------------------------------------------------------------------------------------
+// Whether two servers may be exchanged: whether a protocol's rules stay what they are.
+
+/// What exchanging servers a and a + 1 makes of all numbers; nothing if some rule tells them apart.
+/// `same`: the renaming that changes no name.
+[[nodiscard]] std::optional<Renaming> exchanged(const Tables& tables, const Renaming& same,
+                                                ServerId a);
 
 }  // namespace scrutineer::kit

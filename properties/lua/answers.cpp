@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/kit/rule_fault.h"
+#include "model/kit/condition.h"
 #include "model/kit/texts.h"
-#include "model/lua/choices.h"
+#include "model/lua/declarations.h"
 
 namespace scrutineer::script {
 namespace {

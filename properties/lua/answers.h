@@ -23,7 +23,7 @@
 
 #include "model/kit/machine.h"
 #include "model/lua/scripted_protocol.h"
-#include "properties/lua/reading.h"
+#include "properties/lua/question_text.h"
 #include "properties/property.h"
 
 namespace scrutineer::script {

@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 #include <boost/container_hash/hash.hpp>
 
-#include "model/kit/rule_fault.h"
-#include "model/kit/surroundings.h"
+#include "model/kit/bounds.h"
+#include "model/kit/condition.h"
 #include "model/lua/scripted_protocol.h"
 #include "model/servers.h"
 #include "properties/lua/answers.h"

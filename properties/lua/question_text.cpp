@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "model/printable.h"
+#include "model/user_text.h"
 
 namespace scrutineer {
 namespace {

@@ -60,4 +60,15 @@ using QuestionTable = std::map<std::string, FileQuestion, std::less<>>;
 /// question, if it has a name of its own; else the name.
 [[nodiscard]] std::string asked_as(std::span<const PropertyText> known, std::string_view name);
 
+// -------------------------------------------------------------------------------------------------
+// What an expression says of a state.
+
+/// Its value for each choice of nodes, "n1 2, n2 0"; of a truth, the choices of which it is true:
+/// "n1, n3".
+struct Reading {
+  std::string text;
+  bool is_true = false;  // a truth, and true of somebody
+  bool operator==(const Reading&) const = default;
+};
+
 }  // namespace scrutineer

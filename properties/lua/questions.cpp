@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/kit/rule_fault.h"
-#include "model/lua/choices.h"
+#include "model/kit/condition.h"
+#include "model/lua/declarations.h"
 #include "properties/lua/answers.h"
 
 namespace scrutineer {

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "properties/lua/question_text.h"
-#include "properties/lua/reading.h"
 #include "properties/served_protocol.h"
 
 namespace scrutineer {

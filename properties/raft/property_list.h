@@ -2,6 +2,7 @@
 // property is one more entry there. `premises.cpp` has what must happen for each to say anything.
 #pragma once
 
+#include <array>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include "model/raft/mitigations/environment.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/settings.h"
+#include "properties/liveness.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
 
@@ -70,7 +72,8 @@ void require_available(const PropertyChoice& choice, const Settings& settings);
 /// What reductions have to know of the chosen properties and witnesses.
 [[nodiscard]] std::vector<PropertyNeeds> needs_of(const PropertyChoice& choice);
 
-/// The chosen properties, then the witnesses, of states with this extent (`model/raft/codec.h`).
+/// The chosen properties, then the witnesses, of states with this extent
+/// (`model/raft/protocols.h`).
 [[nodiscard]] std::vector<Property<kit::Cluster>> cluster_properties(const Settings& settings,
                                                                      const kit::Extent& extent,
                                                                      const PropertyChoice& choice);
@@ -81,5 +84,34 @@ void require_available(const PropertyChoice& choice, const Settings& settings);
                                                                     const kit::Extent& extent);
 /// All properties and witnesses without their functions: see ServedProtocol::property_texts.
 [[nodiscard]] std::vector<Property<kit::Cluster>> listed_properties();
+
+// -------------------------------------------------------------------------------------------------
+// What engineers ask about the progress of Raft's elections, by the names that they have for it.
+// `docs/progress.md` has each as a formula.
+
+/// Of links that fail one by one; elsewhere it would ask nothing new.
+inline constexpr std::string_view despite_partial_partition = "leader_despite_partial_partition";
+
+inline constexpr std::array<NamedQuestion, 7> progress_questions = {{
+    {"leader_possible", "always possible: leader_followed",
+     "whatever has happened, there is still a way to a leader", "databendlabs/openraft#1796"},
+    {"leader_possible_now", "possible without repairs: leader_followed",
+     "while a majority is connected, there is a way to a leader without repairs",
+     "etcd-io/etcd#8243"},
+    {"leader_possible_soon", "always possible within 10 steps: leader_followed",
+     "whatever has happened, there is a way to a leader", "Raft paper, section 9.3"},
+    {"leader_stays", "settles: leader_followed",
+     "once nothing fails any more, somebody is elected and leads for good",
+     "Raft paper, section 5.6"},
+    {"leader_eventually", "again and again: leader_followed",
+     "once nothing fails any more, there is a leader again and again", "Raft paper, section 5.2"},
+    {"stale_leader_goes", "again and again: n1_gives_way",
+     "once nothing fails any more, a leader whose requests are refused with a later term ceases to "
+     "lead",
+     "Raft paper, section 5.1"},
+    {despite_partial_partition, "settles if fast and chance and mutual: leader_followed",
+     "somebody is elected and leads for good, though some servers cannot hear each other",
+     "Cloudflare's incident of 2 November 2020"},
+}};
 
 }  // namespace scrutineer::raft

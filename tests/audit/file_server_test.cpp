@@ -1,5 +1,5 @@
 // One's own protocol file explains what Raft does, as long as it allows that.
-#include "audit/model/file_server.h"
+#include "audit/model/server.h"
 #include "properties/lua/protocol_file.h"
 #include "tests/audit/simulated_logs.h"
 

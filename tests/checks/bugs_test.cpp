@@ -5,7 +5,7 @@
 #include <functional>
 #include <set>
 
-#include "checks/suite/fingerprint.h"
+#include "checks/suite/baseline.h"
 #include "checks/suite/outcome_record.h"
 #include "model/raft/setting_table.h"
 #include "tests/checks/suite_results.h"

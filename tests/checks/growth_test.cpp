@@ -8,7 +8,6 @@
 
 #include <doctest/doctest.h>
 
-#include "checks/forecast/plot.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {

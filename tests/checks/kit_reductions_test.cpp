@@ -8,7 +8,6 @@
 
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
-#include "checks/safety/kit_reductions.h"
 #include "examples/lease_lock/lease_lock.h"
 #include "model/kit/renaming.h"
 #include "model/raft/variants.h"

@@ -11,7 +11,7 @@
 #include "cli/files/protocols.h"
 #include "examples/lease_lock/lease_lock.h"
 #include "examples/ring/ring.h"
-#include "model/kit/action_words.h"
+#include "model/kit/actions.h"
 #include "tests/checks/guild.h"
 #include "tests/configurations.h"
 #include "tests/traces/trace_mutations.h"

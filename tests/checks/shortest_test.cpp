@@ -11,7 +11,6 @@
 
 #include <doctest/doctest.h>
 
-#include "checks/safety/cycle_types.h"
 #include "model/raft/variants.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"

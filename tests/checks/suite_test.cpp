@@ -5,9 +5,8 @@
 #include <numeric>
 
 #include "checks/check.h"
-#include "checks/suite/comparison.h"
-#include "checks/suite/fingerprint.h"
-#include "checks/vacuity/unseen_actions.h"
+#include "checks/suite/baseline.h"
+#include "checks/vacuity/small_searches.h"
 #include "model/raft/protocols.h"
 #include "tests/checks/suite_results.h"
 #include "tests/sanitized.h"

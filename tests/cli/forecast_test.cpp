@@ -1,12 +1,11 @@
 // What progress tells beyond counts: rates, trend, growth, the time to the memory limit, and a
 // range for the end only where there is ground for one.
-#include "checks/forecast/forecast.h"
+#include "checks/forecast/growth.h"
 
 #include <sstream>
 
 #include <doctest/doctest.h>
 
-#include "cli/terminal/progress_line.h"
 #include "cli/terminal/progress_report.h"
 #include "tests/cli/running_program.h"
 

@@ -8,7 +8,6 @@
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"
-#include "properties/raft/progress_questions.h"
 #include "properties/raft/property_list.h"
 #include "tests/cli/json_run.h"
 

@@ -7,7 +7,7 @@
 
 #include "cli/files/output.h"
 #include "cli/run.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/terminal/progress_report.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

@@ -6,7 +6,7 @@
 
 #include "cli/run.h"
 #include "cli/terminal/line_editor.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/terminal/progress_report.h"
 #include "tests/cli/json_run.h"
 #include "tests/skipping.h"
 #include "traces/formats/text/line.h"

@@ -6,7 +6,7 @@
 
 #include <toml++/toml.h>
 
-#include "cli/files/toml_fault.h"
+#include "cli/files/toml_file.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

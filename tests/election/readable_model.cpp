@@ -3,7 +3,7 @@
 #include <bit>
 #include <utility>
 
-#include "properties/rebound.h"
+#include "properties/property.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -1,10 +1,8 @@
-#include "explorer/graph/fair_loops.h"
+#include "explorer/graph/components.h"
 
 #include <doctest/doctest.h>
 
 #include <random>
-
-#include "explorer/graph/components.h"
 
 namespace scrutineer::test {
 namespace {

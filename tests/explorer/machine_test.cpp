@@ -1,5 +1,5 @@
 // The limits that a container or a batch system sets, and the threads that follow from them.
-#include "explorer/base/machine.h"
+#include "explorer/base/workers.h"
 
 #include <doctest/doctest.h>
 #include <sched.h>
@@ -7,7 +7,6 @@
 #include <map>
 #include <thread>
 
-#include "explorer/base/workers.h"
 #include "tests/run_program.h"
 
 namespace scrutineer {

@@ -9,9 +9,8 @@
 
 #include "explorer/base/workers.h"
 #include "explorer/search/recent_states.h"
-#include "explorer/store/lanes.h"
 #include "explorer/store/line_table.h"
-#include "explorer/store/word_store.h"
+#include "explorer/store/state_store.h"
 #include "tests/run_program.h"
 
 namespace scrutineer {

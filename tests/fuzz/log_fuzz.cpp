@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "audit/verdict/judgement.h"
-#include "cli/files/toml_fault.h"
+#include "cli/files/toml_file.h"
 
 namespace {
 

@@ -1,5 +1,5 @@
 // What differs between two states, in words: nothing exactly where they are equal.
-#include "model/kit/changes.h"
+#include "model/kit/texts.h"
 
 #include <doctest/doctest.h>
 

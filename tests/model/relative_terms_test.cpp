@@ -1,6 +1,6 @@
 // Any number of terms: what is reached in later ones is reached up to a shift, whatever guard is
-// off. See `model/raft/reduction/relative_terms.h`.
-#include "model/raft/reduction/relative_terms.h"
+// off. See `model/raft/reduction/normal_form.h`.
+#include "model/raft/reduction/normal_form.h"
 
 #include "tests/model/reduction_walks.h"
 

@@ -4,8 +4,8 @@
 
 #include <doctest/doctest.h>
 
-#include "model/nearest_name.h"
 #include "model/raft/variants.h"
+#include "model/user_text.h"
 #include "tests/configurations.h"
 
 namespace scrutineer::raft {

@@ -153,7 +153,7 @@ TEST_CASE("released: a checkpoint of a protocol file that has changed is refused
 }
 
 // Checkpoints of a373ca1 have no digest of their tables, so the program trusts that they have those
-// of today. If this fails, that trust is wrong: see `cli/files/stored_check.h`.
+// of today. If this fails, that trust is wrong: see `cli/files/checkpoint_folder.h`.
 TEST_CASE("released: the models have the tables that they had" *
           doctest::test_suite("unsanitized")) {
   const ReleasedCopy copy("a373ca1");

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "traces/explain/rerun.h"
+#include "traces/explain/trial.h"
 #include "traces/explanation.h"
 
 namespace scrutineer {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer {
 
@@ -38,6 +38,11 @@ const TraceFormat* trace_format_for(std::string_view file_name) {
     if (has_ending(file_name, format.extension) && is_longer) longest = &format;
   }
   return longest;
+}
+
+// The trace file is written where the protocol is known; a story carries it along.
+std::string render_json(const Story& story, const RenderOptions& /*options*/) {
+  return story.document();
 }
 
 }  // namespace scrutineer

@@ -61,4 +61,23 @@ struct TraceFormat {
 [[nodiscard]] std::string render_svg(const Story& story, const RenderOptions& options);
 [[nodiscard]] std::string render_html(const Story& story, const RenderOptions& options);
 
+// -------------------------------------------------------------------------------------------------
+// The style sheets and the script of the reports. They are files of their own kind in `report/`;
+// the build writes them into a source, so that the program needs no file beside it.
+
+[[nodiscard]] std::string_view diagram_style();  // report/diagram.css
+[[nodiscard]] std::string_view report_style();   // report/report.css
+[[nodiscard]] std::string_view report_script();  // report/report.js
+
+// -------------------------------------------------------------------------------------------------
+// The parts of the terminal view, for a report that has several traces.
+
+/// "forget-term: forgets its term in a crash", in lines as wide as the view. Ends with a newline.
+[[nodiscard]] std::string text_of_head(const std::string& variant, const std::string& description,
+                                       const RenderOptions& options);
+
+/// The heading, the table, and why it is so; without the variant and its bounds. Ends with a
+/// newline. `render_text` is this with the variant above it.
+[[nodiscard]] std::string text_of_trace(const Story& story, const RenderOptions& options);
+
 }  // namespace scrutineer

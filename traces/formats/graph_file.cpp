@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "traces/text/decoding.h"
 #include "traces/text/escaping.h"
-#include "traces/text/file_ending.h"
 
 namespace scrutineer {
 namespace {

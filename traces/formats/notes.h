@@ -63,4 +63,13 @@ inline constexpr std::string_view no_break_space = "\xc2\xa0";
 /// Whether the explanation found the step to be needed; true where it says nothing of steps.
 [[nodiscard]] bool is_needed(const Story& story, std::size_t moment);
 
+// -------------------------------------------------------------------------------------------------
+// What a report says of a story in prose: the same sentences in every format that has some.
+
+/// "election_safety is violated in 6 steps", "leader_elected is reached in 3 steps".
+[[nodiscard]] std::string verdict_words(const Story& story);
+
+/// What a diagram shows, for those who do not see it: the lanes, and every step with its remarks.
+[[nodiscard]] std::string diagram_description(const Story& story);
+
 }  // namespace scrutineer

@@ -4,9 +4,8 @@
 
 #include "traces/formats/diagram/diagram.h"
 #include "traces/formats/diagram/svg.h"
-#include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
-#include "traces/formats/story_words.h"
+#include "traces/formats/notes.h"
 #include "traces/text/escaping.h"
 
 namespace scrutineer {

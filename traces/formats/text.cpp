@@ -1,5 +1,5 @@
 // The terminal view: a heading, the table, and below it why the trace is as it is.
-#include "traces/formats/text.h"
+#include "traces/formats/format_list.h"
 
 #include <algorithm>
 

@@ -6,12 +6,15 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
 #include "model/kit/bounds.h"
 #include "model/kit/fields.h"
+#include "model/settings.h"
 #include "traces/json/place.h"
+#include "traces/value.h"
 
 namespace scrutineer {
 
@@ -29,5 +32,17 @@ void for_each_message(const JsonPlace& place, kit::Network network, const Read& 
   if (network != kit::Network::fifo) return place.for_each_sorted(accepted, read);
   for (std::size_t k = 0; k < place.size(accepted); ++k) (void)read(place.element(k));
 }
+
+// -------------------------------------------------------------------------------------------------
+// Settings as JSON, read back, and as values of a story.
+
+/// Every setting by its key; those with a dot in an object of their own.
+[[nodiscard]] Json settings_json(const Settings& settings);
+
+/// The inverse: every setting of the table is required, and nothing else. Throws NotATrace.
+[[nodiscard]] Settings read_settings(const JsonPlace& place, SettingTable table);
+
+/// Every setting under its key, in the order of the table.
+[[nodiscard]] std::vector<NamedValue> setting_values(const Settings& settings);
 
 }  // namespace scrutineer

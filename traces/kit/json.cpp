@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "checks/protocols/kit_subject.h"
-#include "model/kit/action_words.h"
+#include "model/kit/actions.h"
 #include "traces/json/fields.h"
 #include "traces/kit/terms.h"
 

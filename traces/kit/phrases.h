@@ -84,7 +84,7 @@ class Phrases {
                                                     const std::vector<std::size_t>& numbers) const;
 
   /// Whether its proofs are complete as they are. Else the needed steps that they leave out are
-  /// told before their last sentence (`traces/explain/uncited_causes.h`).
+  /// told before their last sentence (`traces/explain/slice.h`).
   [[nodiscard]] virtual bool tells_causes() const { return false; }
 
   /// The settings with every rule as it should be.

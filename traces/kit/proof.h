@@ -9,6 +9,7 @@
 #include <optional>
 #include <string_view>
 
+#include "traces/explain/slice.h"
 #include "traces/explanation.h"
 #include "traces/kit/terms.h"
 
@@ -28,5 +29,13 @@ struct Explained {
 /// Of `path`, whose end decides `property`; empty if it has no steps.
 [[nodiscard]] Explained explain(const Settings& settings, std::string_view property,
                                 const Path<Model>& path);
+
+// -------------------------------------------------------------------------------------------------
+// What the rules that are broken would have changed: the needed steps with them put right.
+
+/// Adds the rule to blame, the contrast and the passing run. Nothing where no rule is broken, or
+/// where those that are do not matter to this schedule. REQUIRES: `slice` violates the property.
+void add_contrast(const Settings& settings, std::string_view property, const Slice& slice,
+                  Explained& explained);
 
 }  // namespace scrutineer::served

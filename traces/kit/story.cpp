@@ -11,10 +11,8 @@
 #include "checks/progress/judges.h"
 #include "model/kit/texts.h"
 #include "traces/replay/trace_file_definitions.h"
-#include "traces/story/field_values.h"
-#include "traces/story/head.h"
-#include "traces/story/message_fates.h"
-#include "traces/story/standings.h"
+#include "traces/story/moments.h"
+#include "traces/value.h"
 
 namespace scrutineer::served {
 namespace {

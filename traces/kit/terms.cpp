@@ -7,9 +7,9 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/kit_check.h"
-#include "model/kit/action_words.h"
-#include "model/nearest_name.h"
+#include "model/kit/actions.h"
 #include "model/packed/tables.h"
+#include "model/user_text.h"
 #include "traces/kit/phrases.h"
 #include "traces/replay/replay_definitions.h"
 

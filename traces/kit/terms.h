@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "checks/subject/outcome.h"
-#include "model/kit/changes.h"
 #include "model/kit/readable_model.h"
+#include "model/kit/texts.h"
 #include "model/kit/why.h"
 #include "model/settings.h"
 #include "properties/property.h"

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "model/raft/setting_table.h"
 #include "traces/explain/trial.h"
 
@@ -154,6 +157,214 @@ bool stands_behind(const Server& server, int term, ServerId leader) {
 }
 bool stands_behind(const History& h, std::size_t k, ServerId j, ServerId leader) {
   return stands_behind(h.server(k, j), h.server(k, leader).term, leader);
+}
+
+namespace {
+
+// The ballots that stand for one vote: equal but for when they were counted.
+struct Item {
+  Ballot ballot;
+  std::vector<std::size_t> counted;
+};
+
+// What was counted as a vote.
+enum class Answer { vote, denial, pre_vote };
+
+Answer answer_of(const Ballot& ballot) {
+  if (!ballot.is_vote) return Answer::pre_vote;
+  return ballot.is_granted ? Answer::vote : Answer::denial;
+}
+
+std::vector<Item> items_of(const Election& election, Answer answer) {
+  std::vector<Item> items;
+  for (const Ballot& ballot : election.ballots) {
+    if (answer_of(ballot) != answer) continue;
+    const auto same = std::find_if(items.begin(), items.end(), [&](const Item& item) {
+      return item.ballot.voter == ballot.voter && item.ballot.cast == ballot.cast;
+    });
+    if (same == items.end()) {
+      items.push_back({ballot, {ballot.counted}});
+    } else {
+      same->counted.push_back(ballot.counted);
+    }
+  }
+  std::stable_sort(items.begin(), items.end(),
+                   [](const Item& a, const Item& b) { return a.ballot.cast < b.ballot.cast; });
+  return items;
+}
+
+std::string items_text(const std::vector<Item>& items, int term, Citations& cite) {
+  std::vector<std::string> texts;
+  for (const Item& item : items) {
+    std::string text =
+        fmt::format("{} ({}", name_of(item.ballot.voter), cite.step(item.ballot.cast));
+    if (item.ballot.term != term) text += fmt::format(", in term {}", item.ballot.term);
+    if (item.counted.size() > 1) text += ", counted at " + cite.steps(item.counted);
+    texts.push_back(text + ")");
+  }
+  return listed(texts);
+}
+
+std::string ballots_text(const Election& e, Citations& cite) {
+  const bool is_alone = e.ballots.size() == 1 && e.voters().contains(e.leader);
+  if (is_alone) {
+    const std::size_t cast = e.ballots[0].cast;
+    return cast == e.step ? "its own vote alone"
+                          : fmt::format("its own vote alone ({})", cite.step(cast));
+  }
+  std::vector<std::string> texts;
+  const auto add = [&](Answer answer, std::string_view one, std::string_view several) {
+    const std::vector<Item> items = items_of(e, answer);
+    if (items.empty()) return;
+    texts.push_back(fmt::format("the {} of {}", items.size() == 1 ? one : several,
+                                items_text(items, e.term, cite)));
+  };
+  add(Answer::vote, "vote", "votes");
+  add(Answer::denial, "denial", "denials");
+  add(Answer::pre_vote, "answer to its pre-vote", "answers to its pre-vote");
+  return fmt::format("{}", fmt::join(texts, " and "));
+}
+
+// ", a candidate of term 2 since step 2"
+std::string standing_text(const History& h, const Election& e, const Ballot& ballot,
+                          Citations& cite) {
+  const std::size_t since = h.term_since(e.leader, ballot.counted - 1);
+  std::string text = fmt::format("it was a {} of term {} by then", role_name(ballot.counted_as),
+                                 ballot.counted_in);
+  if (since > 0) text += fmt::format(" (since {})", cite.step(since));
+  return text;
+}
+
+// Votes counted in their own term, but still held in another.
+std::optional<Sentence> kept_sentence(const History& h, const Election& e) {
+  Citations cite = h.citations();
+  std::vector<std::string> kept;
+  for (const Ballot& b : e.ballots) {
+    if (b.term == e.term || b.counted_in != b.term) continue;
+    kept.push_back(b.voter == e.leader
+                       ? fmt::format("its own vote of term {} ({})", b.term, cite.step(b.cast))
+                       : fmt::format("the vote of {} that it had counted in term {} ({})",
+                                     name_of(b.voter), b.term, cite.step(b.counted)));
+  }
+  if (kept.empty()) return std::nullopt;
+  const std::size_t since = h.term_since(e.leader, e.step);
+  return cite.sentence(fmt::format("{} came to term {} at {} and still had {}.", name_of(e.leader),
+                                   e.term, cite.step(since), listed(kept)));
+}
+
+Sentence wrong_term_sentence(const History& h, const Election& e, const Ballot& b) {
+  Citations cite = h.citations();
+  const std::string when = cite.step(b.counted);
+  return cite.sentence(
+      fmt::format("At {} {} counted the vote that {} had given it in term {} ({}), although {}.",
+                  when, name_of(e.leader), name_of(b.voter), b.term, cite.step(b.cast),
+                  standing_text(h, e, b, cite)));
+}
+
+// "n1 denied n3 its vote at step 5, having voted for itself at step 1; at step 6 n3 counted ..."
+Sentence denial_sentence(const History& h, const Election& e, const Ballot& b) {
+  Citations cite = h.citations();
+  const Server& voter = h.server(b.cast, b.voter);
+  const Message request = h.message(b.cast);
+  std::string reason =
+      fmt::format("being in term {} when the request was of term {}", voter.term, request.term);
+  if (request.term == voter.term && voter.voted_for != no_server) {
+    reason = fmt::format("having voted for {} at {}", name_of(voter.voted_for, b.voter),
+                         cite.step(h.vote_since(b.voter, b.cast)));
+  }
+  return cite.sentence(
+      fmt::format("{} denied {} its vote at {}, {}, but {} counted the denial as a vote at {}.",
+                  name_of(b.voter), name_of(e.leader), cite.step(b.cast), reason, name_of(e.leader),
+                  cite.step(b.counted)));
+}
+
+Sentence pre_vote_sentence(const History& h, const Election& e, const Ballot& b) {
+  Citations cite = h.citations();
+  const std::string when = cite.step(b.cast);
+  return cite.sentence(fmt::format(
+      "At {} {} only answered that it would vote for {}, but {} counted that as a vote at {}.",
+      when, name_of(b.voter), name_of(e.leader), name_of(e.leader), cite.step(b.counted)));
+}
+
+Sentence repeat_sentence(const History& h, const Election& e, const Item& item) {
+  Citations cite = h.citations();
+  const std::size_t times = item.counted.size();
+  return cite.sentence(
+      fmt::format("{} voted once, at {}, but {} counted that vote {}, at {}.",
+                  name_of(item.ballot.voter), cite.step(item.ballot.cast), name_of(e.leader),
+                  times == 2 ? std::string("twice") : fmt::format("{} times", times),
+                  cite.steps(item.counted)));
+}
+
+}  // namespace
+
+std::string name_of(ServerId i) { return fmt::format("n{}", i); }
+
+std::string name_of(ServerId i, ServerId self) { return i == self ? "itself" : name_of(i); }
+
+std::string majority_text(const Settings& settings) {
+  return fmt::format("a majority of {} is {}", counted(settings.servers, "server"),
+                     settings.servers / 2 + 1);
+}
+
+bool lacks_majority(const Settings& settings, const Election& election) {
+  return election.led_before == 0 && election.voters().size() < settings.servers / 2 + 1;
+}
+
+Sentence election_sentence(const History& h, const Election& e) {
+  Citations cite = h.citations();
+  if (e.led_before > 0) {
+    return cite.sentence(
+        fmt::format("{} led term {} already, and led on in term {}, to which nobody elected it, at "
+                    "{}.",
+                    name_of(e.leader), e.led_before, e.term, cite.step(e.step)));
+  }
+  const std::string how = e.is_by_timeout ? "by its timeout at" : "at";
+  const std::string when = cite.step(e.step);
+  return cite.sentence(fmt::format("{} became leader of term {} {} {} with {}.", name_of(e.leader),
+                                   e.term, how, when, ballots_text(e, cite)));
+}
+
+std::vector<Sentence> bad_vote_sentences(const History& h, const Election& e) {
+  std::vector<Sentence> sentences;
+  if (auto kept = kept_sentence(h, e)) sentences.push_back(*std::move(kept));
+  for (const Answer answer : {Answer::vote, Answer::denial, Answer::pre_vote}) {
+    for (const Item& item : items_of(e, answer)) {
+      const Ballot& b = item.ballot;
+      const bool is_wrong_term = b.term != e.term && b.counted_in != b.term;
+      if (is_wrong_term && answer == Answer::vote) {
+        sentences.push_back(wrong_term_sentence(h, e, b));
+      }
+      if (answer == Answer::denial) sentences.push_back(denial_sentence(h, e, b));
+      if (answer == Answer::pre_vote) sentences.push_back(pre_vote_sentence(h, e, b));
+      if (item.counted.size() > 1) sentences.push_back(repeat_sentence(h, e, item));
+    }
+  }
+  if (sentences.empty()) return sentences;
+  Citations cite = h.citations();
+  sentences.push_back(cite.sentence(fmt::format("So {} led with {}, and {}.", name_of(e.leader),
+                                                counted(e.voters().size(), "valid vote"),
+                                                majority_text(h.settings()))));
+  return sentences;
+}
+
+Sentence too_few_sentence(const History& h, const std::vector<const Election*>& elections) {
+  Citations cite = h.citations();
+  const int votes = static_cast<int>(elections[0]->ballots.size());
+  const Settings& settings = h.settings();
+  const bool is_pair = elections.size() == 2;
+  const bool is_apart =
+      is_pair && (elections[0]->voters().mask() & elections[1]->voters().mask()) == 0;
+  const std::string apart = is_apart ? ", and their voters have no server in common" : "";
+  if (votes >= quorum_size(settings)) {
+    return cite.sentence(fmt::format("The quorum rule asks for {} of {}, but a majority is {}{}.",
+                                     counted(quorum_size(settings), "vote"),
+                                     counted(settings.servers, "server"), settings.servers / 2 + 1,
+                                     apart));
+  }
+  const std::string who =
+      is_pair ? "Neither waited" : name_of(elections[0]->leader) + " did not wait";
+  return cite.sentence(fmt::format("{} for a quorum: {}{}.", who, majority_text(settings), apart));
 }
 
 }  // namespace scrutineer::raft

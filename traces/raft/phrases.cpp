@@ -9,13 +9,12 @@
 
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
-#include "traces/raft/difference.h"
+#include "traces/raft/history.h"
 #include "traces/raft/proof.h"
-#include "traces/raft/rule_text.h"
-#include "traces/raft/server_text.h"
-#include "traces/raft/surroundings_text.h"
-#include "traces/story/field_values.h"
+#include "traces/raft/surroundings.h"
+#include "traces/raft/words.h"
 #include "traces/text/settings.h"
+#include "traces/value.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -218,6 +217,253 @@ class Phrases final : public served::Phrases {
 const served::Phrases& phrases() {
   static const Phrases all{};
   return all;
+}
+
+namespace {
+
+// The server that acts: before, and after under each of the rules.
+struct Acting {
+  ServerId id;
+  std::string name;
+  Server before;
+  Server original;
+  Server repaired;
+  int quorum;  // of the members that it knows of
+};
+
+bool is_leader_only_in_original(const Acting& i) {
+  return i.original.role == Role::leader && i.repaired.role != Role::leader;
+}
+
+std::string missing_votes_text(const Acting& i) {
+  return fmt::format("with {} of the {} that it needs", counted(i.repaired.votes.size(), "vote"),
+                     i.quorum);
+}
+
+std::string vote_text(const Message& m, const Acting& i, const std::string& at) {
+  if (i.repaired.term > i.before.term && i.original.term == i.before.term) {
+    return fmt::format("{} becomes follower of term {} at {}", i.name, i.repaired.term, at);
+  }
+  if (is_leader_only_in_original(i) && i.repaired.votes.size() > i.before.votes.size()) {
+    return fmt::format("{} stays {} at {}, {}", i.name, role_name(i.repaired.role), at,
+                       missing_votes_text(i));
+  }
+  if (i.repaired.role != i.original.role || i.repaired.votes == i.before.votes) {
+    return fmt::format("{}, {} of term {}, does not count the {} of {} in term {}{} at {}", i.name,
+                       role_name(i.before.role), i.before.term, m.granted ? "vote" : "denial",
+                       name_of(m.from), m.term, i.before.votes.contains(m.from) ? " again" : "",
+                       at);
+  }
+  if (i.repaired.votes.is_empty()) {
+    const std::string when = i.repaired.role == Role::leader
+                                 ? std::string("becomes leader")
+                                 : fmt::format("goes over to term {}", i.repaired.term);
+    return fmt::format("{} forgets the votes that it has gathered when it {} at {}", i.name, when,
+                       at);
+  }
+  return fmt::format("{} has {} after {}", i.name, counted(i.repaired.votes.size(), "vote"), at);
+}
+
+std::string timeout_text(const Acting& i, const std::string& at) {
+  if (is_leader_only_in_original(i)) {
+    const bool is_asking_first = i.repaired.role == Role::pre_candidate;
+    return fmt::format("{} becomes {} and not leader at {}{}", i.name, role_name(i.repaired.role),
+                       at, is_asking_first ? "" : ", " + missing_votes_text(i));
+  }
+  if (i.repaired.voted_for != i.original.voted_for && i.repaired.term == i.before.term) {
+    return fmt::format("{} keeps its vote for {} at {}", i.name,
+                       name_of(i.repaired.voted_for, i.id), at);
+  }
+  if (i.repaired.role == Role::leader) return fmt::format("{} leads at once at {}", i.name, at);
+  return fmt::format("{} has {} when it stands for election at {}", i.name,
+                     counted(i.repaired.votes.size(), "vote"), at);
+}
+
+std::string request_text(const Message& m, const Acting& i, const std::string& at) {
+  const auto grants = [&](const Server& voter) {
+    return voter.term == m.term && voter.voted_for == m.from;
+  };
+  if (grants(i.repaired) != grants(i.original)) {
+    return fmt::format("{} {} {} its vote at {}", i.name, grants(i.repaired) ? "grants" : "denies",
+                       name_of(m.from), at);
+  }
+  if (i.repaired.votes.is_empty() && !i.original.votes.is_empty()) {
+    return fmt::format(
+        "{} forgets the votes that it has gathered when it goes over to term {} at {}", i.name,
+        i.repaired.term, at);
+  }
+  if (i.repaired.role != i.original.role) {
+    return fmt::format("{} becomes {} of term {} at {}", i.name, role_name(i.repaired.role),
+                       i.repaired.term, at);
+  }
+  return "";
+}
+
+std::string heartbeat_text(const Message& m, const Acting& i, const std::string& at) {
+  if (i.repaired.term > i.original.term) {
+    return fmt::format("{} rejects the heartbeat of term {} at {} and stays in term {}", i.name,
+                       m.term, at, i.repaired.term);
+  }
+  if (i.repaired.voted_for != i.original.voted_for) {
+    return fmt::format("{} keeps its vote for {} at {}", i.name,
+                       name_of(i.repaired.voted_for, i.id), at);
+  }
+  if (i.repaired.votes.is_empty() && !i.original.votes.is_empty()) {
+    return fmt::format("{} forgets the votes that it has gathered when it follows {} at {}", i.name,
+                       name_of(m.from), at);
+  }
+  return "";
+}
+
+std::string crash_text(const Acting& i, const std::string& at) {
+  std::vector<std::string> kept;
+  if (i.repaired.term != i.original.term) kept.push_back(fmt::format("term {}", i.repaired.term));
+  if (i.repaired.voted_for != i.original.voted_for) {
+    kept.push_back("vote for " + name_of(i.repaired.voted_for, i.id));
+  }
+  if (kept.empty()) return "";
+  return fmt::format("{} keeps its {} through its crash at {}", i.name, listed(kept), at);
+}
+
+// What steps before the fork are left out: those about tokens that no store asks for.
+std::string fallen_away_text(const served::Fork& fork, Citations& cite) {
+  std::vector<std::size_t> steps;
+  for (std::size_t k = 1; k < fork.step(); ++k) {
+    if (fork.run.step_of[k - 1] == 0) steps.push_back(k);
+  }
+  if (steps.empty()) return "";
+  return fmt::format("; without tokens {} {} away", cite.steps(steps),
+                     steps.size() == 1 ? "falls" : "fall");
+}
+
+std::string text_at(const served::Fork& fork, const History& h, const std::string& at) {
+  const std::size_t k = fork.step();
+  const ServerId id = h.actor(k);
+  if (!fork.is_possible() || id == no_server) return "";
+  const Codec codec(fork.there.rules->extent());
+  const Server before = codec.member(fork.before().node[scrutineer::at(id)]).server;
+  const Settings there = settings_of(fork.there.values);
+  const Acting i{id,
+                 name_of(id),
+                 before,
+                 h.server(k, id),
+                 codec.member(fork.after().node[scrutineer::at(id)]).server,
+                 quorum_size(there.guards.quorum, there.servers - before.removed.size())};
+  if (h.is(k, "Timeout")) return timeout_text(i, at);
+  if (h.is(k, "Crash")) return crash_text(i, at);
+  if (!h.is_delivery(k)) return "";
+  const Message m = h.message(k);
+  switch (m.type) {
+    case MessageType::vote:
+    case MessageType::heartbeat_reject: return vote_text(m, i, at);
+    case MessageType::request_vote: return request_text(m, i, at);
+    case MessageType::heartbeat: return heartbeat_text(m, i, at);
+    default: return "";
+  }
+}
+
+std::vector<std::string> names_of(const std::vector<ServerId>& servers) {
+  std::vector<std::string> names;
+  for (const ServerId i : servers) names.push_back(name_of(i));
+  return names;
+}
+
+std::string elected_text(const History& there, int term) {
+  std::vector<ServerId> elected;
+  for (ServerId i = 1; i <= there.settings().servers; ++i) {
+    if (there.was_elected(there.length(), i, term)) elected.push_back(i);
+  }
+  if (elected.empty()) return fmt::format("nobody is elected in term {}", term);
+  return fmt::format("{} alone is elected in term {}", listed(names_of(elected)), term);
+}
+
+// How the schedule ends under the other rules, as far as the property is about it; empty where
+// there are no words for it.
+std::string ending_text(const History& h, std::string_view property, const History& there) {
+  if (property == "election_safety") return elected_text(there, disputed_term(h, h.length()));
+  if (property == "term_monotonic") return "no term falls";
+  if (property == "vote_once") return "no vote changes within its term";
+  if (const std::string text = surroundings_ending(property, there); !text.empty()) return text;
+  const auto leaders = leaders_at(there, there.length());
+  if (property == "leader_has_quorum" || property == "single_leader") {
+    if (leaders.empty()) return "nobody leads";
+    const std::string who = listed(names_of(leaders));
+    return property == "single_leader"
+               ? fmt::format("{} alone leads", who)
+               : fmt::format("{} leads, with a majority that voted for it or left its term", who);
+  }
+  return "";
+}
+
+// The steps after the fork that go otherwise, by what becomes of them.
+struct LaterDifferences {
+  std::vector<std::size_t> replaced;   // another message is delivered, or another choice made
+  std::vector<std::size_t> no_leader;  // makes nobody leader there
+};
+
+LaterDifferences later_differences(const served::Fork& fork, const History& h,
+                                   const History& there) {
+  LaterDifferences later;
+  for (std::size_t k = fork.step(); k <= h.length(); ++k) {
+    const std::size_t other = fork.run.step_of[k - 1];
+    if (other == 0) continue;
+    if (!(there.action(other) == h.action(k))) later.replaced.push_back(k);
+    const ServerId i = there.actor(other);
+    if (i == no_server || k == fork.step()) continue;
+    const bool leads_here =
+        h.server(k - 1, i).role != Role::leader && h.server(k, i).role == Role::leader;
+    if (leads_here && there.server(other, i).role != Role::leader) later.no_leader.push_back(k);
+  }
+  return later;
+}
+
+// "step 8 delivers Vote t1 n1>n2 denied instead"
+std::string replaced_text(const served::Fork& fork, const History& there, std::size_t k,
+                          Citations& cite) {
+  const std::size_t other = fork.run.step_of[k - 1];
+  const std::string when = cite.step(k);
+  return there.is_delivery(other)
+             ? fmt::format("{} delivers {} instead", when,
+                           kit::describe(*fork.there.rules, there.action(other).message))
+             : fmt::format("{} is {} instead", when, there.text(other));
+}
+
+}  // namespace
+
+std::string difference_text(const served::Fork& fork, Citations& cite) {
+  const History h(fork.here, fork.slice.path, fork.slice.numbers);
+  const std::string at = cite.step(fork.step());
+  std::string text = surroundings_difference(fork, h, at);
+  if (text.empty()) text = text_at(fork, h, at);
+  return text.empty() ? text : text + fallen_away_text(fork, cite);
+}
+
+std::string consequence_text(const served::Fork& fork, Citations& cite) {
+  const History h(fork.here, fork.slice.path, fork.slice.numbers);
+  const std::vector<std::size_t> unnamed(fork.run.path.steps.size() + 1);
+  const History there(fork.there, fork.run.path, unnamed);
+  const std::string ending = ending_text(h, fork.property, there);
+  if (ending.empty()) return "";
+  const LaterDifferences later = later_differences(fork, h, there);
+  std::vector<std::string> parts;
+  if (later.replaced.size() > 2) {
+    parts.push_back(cite.steps(later.replaced) + " deliver other answers");
+  } else {
+    for (const std::size_t k : later.replaced) {
+      const bool is_told = k == fork.step() && !h.is_delivery(k);  // by the difference
+      if (!is_told) parts.push_back(replaced_text(fork, there, k, cite));
+    }
+  }
+  for (const std::size_t k : later.no_leader) {
+    parts.push_back(
+        fmt::format("{} does not become leader at {}", name_of(h.actor(k)), cite.step(k)));
+  }
+  if (const std::vector<std::size_t> left_out = steps_left_out(fork); !left_out.empty()) {
+    parts.push_back(fmt::format("{} {} possible", cite.steps(left_out),
+                                left_out.size() == 1 ? "is not" : "are not"));
+  }
+  if (parts.empty()) return fmt::format("In the end {}.", ending);
+  return fmt::format("Then {}, and in the end {}.", listed(parts), ending);
 }
 
 }  // namespace scrutineer::raft

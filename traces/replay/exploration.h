@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/kit/changes.h"
+#include "model/kit/texts.h"
 #include "model/settings.h"
 #include "traces/replay/replay.h"
 #include "traces/story/story.h"

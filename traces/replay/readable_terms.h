@@ -36,7 +36,7 @@
 #include <string_view>
 
 #include "explorer/path.h"
-#include "model/kit/changes.h"
+#include "model/kit/texts.h"
 #include "model/kit/why.h"
 #include "traces/replay/trace_file.h"
 

@@ -11,8 +11,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "model/kit/changes.h"
 #include "model/kit/condition.h"
+#include "model/kit/texts.h"
 #include "properties/property.h"
 #include "traces/story/sequel.h"
 

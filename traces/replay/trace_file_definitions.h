@@ -10,13 +10,13 @@
 #include <boost/uuid/uuid_io.hpp>
 
 #include "checks/subject/subject.h"
-#include "model/nearest_name.h"
+#include "model/user_text.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
-#include "traces/json/settings.h"
+#include "traces/json/fields.h"
 #include "traces/replay/readable_terms.h"
 #include "traces/replay/trace_file.h"
-#include "traces/text/file_ending.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "model/kit/changes.h"
+#include "model/kit/texts.h"
 #include "model/kit/why.h"
 
 namespace scrutineer {

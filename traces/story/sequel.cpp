@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "properties/future_question.h"
+#include "properties/liveness.h"
 #include "traces/json/place.h"
 
 namespace scrutineer {

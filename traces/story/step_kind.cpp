@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/suite/fingerprint.h"
+#include "checks/suite/baseline.h"
 
 namespace scrutineer {
 

@@ -7,8 +7,6 @@
 #include <fmt/format.h>
 #include <boost/locale/utf.hpp>
 
-#include "traces/text/utf8.h"
-
 namespace scrutineer {
 namespace {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "traces/text/utf8.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/printable.h"
+#include "model/user_text.h"
 
 namespace scrutineer {
 

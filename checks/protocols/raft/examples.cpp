@@ -1,4 +1,4 @@
-#include "checks/protocols/raft/examples.h"
+#include "checks/protocols/raft/subject.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -9,8 +9,8 @@
 #include "checks/safety/packed_check.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/protocols.h"
+#include "model/raft/reduction/normal_form.h"
 #include "model/raft/reduction/reducer.h"
-#include "model/raft/reduction/relative_terms.h"
 #include "model/raft/setting_table.h"
 #include "model/reduction/relative_terms.h"
 

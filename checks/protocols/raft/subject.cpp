@@ -7,17 +7,15 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/search.h"
-#include "model/kit/action_kinds.h"
-#include "model/raft/codec.h"
+#include "model/kit/actions.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/protocols.h"
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"
-#include "properties/raft/progress_questions.h"
 #include "properties/raft/property_list.h"
-#include "traces/raft/bounds_text.h"
 #include "traces/raft/first_format.h"
 #include "traces/raft/phrases.h"
+#include "traces/raft/words.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -9,9 +9,8 @@
 #include "checks/suite/reports/suite_report.h"
 #include "model/version.h"
 #include "traces/formats/diagram/svg.h"
-#include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
-#include "traces/formats/html_parts.h"
+#include "traces/formats/html.h"
 #include "traces/text/amounts.h"
 #include "traces/text/escaping.h"
 

@@ -11,8 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/subject/subject.h"
-#include "checks/suite/fingerprint.h"
-#include "checks/suite/reports/sarif_document.h"
+#include "checks/suite/baseline.h"
 #include "checks/suite/reports/source_place.h"
 #include "checks/suite/reports/suite_report.h"
 #include "traces/text/amounts.h"

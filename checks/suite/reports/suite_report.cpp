@@ -8,7 +8,7 @@
 
 #include "checks/report/text.h"
 #include "checks/subject/subject.h"
-#include "traces/formats/text.h"
+#include "traces/formats/format_list.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {

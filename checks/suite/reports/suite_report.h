@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "checks/suite/baseline.h"
-#include "checks/suite/run_result.h"
 #include "checks/suite/suite.h"
 
 namespace scrutineer {

@@ -6,7 +6,7 @@
 
 #include "checks/report/text.h"
 #include "checks/suite/reports/suite_report.h"
-#include "model/printable.h"
+#include "model/user_text.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {

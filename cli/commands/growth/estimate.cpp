@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "checks/subject/exit_status.h"
+#include "checks/subject/outcome.h"
 #include "cli/commands/growth/growing_search.h"
 #include "cli/files/output.h"
 #include "cli/options/trace_output.h"
 #include "cli/system/errors.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/terminal/progress_report.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {

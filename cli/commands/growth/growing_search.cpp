@@ -9,7 +9,7 @@
 
 #include "checks/check.h"
 #include "checks/subject/subject.h"
-#include "cli/terminal/progress_line.h"
+#include "cli/terminal/progress_report.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <bit>
 
-#include "model/raft/reduction/relative_terms.h"
+#include "model/raft/reduction/normal_form.h"
 
 namespace scrutineer::raft {
 

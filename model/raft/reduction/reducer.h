@@ -12,11 +12,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "model/raft/reduction/dead_parts.h"
-#include "model/raft/reduction/facts.h"
+#include "model/raft/reduction/messages.h"
 #include "model/raft/reduction/normal_form.h"
 #include "model/raft/reduction/reduction_list.h"
-#include "model/raft/reduction/surroundings.h"
 #include "model/raft/reduction/symmetry.h"
 #include "model/reduction/representatives.h"
 

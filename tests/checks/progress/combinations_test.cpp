@@ -6,7 +6,7 @@
 #include "checks/progress/judges.h"
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
-#include "model/kit/surroundings.h"
+#include "model/kit/bounds.h"
 #include "model/reduction/relative_terms.h"
 #include "tests/checks/progress/plain_graph.h"
 #include "tests/run_program.h"

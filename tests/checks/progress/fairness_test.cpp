@@ -1,5 +1,5 @@
 // What elections rest on where chance does not decide whose timer fires: see
-// `explorer/graph/fair_loops.h`.
+// `explorer/graph/components.h`.
 #include <doctest/doctest.h>
 
 #include <functional>

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <deque>
 
-#include "model/kit/rule_fault.h"
+#include "model/kit/condition.h"
 #include "model/packed/tables.h"
 #include "tests/run_program.h"
 

@@ -11,9 +11,9 @@
 #include "tests/traces/explain/citations.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
-#include "traces/explain/rerun.h"
+#include "traces/explain/trial.h"
 #include "traces/judge.h"
-#include "traces/raft/rule_text.h"
+#include "traces/raft/words.h"
 
 namespace scrutineer::test {
 namespace {

@@ -16,7 +16,6 @@
 #include "tests/run_program.h"
 #include "tests/traces/random_path.h"
 #include "tests/traces/variant_stories.h"
-#include "traces/formats/embedded_texts.h"
 #include "traces/formats/format_list.h"
 #include "traces/text/escaping.h"
 

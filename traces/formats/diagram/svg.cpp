@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "traces/formats/story_words.h"
+#include "traces/formats/notes.h"
 #include "traces/text/escaping.h"
 
 namespace scrutineer::diagram {

@@ -1,0 +1,100 @@
+#include "model/kit/bounds.h"
+
+#include "model/kit/renaming.h"
+#include "model/servers.h"
+
+namespace scrutineer::kit {
+namespace {
+
+Setting choice(std::string_view key, std::vector<std::string_view> choices,
+               std::string_view sentence) {
+  const int last = static_cast<int>(choices.size()) - 1;
+  return {key, SettingType::choice, 0, last, std::move(choices), sentence, 0};
+}
+
+Setting optional(Setting setting) {
+  setting.is_optional = true;
+  return setting;
+}
+
+int value_or_0(const Settings& settings, std::string_view key) {
+  return find_setting(settings.table(), key) == nullptr ? 0 : settings[key];
+}
+
+}  // namespace
+
+Setting max_queue_setting() {
+  return optional(integer_setting("max_queue", 1, 7, Bounds{}.max_queue, queue_sentence));
+}
+Setting terms_setting() {
+  return optional(
+      choice("terms", {"bounded", "relative"},
+             "up to max_term; or any number, and no server is max_term behind another"));
+}
+Setting max_lag_setting() {
+  return optional(integer_setting(
+      "max_lag", 0, span_max - 1, 0,
+      "any number of terms, and servers are at most so many apart; 0: as terms and max_term say"));
+}
+Setting max_losses_setting() {
+  return optional(integer_setting(
+      "max_losses", 0, 7, 1,
+      "losses before a trap, at most: of all that is in flight, or of all on one link"));
+}
+
+std::vector<Setting> surrounding_settings(const Surroundings& of) {
+  std::vector<Setting> all = {
+      integer_setting("servers", 1, servers_max, 3, "how many servers, n1 to nN"),
+      integer_setting("max_term", 1, terms_max, 2, "the greatest term"),
+      integer_setting("max_crashes", 0, 7, 0, "crashes in one behaviour, at most"),
+      integer_setting("max_cuts", 0, 7, 0, "changes that fail a link, at most"),
+      choice("network", {"duplicating", "at-most-once", "rpc", "fifo"}, network_sentence),
+      max_queue_setting(),
+      choice("cut", {"groups", "links"},
+             "a partition into groups, or one direction of one link at a time"),
+      choice("cut_messages", {"lost", "held"}, "what a failed link does to its messages"),
+      choice("timeouts", {"any", "suspect"},
+             "at any moment, or only where nobody is heard whom the server waits for")};
+  if (!of.has_suspicion) all.pop_back();
+  if (of.has_terms) {
+    all.insert(all.end(), {terms_setting(), max_lag_setting()});
+  } else {
+    all.erase(all.begin() + 1);
+  }
+  all.push_back(max_losses_setting());
+  return all;
+}
+
+Bounds bounds_of(const Settings& settings) {
+  const auto is_second = [&](std::string_view key) { return value_or_0(settings, key) == 1; };
+  Bounds bounds;
+  bounds.servers = settings["servers"];
+  bounds.max_crashes = settings["max_crashes"];
+  bounds.max_cuts = settings["max_cuts"];
+  bounds.network = static_cast<Network>(settings["network"]);
+  bounds.cut = is_second("cut") ? CutKind::links : CutKind::groups;
+  bounds.cut_messages = is_second("cut_messages") ? CutMessages::held : CutMessages::lost;
+  bounds.needs_suspicion = is_second("timeouts");
+  bounds.max_queue = settings["max_queue"];
+  return bounds;
+}
+
+int max_term_of(const Settings& settings) { return value_or_0(settings, "max_term"); }
+
+bool has_relative_terms(const Settings& settings) {
+  return value_or_0(settings, "terms") == 1 || value_or_0(settings, "max_lag") > 0;
+}
+
+int span_of(const Settings& settings) {
+  const int lag = value_or_0(settings, "max_lag");
+  return lag > 0 ? lag + 1 : max_term_of(settings);
+}
+
+Settings with_last_term(Settings settings, int term) {
+  for (const auto& [key, value] : {std::pair("max_term", term), {"terms", 0}, {"max_lag", 0}}) {
+    if (const Setting* row = find_setting(settings.table(), key)) settings.set(*row, value);
+  }
+  return settings;
+}
+
+}  // namespace scrutineer::kit

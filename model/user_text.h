@@ -1,0 +1,44 @@
+// Text that a user typed: how to print it safely, and which name was probably meant.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <fmt/format.h>
+
+namespace scrutineer {
+
+// -------------------------------------------------------------------------------------------------
+// "Did you mean ...?" for every list of names that a user may mistype.
+
+/// ", did you mean 'x'?" for the accepted name nearest to `given` by edit distance, if it is at
+/// most a third of the name's length away; of a dotted name the last part counts as a name too.
+/// What is known not to be modelled (PreVote, the log, ...) is told as that, with the page that
+/// says so. Otherwise empty. Any thread.
+[[nodiscard]] std::string did_you_mean(std::string_view given,
+                                       std::span<const std::string_view> accepted);
+
+// -------------------------------------------------------------------------------------------------
+// The escaper for terminals and for formats of plain lines.
+
+/// `text` with its control characters and line separators escaped, so that it neither breaks a line
+/// nor drives a terminal. All other bytes stay, so a second pass changes nothing.
+[[nodiscard]] inline std::string printable(std::string_view text) {
+  std::string result;
+  for (std::size_t at = 0, end = 0; at < text.size(); ++at) {
+    const std::string_view next = text.substr(at, 3);
+    const auto byte = static_cast<unsigned char>(text[at]);
+    if (byte < 0x20 || byte == 0x7f) end = at + 1;
+    if (byte == 0xc2 && next >= "\xc2\x80" && next < "\xc2\xa0") end = at + 2;
+    if (byte == 0xe2 && (next == "\u2028" || next == "\u2029")) end = at + 3;
+    if (at >= end) {
+      result += text[at];
+    } else {
+      result += byte == '\n' ? "\\n" : fmt::format("\\x{:02x}", byte);
+    }
+  }
+  return result;
+}
+
+}  // namespace scrutineer
