@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(scrutineer VERSION 0.1.0 LANGUAGES CXX
+project(scrutineer VERSION 0.2.0 LANGUAGES CXX
         DESCRIPTION "An exhaustive checker of leader elections")
 
 option(SCRUTINEER_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
@@ -216,8 +216,9 @@ function(forward_header name header)
     install(FILES ${path} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${folder})
   endif()
 endfunction()
+forward_header(scrutineer.h cli/scrutineer.h)
 # Programs that were written for version 0.1 include these.
-forward_header(cli/own_protocol.h cli/own_protocol.h)
+forward_header(cli/own_protocol.h cli/scrutineer.h)
 forward_header(explorer/search.h explorer/search/search.h)
 forward_header(model/transition_system.h model/transition_system.h)
 forward_header(properties/property.h properties/property.h)
@@ -276,7 +277,7 @@ foreach(layer ${layers})
   install(DIRECTORY ${layer} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/scrutineer
           FILES_MATCHING PATTERN "*.h" PATTERN "*.inl")
 endforeach()
-install(FILES cli/own_protocol.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/scrutineer/cli)
+install(FILES cli/scrutineer.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/scrutineer/cli)
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/scrutineer)
 install(EXPORT scrutineer_targets NAMESPACE scrutineer:: DESTINATION ${package_dir}
         FILE scrutineer-targets.cmake)
@@ -291,7 +292,7 @@ endif()
 include(\"\${CMAKE_CURRENT_LIST_DIR}/scrutineer-targets.cmake\")
 ")
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/scrutineer-config-version.cmake
-                                 COMPATIBILITY SameMinorVersion)
+                                 COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/scrutineer-config.cmake
               ${PROJECT_BINARY_DIR}/scrutineer-config-version.cmake
         DESTINATION ${package_dir})

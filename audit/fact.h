@@ -78,8 +78,8 @@ struct Place {
 struct Fact {
   FactKind kind = FactKind::log;
   bool is_after_gap = false;   // lines before it are missing or could not be read
-  bool is_new_server = false;  // of a start: see `cluster/new_servers.h`
-  bool is_term_old = false;    // it is that of a line long before: see `cluster/untold_terms.h`
+  bool is_new_server = false;  // of a start: see `cluster/cluster.h`
+  bool is_term_old = false;    // it is that of a line long before: see `cluster/repairs.h`
   std::uint8_t format = 0;     // a number of `Logs::formats`
   Place place;
   Time time = no_time;   // by the clock of its node

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "checks/check.h"
 #include "checks/protocols/raft/search.h"
+#include "checks/protocols/raft/subject.h"
 #include "checks/safety/kit_properties.h"
 #include "explorer/search/search.h"
 #include "explorer/store/visited_set.h"
@@ -13,7 +15,7 @@
 #include "model/packed/world.h"
 #include "model/raft/packed_layout.h"
 #include "model/raft/reduction/reducer.h"
-#include "model/raft/variants.h"
+#include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
 
 namespace scrutineer {
@@ -104,7 +106,7 @@ void insert_new_and_known(benchmark::State& state) {
 BENCHMARK(insert_new_and_known)->Arg(0)->Arg(1)->Unit(benchmark::kMillisecond);
 
 void represent(benchmark::State& state) {
-  const raft::Reducer reducer(layout(), raft::every_reduction);
+  const raft::Reducer reducer(layout(), raft::subject().all_reductions());
   std::size_t k = 0;
   for (auto _ : state) {
     Model::State words = states()[k];
@@ -119,7 +121,7 @@ void default_invariants(benchmark::State& state) {
   const auto properties =
       on_packed<2>(layout().tables, nullptr,
                    raft::cluster_properties(layout().settings, layout().codec.extent(),
-                                            raft::choose_properties({})));
+                                            raft::subject().choose(raft::values_of({}), {})));
   std::size_t k = 0;
   for (auto _ : state) {
     for (const auto& property : properties) {
@@ -147,14 +149,17 @@ BENCHMARK(whole_search)->Arg(1)->Arg(2)->UseRealTime()->Unit(benchmark::kMillise
 // A gate of small checks in one process: every variant at its own bounds, or at most 3 servers, 2
 // terms and one crash.
 void sixty_small_checks(benchmark::State& state) {
-  const auto properties = raft::choose_properties({});
+  constexpr std::size_t of_the_election = 16;  // the variants without logs and other parts
+  const Subject& subject = raft::subject();
   for (auto _ : state) {
     for (std::size_t k = 0; k < 60; ++k) {
-      raft::Settings settings = raft::variants()[k % raft::variants().size()].settings;
+      raft::Settings settings = raft::settings_of(subject.variants[k % of_the_election].settings);
       settings.servers = std::min(settings.servers, 3);
       settings.max_term = std::min(settings.max_term, 2);
-      const auto plan = raft::plan_check(settings, properties, raft::every_reduction);
-      benchmark::DoNotOptimize(raft::search(settings, properties, CheckOptions{}, plan.in_force));
+      Check check{&subject, "", "", raft::values_of(settings)};
+      choose_properties(check, {});
+      plan_reductions(check);
+      benchmark::DoNotOptimize(run_searches(check, {}));
     }
   }
 }

@@ -1,17 +1,55 @@
+// The path of a check: settings, plan, search, judge, report. Read this file first.
+//
+// `cli/commands/check.cpp` makes a Check from the command line and calls these steps in turn. The
+// Subject (`subject/subject.h`) knows the protocol; nothing here does.
 #include "checks/check.h"
 
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <memory>
+#include <utility>
 
+#include "checks/report/text.h"
 #include "checks/safety/kit_properties.h"
 
 namespace scrutineer {
+
+// ---- 1. Settings
+
+// A question such as "holds: a.term < 3" becomes a property of a new subject. That subject has a
+// table of its own, so the settings move to it.
+void choose_properties(Check& check, std::span<const std::string> names) {
+  const Subject& asked = check.protocol->asking(names);
+  if (&asked != check.protocol) {
+    check.protocol = &asked;
+    check.settings = moved_to(asked.settings, check.settings);
+    asked.require_supported(check.settings);
+  }
+  check.properties = asked.choose(check.settings, property_names_in(names));
+  asked.require_available(check.properties, check.settings);
+}
+
+// ---- 2. Plan
+
+void plan_reductions(Check& check, const std::optional<ReductionNames>& asked) {
+  const Subject& subject = *check.protocol;
+  check.reductions =
+      subject.plan(check.settings, check.properties, asked.value_or(subject.all_reductions()));
+}
+
+void add_premises(Check& check) {
+  check.properties.witnesses = check.protocol->witnesses_for(check.properties);
+}
+
+// ---- 3. Search
+
 namespace {
 
-// Calls `search`, and again without symmetry where a property turns out to tell servers apart.
-void as_planned(ReductionPlan& plan, const SearchOptions& options,
-                const std::function<void()>& search) {
+// The plan tests symmetry on the first states only; the search tests it on all of them. If a
+// property turns out to tell servers apart, the search begins again without symmetry.
+void search_as_planned(ReductionPlan& plan, const SearchOptions& options,
+                       const std::function<void()>& search) {
   constexpr std::string_view symmetry = "symmetry";
   // Some ranks may never meet a state that shows it.
   std::vector<std::string> reasons = options.ranks->together([&]() -> std::string {
@@ -31,86 +69,108 @@ void as_planned(ReductionPlan& plan, const SearchOptions& options,
   search();
 }
 
-// Those that a plan was made of.
-ReductionNames reductions_asked(const ProtocolServices& protocol, const ReductionPlan& plan) {
-  ReductionNames names = all_reductions(protocol);
-  std::erase_if(names, [&](const std::string& name) {
-    return std::ranges::count(plan.in_force, name) == 0 &&
-           std::ranges::count(plan.switched_off, name, &SwitchedOff::name) == 0;
+LivenessResult search_liveness(const Check& check, const LivenessQuestion& question,
+                               const CheckOptions& options, ReductionPlan plan) {
+  LivenessResult answer;
+  search_as_planned(plan, options.search, [&] {
+    answer = check.protocol->check_liveness(check.settings, question, options, plan.in_force);
   });
-  return names;
-}
-
-Future answer_to(const FutureQuestion& question, const ProtocolServices& protocol,
-                 const Settings& settings, const CheckOptions& options, ReductionPlan plan) {
-  Future answer;
-  as_planned(plan, options.search,
-             [&] { answer = protocol.foresee(settings, question, options, plan.in_force); });
   answer.question = question;
   answer.reductions = std::move(plan);
   return answer;
 }
 
+// Each question about liveness has a search of its own, and so its own plan.
+ReductionPlan plan_question(const Check& check, const LivenessQuestion& question,
+                            CheckOptions options) {
+  ReductionNames asked = check.protocol->all_reductions();
+  std::erase_if(asked, [&](const std::string& name) {
+    return std::ranges::count(check.reductions.in_force, name) == 0 &&
+           std::ranges::count(check.reductions.switched_off, name, &SwitchedOff::name) == 0;
+  });
+  PropertyChoice alone;
+  alone.liveness = {question};
+  ReductionPlan plan = check.protocol->plan(check.settings, alone, asked);
+  // A search that stops at once refuses a meaningless question now, not after the other searches.
+  const std::atomic<bool> at_once{true};
+  options.search.stop_requested = &at_once;
+  (void)search_liveness(check, question, options, plan);
+  return plan;
+}
+
 }  // namespace
 
-ToldOutcome planned_check(const ProtocolServices& protocol, const Settings& settings,
-                          const PropertyChoice& properties, const CheckOptions& options,
-                          ReductionPlan& plan) {
+// One breadth-first search (`explorer/search/search.h`) decides all safety properties. For each
+// finding, `safety/model_check.h` derives a shortest trace, and the judge (`traces/judge.h`)
+// replays it with the plain rules. Questions about liveness (`progress/`) follow, unless a
+// violation has ended the check.
+CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   using Clock = std::chrono::steady_clock;
   const Clock::time_point begin = Clock::now();
-  const bool is_alone = properties.asked().size() == 1;
+  const PropertyChoice& asked = check.properties;
+  const bool is_alone = asked.asked().size() == 1;
   std::vector<ReductionPlan> plans;
-  for (const FutureQuestion& question : properties.futures) {
-    PropertyChoice one;
-    one.futures = {question};
-    plans.push_back(is_alone ? plan
-                             : protocol.plan(settings, one, reductions_asked(protocol, plan)));
-    if (is_alone) continue;
-    // One that has no meaning is refused now, not after the searches before it.
-    const std::atomic<bool> at_once{true};
-    CheckOptions trial = options;
-    trial.search.stop_requested = &at_once;
-    (void)answer_to(question, protocol, settings, trial, plans.back());
+  for (const LivenessQuestion& question : asked.liveness) {
+    plans.push_back(is_alone ? check.reductions : plan_question(check, question, options));
   }
-  const auto in_time_left = [&] { return is_alone ? options : options.left_since(begin); };
-  ToldOutcome outcome;
+  const auto time_left = [&] {
+    return is_alone || plans.empty() ? options : options.left_since(begin);
+  };
+
+  CheckOutcome outcome;
   outcome.verdict = Verdict::holds;
-  if (properties.has_search()) {
-    as_planned(plan, options.search, [&] {
-      outcome = protocol.check(settings, properties, plans.empty() ? options : in_time_left(),
-                               plan.in_force);
+  if (asked.has_search()) {
+    search_as_planned(check.reductions, options.search, [&] {
+      outcome =
+          check.protocol->check(check.settings, asked, time_left(), check.reductions.in_force);
     });
   }
   for (std::size_t k = 0; k < plans.size(); ++k) {
-    Future answer;
-    answer.question = properties.futures[k];
-    answer.settings = settings;
+    LivenessResult answer;
+    answer.question = asked.liveness[k];
+    answer.settings = check.settings;
     answer.stop = StopReason::violation;
     if (options.search.continue_after_violation ||
         !options.search.ranks->any(outcome.verdict == Verdict::violated)) {
-      answer = answer_to(properties.futures[k], protocol, settings, in_time_left(), plans[k]);
+      answer = search_liveness(check, asked.liveness[k], time_left(), plans[k]);
     }
-    if (!properties.has_search()) outcome.distinct += answer.situations;
-    if (!properties.has_search() && k == 0) plan = answer.reductions;
+    if (!asked.has_search()) outcome.distinct += answer.situations;
+    if (!asked.has_search() && k == 0) check.reductions = answer.reductions;
     outcome.seconds = std::chrono::duration<double>(Clock::now() - begin).count();
-    add_answer(outcome, std::make_shared<const Future>(std::move(answer)));
+    add_answer(outcome, std::make_shared<const LivenessResult>(std::move(answer)));
   }
   return outcome;
 }
 
-std::vector<ToldProperty> take_witnesses(ToldOutcome& outcome, const PropertyChoice& choice) {
-  const auto first =
-      outcome.properties.end() - static_cast<std::ptrdiff_t>(choice.witnesses.size());
-  std::vector<ToldProperty> witnesses(first, outcome.properties.end());
-  outcome.properties.erase(first, outcome.properties.end());
-  // Only a witness can have made it this; a violation or a limit would have come first.
-  if (outcome.verdict == Verdict::expectation_not_met &&
-      std::none_of(outcome.properties.begin(), outcome.properties.end(), [](const auto& one) {
-        return one.verdict == PropertyVerdict::expectation_not_met;
-      })) {
-    outcome.verdict = Verdict::holds;
+// ---- 4. Judge
+
+// A property may hold only because the bounds never put it to the test (`vacuity/`). Such a check
+// has not answered its question, unless the user allows the remark by name.
+void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome& outcome) {
+  check.protocol->check_vacuity(check, options, outcome);
+  for (Remark& remark : outcome.remarks) {
+    remark.is_allowed = check.allowed.contains(remark.subject);
+    if (remark.is_decisive && !remark.is_allowed && outcome.verdict == Verdict::holds) {
+      outcome.verdict = Verdict::expectation_not_met;
+    }
   }
-  return witnesses;
+}
+
+// ---- 5. Report
+
+// A trace becomes a Story (`traces/story/story.h`) with its explanation, and every format renders a
+// story. `report/json.h` has the same result for programs.
+std::string render_report(const Check& check, const CheckOutcome& outcome,
+                          const RenderOptions& view, const std::vector<std::string>& sought) {
+  std::vector<Story> stories = counterexample_stories(check, outcome.properties);
+  const bool has_counterexample = !stories.empty();
+  for (const std::string& name : sought) {
+    for (const CheckedProperty& one : outcome.properties) {
+      const bool is_witness = one.name == name && one.trace && !one.liveness;
+      if (is_witness && !has_counterexample) stories.push_back(story_of(check, one));
+    }
+  }
+  return report_text(check, outcome, stories, view);
 }
 
 }  // namespace scrutineer

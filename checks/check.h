@@ -1,26 +1,37 @@
-// A check with the reductions that were planned for it.
-//
-// Whether a property tells servers apart is asked of the first states before a search, and of all
-// of them while it runs. Where that comes out late, the search begins again without symmetry.
-//
-// Questions about what follows come after the ordinary search, each with a search and reductions of
-// its own. A violation ends the check, as it ends a search, unless that is to go on.
+// The five steps of a check, in their order. Read `check.cpp` first: it is the path that the
+// commands `check` and `resume` take, and suites too.
 #pragma once
 
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
 #include "checks/subject/subject.h"
+#include "traces/formats/format_list.h"
 
 namespace scrutineer {
 
-/// `plan`: that of the first search; it then says what was in force. Throws what
-/// ProtocolServices::check throws; TellsServersApart only where there is a checkpoint, which
-/// belongs to the search as it was planned.
-[[nodiscard]] ToldOutcome planned_check(const ProtocolServices& protocol, const Settings& settings,
-                                        const PropertyChoice& properties,
-                                        const CheckOptions& options, ReductionPlan& plan);
+/// 1. Settings. Looks up the properties and questions that the user names. Throws SettingError,
+/// UnknownProperty, UnavailableProperty and kit::RuleFault.
+void choose_properties(Check& check, std::span<const std::string> names);
 
-/// Takes the outcomes of `choice`'s witnesses out of `outcome`, whose verdict becomes that of the
-/// properties alone, and returns them.
-[[nodiscard]] std::vector<ToldProperty> take_witnesses(ToldOutcome& outcome,
-                                                       const PropertyChoice& choice);
+/// 2. Plan. Keeps the asked reductions that are sound here; by default all are asked.
+void plan_reductions(Check& check, const std::optional<ReductionNames>& asked = {});
+
+/// Asks the search for the premises of the properties too. `judge_outcome` needs them.
+void add_premises(Check& check);
+
+/// 3. Search. Afterwards `check.reductions` says what was in force. Throws what the subject throws,
+/// and TellsServersApart only with a checkpoint, which belongs to the search as it was planned.
+[[nodiscard]] CheckOutcome run_searches(Check& check, const CheckOptions& options);
+
+/// 4. Judge. Adds the remarks, and withdraws a "holds" that was never put to the test.
+void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome& outcome);
+
+/// 5. Report. `sought`: the names of reachable properties whose witnesses the user wants to see.
+[[nodiscard]] std::string render_report(const Check& check, const CheckOutcome& outcome,
+                                        const RenderOptions& view,
+                                        const std::vector<std::string>& sought = {});
 
 }  // namespace scrutineer

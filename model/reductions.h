@@ -1,6 +1,7 @@
 // The reductions of a search, by their names: what there is, what is asked for, what is in force.
 #pragma once
 
+#include <algorithm>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -12,10 +13,15 @@ namespace scrutineer {
 struct ReductionText {
   std::string_view name;
   std::string_view sentence;
+  std::string_view needs = {};  // another reduction, without which this one does not work
 };
 
 /// In the order of their protocol's list.
 using ReductionNames = std::vector<std::string>;
+
+[[nodiscard]] inline bool has_reduction(const ReductionNames& names, std::string_view name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
 
 /// A reduction's name that the list does not have; `what()` names the nearest and all accepted.
 class UnknownReduction : public std::runtime_error {

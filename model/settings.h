@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -49,6 +50,15 @@ struct Setting {
 [[nodiscard]] inline Setting integer_setting(std::string_view key, int min, int max, int usual,
                                              std::string_view sentence) {
   return {key, SettingType::integer, min, max, {}, sentence, usual};
+}
+
+/// What the keys of guards begin with.
+inline constexpr std::string_view guard_prefix = "guards.";
+
+/// A rule that can be switched off; `key` begins with `guard_prefix`. `sentence`: what the rule
+/// says.
+[[nodiscard]] inline Setting guard_setting(std::string_view key, std::string_view sentence) {
+  return {key, SettingType::boolean, 0, 1, {}, sentence, 1};
 }
 
 using SettingTable = std::span<const Setting>;
@@ -115,5 +125,17 @@ void assign_text(Settings& settings, std::string_view key, std::string_view text
 /// Every setting that differs from that of `base`, as "key=value" pairs joined by ", "; empty if
 /// none does. REQUIRES: settings of one table.
 [[nodiscard]] std::string differences(const Settings& settings, const Settings& base);
+
+/// A named configuration. A user's own settings apply on top of it.
+struct Variant {
+  std::string_view name;
+  Settings settings;
+  std::string_view sentence;
+  std::string_view source;
+  bool is_expected = false;                // its author says what a check of it finds:
+  std::string_view violated = {};          // the property that falls, if any does
+  std::optional<std::size_t> length = {};  // of the shortest counterexample
+  std::string_view family = {};            // a heading in long lists
+};
 
 }  // namespace scrutineer

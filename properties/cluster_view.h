@@ -55,4 +55,11 @@ template <class Node>
   });
 }
 
+/// The same properties, asked of whole worlds.
+[[nodiscard]] inline std::vector<Property<kit::World>> on_worlds(
+    const std::vector<Property<kit::Cluster>>& properties) {
+  return rebound<kit::World>(properties,
+                             [](const kit::World& world) -> const kit::Cluster& { return world; });
+}
+
 }  // namespace scrutineer

@@ -90,10 +90,10 @@ class Fairness {
   unsigned bits_ = 0;
 };
 
-enum class FutureKind : std::uint8_t { possible, unrepaired, settles, recurs };
+enum class LivenessKind : std::uint8_t { possible, unrepaired, settles, recurs };
 
-struct FutureQuestion {
-  FutureKind kind = FutureKind::possible;
+struct LivenessQuestion {
+  LivenessKind kind = LivenessKind::possible;
   std::string goal;
   std::uint32_t steps_max = 0;  // that the way there may take; 0 for any number
   Fairness fairness = {};
@@ -103,7 +103,7 @@ struct FutureQuestion {
 
   /// Whether it is about what a cluster ends up with, once nothing fails any more.
   [[nodiscard]] bool is_of_end() const {
-    return kind == FutureKind::settles || kind == FutureKind::recurs;
+    return kind == LivenessKind::settles || kind == LivenessKind::recurs;
   }
   [[nodiscard]] bool assumes(Assumption one) const { return is_of_end() && fairness.has(one); }
   /// " within 5 steps", " if delivery and quiet"; empty where that is as usual.
@@ -129,6 +129,6 @@ struct NamedQuestion {
 
 /// The question that a name stands for, without a goal if it has none; nothing for any other name,
 /// also for one with assumptions that cannot be read.
-[[nodiscard]] std::optional<FutureQuestion> future_question(std::string_view name);
+[[nodiscard]] std::optional<LivenessQuestion> liveness_question(std::string_view name);
 
 }  // namespace scrutineer

@@ -23,8 +23,8 @@ void require_known(std::span<const PropertyText> known, Questions questions,
 }
 
 // A reachable property that no check has by default is there for these questions, and goes first.
-FutureQuestion with_goal(std::span<const PropertyText> known, Questions questions,
-                         FutureQuestion question) {
+LivenessQuestion with_goal(std::span<const PropertyText> known, Questions questions,
+                           LivenessQuestion question) {
   std::vector<std::string_view> goals;
   for (const bool is_default : {false, true}) {
     for (const PropertyText& text : known) {
@@ -47,8 +47,8 @@ FutureQuestion with_goal(std::span<const PropertyText> known, Questions question
 }
 
 // The question with that bound; nothing if it is none. `name`: all that was asked.
-std::optional<FutureQuestion> read_bound_of(std::string_view name, FutureQuestion question,
-                                            std::string_view bound) {
+std::optional<LivenessQuestion> read_bound_of(std::string_view name, LivenessQuestion question,
+                                              std::string_view bound) {
   try {
     return question.read_bound(bound) ? std::optional(std::move(question)) : std::nullopt;
   } catch (const UnknownFairness& error) {
@@ -58,19 +58,19 @@ std::optional<FutureQuestion> read_bound_of(std::string_view name, FutureQuestio
 
 // What a name asks of the future; nothing if it does not. `settle --property leader_stays` has the
 // name of a question where others have a goal.
-std::optional<FutureQuestion> question_of(std::span<const PropertyText> known, Questions questions,
-                                          const std::string& name) {
-  const std::optional<FutureQuestion> typed = future_question(name);
-  std::optional<FutureQuestion> named = named_question(questions, typed ? typed->goal : name);
+std::optional<LivenessQuestion> question_of(std::span<const PropertyText> known,
+                                            Questions questions, const std::string& name) {
+  const std::optional<LivenessQuestion> typed = liveness_question(name);
+  std::optional<LivenessQuestion> named = named_question(questions, typed ? typed->goal : name);
   if (!typed && !named &&
       (name.starts_with("settles if ") || name.starts_with("again and again if "))) {
     // It says which assumption is none.
-    (void)read_bound_of(name, FutureQuestion{FutureKind::settles, ""},
+    (void)read_bound_of(name, LivenessQuestion{LivenessKind::settles, ""},
                         name.substr(0, name.find(": ")).substr(name.find(" if ")));
   }
   if (!typed) return named;
   if (!named) return with_goal(known, questions, *typed);
-  const FutureKind usual = named->is_of_end() ? FutureKind::settles : FutureKind::possible;
+  const LivenessKind usual = named->is_of_end() ? LivenessKind::settles : LivenessKind::possible;
   if (typed->kind != usual && typed->kind != named->kind) {
     throw UnknownProperty(fmt::format(
         "'{}' is a question of its own; accepted: its name alone, not '{}'", typed->goal, name));
@@ -83,10 +83,10 @@ std::optional<FutureQuestion> question_of(std::span<const PropertyText> known, Q
 
 }  // namespace
 
-std::optional<FutureQuestion> named_question(Questions questions, std::string_view name) {
+std::optional<LivenessQuestion> named_question(Questions questions, std::string_view name) {
   for (const NamedQuestion& one : questions) {
     if (!name.starts_with(one.name)) continue;
-    std::optional<FutureQuestion> question = future_question(one.asks);
+    std::optional<LivenessQuestion> question = liveness_question(one.asks);
     question->called = one.name;
     question->meaning = one.sentence;
     question->usual_bound = question->bound_text();
@@ -103,9 +103,9 @@ PropertyChoice choose_properties(std::span<const PropertyText> known,
   choice.companions_stop = !names.empty();
   if (names.size() == 1 && names[0] == "none") return choice;
   for (const std::string& name : names) {
-    if (std::optional<FutureQuestion> future = question_of(known, questions, name)) {
+    if (std::optional<LivenessQuestion> future = question_of(known, questions, name)) {
       if (std::ranges::count(choice.asked(), future->name()) == 0) {
-        choice.futures.push_back(*std::move(future));
+        choice.liveness.push_back(*std::move(future));
       }
       continue;
     }

@@ -1,6 +1,7 @@
 // Which properties a check has, out of those that its protocol offers.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <span>
 #include <stdexcept>
@@ -47,21 +48,21 @@ struct PropertyChoice {
   /// Asked for beside the properties, whose outcomes theirs follow; in the order of their list.
   std::vector<std::string_view> witnesses;
   /// Questions about what follows, as they were named. Each has a search of its own.
-  std::vector<FutureQuestion> futures;
+  std::vector<LivenessQuestion> liveness;
 
   /// Whether there is the ordinary search, which is for all else.
-  [[nodiscard]] bool has_search() const { return futures.empty() || !names.empty(); }
+  [[nodiscard]] bool has_search() const { return liveness.empty() || !names.empty(); }
   /// What the outcome has a verdict for.
   [[nodiscard]] std::vector<std::string> asked() const {
     std::vector<std::string> all(names.begin(), names.end());
-    for (const FutureQuestion& one : futures) all.push_back(one.name());
+    for (const LivenessQuestion& one : liveness) all.push_back(one.name());
     return all;
   }
 };
 
 /// The question of this name, one of `questions`; nothing for any other name.
-[[nodiscard]] std::optional<FutureQuestion> named_question(std::span<const NamedQuestion> questions,
-                                                           std::string_view name);
+[[nodiscard]] std::optional<LivenessQuestion> named_question(
+    std::span<const NamedQuestion> questions, std::string_view name);
 
 /// The choice that a user's names stand for: nothing for the defaults, "none" for no property,
 /// else each name once. In the defaults the companions do not stop the search, so that a broken
@@ -70,5 +71,26 @@ struct PropertyChoice {
 [[nodiscard]] PropertyChoice choose_properties(std::span<const PropertyText> known,
                                                std::span<const std::string> names,
                                                std::span<const NamedQuestion> questions = {});
+
+/// The chosen ones among `all`, in the order of `all`.
+template <class State>
+[[nodiscard]] std::vector<Property<State>> chosen_among(std::vector<Property<State>> all,
+                                                        const PropertyChoice& choice) {
+  const auto is_in = [](const std::vector<std::string_view>& names, const auto& one) {
+    return std::find(names.begin(), names.end(), one.name) != names.end();
+  };
+  std::erase_if(all, [&](const auto& one) {
+    return !is_in(one.premise_of.empty() ? choice.names : choice.witnesses, one);
+  });
+  std::stable_partition(all.begin(), all.end(),
+                        [](const auto& one) { return one.premise_of.empty(); });
+  // A witness that is the premise of several properties is sought once.
+  const auto is_same = [](const auto& a, const auto& b) { return a.name == b.name; };
+  all.erase(std::unique(all.begin(), all.end(), is_same), all.end());
+  for (auto& one : all) {
+    one.stops_search = one.premise_of.empty() && (one.stops_search || choice.companions_stop);
+  }
+  return all;
+}
 
 }  // namespace scrutineer

@@ -31,6 +31,7 @@
 #include "model/settings.h"
 #include "properties/cluster_view.h"
 #include "properties/liveness.h"
+#include "properties/property_choice.h"
 
 namespace scrutineer {
 
@@ -82,10 +83,18 @@ struct ServedProtocol {
   std::function<std::shared_ptr<const kit::Protocol>(
       const Settings&, std::span<const std::string_view> asked, unsigned parts)>
       rules = {};
+  std::span<const Variant> table_variants = {};  // in the place of `variants`
   /// Questions about what follows that have names of their own.
   std::span<const NamedQuestion> questions = {};
   /// Which properties a check has that names none, where that is not all of them.
   std::function<bool(const Settings&, std::string_view property)> is_default = {};
+
+  /// Throws SettingError for settings that exclude each other.
+  std::function<void(const Settings&)> require_consistent = {};
+  /// Throws UnavailableProperty for a property that says nothing under these settings.
+  std::function<void(const PropertyChoice&, const Settings&)> require_available = {};
+  /// Returns what to add to the refusal of a check that is too large: "; lower servers".
+  std::function<std::string(const Settings&)> size_advice = {};
 
   // ---- what the check for vacuity cannot find out by itself; all of it is optional
 
@@ -94,6 +103,8 @@ struct ServedProtocol {
       witnesses = {};
   /// Bounds of its own that may help to meet a premise.
   std::vector<std::string_view> bounds_to_raise = {};
+  /// Names the actions that only other settings than the defaults have.
+  std::function<std::vector<std::string>()> other_actions = {};
   /// False for an action that these settings rule out, so that nobody misses it.
   std::function<bool(const Settings&, std::string_view action)> may_happen = {};
   /// Returns a text where a guard that is off counts as put to the test, even if nobody could

@@ -6,7 +6,7 @@ find_package(doctest REQUIRED)
 # Those stay apart that give one name to different things.
 function(group_by_folder target)
   get_target_property(sources ${target} SOURCES)
-  list(FILTER sources EXCLUDE REGEX "tests/(bench|oracle|properties)/")
+  list(FILTER sources EXCLUDE REGEX "tests/(bench|oracle|properties)/|TARGET_OBJECTS")
   foreach(source ${sources})
     get_filename_component(folder ${source} DIRECTORY)
     string(REPLACE "${PROJECT_SOURCE_DIR}/" "" folder "${folder}")
@@ -40,7 +40,9 @@ target_link_libraries(scrutineer_engine_cases PUBLIC scrutineer_needs doctest::d
 add_executable(scrutineer_engine_tests)
 target_link_libraries(scrutineer_engine_tests PRIVATE scrutineer_engine_cases scrutineer_core)
 
-add_executable(scrutineer_tests source_tree.cpp run_inside.cpp chromium.cpp ${test_sources})
+# The parts come first, so that the linker keeps their optimised copies of shared templates.
+add_executable(scrutineer_tests
+  ${parts} source_tree.cpp run_inside.cpp chromium.cpp ${test_sources})
 group_by_folder(scrutineer_tests)
 # The examples include what is installed, as <scrutineer/...>.
 target_include_directories(scrutineer_tests PRIVATE ${public_headers})
@@ -52,10 +54,10 @@ target_compile_definitions(scrutineer_tests PRIVATE
   $<$<BOOL:${SCRUTINEER_SHUFFLE_NUMBERS}>:SCRUTINEER_SHUFFLED=1>
   SCRUTINEER_COMPILER="${CMAKE_CXX_COMPILER}"
   SCRUTINEER_ARTEFACTS="${CMAKE_CURRENT_BINARY_DIR}/artefacts")
-# The searches that tests run are in the library; what is compiled here is run once.
-foreach(target scrutineer_engine_cases scrutineer_tests)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-endforeach()
+# Most tests only call the library, so optimising them would cost more than it saves. The tests of
+# the engine instantiate searches of their own.
+target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(scrutineer_tests PRIVATE $<$<CONFIG:Release>:-O0>)
 target_link_libraries(scrutineer_tests PRIVATE scrutineer_engine_cases scrutineer_cli)
 add_dependencies(scrutineer_tests scrutineer_program scrutineer_exhausted)
 

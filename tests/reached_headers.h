@@ -34,11 +34,14 @@ inline std::string chain_to(const Includes& includes, const std::string& path,
 
 // Rule 11: the search includes what prints or parses, or the other way round.
 inline Findings check_search_apart(const std::vector<SourceFile>& files) {
-  const std::string printing = "^traces/(audit|formats|json|replay|reports|suite|text)/";
-  const std::regex searches("^(explorer/.*[.]h$|traces/packed/|model/.*/(packed|reduction)/)");
+  const std::string printing = "^(audit|checks/(report|suite)|traces/(formats|json|replay|text))/";
+  // `record.h` is for the one source file of the explorer that writes JSON.
+  const std::regex searches(
+      "^(explorer/(?!checkpoint/record).*[.]h$|"
+      "checks/safety/packed_|model/(raft/)?(packed|reduction)/)");
   const std::regex of_printing(printing + "|^(nlohmann|toml|CLI|tao|re2|lua)\\b");
-  const std::regex prints(printing + "|^cli/(?!own_protocol)");  // that one compiles a search
-  const std::regex of_search("^(explorer/search[.]h|model/packed/model[.]h|oneapi/|tbb/)");
+  const std::regex prints(printing + "|^cli/(?!scrutineer)");  // that one compiles a search
+  const std::regex of_search("^(explorer/search/search[.]h|model/packed/model[.]h|oneapi/|tbb/)");
   Includes includes;
   for (const SourceFile& file : files) {
     if (!is_cpp(file.path)) continue;

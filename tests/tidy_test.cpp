@@ -6,6 +6,7 @@
 
 #include "defined_names.h"
 #include "reached_headers.h"
+#include "rooms.h"
 #include "source_tree.h"
 
 namespace scrutineer::tidy {
@@ -71,7 +72,13 @@ TEST_CASE("tidy: no function is longer than 70 lines") {
   CHECK(count > 50);  // this file and its lexer alone have more
 }
 
-TEST_CASE("tidy: includes go only down the layers") { expect_clean(check_includes); }
+TEST_CASE("tidy: includes go only down the rooms") { expect_clean(check_includes); }
+
+TEST_CASE("tidy: the file to read first stays short") {
+  const auto first = std::ranges::find(real_tree(), "checks/check.cpp", &SourceFile::path);
+  REQUIRE(first != real_tree().end());
+  CHECK(split_lines(first->text).size() < 200);
+}
 
 TEST_CASE("tidy: the search and what prints or parses do not include each other") {
   for (const Finding& finding : check_search_apart(real_tree())) FAIL_CHECK(to_text(finding));
@@ -135,9 +142,9 @@ TEST_CASE("tidy: the golden files are few enough to be read") {
 TEST_CASE("tidy: the shape rule finds each kind of bad shape") {
   const std::string at_most = " (at most 100)\n";
   CHECK(found(check_shape, "model/a.h", "int a;\n") == "");
-  CHECK(found(check_shape, "model/a.h", repeat("\n", 399) + "x\n") == "");
-  CHECK(found(check_shape, "model/a.h", repeat("\n", 400) + "x\n") ==
-        "model/a.h:401: 401 lines in the file (at most 400)\n");
+  CHECK(found(check_shape, "model/a.h", repeat("\n", 599) + "x\n") == "");
+  CHECK(found(check_shape, "model/a.h", repeat("\n", 600) + "x\n") ==
+        "model/a.h:601: 601 lines in the file (at most 600)\n");
   CHECK(found(check_shape, "cli/a.cpp", repeat("x", 100) + "\n") == "");
   CHECK(found(check_shape, "cli/a.cpp", repeat("x", 101) + "\n") ==
         "cli/a.cpp:1: 101 columns" + at_most);
@@ -214,27 +221,29 @@ TEST_CASE("tidy: the function rule finds a function that is too long") {
   CHECK(found(check_functions, "docs/a.h", "void f() {\n") == "");
 }
 
-TEST_CASE("tidy: the include rule allows each layer itself and the layers below") {
-  const std::vector<std::string> layers = {"model", "properties", "explorer", "traces", "cli"};
-  for (std::size_t from = 0; from < layers.size(); ++from) {
-    for (std::size_t to = 0; to < layers.size(); ++to) {
-      CAPTURE(layers[from]);
-      CAPTURE(layers[to]);
-      const std::string target = to == 1 ? "properties/property.h" : layers[to] + "/a.h";
-      CHECK(include_fault(layers[from], target).empty() == (to <= from));
+TEST_CASE("tidy: the include rule allows each room itself and the rooms before it") {
+  for (std::size_t from = 0; from < rooms.size(); ++from) {
+    const std::string path = std::string(rooms[from]) + "/a.h";
+    CAPTURE(path);
+    for (std::size_t to = 0; to < rooms.size(); ++to) {
+      const std::string target = std::string(rooms[to]) + "/property.h";
+      const bool is_of_protocols =
+          rooms[to].starts_with("model/") || rooms[to].starts_with("properties/");
+      const bool is_allowed = to <= from && !(path.starts_with("explorer/") && is_of_protocols);
+      CHECK_MESSAGE(include_fault(path, target).empty() == is_allowed, target);
     }
     for (const char* outside : {"tests/a.h", "bench/a.h", "examples/a.h"}) {
-      CHECK(include_fault(layers[from], outside) != "");
+      CHECK(include_fault(path, outside) != "");
     }
-    CHECK(include_fault(layers[from], "doctest/doctest.h") == "");
-    for (const char* user : {"tests", "bench"}) CHECK(include_fault(user, layers[from]) == "");
+    CHECK(include_fault(path, "doctest/doctest.h") == "");
+    for (const char* user : {"tests/a.h", "bench/a.h"}) CHECK(include_fault(user, path) == "");
+    CHECK(include_fault("examples/a.h", path) != "");
   }
-  CHECK(include_fault("examples", "traces/a.h") == "");
-  CHECK(include_fault("examples", "cli/a.h") == "examples/ may not include from cli/");
-  CHECK(include_fault("examples", "tests/a.h") != "");
-  CHECK(include_fault("explorer", "model/raft/a.h") != "");
-  CHECK(include_fault("properties", "model/raft/a.h") == "");
-  CHECK(include_fault("explorer", "properties/a.h") != "");
+  CHECK(include_fault("examples/a.h", "scrutineer/scrutineer.h") == "");
+  CHECK(include_fault("explorer/a.h", "properties/a.h") != "");
+  CHECK(include_fault("checks/suite/reports/a.h", "checks/suite/a.h") == "");
+  CHECK(include_fault("checks/new/a.h", "model/a.h") ==
+        "checks/new/ is not in the list of tests/rooms.h");
 }
 
 TEST_CASE("tidy: the include rule reads includes as the preprocessor does") {

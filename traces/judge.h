@@ -100,4 +100,23 @@ void judge(const Model& model, const Property<typename Model::State>& property,
                                   path.steps.size(), *fault));
 }
 
+/// Returns the behaviour whose actions have these texts, as a Path<Result>. Throws TraceRejected.
+template <class Result, class Model>
+[[nodiscard]] Path<Result> path_with(const Model& model, const std::vector<std::string>& actions) {
+  Path<Result> path{{model.initial_states().front(), {}}};
+  for (const std::string& text : actions) {
+    std::optional<std::pair<typename Model::Action, typename Model::State>> step;
+    model.for_each_successor(state_after(path, path.steps.size()),
+                             [&](const auto& action, const auto& next) {
+                               if (!step && model.describe(action) == text)
+                                 step.emplace(action, next);
+                             });
+    if (!step) {
+      throw TraceRejected(fmt::format("no action {} at step {}", text, path.steps.size() + 1));
+    }
+    path.steps.push_back(*std::move(step));
+  }
+  return path;
+}
+
 }  // namespace scrutineer

@@ -109,17 +109,13 @@ ModelRun find_model_run(const Logs& logs, const Cluster& cluster,
 
 std::vector<std::string_view> model_variants() {
   std::vector<std::string_view> names;
-  for (const auto& family : {raft::variants(), raft::full_variants()}) {
-    for (const raft::Variant& one : family) names.push_back(one.name);
-  }
+  for (const Variant& one : raft::named_variants()) names.push_back(one.name);
   return names;
 }
 
 ModelRules rules_of(std::string_view variant) {
-  for (const auto& family : {raft::variants(), raft::full_variants()}) {
-    for (const raft::Variant& one : family) {
-      if (one.name == variant) return {std::string(variant), one.settings};
-    }
+  for (const Variant& one : raft::named_variants()) {
+    if (one.name == variant) return {std::string(variant), raft::settings_of(one.settings)};
   }
   return {};
 }

@@ -32,7 +32,7 @@ struct FilledLogs {
 [[nodiscard]] FilledLogs fill_in_steps(const Logs& logs, const Cluster& cluster);
 
 // -------------------------------------------------------------------------------------------------
-// What servers need from each other that no line tells: see `silent_steps.h`.
+// What servers need from each other that no line tells.
 //
 // Terms grow by one, so that somebody stood for each of them. A vote that a candidate counts was
 // given, and a leader had a majority. Where several servers can have voted, the first ones are

@@ -364,7 +364,7 @@ void LogReader::count_unread(std::string_view kind, std::string_view line, std::
   if (formats != 0) readings_[file_].is_after_gap = true;
 }
 
-// See `years.h`.
+// See `reader.h`.
 Stamp LogReader::in_its_year(Stamp stamp) {
   if (stamp.time == no_time) return stamp;
   // The journal's stamp, which has no year, is all that a line such as "Started etcd." has.

@@ -52,7 +52,7 @@ struct LogFile {
   std::optional<std::uint32_t> copy_of;  // another file that has all its lines about elections
   bool is_newest_first = false;          // its lines were turned around
   std::size_t width = 0;                 // at which its lines were broken; 0: they were not
-  bool can_be_sorted = false;            // see `sorted_lines.h`
+  bool can_be_sorted = false;            // see `cluster/repairs.h`
   bool is_sorted = false;
   bool is_former = false;   // it was replaced while it was followed; `path` is another file now
   bool is_emptied = false;  // the same, in its place: its last lines may not have been read

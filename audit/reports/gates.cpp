@@ -6,6 +6,7 @@
 #include "audit/reports/report.h"
 #include "checks/suite/reports/source_place.h"
 #include "traces/text/escaping.h"
+#include "traces/text/junit.h"
 
 namespace scrutineer::audit {
 namespace {
@@ -23,33 +24,17 @@ GateJson place_json(const Audit& audit, const Place& place) {
 }  // namespace
 
 std::string audit_junit(const Audit& audit, bool is_strict) {
-  std::string cases;
-  std::size_t failures = 0;
-  std::size_t skipped = 0;
+  JunitSuite suite{"audit"};
   for (const Judgement& judgement : audit.judgements) {
-    cases += fmt::format("    <testcase classname=\"audit\" name=\"{}\" time=\"0.000\"",
-                         judgement.property);
-    if (judgement.standing == Standing::satisfied) {
-      cases += "/>\n";
-      continue;
-    }
+    JunitCase& one = suite.cases.emplace_back();
+    one.name = judgement.property;
+    if (judgement.standing == Standing::satisfied) continue;
     const bool is_violated = judgement.standing == Standing::violated;
-    const bool is_failure = is_violated || (is_strict && !judgement.is_beyond_logs);
-    ++(is_failure ? failures : skipped);
-    const std::string_view type = is_violated ? "violated" : "not checked";
-    const std::string reason = markup_text(printable(judgement.reason));
-    cases += is_failure ? fmt::format(">\n      <failure type=\"{}\" message=\"{}\"></failure>\n",
-                                      type, reason)
-                        : fmt::format(">\n      <skipped type=\"{}\" message=\"{}\"></skipped>\n",
-                                      type, reason);
-    cases += "    </testcase>\n";
+    one.element = is_violated || (is_strict && !judgement.is_beyond_logs) ? "failure" : "skipped";
+    one.type = is_violated ? "violated" : "not checked";
+    one.message = printable(judgement.reason);
   }
-  const std::string tally = fmt::format("tests=\"{}\" failures=\"{}\" errors=\"0\" time=\"0.000\"",
-                                        audit.judgements.size(), failures);
-  return fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"audit\" {0}>\n"
-      "  <testsuite name=\"audit\" skipped=\"{1}\" {0}>\n{2}  </testsuite>\n</testsuites>\n",
-      tally, skipped, cases);
+  return junit_document("audit", 0, {suite});
 }
 
 std::string audit_sarif(const Audit& audit) {

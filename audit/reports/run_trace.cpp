@@ -12,7 +12,7 @@
 #include "model/raft/setting_table.h"
 #include "model/servers.h"
 #include "model/user_text.h"
-#include "traces/replay/trace_file.h"
+#include "traces/replay/exploration.h"
 
 namespace scrutineer::audit {
 namespace {
@@ -113,7 +113,7 @@ class RunWalk {
 
   bool restart(Name me) {
     if (!go(fmt::format("Crash(n{})", me)) || !go(fmt::format("Restart(n{})", me))) return false;
-    if (steps_.subject().settings["guards.persist_term"] == 0) servers_[me].term = 0;
+    if (steps_.model().settings["guards.persist_term"] == 0) servers_[me].term = 0;
     return true;
   }
 
@@ -175,7 +175,7 @@ class RunWalk {
     // Its line does not say why: a later leader, if there is one, or nobody who listens.
     const auto later = leaders_.upper_bound(servers_[me].term);
     if (fact.term == unknown && later != leaders_.end()) return reach(me, later->first);
-    if (steps_.subject().settings["check_quorum"] == 0) {
+    if (steps_.model().settings["check_quorum"] == 0) {
       needs_check_quorum_ = true;
       return false;
     }
@@ -256,10 +256,10 @@ const Fact* first_unexplained(const Audit& audit) {
   return found == audit.order.end() ? nullptr : *found;
 }
 
-Settings settings_of(const Audit& audit, const ProtocolServices& raft, const ModelRules& rules,
+Settings settings_of(const Audit& audit, const Subject& raft, const ModelRules& rules,
                      const TraceTerms& terms) {
   const auto restarts = static_cast<int>(audit.history.restarts.size());
-  Settings settings = raft.variants().front().settings;
+  Settings settings = raft.variants.front().settings;
   const Settings guards = raft::values_of(rules.settings);
   for (const Setting& row : settings.table()) {
     if (row.key.starts_with("guards.")) settings.set(row, guards[row.key]);
@@ -287,7 +287,7 @@ std::string description_of(const Audit& audit, const std::vector<std::int64_t>& 
 
 }  // namespace
 
-RunTrace run_trace(const Audit& audit, const ProtocolServices& raft, const ModelRules& rules) {
+RunTrace run_trace(const Audit& audit, const Subject& raft, const ModelRules& rules) {
   RunTrace trace;
   if (audit.cluster.nodes.size() > static_cast<std::size_t>(servers_max)) {
     trace.end = fmt::format("the model has at most {} servers", servers_max);
@@ -296,16 +296,15 @@ RunTrace run_trace(const Audit& audit, const ProtocolServices& raft, const Model
   const Fact* const end = first_unexplained(audit);
   const TraceTerms terms(audit, end);
   trace.terms = terms.kept();
-  TraceSubject subject{rules.variant.empty() ? std::string(raft.name()) : rules.variant,
-                       description_of(audit, trace.terms), settings_of(audit, raft, rules, terms),
-                       std::string(no_property)};
+  const std::string variant = rules.variant.empty() ? std::string(raft.name) : rules.variant;
+  Settings settings = settings_of(audit, raft, rules, terms);
   for (const int check_quorum : {0, 1}) {
-    subject.settings.set(setting_named(subject.settings.table(), "check_quorum"), check_quorum);
-    const std::unique_ptr<Exploration> steps = raft.explore(subject);
-    RunWalk walk(audit, *steps, terms, end);
+    settings.set(setting_named(settings.table(), "check_quorum"), check_quorum);
+    Exploration steps(raft.first_trace(variant, description_of(audit, trace.terms), settings), 0);
+    RunWalk walk(audit, steps, terms, end);
     trace.end = walk.run();
-    trace.steps = steps->position();
-    if (trace.steps > 0) trace.text = steps->saved().text;
+    trace.steps = steps.position();
+    if (trace.steps > 0) trace.text = steps.saved().text;
     if (!walk.needs_check_quorum()) break;
   }
   return trace;

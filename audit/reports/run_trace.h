@@ -19,7 +19,7 @@
 #include "audit/verdict/judgement.h"
 
 namespace scrutineer {
-class ProtocolServices;
+class Subject;
 }
 
 namespace scrutineer::audit {
@@ -35,11 +35,10 @@ struct RunTrace {
 inline constexpr std::string_view traced_protocol = "raft";
 
 /// `raft`: the protocol of that name. `rules`: those of the audit.
-[[nodiscard]] RunTrace run_trace(const Audit& audit, const ProtocolServices& raft,
-                                 const ModelRules& rules);
+[[nodiscard]] RunTrace run_trace(const Audit& audit, const Subject& raft, const ModelRules& rules);
 
 // -------------------------------------------------------------------------------------------------
-// Which terms of the logs a trace has, and under which numbers: see `run_trace.h`.
+// Which terms of the logs a trace has, and under which numbers.
 
 class TraceTerms {
  public:

@@ -35,7 +35,7 @@ class Combinations {
   }
 
   // Whether each combination has a way; false too if `effort` is over first.
-  bool prove(const Effort& effort, Future& found) {
+  bool prove(const Effort& effort, LivenessResult& found) {
     if (!is_each_node_in_one_term()) return false;
     // Terms are lowered only once every node has left the first ones behind.
     const Product late = in_terms(kit::least_relative_term, span_ + 1);
@@ -255,10 +255,10 @@ std::unique_ptr<Combinations> combinations_for(const Asked& asked) {
 
 }  // namespace
 
-std::optional<Future> judge_combinations(const Asked& asked) {
+std::optional<LivenessResult> judge_combinations(const Asked& asked) {
   const SearchOptions& options = asked.options.search;
   const Effort effort(options);
-  Future found;
+  LivenessResult found;
   found.settings = asked.settings.values;
   const std::unique_ptr<Combinations> combinations = combinations_for(asked);
   if (!options.ranks->any(combinations == nullptr || !combinations->prove(effort, found))) {

@@ -52,7 +52,7 @@ class Course {
   [[nodiscard]] bool is_held_back() const {
     return troubled().is_held_back() || calm().is_held_back();
   }
-  /// See `explorer/graph/components.h`.
+  /// See `explorer/graph/step_graph.h`.
   [[nodiscard]] virtual bool ages(StepGraph::Task) const { return false; }
   /// The types of messages that nobody takes where the bound on terms ends the way.
   [[nodiscard]] virtual std::vector<std::string> untaken() const { return {}; }
@@ -98,7 +98,7 @@ inline constexpr StepGraph::Task first_delivery_task = 32768;
 /// Immutable; any thread. It refers to the machine.
 class Demands {
  public:
-  Demands(const kit::Machine& machine, const FutureQuestion& question)
+  Demands(const kit::Machine& machine, const LivenessQuestion& question)
       : machine_(machine), rules_(machine.protocol()), fairness_(question.fairness) {}
 
   /// Whether an action is the timer that begins an election: it waits while a signal is heard.

@@ -9,7 +9,6 @@
 // that only exchanges two names is no loop.
 #include "checks/progress/course.h"
 #include "checks/progress/futures.h"
-#include "checks/protocols/kit_subject.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/packed_check.h"
@@ -375,7 +374,7 @@ class FreeCourse final : public Course {
   }
 
   const kit::Machine& real_;  // with the terms of traces
-  const FutureQuestion& question_;
+  const LivenessQuestion& question_;
   int span_, calm_span_;
   Settings settings_;
   std::shared_ptr<const kit::Tables> tables_;

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "checks/safety/kit_check.h"
 #include "model/reduction/relative_terms.h"
 #include "properties/lua/question_text.h"
@@ -13,7 +12,7 @@
 namespace scrutineer::served {
 namespace {
 
-void require_askable(const Settings& settings, const FutureQuestion& question, bool is_relative) {
+void require_askable(const Settings& settings, const LivenessQuestion& question, bool is_relative) {
   const Property<kit::Cluster> goal = goal_of(settings, question);
   if (goal.reads_messages) {
     throw SettingError("",
@@ -70,8 +69,8 @@ std::optional<StopReason> Effort::operator()(std::size_t states, std::size_t byt
   return is_over();
 }
 
-Property<kit::Cluster> goal_of(const Settings& settings, const FutureQuestion& question) {
-  return settings.services->cluster_property(settings, question.goal);
+Property<kit::Cluster> goal_of(const Settings& settings, const LivenessQuestion& question) {
+  return settings.rulebook->property(settings, question.goal);
 }
 
 kit::TermRange terms_of_nodes(const kit::Protocol& rules, const kit::Cluster& state,
@@ -176,8 +175,8 @@ std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path, std
 }
 
 // `docs/reductions.md` has the reason for each line.
-ReductionPlan plan_future(const Settings& settings, const FutureQuestion& question,
-                          const ReductionNames& names) {
+ReductionPlan plan_liveness(const Settings& settings, const LivenessQuestion& question,
+                            const ReductionNames& names) {
   ReductionPlan plan;
   ReductionNames kept;
   const Property<kit::Cluster> goal = goal_of(settings, question);
@@ -203,24 +202,28 @@ ReductionPlan plan_future(const Settings& settings, const FutureQuestion& questi
   return plan;
 }
 
+namespace {
+
 // Its machine begins where the user wants it.
-Settings Services::for_future(const scrutineer::Settings& values) const {
-  Settings settings = configured(values);
+Settings for_traps(const LivenessCheck& check, const scrutineer::Settings& values) {
+  Settings settings = check.rulebook.configured(values);
   kit::Bounds bounds = settings.machine->bounds();
   bounds.has_relative_terms = kit::has_relative_terms(values);
   settings.machine = std::make_shared<const kit::Machine>(
-      settings.rules, bounds, end_of(path_after(Model(settings), start_.actions)));
+      settings.rules, bounds, end_of(path_after(Model(settings), check.subject.start())));
   return settings;
 }
 
-Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQuestion& question,
-                               const CheckOptions& options,
-                               const ReductionNames& reductions) const {
-  const Visit visit = visit_of(values, reductions);
+LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
+  const scrutineer::Settings& values = check.values;
+  const LivenessQuestion& question = check.question;
+  const CheckOptions& options = check.options;
+  const ReductionNames& reductions = check.reductions;
+  const std::vector<std::string>& start = check.subject.start();
   const bool is_relative = kit::has_relative_terms(values);
   const bool is_lowered = is_relative && !visit;  // by the kit
   const int terms = kit::span_of(values);
-  if (is_lowered && !start_.actions.empty()) {
+  if (is_lowered && !start.empty()) {
     throw SettingError("terms", "terms is relative; accepted with a trace to start from: bounded");
   }
   if (is_lowered) require_span(terms);
@@ -228,10 +231,10 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
   const auto lowering = [&] {
     scrutineer::Settings own = kit::with_last_term(values, kit::terms_for_span(span));
     assign_text(own, "terms", "relative");  // which a judge has to know
-    return for_future(own);
+    return for_traps(check, own);
   };
   const Settings settings =
-      is_lowered ? lowering() : for_future(kit::with_last_term(values, terms));
+      is_lowered ? lowering() : for_traps(check, kit::with_last_term(values, terms));
   require_askable(settings, question, is_relative);
   // A leader may need one term more; where the way has a bound, each step may begin a term.
   const auto widened = [&](const Settings& narrow) -> std::optional<Settings> {
@@ -240,17 +243,17 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
     if (is_lowered || last == 0 || is_enough || last == kit::terms_max) return std::nullopt;
     const scrutineer::Settings wide = kit::with_last_term(values, last + 1);
     try {
-      require_supported(wide);
+      check.subject.require_supported(wide);
     } catch (const SettingError&) {
       return std::nullopt;  // no search has room for it
     }
-    return for_future(wide);
+    return for_traps(check, wide);
   };
   // This too is a reduction, so it is off with all others.
-  const bool may_combine = is_relative && question.kind == FutureKind::possible &&
-                           question.steps_max == 0 && !reductions.empty() &&
-                           start_.actions.empty() && span > 1 && span <= kit::span_max;
-  std::optional<Future> proved;
+  const bool may_combine = is_relative && question.kind == LivenessKind::possible &&
+                           question.steps_max == 0 && !reductions.empty() && start.empty() &&
+                           span > 1 && span <= kit::span_max;
+  std::optional<LivenessResult> proved;
   CheckOptions left = options;
   if (may_combine) {
     const auto begin = std::chrono::steady_clock::now();
@@ -258,44 +261,48 @@ Future Services::foresee_traps(const scrutineer::Settings& values, const FutureQ
         {is_lowered ? settings : lowering(), question, options, reductions, span});
     left = options.left_since(begin);
   }
-  Future found = proved ? *std::move(proved)
-                        : find_traps({settings, question, left, reductions, terms}, visit, widened);
+  LivenessResult found =
+      proved ? *std::move(proved)
+             : find_traps({settings, question, left, reductions, terms}, visit, widened);
   if (is_relative) found.span = span;
   found.is_cut = is_relative;
 
-  if (found.trace == nullptr || start_.actions.empty()) return found;
-  std::vector<std::string> actions = start_.actions;
-  actions.insert(actions.end(), found.trace->actions().begin(), found.trace->actions().end());
-  found.trace = replayed(found.settings, {}, no_property, actions);
+  if (!found.trace || start.empty()) return found;
+  std::vector<std::string> actions = start;
+  for (const auto& step : found.trace->steps) actions.push_back(step.first.text);
+  found.trace = replayed(*check.subject.model(found.settings), no_property, actions);
   return found;
 }
 
-Future Services::foresee(const scrutineer::Settings& values, const FutureQuestion& question,
-                         const CheckOptions& options, const ReductionNames& reductions) const {
-  if (protocol_.within) {
+}  // namespace
+
+LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit) {
+  const LivenessQuestion& question = check.question;
+  if (check.rulebook.described.within) {
     throw SettingError("", "what can follow is asked of all states; accepted: no --within");
   }
-  Future found;
+  LivenessResult found;
   if (!question.is_of_end()) {
     try {
-      found = foresee_traps(values, question, options, reductions);
+      found = check_traps(check, visit);
     } catch (const kit::TooManyLocalStates& error) {
       refuse_size(error);
     } catch (const StateTooWide& error) {
       refuse_size(error);
     }
-  } else if (start_.actions.empty()) {
-    require_span(kit::span_of(values));
-    const Settings settings = configured(for_loops(values, question));
+  } else if (check.subject.start().empty()) {
+    const int span = kit::span_of(check.values);
+    require_span(span);
+    const Settings settings = check.rulebook.configured(for_loops(check.values, question));
     require_askable(settings, question, true);
-    found = find_unrest({settings, question, options, reductions, kit::span_of(values)});
+    found = find_unrest({settings, question, check.options, check.reductions, span});
   } else {
     throw SettingError("",
                        "whether elections settle is asked from the first state on; accepted "
                        "with a trace to start from: what is always possible");
   }
-  FutureQuestion spelled = question;
-  spelled.goal = asked_as(properties_, question.goal);
+  LivenessQuestion spelled = question;
+  spelled.goal = asked_as(check.subject.properties, question.goal);
   found.sequel.question = spelled.spelled_out();
   found.sequel.name = question.name();
   return found;

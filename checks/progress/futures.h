@@ -10,11 +10,12 @@
 
 #include "checks/subject/liveness.h"
 #include "checks/subject/options.h"
+#include "checks/subject/subject.h"
 #include "explorer/options.h"
 #include "explorer/verdict.h"
 #include "model/kit/bounds.h"
 #include "model/kit/renaming.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::served {
 
@@ -40,10 +41,23 @@ class Effort {
 using Visit = std::function<StopReason(const kit::Bounds&, const CheckOptions&,
                                        const std::function<bool(const kit::Cluster&)>&)>;
 
+/// A question about liveness, as the user asks it.
+struct LivenessCheck {
+  const Subject& subject;
+  const Rulebook& rulebook;
+  const scrutineer::Settings& values;
+  const LivenessQuestion& question;
+  const CheckOptions& options;
+  const ReductionNames& reductions;
+};
+
+/// Answers it. `visit` may be null. Throws SettingError where the question cannot be asked.
+[[nodiscard]] LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit);
+
 /// A question with all that it takes to answer it. It refers to what it is made of.
 struct Asked {
   const Settings& settings;  // of traces; its machine begins where the user wants it
-  const FutureQuestion& question;
+  const LivenessQuestion& question;
   const CheckOptions& options;
   const ReductionNames& reductions;
   int terms = 0;  // no later one has a state that is asked; or how far nodes may be apart, and one
@@ -53,23 +67,25 @@ struct Asked {
 /// visits, if there is one. Terms are relative if the machine's are. Where the way to the goal
 /// meets the bound on terms, `widened` is asked for settings with a term more; it may have none.
 using Widened = std::function<std::optional<Settings>(const Settings&)>;
-[[nodiscard]] Future find_traps(const Asked& asked, const Visit& visit, const Widened& widened);
+[[nodiscard]] LivenessResult find_traps(const Asked& asked, const Visit& visit,
+                                        const Widened& widened);
 
 /// Whether elections come to an end with the goal, or only, whether it comes about again and again.
 /// REQUIRES: settings as `for_loops` makes them.
-[[nodiscard]] Future find_unrest(const Asked& asked);
+[[nodiscard]] LivenessResult find_unrest(const Asked& asked);
 /// The same configuration with room for terms. For fast messages also with a network without
 /// copies, and timers that wait for silence. Throws SettingError where the question has no meaning.
 [[nodiscard]] scrutineer::Settings for_loops(const scrutineer::Settings& values,
-                                             const FutureQuestion& question);
+                                             const LivenessQuestion& question);
 
 /// Which of these reductions keep the answer to such a question, and why others do not.
-[[nodiscard]] ReductionPlan plan_future(const Settings& settings, const FutureQuestion& question,
-                                        const ReductionNames& names);
+[[nodiscard]] ReductionPlan plan_liveness(const Settings& settings,
+                                          const LivenessQuestion& question,
+                                          const ReductionNames& names);
 
 /// The property that is to come about. REQUIRES: the protocol has it.
 [[nodiscard]] Property<kit::Cluster> goal_of(const Settings& settings,
-                                             const FutureQuestion& question);
+                                             const LivenessQuestion& question);
 /// From the least to the greatest term that these nodes have, those of entries too.
 [[nodiscard]] kit::TermRange terms_of_nodes(const kit::Protocol& rules, const kit::Cluster& state,
                                             ServerSet parts);
@@ -107,12 +123,6 @@ using StepCondition = std::function<bool(const Action&, const State& next)>;
 /// The last step up to this one that is a fault or a repair, counted from 1; 0 if none is.
 [[nodiscard]] std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path,
                                      std::size_t step);
-/// The rules, with the state after `way` as their first one.
-[[nodiscard]] kit::Machine machine_after(const Settings& settings, const Path<Model>& way);
-/// Behaviours that begin there, told from the beginning of `way`.
-[[nodiscard]] std::vector<PropertyOutcome<Model>> told_whole(
-    const Path<Model>& way, std::vector<PropertyOutcome<kit::ReadableModel>> properties);
-
 // -------------------------------------------------------------------------------------------------
 // Whether a goal names a term.
 //
@@ -124,7 +134,7 @@ using StepCondition = std::function<bool(const Action&, const State& next)>;
 class ShiftedGoal {
  public:
   /// `first`: the term that states are lowered to.
-  ShiftedGoal(const Settings& settings, const FutureQuestion& question,
+  ShiftedGoal(const Settings& settings, const LivenessQuestion& question,
               int first = kit::least_relative_term)
       : first_(first),
         rules_(*settings.rules),
@@ -197,6 +207,6 @@ class ShiftedGoal {
 /// that holds, or one that the user has cut short; nothing where this kind of proof fails or does
 /// not apply. REQUIRES: a machine with relative terms, up to `terms_for_span(asked.terms)`. Throws
 /// SettingError for a goal that names a term. Collective.
-[[nodiscard]] std::optional<Future> judge_combinations(const Asked& asked);
+[[nodiscard]] std::optional<LivenessResult> judge_combinations(const Asked& asked);
 
 }  // namespace scrutineer::served

@@ -13,7 +13,7 @@
 
 #include "model/kit/machine.h"
 #include "properties/liveness.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 #include "traces/story/sequel.h"
 
 namespace scrutineer::served {
@@ -27,7 +27,7 @@ struct Objection {
 /// REQUIRES: a behaviour of the machine, and a sequel that is no longer than it.
 [[nodiscard]] std::optional<Objection> objection_to_loop(const Settings& settings,
                                                          const Path<Model>& path,
-                                                         const FutureQuestion& question,
+                                                         const LivenessQuestion& question,
                                                          const Sequel& sequel);
 /// How much later the latest term is of those who take part.
 [[nodiscard]] int terms_between(const Settings& settings, const State& before, const State& after);
@@ -45,14 +45,10 @@ inline constexpr std::size_t judged_states_max = 200'000;
 inline constexpr std::size_t tried_states_max = 5000;
 /// With or without repairs, and in as many steps, as the question says.
 [[nodiscard]] CalmFuture calm_future(const Settings& settings, const State& begin,
-                                     const FutureQuestion& question,
+                                     const LivenessQuestion& question,
                                      std::size_t states_max = judged_states_max);
 
-/// The state after each loss of a sequel, with the words for it: "Lose(n1>n2)".
-[[nodiscard]] std::vector<std::pair<std::string, State>> losses_after(const kit::Machine& machine,
-                                                                      State state,
-                                                                      const Sequel& sequel);
-/// The state after all of them.
+/// The state after all losses of a sequel.
 [[nodiscard]] State after_losses(const kit::Machine& machine, const State& state,
                                  const Sequel& sequel);
 /// Each way to lose what is in flight in so many losses, fewest links first; the first loses
@@ -60,15 +56,13 @@ inline constexpr std::size_t tried_states_max = 5000;
 [[nodiscard]] std::vector<Sequel> all_losses(const kit::Machine& machine, const State& state,
                                              int losses_max);
 
-/// The question of a trace file, with the name that its goal has here. REQUIRES: a sequel.
-[[nodiscard]] FutureQuestion question_of(const TraceFile& trace);
+/// Whether the protocol has the question of the trace. REQUIRES: a sequel.
+[[nodiscard]] bool is_answerable(const KitTrace& trace);
 /// Of either kind. REQUIRES: `is_answerable`.
-[[nodiscard]] std::optional<Objection> objection_to(const TraceFile& trace);
+[[nodiscard]] std::optional<Objection> objection_to(const KitTrace& trace);
 
-/// Adds to the story of such a trace what it claims, and why that is so
-/// (`checks/progress/sequel_story.cpp`).
-void tell_sequel(Story& story, const TraceFile& trace);
-void explain_sequel(Story& story, const TraceFile& trace);
+/// Adds to the story of such a trace why its claim is true (`sequel_story.cpp`).
+void explain_sequel(Story& story, const KitTrace& trace);
 
 // -------------------------------------------------------------------------------------------------
 // Where the bound on terms, or that on queues, alone decides what nodes can do.

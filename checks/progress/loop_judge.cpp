@@ -25,7 +25,7 @@ namespace {
 
 class LoopJudge {
  public:
-  LoopJudge(const Settings& settings, const Path<Model>& path, const FutureQuestion& question,
+  LoopJudge(const Settings& settings, const Path<Model>& path, const LivenessQuestion& question,
             const Sequel& sequel)
       : settings_(settings),
         machine_(*settings.machine),
@@ -192,7 +192,7 @@ class LoopJudge {
     for (std::size_t k = begin_; k <= last_point_; ++k) {
       if (!goal.holds(orderly_.without_unheard(state(k)))) continue;
       ++with_goal;
-      if (question_.kind == FutureKind::settles) continue;
+      if (question_.kind == LivenessKind::settles) continue;
       return Objection{fmt::format("{} is true after step {}", question_.goal, k)};
     }
     for (std::size_t k = begin_; k < end_; ++k) {
@@ -261,7 +261,7 @@ class LoopJudge {
     all.add(plain(begin_));
     bool is_open = false;
     const auto expand = [&](StepGraph::Node k, GrownGraph<State>::Expansion& found) {
-      is_open = is_open || (question_.kind == FutureKind::recurs && goal.holds(all.state(k)));
+      is_open = is_open || (question_.kind == LivenessKind::recurs && goal.holds(all.state(k)));
       rules.for_each_step(all.state(k), kit::Weather::calm, [&](const Action&, const State& next) {
         const State one = rules.plain(next, kit::Weather::calm);
         is_open = is_open || rules.is_beyond(one, kit::Weather::calm);
@@ -341,7 +341,7 @@ class LoopJudge {
   const kit::Machine& machine_;
   const kit::Protocol& rules_;
   const Path<Model>& path_;
-  const FutureQuestion& question_;
+  const LivenessQuestion& question_;
   const Sequel& sequel_;
   kit::Orderly orderly_;
   Demands demands_;
@@ -356,7 +356,7 @@ class LoopJudge {
 }  // namespace
 
 std::optional<Objection> objection_to_loop(const Settings& settings, const Path<Model>& path,
-                                           const FutureQuestion& question, const Sequel& sequel) {
+                                           const LivenessQuestion& question, const Sequel& sequel) {
   return LoopJudge(settings, path, question, sequel).run();
 }
 

@@ -30,7 +30,7 @@ class TrapSearch {
         asked_{settings_, asked.question, asked.options, asked.reductions, asked.terms},
         machine_(*settings_.machine),
         steps_max_(asked.question.steps_max),
-        has_repairs_(asked.question.kind == FutureKind::possible),
+        has_repairs_(asked.question.kind == LivenessKind::possible),
         is_relative_(machine_.bounds().has_relative_terms || visit != nullptr),
         effort_(effort),
         workers_(asked.options.search.threads),
@@ -41,8 +41,9 @@ class TrapSearch {
                   .front()) {}
 
   // `narrower`: null for the first. Returns nothing if `widen` has found settings that tell more.
-  std::optional<Future> run(const TrapSearch* narrower, const std::function<bool()>& widen) {
-    Future found;
+  std::optional<LivenessResult> run(const TrapSearch* narrower,
+                                    const std::function<bool()>& widen) {
+    LivenessResult found;
     found.settings = settings_.values;
     found.stop =
         narrower == nullptr ? situations_.collect() : situations_.take_over(narrower->situations_);
@@ -94,7 +95,7 @@ class TrapSearch {
   }
 
   // The situations that are asked, and from which no short way is found.
-  std::vector<Packed> far_ones(Future& found) {
+  std::vector<Packed> far_ones(LivenessResult& found) {
     struct Piece {
       std::vector<Packed> far;
       std::uint64_t without_majority = 0;
@@ -138,7 +139,8 @@ class TrapSearch {
 
   // Returns why it did not come to its end; nothing if it did. Where a term is missing, the graph
   // has all that comes of the others; so a large one is worth a try with a term more.
-  std::optional<StopReason> judge_situations(Future& found, const std::function<bool()>& widen) {
+  std::optional<StopReason> judge_situations(LivenessResult& found,
+                                             const std::function<bool()>& widen) {
     constexpr std::size_t large = 100'000;
     const std::vector<Packed> far = far_ones(found);
     if (const auto stop = effort_.is_over()) return stop;
@@ -174,7 +176,7 @@ class TrapSearch {
   }
 
   // Where no tables have room for the one term more that a leader needs, the plain rules do.
-  bool have_ways_a_term_later(Future& found) const {
+  bool have_ways_a_term_later(LivenessResult& found) const {
     const int last = kit::max_term_of(settings_.values);
     if (is_relative_ || last != asked_.terms || last == 0 || last == kit::terms_max) return false;
     std::uint32_t steps_at_most = found.steps_at_most;
@@ -196,9 +198,9 @@ class TrapSearch {
     return true;
   }
 
-  void go_to_bound(Future& found) const {
+  void go_to_bound(LivenessResult& found) const {
     if (const auto path = situations_.way_into(open_, found.stop)) {
-      found.first_open = TraceOf<Model>(Model(asked_.settings), *path).actions();
+      found.first_open = actions_of(trace_of(asked_.settings, *path));
     }
     found.open_reason = has_full_queue_
                             ? "the way may need a longer queue; a higher max_queue can decide it"
@@ -208,7 +210,7 @@ class TrapSearch {
   }
 
   // With the least loss that makes it one; judged on plain states.
-  void go_into_trap(Future& found) const {
+  void go_into_trap(LivenessResult& found) const {
     StopReason stop = StopReason::exhausted;
     const std::optional<Path<Model>> path = situations_.way_into(traps_, stop);
     if (!path) {
@@ -228,7 +230,7 @@ class TrapSearch {
         if (future.way || future.is_at_bound || (!is_sure && !future.is_whole)) continue;
         found.verdict = Verdict::violated;
         found.sequel = loss;
-        found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), *path);
+        found.trace = trace_of(asked_.settings, *path);
         return;
       }
     }
@@ -251,7 +253,7 @@ class TrapSearch {
 
 }  // namespace
 
-Future find_traps(const Asked& asked, const Visit& visit, const Widened& widened) {
+LivenessResult find_traps(const Asked& asked, const Visit& visit, const Widened& widened) {
   const Effort effort(asked.options.search);
   std::unique_ptr<TrapSearch> narrower;
   for (Settings settings = asked.settings;;) {

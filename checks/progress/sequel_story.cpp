@@ -8,7 +8,6 @@
 #include "checks/progress/course.h"
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
-#include "checks/protocols/kit_subject.h"
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 #include "traces/kit/phrases.h"
@@ -19,7 +18,7 @@ namespace {
 
 class SequelProof {
  public:
-  explicit SequelProof(const TraceFile& trace)
+  explicit SequelProof(const KitTrace& trace)
       : trace_(trace),
         settings_(trace.settings),
         machine_(*settings_.machine),
@@ -70,7 +69,7 @@ class SequelProof {
             : fmt::format("{}{} states can follow{}", future.is_whole ? "" : "more than ",
                           count_text(future.states), question_.bound_text());
     say(fmt::format("If nothing fails any more{}, {}; {} is true in none{}.",
-                    question_.kind == FutureKind::possible ? "" : " or is repaired", following,
+                    question_.kind == LivenessKind::possible ? "" : " or is repaired", following,
                     question_.goal, future.is_whole ? "" : " of those that were judged again"),
         {last_ + sequel_.losses()});
     // What keeps everybody from acting now may pass; what does so in the end does not.
@@ -128,7 +127,7 @@ class SequelProof {
         text += sequel_.is_shortest
                     ? ". No shorter round from there meets all that is assumed."
                     : ". It meets all that is assumed; a shorter round may do so too.";
-      } else if (question_.kind == FutureKind::settles) {
+      } else if (question_.kind == LivenessKind::settles) {
         text += ". Whatever else happens, it comes to no end.";
       } else {
         text += fmt::format(". Whatever else happens, {} is not true again.", question_.goal);
@@ -188,7 +187,7 @@ class SequelProof {
   void of_way_out() {
     constexpr std::size_t states_max = 2000;
     if (question_.assumes(Assumption::chance)) return;
-    const FutureQuestion asked{FutureKind::unrepaired, question_.goal};
+    const LivenessQuestion asked{LivenessKind::unrepaired, question_.goal};
     std::optional<std::pair<std::size_t, std::vector<Action>>> best;
     for (std::size_t k = begin_; k < std::max(last_, begin_ + 1); ++k) {
       auto way = calm_future(settings_, orderly_.without_unheard(state(k)), asked, states_max).way;
@@ -212,19 +211,19 @@ class SequelProof {
         {after});
   }
 
-  const TraceFile& trace_;
+  const KitTrace& trace_;
   const Settings& settings_;
   const kit::Machine& machine_;
   const Sequel& sequel_;
-  FutureQuestion question_;
+  LivenessQuestion question_;
   kit::Orderly orderly_;
   std::size_t last_, begin_;
   std::vector<Sentence> proof_;
 };
 
 // The same actions under other rules, as far as they are possible there.
-TraceFile taken_again(const TraceFile& trace, const Settings& there) {
-  TraceFile other = trace;
+KitTrace taken_again(const KitTrace& trace, const Settings& there) {
+  KitTrace other = trace;
   other.settings = there;
   other.path = {{there.machine->initial(), {}}};
   for (const auto& step : trace.path.steps) {
@@ -238,13 +237,13 @@ TraceFile taken_again(const TraceFile& trace, const Settings& there) {
 }
 
 // Puts these rules right. Returns whether that makes it no counterexample; then the story says so.
-bool add_repair(Story& story, const TraceFile& trace, const std::vector<BrokenRule>& rules,
+bool add_repair(Story& story, const KitTrace& trace, const std::vector<BrokenRule>& rules,
                 const RulePlaces& repair, const scrutineer::Settings& right) {
   scrutineer::Settings values = trace.settings.values;
   for (const std::size_t k : repair) {
     values.set(setting_named(values.table(), rules[k].key), right[rules[k].key]);
   }
-  TraceFile other = taken_again(trace, with_values(trace.settings, values));
+  KitTrace other = taken_again(trace, with_values(trace.settings, values));
   const std::size_t legal = other.path.steps.size();
   Contrast contrast{
       names_text(rules, repair), std::min(legal + 1, trace.path.steps.size()), "", "", {}};
@@ -282,40 +281,9 @@ bool add_repair(Story& story, const TraceFile& trace, const std::vector<BrokenRu
 
 }  // namespace
 
-void tell_sequel(Story& story, const TraceFile& trace) {
-  const Sequel& sequel = *trace.sequel;
-  FutureQuestion question = question_of(trace);
-  for (const NamedQuestion& one : trace.settings.services->questions()) {
-    if (sequel.name.substr(0, sequel.name.find(' ')) != one.name) continue;
-    question.called = one.name;
-    question.meaning = one.sentence;
-  }
-  story.property = sequel.name;
-  story.kind = PropertyKind::invariant;
-  story.sentence = question.sentence();
-  story.properties.insert(story.properties.begin(), story.property);
-  story.kinds.insert(story.kinds.begin(), story.kind);
-  for (Moment& moment : story.moments) {
-    const bool is_last = &moment == &story.moments.back();
-    moment.properties.insert(moment.properties.begin(),
-                             is_last ? Standing::violated : Standing::holds);
-  }
-  story.losses = sequel.losses();
-  if (!question.is_of_end()) return;
-  const std::size_t length = story.length();
-  story.loop = {length - sequel.round,
-                sequel.round > 0 ? round_text(sequel, length) : "it may stay so for ever"};
-  story.moments.back().remarks.push_back(story.loop->text);
-  if (sequel.calm_from == 0 || sequel.calm_from == length) return;
-  story.moments[sequel.calm_from].remarks.push_back(
-      sequel.chosen == no_server
-          ? "nothing fails any more from here on"
-          : fmt::format("from here on only the timer of n{} fires", sequel.chosen));
-}
-
-void explain_sequel(Story& story, const TraceFile& trace) {
+void explain_sequel(Story& story, const KitTrace& trace) {
   story.explanation.proof = SequelProof(trace).sentences();
-  const Phrases& phrases = trace.settings.services->phrases();
+  const Phrases& phrases = trace.settings.rulebook->phrases;
   const scrutineer::Settings& values = trace.settings.values;
   const scrutineer::Settings right = phrases.right(values);
   std::vector<BrokenRule> rules;

@@ -4,7 +4,7 @@
 // state without the goal and by no new term; for what has to come about again and again only, if it
 // has the goal. Walks backwards from these tell which states may still settle. The others never do,
 // whatever is assumed. Where chance decides, that is all. Else a loop may go on for ever though a
-// way leads out of it, so each fair one counts too (`explorer/graph/components.h`).
+// way leads out of it, so each fair one counts too (`explorer/graph/step_graph.h`).
 //
 // The counterexample is the shortest way onto any of these loops, and once around. It is taken
 // again with real terms, and judged (`loop_judge.cpp`).
@@ -15,7 +15,7 @@
 
 #include "checks/progress/course.h"
 #include "checks/progress/judges.h"
-#include "explorer/graph/components.h"
+#include "explorer/graph/step_graph.h"
 #include "model/kit/bounds.h"
 #include "traces/judge.h"
 
@@ -29,14 +29,14 @@ class Settling {
  public:
   explicit Settling(const Asked& asked)
       : asked_(asked),
-        is_recurring_(asked.question.kind == FutureKind::recurs),
+        is_recurring_(asked.question.kind == LivenessKind::recurs),
         workers_(asked.options.search.threads),
         course_(asked.question.assumes(Assumption::fast) ? fast_course(asked) : free_course(asked)),
         calm_(course_->calm()),
         graph_(calm_.graph()) {}
 
-  Future run() {
-    Future found;
+  LivenessResult run() {
+    LivenessResult found;
     found.settings = asked_.settings.values;
     found.span = asked_.terms;
     const auto stop = find_graphs();
@@ -105,7 +105,7 @@ class Settling {
     }
     std::vector<bool> inside = is_recurring_ ? without_goal_ : std::vector<bool>(size, true);
     add_loops(inside, 0);
-    const FutureQuestion& question = asked_.question;
+    const LivenessQuestion& question = asked_.question;
     if (!question.assumes(Assumption::fast) || question.assumes(Assumption::chance)) return;
     // Where messages never end, no timer's turn ever comes.
     for (Node k = 0; k < size; ++k) inside[k] = inside[k] && !is_at_rest(graph_, k);
@@ -199,7 +199,7 @@ class Settling {
     return found;
   }
 
-  void tell_nearest(Future& found) const {
+  void tell_nearest(LivenessResult& found) const {
     const std::vector<Traits> all = traits();
     const std::vector<bool> is_first_kind = entries(all);
     std::vector<bool> is_entry = is_first_kind;
@@ -230,7 +230,7 @@ class Settling {
   }
 
   bool tell(const Course::Begin& begin, const std::vector<Node>& way,
-            const std::vector<Step>& round, Future& found) const {
+            const std::vector<Step>& round, LivenessResult& found) const {
     Path<Model> path;
     path.initial = asked_.settings.machine->initial();
     Node at = way.front();
@@ -258,7 +258,7 @@ class Settling {
         sequel.calm_from = last_fault(*asked_.settings.machine, path, sequel.calm_from);
       }
       found.verdict = Verdict::violated;
-      found.trace = std::make_shared<TraceOf<Model>>(Model(asked_.settings), std::move(path));
+      found.trace = trace_of(asked_.settings, path);
       return true;
     }
     throw TraceRejected("what was taken for a loop is none: " + objection->text);
@@ -278,7 +278,8 @@ class Settling {
 
 }  // namespace
 
-scrutineer::Settings for_loops(const scrutineer::Settings& given, const FutureQuestion& question) {
+scrutineer::Settings for_loops(const scrutineer::Settings& given,
+                               const LivenessQuestion& question) {
   scrutineer::Settings values = kit::with_last_term(given, kit::terms_max);
   const Setting* const timeouts = find_setting(values.table(), "timeouts");
   const bool is_fast = question.assumes(Assumption::fast);
@@ -292,7 +293,7 @@ scrutineer::Settings for_loops(const scrutineer::Settings& given, const FutureQu
     if (kit::bounds_of(values).network == kit::Network::duplicating) {
       assign_text(values, "network", "at-most-once");
     }
-  } else if (question.kind == FutureKind::settles && timeouts != nullptr &&
+  } else if (question.kind == LivenessKind::settles && timeouts != nullptr &&
              values.get(*timeouts) == 0) {
     throw SettingError("timeouts",
                        "timeouts is any, so whoever is elected may be deposed for ever; accepted "
@@ -301,6 +302,6 @@ scrutineer::Settings for_loops(const scrutineer::Settings& given, const FutureQu
   return values;
 }
 
-Future find_unrest(const Asked& asked) { return Settling(asked).run(); }
+LivenessResult find_unrest(const Asked& asked) { return Settling(asked).run(); }
 
 }  // namespace scrutineer::served

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "checks/safety/packed_check.h"
-#include "explorer/base/state_index.h"
+#include "explorer/base/small_search.h"
 
 namespace scrutineer::served {
 
@@ -51,31 +51,18 @@ class ShortWays {
       const Steps& steps, const std::function<bool(const Packed&)>& has_goal, const Packed& begin,
       std::uint32_t steps_max = 0) {
     constexpr std::size_t states_max = 50'000;
-    struct Origin {
-      std::uint32_t from, steps;
-      kit::PackedAction action;
-    };
-    StateIndex<Packed> known;
-    known.insert(begin);
-    std::vector<Origin> origins = {{0, 0, {}}};
-    bool is_found = false;
-    for (std::uint32_t k = 0; k < known.size() && known.size() < states_max && !is_found; ++k) {
-      if (steps_max > 0 && origins[k].steps == steps_max) break;
+    SmallSearch<Packed, kit::PackedAction> search(begin);
+    std::optional<Packed> found;
+    while (!found && search.size() < states_max && search.next()) {
+      if (steps_max > 0 && search.depth() == steps_max) break;
       steps(
-          Packed(known[k]), [&](const kit::PackedAction&) { return !is_found; },
+          search.state(), [&](const kit::PackedAction&) { return !found; },
           [&](const kit::PackedAction& action, const Packed& next) {
-            if (!known.insert(next).second) return;
-            origins.push_back({k, origins[k].steps + 1, action});
-            is_found = has_goal(next);
+            if (search.add(next, action) && has_goal(next)) found = next;
           });
     }
-    if (!is_found) return std::nullopt;
-    std::vector<kit::PackedAction> way;
-    for (std::size_t k = origins.size() - 1; k != 0; k = origins[k].from) {
-      way.push_back(origins[k].action);
-    }
-    std::reverse(way.begin(), way.end());
-    return way;
+    if (!found) return std::nullopt;
+    return search.actions_to(*found);
   }
 
  private:

@@ -201,7 +201,9 @@ std::optional<Path<Model>> Situations::way_into(const std::vector<Packed>& some,
                          [&](const kit::Cluster& cluster) { return is_asked(cluster); });
   const bool is_early = is_limit(searched.stop) && searched.stop != StopReason::constraint;
   stop = is_early ? searched.stop : StopReason::max_term;
-  return of_model(std::move(searched.properties)).front().trace;
+  auto& trace = searched.properties.front().trace;
+  if (!trace) return std::nullopt;
+  return Path<Model>{*std::move(trace)};
 }
 
 }  // namespace scrutineer::served

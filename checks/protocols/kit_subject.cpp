@@ -1,21 +1,18 @@
 #include "checks/protocols/kit_subject.h"
 
 #include <algorithm>
-#include <functional>
+#include <map>
+#include <mutex>
+#include <stdexcept>
+#include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
-#include "checks/progress/futures.h"
 #include "checks/safety/kit_check.h"
-#include "checks/subject/outcome.h"
-#include "model/kit/condition.h"
-#include "model/packed/tables.h"
-#include "model/user_text.h"
+#include "checks/vacuity/vacuity.h"
 #include "properties/lua/questions.h"
 #include "traces/kit/phrases.h"
-#include "traces/replay/replay_definitions.h"
-#include "traces/text/settings.h"
 
 namespace scrutineer::served {
 namespace {
@@ -26,335 +23,303 @@ std::vector<std::string_view> asked_by(const PropertyChoice& choice) {
   return names;
 }
 
-// `declared`: the key in ServedProtocol::lines of what is wrong.
-[[noreturn]] void reject(const ServedProtocol& protocol, std::string_view declared,
-                         const std::string& why) {
-  const auto line = protocol.lines.find(declared);
-  if (line == protocol.lines.end()) throw std::invalid_argument(why);
-  throw kit::RuleFault(fmt::format("{}:{}: {}", protocol.file, line->second, why));
-}
-
-void require_different(const ServedProtocol& protocol, std::vector<std::string_view> names,
-                       std::string_view what) {
-  std::sort(names.begin(), names.end());
-  const auto twice = std::adjacent_find(names.begin(), names.end());
-  if (twice == names.end()) return;
-  std::string last;  // the one that the file declares last is one too many
-  for (const std::string_view prefix : {"", "guards.", "setting "}) {
-    const auto line = protocol.lines.find(fmt::format("{}{}", prefix, *twice));
-    if (line == protocol.lines.end()) continue;
-    if (last.empty() || line->second > protocol.lines.at(last)) last = line->first;
-  }
-  reject(protocol, last, fmt::format("two of its {} are '{}'", what, *twice));
+// The rules, with the state after `way` as their initial state.
+kit::ReadableModel model_after(const Settings& settings, const Path<Model>& way) {
+  return kit::ReadableModel(kit::Machine(settings.rules, settings.machine->bounds(), end_of(way)));
 }
 
 }  // namespace
 
-Services::Services(ServedProtocol protocol)
-    : protocol_(std::move(protocol)),
-      edition_(std::string(protocol_.edition) + protocol_.constraint) {
-  if (protocol_.table.empty()) add_own_settings();
-  texts_of_properties_ = protocol_.property_texts.empty()
-                             ? protocol_.properties({1, 1, kit::all_parts})
-                             : protocol_.property_texts;
-  std::vector<std::string_view> names;  // a remark is allowed by them
-  for (const Guard& guard : protocol_.guards) names.emplace_back(guard.key);
-  for (const Property<kit::Cluster>& one : texts_of_properties_) {
-    if (one.premise_of.empty()) names.emplace_back(one.name);
-  }
-  require_different(protocol_, names, "guards or properties");
-  names.clear();
-  for (const Setting& setting : settings()) names.push_back(setting.key);
-  require_different(protocol_, names, "settings");
-  const scrutineer::Settings correct(settings());
-  for (const Property<kit::Cluster>& one : texts_of_properties_) {
-    if (!one.premise_of.empty()) continue;
-    const bool is_default = !protocol_.is_default || protocol_.is_default(correct, one.name);
-    properties_.push_back(
-        {one.name, one.kind, is_default, !one.stops_search, one.sentence, one.source});
-  }
-  variants_.push_back({protocol_.name, correct, protocol_.sentence, protocol_.source});
-  for (std::size_t g = 0; g < protocol_.guards.size(); ++g) {
-    const Guard& guard = protocol_.guards[g];
-    std::string name = fmt::format("{}-without-{}", protocol_.name, guard.key);
-    std::replace(name.begin(), name.end(), '_', '-');
-    scrutineer::Settings broken = correct;
-    assign_text(broken, guard_keys_[g], "false");
-    variants_.push_back(
-        {texts_.emplace_back(std::move(name)), std::move(broken),
-         texts_.emplace_back(fmt::format("without the rule that {}", guard.sentence)),
-         guard.source});
-  }
-  add_own_variants();
+KitSubject::KitSubject(ServedProtocol protocol, const Phrases* words,
+                       const OwnRepresentatives* representatives)
+    : Subject(catalogue_of(protocol)),
+      rulebook_(*this, std::move(protocol), words),
+      representatives_(representatives),
+      own_properties_(properties.size()) {
+  reductions = representatives != nullptr ? representatives->reductions() : kit_reductions();
 }
 
-void Services::add_own_variants() {
-  for (const ServedVariant& own : protocol_.variants) {
-    scrutineer::Settings values(settings());
-    try {
-      for (const auto& [key, value] : own.settings) assign_text(values, key, value);
-    } catch (const SettingError& error) {
-      reject(protocol_, fmt::format(":{}", own.name),
-             fmt::format("variant {}: {}", own.name, error.what()));
-    }
-    variants_.push_back(
-        {own.name, std::move(values), own.sentence, own.source, true, own.violated, own.length});
-  }
+// ---- settings
+
+std::unique_ptr<KitSubject> KitSubject::with(ServedProtocol protocol) const {
+  auto other =
+      std::make_unique<KitSubject>(std::move(protocol), &rulebook_.phrases, representatives_);
+  other->own_properties_ = own_properties_;
+  return other;
 }
 
-void Services::add_own_settings() {
-  table_ = kit::surrounding_settings(protocol_.surroundings);
-  table_.insert(table_.end(), protocol_.settings.begin(), protocol_.settings.end());
-  for (const auto& [key, value] : protocol_.usual.settings) {
-    try {
-      const Setting& row = setting_named(table_, key);
-      table_[static_cast<std::size_t>(&row - table_.data())].usual = value_of_text(row, value);
-    } catch (const SettingError& error) {
-      reject(protocol_, "usual", error.what());
-    }
-  }
-  for (const Guard& guard : protocol_.guards) {
-    const std::string& key = texts_.emplace_back(fmt::format("{}{}", guard_prefix, guard.key));
-    table_.push_back(guard_setting(key, guard.sentence));
-    guard_keys_.push_back(key);
-  }
+void KitSubject::begin_at(const StartPoint& start) {
+  start_ = start.actions;
+  start_name_ = start.called;
+  if (start.called.empty()) return;
+  constraint += fmt::format("{}from {} on", constraint.empty() ? "" : "; ", start.called);
 }
 
-PropertyChoice Services::choose(const scrutineer::Settings& values,
-                                std::span<const std::string> names) const {
-  if (properties_.empty() && names.empty()) {
-    throw UnknownProperty(
-        fmt::format("nothing is asked: {} has no property; accepted: one, or a question",
-                    protocol_.file.empty() ? protocol_.name : protocol_.file));
+// Each subject is made once and kept, because settings and views refer to it.
+const Subject& KitSubject::asking(std::span<const std::string> names) const {
+  static std::mutex making;
+  static std::map<std::pair<const KitSubject*, std::string>, std::unique_ptr<KitSubject>> known;
+  std::vector<std::string> added;
+  std::string key;
+  for (const std::string& text : names) {
+    const auto liveness = liveness_question(text);
+    const std::string& asked = liveness ? liveness->goal : text;
+    // A trace brings the question that it answers.
+    const auto is_it = [&](const PropertyText& one) {
+      return asked_as(properties, one.name) == asked;
+    };
+    if (std::ranges::any_of(properties, is_it)) continue;
+    added.push_back(asked);
+    if (is_question(asked)) key += asked + "\n";
   }
-  std::vector<PropertyText> known = properties_;
-  for (PropertyText& text : known) {
-    if (protocol_.is_default) text.is_default = protocol_.is_default(values, text.name);
-  }
-  return choose_properties(known, names, questions());
-}
-
-std::shared_ptr<const kit::Protocol> Services::rules_within(
-    const kit::Extent& extent, const scrutineer::Settings& values) const {
-  kit::GuardList guards{guard_keys_, 0};
-  for (std::size_t g = 0; g < guard_keys_.size(); ++g) {
-    guards.off |= (values[guard_keys_[g]] == 0 ? 1U : 0U) << g;
-  }
-  for (const Setting& own : protocol_.settings) guards.settings.push_back(values[own.key]);
-  return protocol_.protocol(extent, guards);
-}
-
-Settings Services::configured(const scrutineer::Settings& values,
-                              std::vector<std::string_view> asked, unsigned parts) const {
-  const kit::Bounds bounds = kit::bounds_of(values);
-  std::shared_ptr<const kit::Protocol> rules =
-      protocol_.rules ? protocol_.rules(values, asked, parts)
-                      : rules_within({bounds.servers, kit::max_term_of(values)}, values);
-  auto machine = std::make_shared<const kit::Machine>(rules, bounds);
-  return {this, values, std::move(asked), std::move(rules), std::move(machine)};
-}
-
-std::span<const ReductionText> Services::reductions() const { return kit_reductions(); }
-
-std::string Services::constraint() const {
-  std::vector<std::string> texts;
-  if (!protocol_.constraint.empty())
-    texts.push_back("only from states with " + std::string(protocol_.constraint));
-  if (!start_.called.empty()) texts.push_back("from " + start_.called + " on");
-  return fmt::format("{}", fmt::join(texts, "; "));
-}
-
-void Services::require_supported(const scrutineer::Settings& settings) const {
+  if (key.empty()) return *this;
+  const std::lock_guard lock(making);
+  std::unique_ptr<KitSubject>& other = known[{this, key}];
+  if (other != nullptr) return *other;
   try {
-    require_narrow(*kit::tables_of(*configured(settings).machine));
+    other = with(scrutineer::asking(rulebook_.described, added));
+  } catch (const std::invalid_argument& error) {
+    throw kit::RuleFault(fmt::format("a question cannot be asked: {}", error.what()));
+  }
+  other->begin_at({start_name_, start_});
+  // The cache knows properties by name, and a name says nothing of its question.
+  for (const PropertyText& text : other->properties) {
+    const std::string asked = asked_as(other->properties, text.name);
+    if (asked != text.name) other->edition += " " + asked;
+  }
+  return *other;
+}
+
+const Subject& KitSubject::starting(const StartPoint& start) const {
+  static std::mutex making;
+  static std::map<std::pair<const KitSubject*, StartPoint>, std::unique_ptr<KitSubject>> known;
+  const std::lock_guard lock(making);
+  std::unique_ptr<KitSubject>& other = known[{this, start}];
+  if (other != nullptr) return *other;
+  other = with(rulebook_.described);
+  other->begin_at(start);
+  for (const std::string& action : start.actions) other->edition += " " + action;
+  return *other;
+}
+
+bool KitSubject::has_representatives(const Values& values) const {
+  return representatives_ != nullptr && constraint.empty() && representatives_->exist(values);
+}
+
+// A question may name a term, and then lower terms would change its answer.
+bool KitSubject::lowers_terms(const Values& values) const {
+  return has_representatives(values) && properties.size() == own_properties_;
+}
+
+void KitSubject::require_supported(const Values& values) const {
+  const ServedProtocol& protocol = rulebook_.described;
+  if (protocol.require_consistent) protocol.require_consistent(values);
+  if (has_representatives(values)) {
+    return representatives_->require_supported(values, lowers_terms(values));
+  }
+  const auto refusal = [&](const std::string& why) {
+    return SettingError("", why + (protocol.size_advice ? protocol.size_advice(values) : ""));
+  };
+  try {
+    require_narrow(*kit::tables_of(*rulebook_.configured(values).machine));
   } catch (const kit::TooManyLocalStates& error) {
     const std::string advice = "; accepted: lower bounds, or members with fewer values";
-    throw SettingError("", error.what() + (protocol_.file.empty() ? "" : advice));
+    throw refusal(error.what() + (protocol.file.empty() ? "" : advice));
   } catch (const StateTooWide& error) {
-    throw SettingError("", error.what());
+    throw refusal(error.what());
+  } catch (const SettingError& error) {
+    if (!protocol.size_advice) throw;
+    throw refusal(error.what());
   } catch (const kit::RuleFault& error) {
     const std::string why = error.what();
-    const bool has_place = why.starts_with(protocol_.file);
-    throw SettingError("", has_place ? why : fmt::format("{}: {}", protocol_.file, why));
+    throw refusal(why.starts_with(protocol.file) ? why : fmt::format("{}: {}", protocol.file, why));
   } catch (const kit::OutOfRange& error) {
-    throw SettingError("",
-                       fmt::format("a rule of {} is at fault: {}", protocol_.name, error.what()));
+    throw refusal(fmt::format("a rule of {} is at fault: {}", name, error.what()));
   }
 }
 
-ReductionNames Services::choose_reductions(std::span<const std::string> names) const {
-  if (names.size() == 1 && names[0] == "none") return {};
-  std::vector<std::string_view> known;
-  for (const ReductionText& text : reductions()) known.push_back(text.name);
-  for (const std::string& name : names) {
-    if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-    throw UnknownReduction(fmt::format("unknown reduction '{}'{}; accepted: {}, or none alone",
-                                       name, did_you_mean(name, known), fmt::join(known, ", ")));
-  }
-  return {names.begin(), names.end()};
-}
-
-ReductionPlan Services::plan(const scrutineer::Settings& values, const PropertyChoice& properties,
-                             const ReductionNames& asked) const {
-  const Settings settings = configured(values, asked_by(properties));
-  if (!properties.has_search()) return plan_future(settings, properties.futures.front(), asked);
-  PropertyChoice all = properties;
-  // A premise may speak of messages.
-  if (all.witnesses.empty()) all.witnesses = witnesses_for(properties, values);
-  std::vector<Property<kit::Cluster>> read = chosen(all, settings);
-  for (auto& one : constraints(extent_of(settings))) read.push_back(std::move(one));
-  return plan_reductions(*settings.machine, read, asked);
-}
-
-Property<kit::Cluster> Services::cluster_property(const Settings& settings,
-                                                  std::string_view name) const {
-  const std::vector<Property<kit::Cluster>> all = clusters(extent_of(settings));
-  return *std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
-}
-
-// Which members there are depends on the settings, and only an answer tells that one is missing.
-void Services::require_available(const PropertyChoice& choice,
-                                 const scrutineer::Settings& values) const {
+void KitSubject::require_available(const PropertyChoice& choice, const Values& values) const {
+  const ServedProtocol& protocol = rulebook_.described;
+  if (protocol.require_available) protocol.require_available(choice, values);
   if (kit::has_relative_terms(values) && choice.has_search() && !lowers_terms(values)) {
     throw UnavailableProperty(
         "terms is relative; accepted with these rules and questions: bounded, or a question about "
         "progress");
   }
-  const bool has_question =
-      std::any_of(choice.names.begin(), choice.names.end(),
-                  [&](std::string_view name) { return is_question(asked_as(properties_, name)); });
-  if (!has_question && protocol_.constraint.empty()) return;
-  const Settings settings = configured(values, choice.names);
-  const State initial = settings.machine->initial();
-  std::vector<Property<kit::Cluster>> asked = chosen(choice, settings);
-  for (auto& one : constraints(extent_of(settings))) asked.push_back(std::move(one));
-  for (const Property<kit::Cluster>& one : asked) {
-    (void)(one.holds ? one.holds(initial) : one.holds_on_step(initial, initial));
-  }
-}
-
-std::vector<PropertySummary> Services::asked(const PropertyChoice& choice) const {
-  return summaries_of(chosen_among(texts_of_properties_, choice));
-}
-
-std::vector<Property<kit::Cluster>> Services::chosen(const PropertyChoice& choice,
-                                                     const Settings& settings) const {
-  std::vector<Property<kit::Cluster>> all = clusters(extent_of(settings));
-  if (protocol_.witnesses && !choice.witnesses.empty()) {
-    for (auto& one : protocol_.witnesses(settings.values, extent_of(settings))) {
-      all.push_back(std::move(one));
+  const auto is_users = [&](std::string_view one) {
+    return is_question(asked_as(properties, one));
+  };
+  if (std::ranges::none_of(choice.names, is_users) && !leaves_states_out) return;
+  // The settings decide which members exist, and only an answer shows that one is missing.
+  const served::Settings here = rulebook_.configured(values, choice.names);
+  const State initial = here.machine->initial();
+  for (const auto& some : {rulebook_.chosen(choice, here), rulebook_.constraints(here)}) {
+    for (const Property<kit::Cluster>& one : some) {
+      (void)(one.holds ? one.holds(initial) : one.holds_on_step(initial, initial));
     }
   }
-  return chosen_among(std::move(all), choice);
 }
 
-std::vector<std::string_view> Services::told_beside(const scrutineer::Settings&,
-                                                    std::string_view of) const {
-  std::vector<std::string_view> names;
-  for (const PropertyText& text : properties_) names.push_back(text.name);
-  const auto found = std::find(names.begin(), names.end(), of);
-  if (found != names.end()) std::rotate(names.begin(), found, found + 1);
-  return names;
+// ---- plans
+
+OwnRepresentatives::Questions KitSubject::questions_in(const PropertyChoice& choice,
+                                                       const Values& values) const {
+  PropertyChoice users;
+  for (const PropertyText& one : std::span(properties).subspan(own_properties_)) {
+    if (std::ranges::count(choice.names, one.name) > 0) users.names.push_back(one.name);
+  }
+  if (users.names.empty()) return {};
+  return rulebook_.chosen(users, rulebook_.configured(values, choice.names));
 }
 
-const Phrases& Services::phrases() const {
-  static const Phrases all{};
-  return all;
+ReductionPlan KitSubject::derived_plan(const Values& values, const PropertyChoice& choice,
+                                       const ReductionNames& asked) const {
+  const served::Settings here = rulebook_.configured(values, asked_by(choice));
+  if (!choice.has_search()) return plan_liveness(here, choice.liveness.front(), asked);
+  PropertyChoice all = choice;
+  if (all.witnesses.empty()) all.witnesses = witnesses_for(choice);  // they may read messages
+  std::vector<Property<kit::Cluster>> read = rulebook_.chosen(all, here);
+  for (auto& one : rulebook_.constraints(here)) read.push_back(std::move(one));
+  return plan_reductions(*here.machine, read, asked);
 }
 
-std::vector<ToldProperty> Services::traced(
-    const Settings& searched, const Path<Model>& way,
+ReductionPlan KitSubject::plan(const Values& values, const PropertyChoice& choice,
+                               const ReductionNames& asked) const {
+  if (!has_representatives(values) || !choice.has_search()) {
+    return derived_plan(values, choice, asked);
+  }
+  const auto users = questions_in(choice, values);
+  ReductionPlan own = representatives_->plan(values, choice, users, asked);
+  if (users.empty()) return own;
+  // The derived plan tries whether a question tells servers apart, and it may allow more.
+  ReductionPlan derived = derived_plan(values, choice, asked);
+  for (const SwitchedOff& one : derived.switched_off) {
+    if (one.name != "symmetry" || std::erase(own.in_force, one.name) == 0) continue;
+    own.switched_off.push_back(one);
+  }
+  return own.in_force.size() >= derived.in_force.size() ? own : derived;
+}
+
+// ---- searches
+
+// The search began at the end of `way`; its traces begin in the initial state.
+std::vector<CheckedProperty> KitSubject::with_traces(
+    const served::Settings& searched, const Path<Model>& way,
     std::vector<PropertyOutcome<kit::ReadableModel>> found) const {
-  // What stands around the nodes may have a history for those properties only that were asked.
-  const bool has_services = !searched.rules->services().empty();
-  const Model model(searched);
-  std::vector<ToldProperty> all = detail::told(model, told_whole(way, std::move(found)));
-  for (ToldProperty& one : all) {
-    if (!has_services || !one.trace) continue;
-    const Model teller(to_tell(searched.values, one.name));
-    const auto tell_again = [&](TracePointer& trace) {
-      trace = std::make_shared<TraceOf<Model>>(teller, path_after(teller, trace->actions()));
+  auto all = with_paths<AnyModel>(std::move(found), [&](const Path<kit::ReadableModel>& path) {
+    Path<Model> whole = way;
+    whole.steps.insert(whole.steps.end(), path.steps.begin(), path.steps.end());
+    return trace_of(searched, whole);
+  });
+  if (searched.rules->services().empty()) return all;
+  // A service keeps history only for the properties that are asked, so a trace needs its own rules.
+  for (CheckedProperty& one : all) {
+    if (!one.trace) continue;
+    const Model own(rulebook_.for_traces(searched.values, one.name));
+    const auto take_again = [&](Trace& trace) {
+      trace = trace_of(own.settings(), path_after(own, actions_of(trace)));
     };
-    tell_again(one.trace);
-    for (TracePointer& other : one.others) tell_again(other);
+    take_again(*one.trace);
+    std::ranges::for_each(one.others, take_again);
   }
   return all;
 }
 
-Outcome<kit::ReadableModel> Services::search(const Settings& settings, kit::Machine machine,
-                                             const PropertyChoice& properties,
-                                             const CheckOptions& options,
-                                             const ReductionNames& reductions) const {
-  return scrutineer::check(kit::ReadableModel(std::move(machine)), chosen(properties, settings),
-                           options, reductions, constraints(extent_of(settings)));
+CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choice,
+                               const CheckOptions& options, const ReductionNames& in_force) const {
+  const served::Settings here = rulebook_.configured(values, asked_by(choice));
+  const Path<Model> way = path_after(Model(here), start_);
+  const auto search = [&] {
+    if (has_representatives(values)) {
+      const auto users = questions_in(choice, values);
+      if (representatives_->plan(values, choice, users, in_force).in_force == in_force) {
+        return representatives_->search(values, choice, users, options, in_force);
+      }
+    }
+    return scrutineer::check(model_after(here, way), rulebook_.chosen(choice, here), options,
+                             in_force, rulebook_.constraints(here));
+  };
+  Outcome<kit::ReadableModel> found = search();
+  auto checked = with_traces(here, way, std::move(found.properties));
+  return {static_cast<OutcomeSummary&&>(found), std::move(checked)};
 }
 
-ToldOutcome Services::check(const scrutineer::Settings& values, const PropertyChoice& properties,
-                            const CheckOptions& options, const ReductionNames& reductions) const {
-  const Settings settings = configured(values, asked_by(properties));
-  const Path<Model> way = path_after(Model(settings), start_.actions);
-  auto found = search(settings, machine_after(settings, way), properties, options, reductions);
-  auto told = traced(settings, way, std::move(found.properties));
-  return {std::move(found), std::move(told)};
+LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQuestion& question,
+                                          const CheckOptions& options,
+                                          const ReductionNames& in_force) const {
+  const auto visit_of = [&](const Values& these) {
+    const bool may_visit = !question.is_of_end() && lowers_terms(these);
+    return may_visit ? representatives_->visit(these, in_force) : nullptr;
+  };
+  const Values prepared = representatives_ == nullptr
+                              ? values
+                              : representatives_->for_liveness(values, visit_of(values) != nullptr);
+  return served::check_liveness({*this, rulebook_, prepared, question, options, in_force},
+                                visit_of(prepared));
 }
 
-ToldSimulation Services::simulate(const scrutineer::Settings& values,
-                                  const PropertyChoice& properties,
-                                  const SimulationOptions& options) const {
-  const Settings settings = configured(values, asked_by(properties));
-  const Path<Model> way = path_after(Model(settings), start_.actions);
-  auto found =
-      scrutineer::simulate(kit::ReadableModel(machine_after(settings, way)),
-                           chosen(properties, settings), options, constraints(extent_of(settings)));
-  auto told = traced(settings, way, std::move(found.properties));
-  return {std::move(found), std::move(told)};
+WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
+                                 const SimulationOptions& options) const {
+  const served::Settings here = rulebook_.configured(values, asked_by(choice));
+  const Path<Model> way = path_after(Model(here), start_);
+  auto found = scrutineer::simulate(model_after(here, way), rulebook_.chosen(choice, here), options,
+                                    rulebook_.constraints(here));
+  auto checked = with_traces(here, way, std::move(found.properties));
+  return {static_cast<SimulationSummary&&>(found), std::move(checked)};
 }
 
-Story Services::tell(const TraceSubject& subject, const Trace& trace,
-                     std::optional<ShortestCount> shortest) const {
-  TraceFile file{subject.variant, subject.description, to_tell(subject.settings, subject.property),
-                 subject.property, path_of<Model>(trace)};
-  file.sequel = subject.sequel;
-  Story story = tell_explained(file);
-  story.explanation.shortest = std::move(shortest);
-  return story;
+// ---- what a result is worth
+
+void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,
+                               CheckOutcome& outcome) const {
+  served::check_vacuity(rulebook_, check, options, outcome);
 }
 
-nlohmann::ordered_json Services::trace_json(const scrutineer::Settings& settings,
-                                            std::string_view property, const Trace& trace) const {
-  return detail::path_json(path_of<Model>(trace), to_tell(settings, property));
+Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const WalkOutcome& outcome,
+                                                 const std::atomic<bool>* stop) const {
+  const PropertyChoice defaults = properties.empty() ? PropertyChoice() : choose(values, {});
+  WalkRemarks found{remarks_on_guards({*this, rulebook_, values, defaults, stop}), {}};
+  const served::Settings here = rulebook_.configured(values);
+  for (std::size_t kind = 0; kind < outcome.action_kinds.size(); ++kind) {
+    found.is_expected.push_back(is_expected(here, kind));
+  }
+  return found;
 }
 
-TracePointer Services::replayed(const scrutineer::Settings& values, const PropertyChoice& choice,
-                                std::string_view property,
-                                const std::vector<std::string>& actions) const {
-  const Model model(to_tell(values, property));
-  const auto asked = on_worlds(chosen(choice, model.settings()));
-  return replayed_trace(model, asked, property, actions);
-}
-
-std::vector<std::vector<Reading>> Services::read(const scrutineer::Settings& values,
-                                                 std::span<const std::string> expressions,
-                                                 const std::vector<std::string>& actions) const {
-  const Model model(configured(values));
-  const auto read_state = reader_of(protocol_, expressions, model.settings().rules);
-  const Path<Model> path = path_after(model, actions);
-  std::vector<std::vector<Reading>> all;
-  for (std::size_t k = 0; k <= actions.size(); ++k) all.push_back(read_state(state_after(path, k)));
+std::vector<std::string> KitSubject::remark_subjects() const {
+  std::vector<std::string> all;
+  for (const Setting& one : settings) {
+    if (one.key.starts_with(guard_prefix)) all.emplace_back(one.key.substr(guard_prefix.size()));
+  }
+  for (const PropertyText& text : properties) all.emplace_back(text.name);
+  if (!premises_of(premise_of_term_bound).empty()) all.emplace_back("max_term");
+  const served::Settings usual = rulebook_.configured(variants.front().settings);
+  if (usual.rules->types().empty()) all.emplace_back("max_cuts");
+  for (const std::string& action : usual.machine->kinds().names) all.push_back(action);
+  if (const auto& other_actions = rulebook_.described.other_actions) {
+    for (const std::string& action : other_actions()) all.push_back(action);
+  }
   return all;
 }
 
-std::unique_ptr<OpenedTrace> Services::open(const nlohmann::json& document,
-                                            std::string_view property) const {
-  return std::make_unique<OpenedTraceOf<Model>>(
-      read_trace<Model>(document, property, configured(variants_.front().settings)));
+// ---- traces
+
+std::shared_ptr<const TraceModel> KitSubject::model(const Values& values,
+                                                    std::string_view property) const {
+  return trace_model(rulebook_.for_traces(values, property), property);
 }
 
-std::unique_ptr<Exploration> Services::explore(const TraceSubject& subject) const {
-  const Settings settings = to_tell(subject.settings, no_property);
-  return std::make_unique<ExplorationOf<Model>>(
-      TraceFile{subject.variant, subject.description, settings, std::string(no_property),
-                path_after(Model(settings), start_.actions)});
+std::vector<Lane> KitSubject::lanes(const Values& values) const {
+  return lanes_of(rulebook_.configured(values));
+}
+
+std::string KitSubject::bounds_text(const Values& values, std::optional<int> max_lag) const {
+  return rulebook_.phrases.bounds_text(values, max_lag);
+}
+
+TraceFile KitSubject::open(const nlohmann::json& document, std::string_view property) const {
+  const std::optional<nlohmann::json> migrated = rulebook_.phrases.migrated(document);
+  return Subject::open(migrated ? *migrated : document, property);
 }
 
 }  // namespace scrutineer::served

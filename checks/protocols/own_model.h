@@ -34,14 +34,13 @@
 #include <utility>
 #include <vector>
 
-#include "checks/protocols/own_description.h"
+#include "checks/protocols/own_subject.h"
 #include "checks/safety/model_check.h"
 #include "checks/safety/simulation.h"
 #include "checks/subject/outcome.h"
 #include "explorer/base/state_hash.h"
 #include "model/settings.h"
 #include "properties/property.h"
-#include "traces/text/settings.h"
 
 namespace scrutineer {
 
@@ -151,8 +150,8 @@ class OwnModelOf final : public OwnModel {
   }
 
   [[nodiscard]] bool can_be_saved() const override { return InWords<Model>::is_possible; }
-  [[nodiscard]] Outcome<OwnModel> check(const PropertyChoice& choice,
-                                        const CheckOptions& options) const override {
+  [[nodiscard]] CheckOutcome check(const PropertyChoice& choice,
+                                   const CheckOptions& options) const override {
     const std::vector<Property<Told>> asked = chosen_among(properties_, choice);
     if constexpr (InWords<Model>::is_possible) {
       using Packed = InWords<Model>;
@@ -164,8 +163,8 @@ class OwnModelOf final : public OwnModel {
       return told(scrutineer::check(model_, asked, options));
     }
   }
-  [[nodiscard]] SimulationOutcome<OwnModel> simulate(
-      const PropertyChoice& choice, const SimulationOptions& options) const override {
+  [[nodiscard]] WalkOutcome simulate(const PropertyChoice& choice,
+                                     const SimulationOptions& options) const override {
     return told(scrutineer::simulate(model_, chosen_among(properties_, choice), options));
   }
 
@@ -194,17 +193,17 @@ class OwnModelOf final : public OwnModel {
   template <class Found>
   [[nodiscard]] auto told(Found found) const {
     const auto tell = [this](const Path<Model>& path) {
-      Path<OwnModel> texts{{text_of(path.initial), {}}};
+      Trace texts{{TraceState{{}, text_of(path.initial)}, {}}};
       for (const auto& [action, state] : path.steps) {
-        texts.steps.emplace_back(text_of(action), text_of(state));
+        texts.steps.emplace_back(TraceAction{text_of(action)}, TraceState{{}, text_of(state)});
       }
       return texts;
     };
-    auto properties = retold<OwnModel>(std::move(found.properties), tell);
+    auto properties = with_paths<AnyModel>(std::move(found.properties), tell);
     if constexpr (std::is_same_v<Found, Outcome<Model>>) {
-      return Outcome<OwnModel>{std::move(found), std::move(properties)};
+      return CheckOutcome{std::move(found), std::move(properties)};
     } else {
-      return SimulationOutcome<OwnModel>{std::move(found), std::move(properties)};
+      return WalkOutcome{std::move(found), std::move(properties)};
     }
   }
 

@@ -1,87 +1,66 @@
-// All that the program does with a model of one's own (`checks/protocols/own_model.h`), from its
-// texts alone.
+// What the program knows of a model of one's own. `checks/protocols/own_model.h` makes it of the
+// author's types.
 #pragma once
 
-#include <deque>
+#include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "checks/protocols/own_description.h"
-#include "checks/subject/subject.h"
+#include "checks/safety/simulation.h"
+#include "checks/subject/options.h"
+#include "checks/subject/outcome.h"
+#include "model/settings.h"
+#include "properties/property_choice.h"
 
-namespace scrutineer::own {
+namespace scrutineer {
 
-/// Immutable; any thread. What is a question of nodes and messages throws kit::RuleFault: who can
-/// still be elected, expressions over nodes, a state to begin with.
-class Services final : public ProtocolServices {
+/// One configuration of such a model in texts. Any thread.
+class OwnModel {
  public:
-  explicit Services(OwnDescription own);
+  struct Step {
+    std::string action;
+    std::string next;
+  };
 
-  [[nodiscard]] std::shared_ptr<const OwnModel> model(const scrutineer::Settings& settings) const {
-    return own_.model(settings);
-  }
+  OwnModel() = default;
+  OwnModel(const OwnModel&) = delete;
+  OwnModel& operator=(const OwnModel&) = delete;
+  virtual ~OwnModel() = default;
 
-  [[nodiscard]] std::string_view name() const override { return own_.name; }
-  [[nodiscard]] std::string_view sentence() const override { return own_.sentence; }
-  [[nodiscard]] SettingTable settings() const override { return own_.settings; }
-  [[nodiscard]] std::span<const Variant> variants() const override { return variants_; }
-  [[nodiscard]] std::span<const PropertyText> properties() const override { return texts_; }
-  [[nodiscard]] std::span<const ReductionText> reductions() const override { return {}; }
-  [[nodiscard]] std::vector<std::string> remark_subjects() const override;
+  [[nodiscard]] virtual std::string initial() const = 0;
+  /// The enabled actions, in their order. REQUIRES: a state that was told before; else it throws
+  /// std::logic_error.
+  [[nodiscard]] virtual std::vector<Step> steps(const std::string& state) const = 0;
+  [[nodiscard]] virtual std::vector<std::string_view> action_kinds() const = 0;
+  /// The actions that were told so far.
+  [[nodiscard]] virtual std::vector<std::string> known_actions() const = 0;
+  /// REQUIRES of their arguments: as `steps`.
+  [[nodiscard]] virtual std::vector<Property<std::string>> properties() const = 0;
 
-  [[nodiscard]] const ProtocolServices& asking(std::span<const std::string> names) const override;
-  [[nodiscard]] const ProtocolServices& starting(const StartPoint& start) const override;
-  void require_supported(const scrutineer::Settings&) const override {}
-  [[nodiscard]] ReductionNames choose_reductions(std::span<const std::string> names) const override;
-  [[nodiscard]] ReductionPlan plan(const scrutineer::Settings&, const PropertyChoice&,
-                                   const ReductionNames&) const override {
-    return {};
-  }
-  [[nodiscard]] std::vector<PropertySummary> asked(const PropertyChoice& choice) const override;
-
-  [[nodiscard]] ToldOutcome check(const scrutineer::Settings& settings,
-                                  const PropertyChoice& properties, const CheckOptions& options,
-                                  const ReductionNames& reductions) const override;
-  [[nodiscard]] Future foresee(const scrutineer::Settings& settings, const FutureQuestion& question,
-                               const CheckOptions& options,
-                               const ReductionNames& reductions) const override;
-  void weigh(ToldOutcome& outcome, const Question& question) const override;
-  [[nodiscard]] ToldSimulation simulate(const scrutineer::Settings& settings,
-                                        const PropertyChoice& properties,
-                                        const SimulationOptions& options) const override;
-  [[nodiscard]] bool is_expected(std::size_t, const scrutineer::Settings&) const override {
-    return true;
-  }
-
-  [[nodiscard]] std::string bounds_text(const scrutineer::Settings& settings) const override;
-  [[nodiscard]] std::vector<Lane> lanes(const scrutineer::Settings& settings) const override;
-  [[nodiscard]] Story tell(const TraceSubject& subject, const Trace& trace,
-                           std::optional<ShortestCount> shortest) const override;
-  [[nodiscard]] nlohmann::ordered_json trace_json(const scrutineer::Settings& settings,
-                                                  std::string_view property,
-                                                  const Trace& trace) const override;
-  [[nodiscard]] std::string canonical_slice(const scrutineer::Settings& settings,
-                                            std::string_view property, const Trace& trace,
-                                            const std::vector<bool>& is_needed) const override;
-
-  [[nodiscard]] TracePointer replayed(const scrutineer::Settings& settings,
-                                      const PropertyChoice& choice, std::string_view property,
-                                      const std::vector<std::string>& actions) const override;
-  [[nodiscard]] std::vector<std::vector<Reading>> read(
-      const scrutineer::Settings& settings, std::span<const std::string> expressions,
-      const std::vector<std::string>& actions) const override;
-  [[nodiscard]] std::unique_ptr<OpenedTrace> open(const nlohmann::json& document,
-                                                  std::string_view property) const override;
-  [[nodiscard]] std::unique_ptr<Exploration> explore(const TraceSubject& subject) const override;
-
- private:
-  OwnDescription own_;
-  std::deque<std::string> names_;                // that the views below refer to
-  std::vector<Property<std::string>> declared_;  // the same
-  std::vector<std::string> kinds_;
-  std::vector<PropertyText> texts_;
-  std::vector<Variant> variants_;
+  /// Whether a search can be written down: states are no more than their bytes.
+  [[nodiscard]] virtual bool can_be_saved() const = 0;
+  [[nodiscard]] virtual CheckOutcome check(const PropertyChoice& choice,
+                                           const CheckOptions& options) const = 0;
+  [[nodiscard]] virtual WalkOutcome simulate(const PropertyChoice& choice,
+                                             const SimulationOptions& options) const = 0;
 };
 
-}  // namespace scrutineer::own
+/// What an author says of a model, and how to make one.
+struct OwnDescription {
+  std::string_view name;
+  std::string_view sentence;
+  std::string_view source;
+  std::vector<Setting> settings;
+  std::function<std::shared_ptr<const OwnModel>(const Settings&)> model;
+};
+
+class Subject;
+
+namespace own {
+/// What asks about nodes and messages throws kit::RuleFault: liveness, expressions, `--start`.
+[[nodiscard]] std::unique_ptr<const Subject> make_subject(OwnDescription own);
+}  // namespace own
+
+}  // namespace scrutineer

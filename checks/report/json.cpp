@@ -4,10 +4,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checks/report/records.h"
 #include "checks/subject/subject.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
 #include "traces/json/fields.h"
+#include "traces/replay/trace_file.h"
 
 namespace scrutineer {
 namespace {
@@ -50,53 +52,51 @@ Json explanation_json(const Explanation& explanation) {
 }
 
 // Why the trace of a property is as it is; null without a trace.
-Json explanation_json(const ToldProperty& one, const ReportSubject& subject,
+Json explanation_json(const CheckedProperty& one, const Check& check,
                       const std::vector<const Story*>& told) {
   if (!one.trace) return {};
   const auto story = std::find_if(told.begin(), told.end(),
                                   [&](const Story* other) { return other->property == one.name; });
   return explanation_json(story != told.end() ? (*story)->explanation
-                                              : told_trace(subject, one).explanation);
+                                              : story_of(check, one).explanation);
 }
 
 // What follows its trace.
-Json future_json(const Future& future) {
-  const FutureQuestion& question = future.question;
-  return {{"settings", settings_json(future.settings)},
-          {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
-          {"situations", future.situations},
-          {"combinations", future.combinations},
-          {"failing", future.failing},
-          {"at_bound", future.at_bound},
-          {"first_at_bound", future.first_open},
-          {"steps_at_most", future.steps_at_most},
-          {"without_majority", future.without_majority},
-          {"cut", future.is_cut},
-          {"sequel", future.trace ? sequel_json(future.sequel, future.trace->length()) : Json()}};
+Json future_json(const LivenessResult& future) {
+  const LivenessQuestion& question = future.question;
+  return {
+      {"settings", settings_json(future.settings)},
+      {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
+      {"situations", future.situations},
+      {"combinations", future.combinations},
+      {"failing", future.failing},
+      {"at_bound", future.at_bound},
+      {"first_at_bound", future.first_open},
+      {"steps_at_most", future.steps_at_most},
+      {"without_majority", future.without_majority},
+      {"cut", future.is_cut},
+      {"sequel", future.trace ? sequel_json(future.sequel, future.trace->steps.size()) : Json()}};
 }
 
-Json properties_json(const ToldOutcome& outcome, const ReportSubject& subject,
+Json properties_json(const CheckOutcome& outcome, const Check& check,
                      const std::vector<const Story*>& told) {
   Json json = Json::array();
   for (const auto& one : outcome.properties) {
-    const Settings& settings = one.future ? one.future->settings : subject.settings;
-    json.push_back(
-        {{"name", one.name},
-         {"kind", one.future ? "progress" : property_kind_name(one.kind)},
-         {"verdict", verdict_name(one.verdict)},
-         {"length", one.trace ? Json(one.length()) : Json()},
-         {"shortest", shortest_json(one.shortest)},
-         {"explanation", explanation_json(one, subject, told)},
-         {"trace",
-          one.trace ? subject.protocol->trace_json(settings, one.name, *one.trace) : Json()}});
-    if (one.future) json.back()["future"] = future_json(*one.future);
+    const auto trace_json = [&](const Trace& trace) {
+      return path_json(*trace_file_of(check, one, trace).model, trace);
+    };
+    json.push_back({{"name", one.name},
+                    {"kind", one.liveness ? "progress" : property_kind_name(one.kind)},
+                    {"verdict", verdict_name(one.verdict)},
+                    {"length", one.trace ? Json(one.length()) : Json()},
+                    {"shortest", shortest_json(one.shortest)},
+                    {"explanation", explanation_json(one, check, told)},
+                    {"trace", one.trace ? trace_json(*one.trace) : Json()}});
+    if (one.liveness) json.back()["future"] = future_json(*one.liveness);
     // A result can be read without the file that has the question.
-    const std::string asked = asked_as(subject.protocol->properties(), one.name);
+    const std::string asked = asked_as(check.protocol->properties, one.name);
     if (asked != one.name) json.back()["question"] = asked;
-    for (const TracePointer& other : one.others) {
-      json.back()["others"].push_back(
-          subject.protocol->trace_json(subject.settings, one.name, *other));
-    }
+    for (const Trace& other : one.others) json.back()["others"].push_back(trace_json(other));
   }
   return json;
 }
@@ -106,7 +106,7 @@ Json optional_json(const std::optional<T>& value) {
   return value ? Json(*value) : Json();
 }
 
-Json remarks_json(const ToldOutcome& outcome) {
+Json remarks_json(const CheckOutcome& outcome) {
   Json json = Json::array();
   for (const Remark& remark : outcome.remarks) {
     json.push_back({{"subject", remark.subject},
@@ -128,19 +128,19 @@ Json limits_json(const Limits& limits, StopReason stop) {
 
 }  // namespace
 
-std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome,
+std::string report_json(const Check& check, const CheckOutcome& outcome,
                         const std::vector<const Story*>& told) {
   Json json = Json::object();
   json["schema"] = json_schema_version;
   json["program"] = "scrutineer";
   json["version"] = version;
-  json["model"] = subject.protocol->reference();
-  json["variant"] = subject.variant;
-  json["description"] = subject.description;
+  json["model"] = check.protocol->reference;
+  json["variant"] = check.variant;
+  json["description"] = check.description;
   json["verdict"] = verdict_name(outcome.verdict);
   json["stop"] = stop_reason_name(outcome.stop);
-  json["settings"] = settings_json(subject.settings);
-  json["properties"] = properties_json(outcome, subject, told);
+  json["settings"] = settings_json(check.settings);
+  json["properties"] = properties_json(outcome, check, told);
   json["remarks"] = remarks_json(outcome);
   json["distinct"] = outcome.distinct;
   json["generated"] = outcome.generated;
@@ -149,30 +149,13 @@ std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome
   json["levels"] = outcome.levels;
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
-  json["limits"] = limits_json(subject.limits, outcome.stop);
-  add_plan(json, subject.reductions);
+  json["limits"] = limits_json(check.limits, outcome.stop);
+  json.update(write_record(check.reductions));
   json["storage"] = "exact";
   json["seconds"] = outcome.seconds;
-  json["memory_bytes"] = subject.peak_memory_bytes;
+  json["memory_bytes"] = check.peak_memory_bytes;
   // A file's name may have any bytes; JSON has UTF-8 only.
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
-}
-
-void add_plan(nlohmann::ordered_json& json, const ReductionPlan& plan) {
-  json["reductions"] = plan.in_force;
-  json["reductions_off"] = nlohmann::ordered_json::array();
-  for (const SwitchedOff& off : plan.switched_off) {
-    json["reductions_off"].push_back({{"name", off.name}, {"reason", off.reason}});
-  }
-}
-
-ReductionPlan read_plan(const nlohmann::ordered_json& json) {
-  ReductionPlan plan;
-  json.at("reductions").get_to(plan.in_force);
-  for (const auto& off : json.at("reductions_off")) {
-    plan.switched_off.push_back({off.at("name"), off.at("reason")});
-  }
-  return plan;
 }
 
 }  // namespace scrutineer

@@ -18,16 +18,7 @@ inline constexpr int json_schema_version = 1;
 /// is the same for every number of threads and in every run (a search that was ended by time or
 /// by a signal aside). `told`: stories of the outcome's traces, where they were told already; the
 /// others are explained here.
-[[nodiscard]] std::string report_json(const ReportSubject& subject, const ToldOutcome& outcome,
+[[nodiscard]] std::string report_json(const Check& check, const CheckOutcome& outcome,
                                       const std::vector<const Story*>& told = {});
-
-// -------------------------------------------------------------------------------------------------
-// The reductions of a check as JSON: in results, checkpoints and the cache alike.
-
-/// Adds the members "reductions" and "reductions_off"; see docs/json-schema.md.
-void add_plan(nlohmann::ordered_json& json, const ReductionPlan& plan);
-
-/// The inverse; names are taken as they are. Throws nlohmann::json::exception.
-[[nodiscard]] ReductionPlan read_plan(const nlohmann::ordered_json& json);
 
 }  // namespace scrutineer

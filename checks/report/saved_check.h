@@ -13,20 +13,19 @@
 namespace scrutineer {
 
 struct SavedCheck {
-  std::string program;    // that wrote it, with the edition of a protocol file
-  ReportSubject subject;  // its limits are those the user gave; without the peak of memory
-  PropertyChoice properties;
+  std::string program;  // that wrote it, with the edition of a protocol file
+  Check check;          // with the limits that the user gave
   bool continue_after_violation = false;
   std::chrono::milliseconds checkpoint_interval{0};
-  std::string tables =
-      {};  // see `cli/files/checkpoint_folder.h`; version 0.1.0 did not always store it
+  /// See `cli/files/checkpoint_folder.h`. Version 0.1.0 did not always store it.
+  std::string tables = {};
 };
 
 /// As one JSON object, for `Checkpoint::begin`.
-[[nodiscard]] std::string saved_check_json(const SavedCheck& check);
+[[nodiscard]] std::string saved_check_json(const SavedCheck& saved);
 
 /// The protocol of a `reference()`, or null.
-using ProtocolFinder = std::function<const ProtocolServices*(std::string_view reference)>;
+using ProtocolFinder = std::function<const Subject*(std::string_view reference)>;
 
 /// The check of such an object. Throws std::runtime_error, "KEY ...", for one that this program
 /// does not understand.

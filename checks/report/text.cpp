@@ -7,7 +7,7 @@
 
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
-#include "explorer/graph/components.h"
+#include "explorer/graph/step_graph.h"
 #include "model/kit/bounds.h"
 #include "model/user_text.h"
 #include "traces/formats/format_list.h"
@@ -16,43 +16,17 @@
 namespace scrutineer {
 namespace {
 
-using One = ToldProperty;
+using One = CheckedProperty;
 
 bool is_violated(const One& one) { return one.verdict == PropertyVerdict::violated; }
 
-std::string limit_text(const ReportSubject& subject, const ToldOutcome& outcome) {
-  const Limits& limits = subject.limits;
-  switch (outcome.stop) {
-    case StopReason::state_limit:
-      return fmt::format("the limit of {} states was reached",
-                         count_text(limits.states_max.value_or(0)));
-    case StopReason::memory_limit:
-      return limits.memory_bytes_max ? fmt::format("the memory limit of {} was reached",
-                                                   size_text(*limits.memory_bytes_max))
-                                     : std::string("memory ran out");
-    case StopReason::disk_full: return "the disk is full";
-    case StopReason::time_limit: {
-      const auto max = limits.time_max.value_or(std::chrono::milliseconds{0});
-      return fmt::format("the time limit of {:g} s was reached",
-                         std::chrono::duration<double>(max).count());
-    }
-    case StopReason::interrupted: return "the search was interrupted";
-    case StopReason::constraint: return "only states within the constraint were expanded";
-    case StopReason::max_term: return open_text(outcome);
-    case StopReason::exhausted:
-    case StopReason::witnessed:
-    case StopReason::violation: break;
-  }
-  return "";
-}
-
 std::string length_text(const One& one) {
-  return steps_text(one.length(), one.future ? one.future->sequel.losses() : 0);
+  return steps_text(one.length(), one.liveness ? one.liveness->sequel.losses() : 0);
 }
 
 // What an answer about the future rests on.
 std::string future_text(const One& one) {
-  const Future& future = *one.future;
+  const LivenessResult& future = *one.liveness;
   if (future.stop == StopReason::violation) return "undecided; the check had ended before";
   const std::string all = fmt::format("{} situations", count_text(future.situations));
   const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
@@ -100,8 +74,8 @@ std::string others_text(const One& one, std::size_t asked) {
                      one.others.size() == 1 ? " is" : "s are");
 }
 
-std::string property_line(const One& one, const ToldOutcome& outcome, std::size_t others_max) {
-  if (one.future) return fmt::format("  {}\n    {}\n", printable(one.name), future_text(one));
+std::string property_line(const One& one, const CheckOutcome& outcome, std::size_t others_max) {
+  if (one.liveness) return fmt::format("  {}\n    {}\n", printable(one.name), future_text(one));
   std::string text;
   switch (one.verdict) {
     case PropertyVerdict::holds:
@@ -128,7 +102,7 @@ std::string property_line(const One& one, const ToldOutcome& outcome, std::size_
   return fmt::format("  {:<18} {}\n", printable(one.name), printable(text));
 }
 
-std::string counts_text(const ReportSubject& subject, const ToldOutcome& outcome) {
+std::string counts_text(const Check& check, const CheckOutcome& outcome) {
   std::vector<std::string> actions;
   for (const auto& [name, count] : outcome.actions) {
     if (count > 0) actions.push_back(fmt::format("{} {}", name, count_text(count)));
@@ -138,9 +112,9 @@ std::string counts_text(const ReportSubject& subject, const ToldOutcome& outcome
   std::string text = fmt::format(
       "states      {} distinct{}, {} generated, depth {}\n"
       "cost        {:.2f} s ({} states/s), {} at the peak\n",
-      count_text(outcome.distinct), subject.reductions.in_force.empty() ? "" : " up to reductions",
+      count_text(outcome.distinct), check.reductions.in_force.empty() ? "" : " up to reductions",
       count_text(outcome.generated), outcome.depth, outcome.seconds,
-      count_text(static_cast<std::uint64_t>(rate)), size_text(subject.peak_memory_bytes));
+      count_text(static_cast<std::uint64_t>(rate)), size_text(check.peak_memory_bytes));
   if (outcome.stop == StopReason::constraint) {
     text += "covered     every state within the constraint, and the first ones outside\n";
   } else if (outcome.stop != StopReason::exhausted) {
@@ -160,12 +134,12 @@ std::string counts_text(const ReportSubject& subject, const ToldOutcome& outcome
   return text;
 }
 
-std::string finding_text(const ToldOutcome& outcome, PropertyVerdict verdict,
+std::string finding_text(const CheckOutcome& outcome, PropertyVerdict verdict,
                          bool is_witness = false) {
   std::vector<std::string> parts;
   for (const One& one : outcome.properties) {
     if (one.verdict != verdict || (one.kind == PropertyKind::reachable) != is_witness) continue;
-    if (one.future && verdict == PropertyVerdict::holds) continue;  // it has a claim of its own
+    if (one.liveness && verdict == PropertyVerdict::holds) continue;  // it has a claim of its own
     parts.push_back(is_violated(one) ? fmt::format("{} in {}", one.name, length_text(one))
                                      : one.name);
   }
@@ -173,7 +147,7 @@ std::string finding_text(const ToldOutcome& outcome, PropertyVerdict verdict,
 }
 
 // "HOLDS: election_safety, vote_once; witnessed: leader_elected".
-std::string holds_text(const ToldOutcome& outcome) {
+std::string holds_text(const CheckOutcome& outcome) {
   if (outcome.properties.empty()) {
     return "HOLDS, vacuously: no property was checked, every state was visited";
   }
@@ -181,7 +155,7 @@ std::string holds_text(const ToldOutcome& outcome) {
   const std::string seen = finding_text(outcome, PropertyVerdict::holds, true);
   if (!seen.empty()) claims.push_back("witnessed: " + seen);
   for (const One& one : outcome.properties) {
-    if (one.future) claims.push_back(one.future->question.claim());
+    if (one.liveness) claims.push_back(one.liveness->question.claim());
   }
   std::erase(claims, "");
   if (!claims.empty()) return fmt::format("HOLDS: {}", fmt::join(claims, "; "));
@@ -206,22 +180,19 @@ std::string reductions_text(const ReductionPlan& plan) {
   return text;
 }
 
-bool has_search(const ToldOutcome& outcome) {
-  return outcome.properties.empty() || outcome.properties[0].future == nullptr;
+bool has_search(const CheckOutcome& outcome) {
+  return outcome.properties.empty() || outcome.properties[0].liveness == nullptr;
 }
 
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
-std::string future_bounds(const ReportSubject& subject, const Future& future) {
-  const int terms = future.span > 0 ? future.span : kit::max_term_of(subject.settings);
+std::string future_bounds(const Check& check, const LivenessResult& future) {
+  const int terms = future.span > 0 ? future.span : kit::max_term_of(check.settings);
   const Settings settings = kit::with_last_term(future.settings, terms);
-  std::vector<std::string> parts = {subject.protocol->bounds_text(settings)};
-  const std::string constraint = subject.protocol->constraint();
+  const auto max_lag = future.span > 0 ? std::optional(future.span - 1) : std::nullopt;
+  std::vector<std::string> parts = {check.protocol->bounds_text(settings, max_lag)};
+  const std::string constraint = check.protocol->constraint;
   if (!constraint.empty()) parts.push_back(printable(constraint));
   if (future.span > 0) {
-    const std::string last = fmt::format("max_term {}", future.span);
-    if (const std::size_t at = parts[0].find(last); at != std::string::npos) {
-      parts[0].replace(at, last.size(), fmt::format("max_lag {}", future.span - 1));
-    }
     const std::string distance =
         fmt::format(", while no server{} is more than max_lag behind",
                     future.question.assumes(Assumption::fast) ? " or message" : "");
@@ -240,29 +211,56 @@ std::string future_bounds(const ReportSubject& subject, const Future& future) {
                      printable(reductions_text(future.reductions)));
 }
 
-Story told(const ReportSubject& subject, const One& one, const Trace& trace,
-           const std::optional<ShortestCount>& shortest) {
-  const TraceSubject of{subject.variant, subject.description, subject.settings, one.name};
-  Story story = told(*subject.protocol, of, one, trace, shortest);
-  add_shown_values(story, *subject.protocol, one.future ? one.future->settings : subject.settings,
-                   subject.shown);
+Story story_with(const Check& check, const One& one, const Trace& trace,
+                 const std::optional<ShortestCount>& shortest) {
+  const TraceFile file = trace_file_of(check, one, trace);
+  Story story = file.model->story(file);
+  story.explanation.shortest = shortest;
+  add_shown_values(story, *file.model, check.shown);
   return story;
 }
 
 }  // namespace
 
-std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcome) {
+std::string stop_text(const CheckOutcome& outcome, const Limits& limits, bool is_budget) {
+  const auto spent = [&](std::string_view what, const std::string& amount) {
+    return fmt::format("the {}{} of {} was {}", what, is_budget ? "budget" : "limit", amount,
+                       is_budget ? "used up" : "reached");
+  };
+  switch (outcome.stop) {
+    case StopReason::state_limit:
+      return spent("", count_text(limits.states_max.value_or(0)) + " states");
+    case StopReason::memory_limit:
+      if (!limits.memory_bytes_max) return "memory ran out";
+      return spent("memory ", size_text(*limits.memory_bytes_max));
+    case StopReason::time_limit: {
+      const std::chrono::duration<double> seconds =
+          limits.time_max.value_or(std::chrono::milliseconds(0));
+      return spent("time ", fmt::format("{:g} s", seconds.count()));
+    }
+    case StopReason::disk_full: return "the disk is full";
+    case StopReason::interrupted: return "the search was interrupted";
+    case StopReason::constraint: return "only states within the constraint were expanded";
+    case StopReason::max_term: return open_text(outcome);
+    case StopReason::exhausted:
+    case StopReason::witnessed:
+    case StopReason::violation: break;
+  }
+  return "";
+}
+
+std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
   std::string head;
   switch (outcome.verdict) {
     case Verdict::holds:
       head = holds_text(outcome);
-      if (outcome.stop == StopReason::exhausted && subject.protocol->leaves_states_out()) {
+      if (outcome.stop == StopReason::exhausted && check.protocol->leaves_states_out) {
         head += " (no state was outside of the constraint)";
       }
       break;
     case Verdict::violated:
       head = fmt::format("VIOLATED: {}", finding_text(outcome, PropertyVerdict::violated));
-      if (is_limit(outcome.stop)) head += fmt::format(" ({})", limit_text(subject, outcome));
+      if (is_limit(outcome.stop)) head += fmt::format(" ({})", stop_text(outcome, check.limits));
       break;
     case Verdict::incomplete:
       if (outcome.stop == StopReason::constraint) {
@@ -270,7 +268,7 @@ std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcom
             "INCOMPLETE: nothing was violated within the constraint; what is outside was left out";
         break;
       }
-      head = fmt::format("INCOMPLETE: {}; nothing is proved", limit_text(subject, outcome));
+      head = fmt::format("INCOMPLETE: {}; nothing is proved", stop_text(outcome, check.limits));
       break;
     case Verdict::expectation_not_met:
       head = fmt::format("EXPECTATION NOT MET: {}", unmet_text(outcome));
@@ -278,36 +276,32 @@ std::string verdict_line(const ReportSubject& subject, const ToldOutcome& outcom
   }
   std::string text = printable(head) + "\n";
   if (has_search(outcome)) {
-    const std::string constraint = subject.protocol->constraint();
+    const std::string constraint = check.protocol->constraint;
     text += fmt::format("  within {}{}; reductions {}; storage exact\n",
-                        subject.protocol->bounds_text(subject.settings),
+                        check.protocol->bounds_text(check.settings),
                         constraint.empty() ? "" : "; " + printable(constraint),
-                        printable(reductions_text(subject.reductions)));
+                        printable(reductions_text(check.reductions)));
   }
   for (const One& one : outcome.properties) {
-    if (!one.future || one.future->stop == StopReason::violation) continue;
+    if (!one.liveness || one.liveness->stop == StopReason::violation) continue;
     text += outcome.properties.size() > 1 ? fmt::format("  {}: ", printable(one.name)) : "  ";
-    text += future_bounds(subject, *one.future);
+    text += future_bounds(check, *one.liveness);
   }
   return text;
 }
 
 std::string remarks_text(const std::vector<Remark>& remarks) {
-  std::vector<std::string> lines;
+  std::string text = remarks.empty() ? "" : "remarks\n";
   for (const Remark& remark : remarks) {
-    std::string line =
-        fmt::format("  {}{}\n", printable(remark.text), remark.is_allowed ? " (allowed)" : "");
-    // Guards that cannot matter together have one sentence.
-    if (std::find(lines.begin(), lines.end(), line) != lines.end()) continue;
-    lines.push_back(std::move(line));
+    text += fmt::format("  {}{}\n", printable(remark.text), remark.is_allowed ? " (allowed)" : "");
   }
-  return lines.empty() ? "" : fmt::format("remarks\n{}", fmt::join(lines, ""));
+  return text;
 }
 
-std::string unmet_text(const ToldOutcome& outcome) {
+std::string unmet_text(const CheckOutcome& outcome) {
   std::vector<std::string> reasons;
   for (const One& one : outcome.properties) {
-    if (!one.future || one.verdict != PropertyVerdict::vacuous) continue;
+    if (!one.liveness || one.verdict != PropertyVerdict::vacuous) continue;
     reasons.push_back(fmt::format("within the bounds nothing ever puts {} to the test", one.name));
   }
   const std::string unseen = finding_text(outcome, PropertyVerdict::expectation_not_met, true);
@@ -322,8 +316,8 @@ std::string unmet_text(const ToldOutcome& outcome) {
   return fmt::format("{}", fmt::join(reasons, "; "));
 }
 
-Story told_trace(const ReportSubject& subject, const One& one) {
-  return told(subject, one, *one.trace, one.shortest);
+Story story_of(const Check& check, const One& one) {
+  return story_with(check, one, *one.trace, one.shortest);
 }
 
 bool is_trace_shown(const std::vector<One>& properties, const One& one) {
@@ -333,49 +327,38 @@ bool is_trace_shown(const std::vector<One>& properties, const One& one) {
                       [](const One& other) { return is_violated(other) && other.stops_search; });
 }
 
-std::vector<Story> told_counterexamples(const ReportSubject& subject,
-                                        const std::vector<One>& properties) {
+std::vector<Story> counterexample_stories(const Check& check, const std::vector<One>& properties) {
   std::vector<Story> stories;
   for (const One& one : properties) {
     if (!is_trace_shown(properties, one)) continue;
-    stories.push_back(told_trace(subject, one));
-    for (const TracePointer& other : one.others) {
-      stories.push_back(told(subject, one, *other, std::nullopt));
+    stories.push_back(story_of(check, one));
+    for (const Trace& other : one.others) {
+      stories.push_back(story_with(check, one, other, std::nullopt));
       stories.back().is_another = true;
     }
   }
   return stories;
 }
 
-std::vector<Story> told_counterexamples(const ReportSubject& subject, const ToldOutcome& outcome) {
-  return told_counterexamples(subject, outcome.properties);
-}
-
-std::string report_head(const ReportSubject& subject, const std::vector<Story>& stories,
+std::string report_head(const Check& check, const std::vector<Story>& stories,
                         const RenderOptions& view) {
-  std::string text = text_of_head(subject.variant, subject.description, view);
+  std::string text = text_of_head(check.variant, check.description, view);
   for (const Story& story : stories) text += "\n" + text_of_trace(story, view);
   text += "\n";
   return text;
 }
 
-std::string report_text(const ReportSubject& subject, const ToldOutcome& outcome,
+std::string report_text(const Check& check, const CheckOutcome& outcome,
                         const std::vector<Story>& stories, const RenderOptions& view) {
-  std::string text = report_head(subject, stories, view);
+  std::string text = report_head(check, stories, view);
   if (!outcome.properties.empty()) text += "properties\n";
-  for (const One& one : outcome.properties) text += property_line(one, outcome, subject.others_max);
+  for (const One& one : outcome.properties) text += property_line(one, outcome, check.others_max);
   text += remarks_text(outcome.remarks);
-  if (has_search(outcome)) text += counts_text(subject, outcome);
-  return text + verdict_line(subject, outcome);
-}
-
-std::string report_text(const ReportSubject& subject, const ToldOutcome& outcome) {
-  return report_text(subject, outcome, told_counterexamples(subject, outcome), {});
+  if (has_search(outcome)) text += counts_text(check, outcome);
+  return text + verdict_line(check, outcome);
 }
 
 namespace {
-
-using One = ToldProperty;
 
 std::string walks_text(std::uint64_t walks) {
   return fmt::format("{} random {}", count_text(walks), walks == 1 ? "walk" : "walks");
@@ -395,7 +378,7 @@ std::string property_line(const One& one, const std::optional<WalkEvidence>& evi
 }
 
 // What the settings forbid is not worth a word.
-std::string actions_text(const ReportSubject& subject, const ToldSimulation& outcome) {
+std::string actions_text(const WalkOutcome& outcome, const std::vector<bool>& is_expected) {
   std::vector<std::string> taken;
   std::vector<std::string> never;
   const WalkStatistics& sums = outcome.statistics;
@@ -405,7 +388,7 @@ std::string actions_text(const ReportSubject& subject, const ToldSimulation& out
       taken.push_back(fmt::format("{} {}", name, count_text(sums.taken[k])));
     } else if (sums.enabled[k] > 0) {
       never.push_back(fmt::format("{} (enabled {} times)", name, count_text(sums.enabled[k])));
-    } else if (subject.protocol->is_expected(k, subject.settings)) {
+    } else if (is_expected[k]) {
       never.push_back(name);
     }
   }
@@ -414,25 +397,23 @@ std::string actions_text(const ReportSubject& subject, const ToldSimulation& out
   return text;
 }
 
-std::string statistics_text(const ReportSubject& subject, const SimulationOptions& options,
-                            const ToldSimulation& outcome) {
+std::string statistics_text(const SimulationOptions& options, const WalkOutcome& outcome) {
   const WalkStatistics& sums = outcome.statistics;
   const auto steps = static_cast<double>(sums.steps);
   const double mean = sums.walks > 0 ? steps / static_cast<double>(sums.walks) : 0;
   const double rate = outcome.seconds > 0 ? steps / outcome.seconds : 0;
   return fmt::format(
-             "walks       {} of {}, {} of them to a dead end\n"
-             "steps       {} in all; a walk {:.1f} on average, {} at least, {} at most\n"
-             "states      about {} distinct, an estimate (standard error {:.1f} %)\n"
-             "cost        {:.2f} s ({} steps/s)\n",
-             count_text(sums.walks), count_text(options.walks_max), count_text(sums.dead_ends),
-             count_text(sums.steps), mean, count_text(sums.steps_min), count_text(sums.steps_max),
-             count_text(sums.distinct.count()), 100 * DistinctEstimate::standard_error,
-             outcome.seconds, count_text(static_cast<std::uint64_t>(rate))) +
-         actions_text(subject, outcome);
+      "walks       {} of {}, {} of them to a dead end\n"
+      "steps       {} in all; a walk {:.1f} on average, {} at least, {} at most\n"
+      "states      about {} distinct, an estimate (standard error {:.1f} %)\n"
+      "cost        {:.2f} s ({} steps/s)\n",
+      count_text(sums.walks), count_text(options.walks_max), count_text(sums.dead_ends),
+      count_text(sums.steps), mean, count_text(sums.steps_min), count_text(sums.steps_max),
+      count_text(sums.distinct.count()), 100 * DistinctEstimate::standard_error, outcome.seconds,
+      count_text(static_cast<std::uint64_t>(rate)));
 }
 
-std::string names_of(const ToldSimulation& outcome, PropertyVerdict verdict) {
+std::string names_of(const WalkOutcome& outcome, PropertyVerdict verdict) {
   std::vector<std::string> names;
   for (const One& one : outcome.properties) {
     if (one.verdict != verdict) continue;
@@ -443,7 +424,7 @@ std::string names_of(const ToldSimulation& outcome, PropertyVerdict verdict) {
 }
 
 // What is known of the violations' traces: of all of them, hence the least.
-std::string minimality_text(const ReportSubject& subject, const ToldSimulation& outcome) {
+std::string minimality_text(const Check& check, const WalkOutcome& outcome) {
   bool is_single_minimal = true;
   bool is_pair_minimal = true;
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
@@ -452,13 +433,13 @@ std::string minimality_text(const ReportSubject& subject, const ToldSimulation& 
     is_pair_minimal &= outcome.evidence[p]->is_pair_minimal;
   }
   // What it begins with stays as it is.
-  const char* const whose = subject.protocol->constraint().empty() ? "" : " of the walk";
+  const char* const whose = check.protocol->constraint.empty() ? "" : " of the walk";
   if (is_pair_minimal) return fmt::format("neither a step{} nor two can be left out", whose);
   if (is_single_minimal) return fmt::format("no single step{} can be left out", whose);
   return "shortening it was not brought to its end";
 }
 
-std::string cut_text(const SimulationOptions& options, const ToldSimulation& outcome) {
+std::string cut_text(const SimulationOptions& options, const WalkOutcome& outcome) {
   if (outcome.stop == SimulationStop::interrupted) return ", then it was interrupted";
   if (outcome.stop != SimulationStop::time_limit) return "";
   const auto max = options.time_max.value_or(std::chrono::milliseconds{0});
@@ -468,14 +449,14 @@ std::string cut_text(const SimulationOptions& options, const ToldSimulation& out
 
 }  // namespace
 
-std::string simulation_verdict(const ReportSubject& subject, const SimulationOptions& options,
-                               const ToldSimulation& outcome) {
+std::string simulation_verdict(const Check& check, const SimulationOptions& options,
+                               const WalkOutcome& outcome) {
   const std::string walks = walks_text(outcome.statistics.walks);
   std::string head;
   if (outcome.verdict == Verdict::violated) {
-    head = fmt::format("VIOLATED: {}; found at random, {}; not known to be the shortest",
-                       names_of(outcome, PropertyVerdict::violated),
-                       minimality_text(subject, outcome));
+    head =
+        fmt::format("VIOLATED: {}; found at random, {}; not known to be the shortest",
+                    names_of(outcome, PropertyVerdict::violated), minimality_text(check, outcome));
   } else if (outcome.properties.empty()) {
     head =
         fmt::format("INCOMPLETE: {}{}; no property was checked", walks, cut_text(options, outcome));
@@ -483,36 +464,35 @@ std::string simulation_verdict(const ReportSubject& subject, const SimulationOpt
     head = fmt::format("INCOMPLETE: {} met no violation{}; nothing is proved", walks,
                        cut_text(options, outcome));
   }
-  const std::string constraint = subject.protocol->constraint();
+  const std::string constraint = check.protocol->constraint;
   return fmt::format("{}\n  within {}{}{}; no reductions; walks of at most {}; --seed {}\n", head,
-                     subject.protocol->bounds_text(subject.settings),
-                     constraint.empty() ? "" : "; ", printable(constraint),
-                     steps_text(options.depth_max), options.seed);
+                     check.protocol->bounds_text(check.settings), constraint.empty() ? "" : "; ",
+                     printable(constraint), steps_text(options.depth_max), options.seed);
 }
 
-std::string simulation_text(const ReportSubject& subject, const SimulationOptions& options,
-                            const ToldSimulation& outcome, const std::vector<Story>& stories,
+std::string simulation_text(const Check& check, const SimulationOptions& options,
+                            const WalkOutcome& outcome, const std::vector<Story>& stories,
                             const RenderOptions& view) {
-  std::string text = report_head(subject, stories, view);
+  std::string text = report_head(check, stories, view);
   if (!outcome.properties.empty()) text += "properties\n";
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
     text += property_line(outcome.properties[p], outcome.evidence[p]);
   }
-  text +=
-      remarks_text(subject.protocol->remarks_on_walks(subject.settings, options.stop_requested));
-  return text + statistics_text(subject, options, outcome) +
-         simulation_verdict(subject, options, outcome);
+  const auto [remarks, is_expected] =
+      check.protocol->remark_on_walks(check.settings, outcome, options.stop_requested);
+  return text + remarks_text(remarks) + statistics_text(options, outcome) +
+         actions_text(outcome, is_expected) + simulation_verdict(check, options, outcome);
 }
 
 // Idea: a value that is repeated at each step hides the step that matters, as the columns of the
 // servers would. As remarks, the values get into every format. Rejected: a column of its own, which
 // leaves less room for the servers, and is empty almost everywhere.
-void add_shown_values(Story& story, const ProtocolServices& protocol, const Settings& settings,
+void add_shown_values(Story& story, const TraceModel& model,
                       const std::vector<std::string>& expressions) {
   if (expressions.empty()) return;
   std::vector<std::string> actions;
   for (std::size_t k = 1; k <= story.length(); ++k) actions.push_back(story.moments[k].action);
-  const auto readings = protocol.read(settings, expressions, actions);
+  const auto readings = model.evaluate(expressions, actions);
   for (std::size_t k = 0; k < readings.size(); ++k) {
     for (std::size_t e = 0; e < expressions.size(); ++e) {
       if (k > 0 && readings[k][e] == readings[k - 1][e]) continue;

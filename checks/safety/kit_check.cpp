@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <deque>
-#include <set>
 
 #include <fmt/format.h>
 
 #include "checks/safety/packed_check.h"
+#include "explorer/base/small_search.h"
 #include "properties/property.h"
 
 namespace scrutineer {
@@ -24,11 +23,6 @@ PackedCheck packed(const ReadableModel& model, const std::vector<Property<Cluste
 }
 
 }  // namespace
-
-std::vector<Property<kit::World>> on_worlds(const std::vector<Property<Cluster>>& properties) {
-  return rebound<kit::World>(properties,
-                             [](const kit::World& world) -> const Cluster& { return world; });
-}
 
 void require_narrow(const kit::Tables& tables) {
   const BitLayout& bits = tables.layout().bits;
@@ -65,10 +59,6 @@ constexpr std::array<ReductionText, 3> reduction_texts = {
     ReductionText{"facts", "messages that amount to the same are one"},
     ReductionText{"symmetry", "states that differ in the numbering of the servers are kept once"}};
 
-bool has(const ReductionNames& names, const ReductionText& text) {
-  return std::find(names.begin(), names.end(), text.name) != names.end();
-}
-
 // Why a property needs servers to keep their names, by the first states that there are: "" if none
 // does. (A search looks at all of them.)
 std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& symmetry,
@@ -89,15 +79,13 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
     return true;
   };
   std::string found;
-  std::set<kit::World> visited = {machine.initial()};
-  std::deque<kit::World> frontier(visited.begin(), visited.end());
-  for (; found.empty() && !frontier.empty() && visited.size() < states_max; frontier.pop_front()) {
-    machine.for_each_step(frontier.front(), [&](const kit::Action&, const kit::World& next) {
-      if (!visited.insert(next).second) return;
+  SmallSearch<kit::World> search(machine.initial());
+  while (found.empty() && search.size() < states_max && search.next()) {
+    machine.for_each_step(search.state(), [&](const kit::Action&, const kit::World& next) {
+      if (!search.add(next)) return;
       for (const auto& one : properties) {
-        if (!is_same(one, frontier.front(), next)) found = one.name + " tells servers apart";
+        if (!is_same(one, search.state(), next)) found = one.name + " tells servers apart";
       }
-      frontier.push_back(next);
     });
   }
   return found;
@@ -108,14 +96,14 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
 kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables,
                                 const ReductionNames& names, const kit::Withheld& withheld) {
   kit::Reductions reductions;
-  if (has(names, reduction_texts[0])) {
+  if (has_reduction(names, reduction_texts[0].name)) {
     reductions.dead_messages = std::make_shared<const kit::DeadMessages>(*tables, withheld);
   }
-  if (has(names, reduction_texts[1])) {
+  if (has_reduction(names, reduction_texts[1].name)) {
     reductions.facts = std::make_shared<const kit::Facts>(*tables, withheld);
     if (!reductions.facts->obstacle().empty()) reductions.facts = nullptr;
   }
-  if (has(names, reduction_texts[2])) {
+  if (has_reduction(names, reduction_texts[2].name)) {
     reductions.symmetry = std::make_shared<const kit::Symmetry>(tables, reductions.facts);
   }
   return reductions;
@@ -141,14 +129,14 @@ ReductionPlan plan_reductions(const kit::Machine& machine,
                                    [](const auto& one) { return one.reads_messages; });
   const std::string watched =
       reader == properties.end() ? "" : reader->name + " speaks of messages in flight";
-  if (has(names, reduction_texts[0])) {
+  if (has_reduction(names, reduction_texts[0].name)) {
     const bool is_any = !watched.empty() || kit::DeadMessages(*tables).is_any();
     decide(reduction_texts[0], is_any ? watched : "no message ever dies");
   }
-  if (has(names, reduction_texts[1])) {
+  if (has_reduction(names, reduction_texts[1].name)) {
     decide(reduction_texts[1], watched.empty() ? kit::Facts(*tables).obstacle() : watched);
   }
-  if (has(names, reduction_texts[2])) {
+  if (has_reduction(names, reduction_texts[2].name)) {
     const kit::Symmetry symmetry(tables);
     std::string obstacle = symmetry.obstacle();
     if (obstacle.empty()) obstacle = name_dependence(machine, symmetry, properties);

@@ -10,10 +10,11 @@
 #include "checks/safety/simulation.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
-#include "model/kit/readable_model.h"
+#include "model/kit/texts.h"
 #include "model/packed/tables.h"
 #include "model/reduction/represented_model.h"
 #include "model/reductions.h"
+#include "properties/cluster_view.h"
 #include "properties/property.h"
 
 namespace scrutineer {
@@ -26,10 +27,6 @@ class StateTooWide : public std::runtime_error {
 
 /// Throws StateTooWide if no search supports the states of these tables.
 void require_narrow(const kit::Tables& tables);
-
-/// The same properties, asked of whole worlds.
-[[nodiscard]] std::vector<Property<kit::World>> on_worlds(
-    const std::vector<Property<kit::Cluster>>& properties);
 
 /// Searches all states of `model`, up to exactly these reductions, and tells, for each property,
 /// the verdict and the tidiest of the shortest traces. The search runs on packed states, with sleep
@@ -60,7 +57,7 @@ void require_narrow(const kit::Tables& tables);
                                               const kit::Withheld& withheld = nullptr);
 
 /// Which of these are of use and sound in a check of these properties, and why others are not.
-/// Throws as `check` of `of_protocols.h`.
+/// Throws as `check`.
 [[nodiscard]] ReductionPlan plan_reductions(const kit::Machine& machine,
                                             const std::vector<Property<kit::Cluster>>& properties,
                                             const ReductionNames& names);

@@ -11,7 +11,7 @@
 #include "checks/safety/simulation.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
-#include "model/kit/readable_model.h"
+#include "model/kit/texts.h"
 #include "model/packed/world.h"
 #include "model/reduction/represented_model.h"
 #include "model/transition_system.h"

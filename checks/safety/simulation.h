@@ -16,31 +16,6 @@
 
 namespace scrutineer {
 
-/// Where a property was decided, and what is known of its shortened trace.
-struct WalkEvidence {
-  WalkFinding found;
-  bool is_single_minimal = false;  // see Shortened
-  bool is_pair_minimal = false;
-};
-
-/// What walks found, but for the properties.
-struct SimulationSummary {
-  /// `violated`, or else `incomplete`: walks that find nothing prove nothing.
-  Verdict verdict = Verdict::incomplete;
-  SimulationStop stop = SimulationStop::walks_done;
-  WalkStatistics statistics;
-  std::vector<std::string> action_kinds;              // names, as counted in the statistics
-  std::vector<std::optional<WalkEvidence>> evidence;  // by property
-  double seconds = 0;                                 // wall clock
-};
-
-template <class Model>
-struct SimulationOutcome : SimulationSummary {
-  /// A trace in it was replayed by the judge. It is a local minimum (see Shortened), not a shortest
-  /// one, and `shortest` is empty. A property of which nothing was found is undecided.
-  std::vector<PropertyOutcome<Model>> properties;
-};
-
 /// Walks through `walked` and tells the outcome in the terms of `told`, another form of the same
 /// model: `translate(x)` maps states and actions of the first to the second. Both property lists
 /// are the same properties in the same order. Throws as `simulate_walks` does, and TraceRejected if

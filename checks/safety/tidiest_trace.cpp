@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "checks/safety/shortest.h"
-#include "traces/story/step_kind.h"
+#include "traces/text/hash.h"
 
 namespace scrutineer {
 namespace {

@@ -18,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "checks/subject/outcome.h"
 #include "explorer/verdict.h"
 #include "model/reductions.h"
 #include "model/settings.h"
@@ -27,8 +28,8 @@
 
 namespace scrutineer {
 
-struct Future {
-  FutureQuestion question;  // that it answers
+struct LivenessResult {
+  LivenessQuestion question;  // that it answers
   Verdict verdict = Verdict::incomplete;
   StopReason stop = StopReason::exhausted;  // `violation`: another property's; it was not asked
   ReductionPlan reductions = {};
@@ -54,27 +55,18 @@ struct Future {
   std::string open_reason = {};              // and what may decide it
   std::vector<std::string> first_open = {};  // the steps to the nearest situation at a bound
 
-  /// A shortest way into a trap; or into what never settles, and once around there. Null for none.
-  TracePointer trace;
+  /// A shortest way into a trap; or into what never settles, and once around there. Empty for none.
+  std::optional<Trace> trace;
   Sequel sequel = {};  // of that trace
 };
 
-class ProtocolServices;
-struct Story;
-struct TraceSubject;
-
 /// Adds it as the last property. The verdict of the outcome becomes the worse of the two.
-void add_answer(ToldOutcome& outcome, std::shared_ptr<const Future> answer);
+void add_answer(CheckOutcome& outcome, std::shared_ptr<const LivenessResult> answer);
 /// The reverse of that, for all answers: what is left is the outcome of the ordinary search.
-[[nodiscard]] std::vector<std::shared_ptr<const Future>> take_answers(ToldOutcome& outcome);
+[[nodiscard]] std::vector<std::shared_ptr<const LivenessResult>> take_answers(
+    CheckOutcome& outcome);
 
 /// Why an outcome is open that ended with StopReason::max_term.
-[[nodiscard]] std::string open_text(const ToldOutcome& outcome);
-
-/// The trace of a property, told and explained; with what follows it, where that was asked.
-/// `subject`: of the check.
-[[nodiscard]] Story told(const ProtocolServices& protocol, TraceSubject subject,
-                         const ToldProperty& one, const Trace& trace,
-                         const std::optional<ShortestCount>& shortest);
+[[nodiscard]] std::string open_text(const CheckOutcome& outcome);
 
 }  // namespace scrutineer

@@ -19,6 +19,8 @@ struct CheckOptions {
   std::size_t others_max = 0;
   /// Without them only verdicts are found.
   bool has_traces = true;
+  /// The vacuity check seeks each action that a reduced search never took; each costs some 50 ms.
+  bool seeks_actions = false;
 
   /// For a further search of a check that began then: with the time that is left, if it is limited.
   [[nodiscard]] CheckOptions left_since(std::chrono::steady_clock::time_point begin) const {

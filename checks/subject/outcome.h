@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,9 +12,11 @@
 #include "explorer/graph/reached_graph.h"
 #include "explorer/path.h"
 #include "explorer/verdict.h"
+#include "explorer/walks/simulation.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
 #include "traces/explanation.h"
+#include "traces/trace.h"
 
 namespace scrutineer {
 
@@ -25,6 +28,8 @@ struct Shortest {
   std::vector<Path<Model>> others = {};  // see `explorer/paths/other_paths.h`
 };
 
+struct LivenessResult;
+
 /// What became of a property, but for the trace that shows it.
 struct PropertySummary {
   std::string name;
@@ -35,6 +40,8 @@ struct PropertySummary {
   /// How many shortest traces there are. Empty where they were not counted: the search ended within
   /// their level, or there are too many states on them (see GraphLimits, WalkLimits).
   std::optional<ShortestCount> shortest;
+  /// The answer to a question about liveness, whose trace has settings of its own; else null.
+  std::shared_ptr<const LivenessResult> liveness = nullptr;
 };
 
 /// What is known of a property before its check.
@@ -66,9 +73,9 @@ template <class Told, class Model, class Translate>
   return told;
 }
 
-/// The same in the terms of another model: `tell(path)` makes a path of that one.
+/// Returns the same outcomes for another model; `tell(path)` makes a path of that one.
 template <class Told, class Model, class Tell>
-[[nodiscard]] std::vector<PropertyOutcome<Told>> retold(
+[[nodiscard]] std::vector<PropertyOutcome<Told>> with_paths(
     std::vector<PropertyOutcome<Model>> properties, const Tell& tell) {
   std::vector<PropertyOutcome<Told>> all;
   for (PropertyOutcome<Model>& one : properties) {
@@ -76,7 +83,7 @@ template <class Told, class Model, class Tell>
     if (one.trace) trace = tell(*std::move(one.trace));
     std::vector<Path<Told>> others;
     for (Path<Model>& other : one.others) others.push_back(tell(std::move(other)));
-    all.push_back({std::move(one), std::move(trace), std::move(others)});
+    all.push_back({static_cast<PropertySummary&&>(one), std::move(trace), std::move(others)});
   }
   return all;
 }
@@ -109,6 +116,8 @@ struct OutcomeSummary {
   std::string level_file_failure;
   /// Empty if none was asked for, or if memory ran out or the run was interrupted meanwhile.
   std::optional<ReachedGraph> graph;
+  /// What `verdict` and `stop` were before answers about liveness were added: see `liveness.h`.
+  std::optional<std::pair<Verdict, StopReason>> before_answers;
 };
 
 template <class Model>
@@ -116,38 +125,36 @@ struct Outcome : OutcomeSummary {
   std::vector<PropertyOutcome<Model>> properties;
 };
 
-// -------------------------------------------------------------------------------------------------
-// The properties that a check has, out of all that its protocol declares.
+/// The one result of a check of any protocol, for commands, suites and reports.
+using CheckOutcome = Outcome<AnyModel>;
+using CheckedProperty = PropertyOutcome<AnyModel>;
 
-/// The chosen ones among `all`, in the order of `all`.
-template <class State>
-[[nodiscard]] std::vector<Property<State>> chosen_among(std::vector<Property<State>> all,
-                                                        const PropertyChoice& choice) {
-  const auto is_in = [](const std::vector<std::string_view>& names, const auto& one) {
-    return std::find(names.begin(), names.end(), one.name) != names.end();
-  };
-  std::erase_if(all, [&](const auto& one) {
-    return !is_in(one.premise_of.empty() ? choice.names : choice.witnesses, one);
-  });
-  std::stable_partition(all.begin(), all.end(),
-                        [](const auto& one) { return one.premise_of.empty(); });
-  // A witness that is the premise of several properties is sought once.
-  const auto is_same = [](const auto& a, const auto& b) { return a.name == b.name; };
-  all.erase(std::unique(all.begin(), all.end(), is_same), all.end());
-  for (auto& one : all) {
-    one.stops_search = one.premise_of.empty() && (one.stops_search || choice.companions_stop);
-  }
-  return all;
-}
+/// Where a property was decided, and what is known of its shortened trace.
+struct WalkEvidence {
+  WalkFinding found;
+  bool is_single_minimal = false;  // see Shortened
+  bool is_pair_minimal = false;
+};
 
-/// What is known of them before the check.
-template <class State>
-[[nodiscard]] std::vector<PropertySummary> summaries_of(
-    const std::vector<Property<State>>& properties) {
-  std::vector<PropertySummary> all;
-  for (const Property<State>& one : properties) all.push_back(summary_of(one));
-  return all;
-}
+/// What walks found, but for the properties.
+struct SimulationSummary {
+  /// `violated`, or else `incomplete`: walks that find nothing prove nothing.
+  Verdict verdict = Verdict::incomplete;
+  SimulationStop stop = SimulationStop::walks_done;
+  WalkStatistics statistics;
+  std::vector<std::string> action_kinds;              // names, as counted in the statistics
+  std::vector<std::optional<WalkEvidence>> evidence;  // by property
+  double seconds = 0;                                 // wall clock
+};
+
+template <class Model>
+struct SimulationOutcome : SimulationSummary {
+  /// A trace in it was replayed by the judge. It is a local minimum (see Shortened), not a shortest
+  /// one, and `shortest` is empty. A property of which nothing was found is undecided.
+  std::vector<PropertyOutcome<Model>> properties;
+};
+
+using WalkOutcome = SimulationOutcome<AnyModel>;
 
 // -------------------------------------------------------------------------------------------------
 // The exit statuses of the program: the verdict's, and those of sysexits.h for what went wrong.

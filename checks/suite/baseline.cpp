@@ -12,7 +12,7 @@
 namespace scrutineer {
 namespace {
 
-constexpr std::string_view head =
+constexpr std::string_view baseline_head =
     "# Known bugs, one a line: fingerprint, run, steps. Written by suite --update-baseline.\n";
 
 BaselineEntry entry_of(std::string_view line, std::size_t number) {
@@ -44,10 +44,10 @@ class NamedResults {
   }
 
   // The property of an entry as its run found it; null if the run took no part.
-  [[nodiscard]] const ToldProperty* property_of(const BaselineEntry& entry) const {
+  [[nodiscard]] const CheckedProperty* property_of(const BaselineEntry& entry) const {
     const auto found = by_name_.find(entry.run);
     if (found == by_name_.end() || !found->second->outcome) return nullptr;
-    for (const ToldProperty& one : found->second->outcome->properties) {
+    for (const CheckedProperty& one : found->second->outcome->properties) {
       if (entry.fingerprint.starts_with(one.name + "-")) return &one;
     }
     return nullptr;
@@ -82,7 +82,7 @@ std::vector<BaselineEntry> Baseline::fixed(const Suite& suite,
   const NamedResults named(suite, results);
   std::vector<BaselineEntry> gone;
   for (const BaselineEntry& entry : entries_) {
-    const ToldProperty* const property = named.property_of(entry);
+    const CheckedProperty* const property = named.property_of(entry);
     if (property != nullptr && property->verdict == PropertyVerdict::holds) gone.push_back(entry);
   }
   return gone;
@@ -95,7 +95,7 @@ std::string Baseline::updated(const Suite& suite, const std::vector<RunResult>& 
     lines.insert(fmt::format("{}\t{}\t{}\n", entry.fingerprint, entry.run, entry.slice));
   };
   for (const BaselineEntry& entry : entries_) {
-    const ToldProperty* const property = named.property_of(entry);
+    const CheckedProperty* const property = named.property_of(entry);
     if (property == nullptr || property->verdict == PropertyVerdict::undecided) add(entry);
   }
   for (std::size_t k = 0; k < results.size(); ++k) {
@@ -104,7 +104,7 @@ std::string Baseline::updated(const Suite& suite, const std::vector<RunResult>& 
       add({bug.fingerprint, suite.runs[k].name, one_line(bug.slice)});
     }
   }
-  std::string text(head);
+  std::string text(baseline_head);
   for (const std::string& line : lines) text += line;
   return text;
 }
@@ -145,15 +145,6 @@ bool is_first_form_of(std::string_view steps, std::string_view property, std::st
     if (renamed_steps(stored, names) == found) return true;
   } while (std::ranges::next_permutation(names).found);
   return false;
-}
-
-std::uint64_t text_hash(std::string_view text) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char c : text) {
-    hash ^= static_cast<unsigned char>(c);
-    hash *= 0x100000001b3;
-  }
-  return hash;
 }
 
 std::string fingerprint(std::string_view property, std::string_view slice) {

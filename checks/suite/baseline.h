@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "checks/suite/suite.h"
+#include "traces/text/hash.h"
 
 namespace scrutineer {
 
@@ -62,15 +63,12 @@ class Baseline {
 // actions, terms, who acts on whom. (The habit is that of crash reports, which are grouped by the
 // frames that matter; SARIF has `partialFingerprints` for it.)
 
-/// `slice`: see ProtocolServices::canonical_slice. "election_safety-" and 16 hexadecimal digits.
+/// `slice`: see Subject::canonical_slice. "election_safety-" and 16 hexadecimal digits.
 [[nodiscard]] std::string fingerprint(std::string_view property, std::string_view slice);
 
 /// Whether a baseline's steps, "A | B", are those of `slice` as the first baselines stored them.
 /// For a bug that involves mitigations these chose another order, other names and other words.
 [[nodiscard]] bool is_first_form_of(std::string_view steps, std::string_view property,
                                     std::string_view slice);
-
-/// FNV-1a, 64 bits: for identities and checksums, not against an adversary.
-[[nodiscard]] std::uint64_t text_hash(std::string_view text);
 
 }  // namespace scrutineer

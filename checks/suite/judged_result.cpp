@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/check.h"
 #include "checks/report/text.h"
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
@@ -19,32 +20,12 @@ namespace scrutineer {
 namespace {
 
 std::string limit_reason(const SuiteRun& run, const RunResult& result, bool is_deadline) {
-  switch (result.outcome->stop) {
-    case StopReason::state_limit:
-      return fmt::format("the budget of {} states was used up",
-                         count_text(run.budget.states_max.value_or(0)));
-    case StopReason::memory_limit:
-      if (run.budget.memory_bytes_max) {
-        return fmt::format("the memory budget of {} was used up",
-                           size_text(*run.budget.memory_bytes_max));
-      }
-      return result.limits.memory_bytes_max
-                 ? fmt::format("the memory limit of {} was reached",
-                               size_text(*result.limits.memory_bytes_max))
-                 : std::string("memory ran out");
-    case StopReason::disk_full: return "the disk is full";
-    case StopReason::time_limit:
-      if (is_deadline) return "the deadline came before its end";
-      return fmt::format("the time budget of {:g} s was used up",
-                         std::chrono::duration<double>(*run.budget.time_max).count());
-    case StopReason::interrupted: return "interrupted before its end";
-    case StopReason::constraint: return "only states within the constraint were expanded";
-    case StopReason::max_term: return open_text(*result.outcome);
-    case StopReason::exhausted:
-    case StopReason::witnessed:
-    case StopReason::violation: break;
-  }
-  return "";
+  const StopReason stop = result.outcome->stop;
+  if (stop == StopReason::interrupted) return "interrupted before its end";
+  if (stop == StopReason::time_limit && is_deadline) return "the deadline came before its end";
+  // Where the run has no budget of memory, the limit is that of the machine.
+  const bool is_budget = stop != StopReason::memory_limit || run.budget.memory_bytes_max;
+  return stop_text(*result.outcome, is_budget ? run.budget : result.limits, is_budget);
 }
 
 bool is_in_baseline(const Bug& bug, const SuiteRun& run, const Baseline& baseline) {
@@ -56,22 +37,19 @@ bool is_in_baseline(const Bug& bug, const SuiteRun& run, const Baseline& baselin
   });
 }
 
-std::vector<Bug> bugs_of(const SuiteRun& run, const ToldOutcome& outcome,
+std::vector<Bug> bugs_of(const SuiteRun& run, const CheckOutcome& outcome,
                          const Baseline* baseline) {
   std::vector<Bug> bugs;
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
-    const ToldProperty& one = outcome.properties[p];
+    const CheckedProperty& one = outcome.properties[p];
     if (one.verdict != PropertyVerdict::violated) continue;
     Bug bug;
     bug.property = one.name;
     bug.outcome = p;
-    const TraceSubject of{run.variant, run.description, run.settings, one.name};
-    bug.story = told(*run.protocol, of, one, *one.trace, std::nullopt);
-    add_shown_values(bug.story, *run.protocol, one.future ? one.future->settings : run.settings,
-                     run.shown);
-    bug.slice =
-        run.protocol->canonical_slice(one.future ? one.future->settings : run.settings, one.name,
-                                      *one.trace, bug.story.explanation.is_needed);
+    const TraceFile trace = trace_file_of(run.check(), one, *one.trace);
+    bug.story = trace.model->story(trace);
+    add_shown_values(bug.story, *trace.model, run.shown);
+    bug.slice = trace.model->canonical_slice(trace.path, bug.story.explanation.is_needed);
     bug.fingerprint = fingerprint(one.name, bug.slice);
     if (is_expected_violation(run.expectation, one)) {
       bug.standing = BugStanding::expected;
@@ -168,13 +146,17 @@ std::string_view status_name(RunStatus status) {
   return "error";
 }
 
-RunResult judged_result(const SuiteRun& run, ToldOutcome outcome, const ReductionPlan& reductions,
+RunResult judged_result(const SuiteRun& run, CheckOutcome outcome, const ReductionPlan& reductions,
                         const Limits& limits, bool is_deadline, const SuiteOptions& options) {
   RunResult result;
   result.reductions = reductions;
   result.limits = limits;
-  run.protocol->weigh(outcome, {run.settings, run.properties, reductions.in_force, allowed_in(run),
-                                true, options.stop_requested});
+  Check check = run.check(reductions);
+  check.allowed = allowed_in(run);
+  CheckOptions judging;
+  judging.seeks_actions = true;
+  judging.search.stop_requested = options.stop_requested;
+  judge_outcome(check, judging, outcome);
   result.outcome = std::move(outcome);
   result.comparisons = compare(run.expectation, *result.outcome);
   result.remarks = result.outcome->remarks;
@@ -189,9 +171,9 @@ RunResult judged_result(const SuiteRun& run, ToldOutcome outcome, const Reductio
 
 namespace {
 
-using One = ToldProperty;
+using One = CheckedProperty;
 
-const One* find(const ToldOutcome& outcome, const std::string& property) {
+const One* find(const CheckOutcome& outcome, const std::string& property) {
   const auto one = std::find_if(outcome.properties.begin(), outcome.properties.end(),
                                 [&](const One& other) { return other.name == property; });
   return one == outcome.properties.end() ? nullptr : &*one;
@@ -201,7 +183,7 @@ std::string with_length(std::string_view verdict, std::uint64_t length) {
   return fmt::format("{} in {}", verdict, steps_text(static_cast<std::size_t>(length)));
 }
 
-std::string violations_text(const ToldOutcome& outcome) {
+std::string violations_text(const CheckOutcome& outcome) {
   std::vector<std::string> parts;
   for (const One& one : outcome.properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
@@ -213,7 +195,7 @@ std::string violations_text(const ToldOutcome& outcome) {
 // A violation that nobody expects: the derived verdict "violated" stands for the properties that
 // were named, not for any other one that ends the search.
 std::vector<std::string> unexpected_violations(const Expectation& expectation,
-                                               const ToldOutcome& outcome) {
+                                               const CheckOutcome& outcome) {
   std::vector<std::string> names;
   for (const One& one : outcome.properties) {
     const bool is_violation = one.verdict == PropertyVerdict::violated && one.stops_search;
@@ -222,7 +204,7 @@ std::vector<std::string> unexpected_violations(const Expectation& expectation,
   return names;
 }
 
-Comparison compare_verdict(const Expectation& expectation, const ToldOutcome& outcome) {
+Comparison compare_verdict(const Expectation& expectation, const CheckOutcome& outcome) {
   const Verdict expected = expected_verdict(expectation);
   Comparison result;
   result.what = "verdict";
@@ -303,7 +285,7 @@ bool is_expected_violation(const Expectation& expectation, const One& property) 
   return !property.stops_search && expected_verdict(expectation) == Verdict::violated;
 }
 
-std::vector<Comparison> compare(const Expectation& expectation, const ToldOutcome& outcome) {
+std::vector<Comparison> compare(const Expectation& expectation, const CheckOutcome& outcome) {
   std::vector<Comparison> comparisons = {compare_verdict(expectation, outcome)};
   for (const PropertyExpectation& expected : expectation.properties) {
     comparisons.push_back(compare_property(expected, find(outcome, expected.property)));

@@ -1,108 +1,140 @@
 #include "checks/suite/outcome_record.h"
 
+#include <utility>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
-#include "checks/report/json.h"
-#include "checks/subject/liveness.h"
+#include "checks/report/records.h"
 #include "checks/subject/subject.h"
-#include "checks/suite/baseline.h"
-#include "traces/json/place.h"
+#include "traces/json/fields.h"
 #include "traces/judge.h"
-#include "traces/replay/trace_file.h"
+#include "traces/text/hash.h"
 
 namespace scrutineer {
-namespace {
 
-using Json = nlohmann::ordered_json;
-using One = ToldProperty;
+template <>
+struct Record<OutcomeSummary> {
+  static void fields(auto& outcome, const auto& field) {
+    field("verdict", outcome.verdict);
+    field("stop", outcome.stop);
+    field("distinct", outcome.distinct);
+    field("generated", outcome.generated);
+    field("expanded", outcome.expanded);
+    field("depth", outcome.depth);
+    field("levels", outcome.levels);
+    field("search_bytes", outcome.search_bytes);
+    field("seconds", outcome.seconds);
+    field("actions", outcome.actions);
+  }
+};
+
+template <>
+struct Record<ShortestCount> {
+  static void fields(auto& count, const auto& field) {
+    field("paths", count.paths);
+    field("paths_up_to_naming", count.paths_up_to_naming);
+  }
+};
+
+template <>
+struct Record<PropertySummary> {
+  static void fields(auto& one, const auto& field) {
+    field("name", one.name);
+    field("verdict", one.verdict);
+    field("kind", one.kind);
+    field("sentence", one.sentence);
+    field("stops_search", one.stops_search);
+    field("shortest", one.shortest);
+  }
+};
+
+template <>
+struct Record<LivenessResult> {
+  static void fields(auto& answer, const auto& field) {
+    field("verdict", answer.verdict);
+    field("stop", answer.stop);
+    field("settings", answer.settings);
+    field("plan", answer.reductions);
+    field("situations", answer.situations);
+    field("combinations", answer.combinations);
+    field("failing", answer.failing);
+    field("at_bound", answer.at_bound);
+    field("steps_at_most", answer.steps_at_most);
+    field("without_majority", answer.without_majority);
+    field("is_cut", answer.is_cut);
+    field("is_vacuous", answer.is_vacuous);
+    field("span", answer.span);
+  }
+};
+
+namespace {
 
 constexpr std::string_view record_head = "scrutineer-result 1 ";
 
-// The verdicts have a form that the outcome's own enumerations give back; by their numbers.
-template <class Enum>
-Enum enum_of(const Json& json, Enum last) {
-  const auto number = json.get<unsigned>();
-  if (number > static_cast<unsigned>(last)) throw NotARecord("a number is out of range");
-  return static_cast<Enum>(number);
+// A record must have a trace exactly where its verdict claims one, and the judge must accept it.
+std::optional<Trace> trace_in(const Json& json, bool is_claimed, const SuiteRun& run,
+                              const Settings& settings, std::string_view property) {
+  if (is_claimed != json.contains("trace")) throw NotARecord("a trace does not fit its verdict");
+  if (!is_claimed) return std::nullopt;
+  return replayed(*run.protocol->model(settings, property), property,
+                  json.at("trace").get<std::vector<std::string>>());
 }
 
-template <class Enum>
-Json number_of(Enum value) {
-  return static_cast<unsigned>(value);
-}
-
-// As text: the numbers may be larger than those of JSON.
-Json shortest_record(const std::optional<ShortestCount>& shortest) {
-  if (!shortest) return {};
-  return {shortest->paths, shortest->paths_up_to_naming};
-}
-
-std::optional<ShortestCount> shortest_of(const Json& json) {
-  if (json.is_null()) return std::nullopt;
-  const auto count = [&](std::size_t at) {
-    const auto text = json.at(at).get<std::string>();
-    if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos) {
-      throw NotARecord("a number of paths is none");
-    }
-    return text;
-  };
-  return ShortestCount{count(0), count(1)};
-}
-
-// `one` is the property before its search.
-One property_of(const Json& json, One one, const SuiteRun& run) {
-  if (json.at("name") != one.name) throw NotARecord("the properties are others");
-  one.verdict = enum_of(json.at("verdict"), PropertyVerdict::expectation_not_met);
+CheckedProperty read_checked(const Json& json, std::string_view name, const SuiteRun& run) {
+  CheckedProperty one;
+  read_record<PropertySummary>(json, one);
+  if (one.name != name) throw NotARecord("it has other properties");
+  if (one.verdict > PropertyVerdict::expectation_not_met) throw NotARecord("a verdict is unknown");
   const bool is_reachable = one.kind == PropertyKind::reachable;
-  const bool has_trace =
+  const bool is_claimed =
       one.verdict == (is_reachable ? PropertyVerdict::holds : PropertyVerdict::violated);
-  if (has_trace != !json.at("trace").is_null()) throw NotARecord("a trace and no claim");
-  if (!has_trace) return one;
-  one.trace = run.protocol->replayed(run.settings, run.properties, one.name,
-                                     json.at("trace").get<std::vector<std::string>>());
-  one.shortest = shortest_of(json.at("shortest"));
+  one.trace = trace_in(json, is_claimed, run, run.settings, name);
   return one;
 }
 
-ToldOutcome outcome_of(const Json& json, const SuiteRun& run) {
-  ToldOutcome outcome;
-  outcome.verdict = enum_of(json.at("verdict"), Verdict::expectation_not_met);
-  outcome.stop = enum_of(json.at("stop"), StopReason::interrupted);
-  json.at("distinct").get_to(outcome.distinct);
-  json.at("generated").get_to(outcome.generated);
-  json.at("expanded").get_to(outcome.expanded);
-  json.at("depth").get_to(outcome.depth);
-  json.at("levels").get_to(outcome.levels);
-  json.at("search_bytes").get_to(outcome.search_bytes);
-  json.at("seconds").get_to(outcome.seconds);
-  for (const auto& [name, count] : json.at("actions").items()) {
-    outcome.actions.emplace_back(name, count.get<std::uint64_t>());
-  }
+std::shared_ptr<const LivenessResult> read_answer(const Json& json,
+                                                  const LivenessQuestion& question,
+                                                  const SuiteRun& run) {
+  const auto answer = std::make_shared<LivenessResult>();
+  answer->question = question;
+  answer->settings = run.settings;
+  read_record(json, *answer);
+  const bool is_claimed = answer->verdict == Verdict::violated;
+  answer->trace = trace_in(json, is_claimed, run, answer->settings, no_property);
+  if (!is_claimed) return answer;
+  const nlohmann::json sequel = json.at("sequel");
+  answer->sequel =
+      read_sequel(JsonPlace(sequel), answer->trace->steps.size(), answer->settings["servers"]);
+  return answer;
+}
+
+CheckOutcome outcome_of(const Json& json, const SuiteRun& run) {
+  CheckOutcome outcome;
+  read_record<OutcomeSummary>(json, outcome);
+  if (outcome.verdict > Verdict::expectation_not_met) throw NotARecord("a verdict is unknown");
   if (!is_lasting(outcome)) throw NotARecord("the search met a limit");
+  std::vector<std::string_view> names = run.properties.names;
+  names.insert(names.end(), run.properties.witnesses.begin(), run.properties.witnesses.end());
   const Json& kept = json.at("properties");
-  std::vector<PropertySummary> asked;
-  if (run.properties.has_search()) asked = run.protocol->asked(run.properties);
-  if (kept.size() != asked.size()) throw NotARecord("the properties are others");
-  for (std::size_t p = 0; p < asked.size(); ++p) {
-    outcome.properties.push_back(property_of(kept[p], {std::move(asked[p]), nullptr}, run));
+  if (kept.size() != names.size()) throw NotARecord("it has other properties");
+  for (std::size_t p = 0; p < names.size(); ++p) {
+    outcome.properties.push_back(read_checked(kept[p], names[p], run));
   }
-  for (std::size_t k = 0; k < run.properties.futures.size(); ++k) {
-    add_answer(outcome,
-               read_future_record(json.at("futures").at(k), run, run.properties.futures[k]));
+  for (std::size_t k = 0; k < run.properties.liveness.size(); ++k) {
+    add_answer(outcome, read_answer(json.at("liveness").at(k), run.properties.liveness[k], run));
   }
   return outcome;
 }
 
 }  // namespace
 
-bool is_lasting(const ToldOutcome& outcome) { return !is_limit(outcome.stop); }
+bool is_lasting(const CheckOutcome& outcome) { return !is_limit(outcome.stop); }
 
 std::string record_key(std::string_view program, const SuiteRun& run,
                        const ReductionNames& in_force) {
   std::string key =
-      fmt::format("{}\n{}{}\n", program, run.protocol->reference(), run.protocol->edition());
+      fmt::format("{}\n{}{}\n", program, run.protocol->reference, run.protocol->edition);
   for (const Setting& setting : run.settings.table()) {
     key += fmt::format("{} = {}\n", setting.key, value_text(setting, run.settings));
   }
@@ -117,35 +149,27 @@ std::string record_key(std::string_view program, const SuiteRun& run,
                            budget.memory_bytes_max.value_or(0), milliseconds);
 }
 
-std::string outcome_record(const std::string& key, const ToldOutcome& whole) {
-  ToldOutcome outcome = whole;
+std::string outcome_record(const std::string& key, const CheckOutcome& whole) {
+  CheckOutcome outcome = whole;
   const auto answers = take_answers(outcome);
-  Json json = {{"key", key},
-               {"verdict", number_of(outcome.verdict)},
-               {"stop", number_of(outcome.stop)},
-               {"distinct", outcome.distinct},
-               {"generated", outcome.generated},
-               {"expanded", outcome.expanded},
-               {"depth", outcome.depth},
-               {"levels", outcome.levels},
-               {"search_bytes", outcome.search_bytes},
-               {"seconds", outcome.seconds},
-               {"actions", Json::object()},
-               {"properties", Json::array()}};
-  for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
-  for (const One& one : outcome.properties) {
-    json["properties"].push_back({{"name", one.name},
-                                  {"verdict", number_of(one.verdict)},
-                                  {"trace", one.trace ? Json(one.trace->actions()) : Json()},
-                                  {"shortest", shortest_record(one.shortest)}});
+  Json json = {{"key", key}, {"properties", Json::array()}};
+  json.update(write_record<OutcomeSummary>(outcome));
+  for (const CheckedProperty& one : outcome.properties) {
+    Json& record = json["properties"].emplace_back(write_record<PropertySummary>(one));
+    if (one.trace) record["trace"] = actions_of(*one.trace);
   }
-  for (const auto& one : answers) json["futures"].push_back(future_record(*one));
+  for (const auto& answer : answers) {
+    Json& record = json["liveness"].emplace_back(write_record(*answer));
+    if (!answer->trace) continue;
+    record["trace"] = actions_of(*answer->trace);
+    record["sequel"] = sequel_json(answer->sequel, answer->trace->steps.size());
+  }
   const std::string body = json.dump() + "\n";
   return fmt::format("{}{:016x}\n{}", record_head, text_hash(body), body);
 }
 
-ToldOutcome read_outcome_record(std::string_view text, const std::string& key,
-                                const SuiteRun& run) {
+CheckOutcome read_outcome_record(std::string_view text, const std::string& key,
+                                 const SuiteRun& run) {
   const std::size_t end = text.find('\n');
   if (!text.starts_with(record_head) || end == std::string_view::npos)
     throw NotARecord("no result");
@@ -160,75 +184,13 @@ ToldOutcome read_outcome_record(std::string_view text, const std::string& key,
     return outcome_of(json, run);
   } catch (const Json::exception& error) {
     throw NotARecord(error.what());
+  } catch (const SettingError& error) {
+    throw NotARecord(error.what());
+  } catch (const NotATrace& error) {
+    throw NotARecord(error.what());
   } catch (const TraceRejected& error) {
     throw NotARecord(error.what());
   }
-}
-
-namespace {
-
-// Each number with its name, for writing and reading alike.
-template <class FutureOrConst, class Visit>
-void visit_numbers(FutureOrConst& future, const Visit& visit) {
-  visit("situations", future.situations);
-  visit("combinations", future.combinations);
-  visit("failing", future.failing);
-  visit("at_bound", future.at_bound);
-  visit("steps_at_most", future.steps_at_most);
-  visit("without_majority", future.without_majority);
-  visit("is_cut", future.is_cut);
-  visit("is_vacuous", future.is_vacuous);
-  visit("span", future.span);
-}
-
-}  // namespace
-
-nlohmann::ordered_json future_record(const Future& future) {
-  nlohmann::ordered_json json = {{"settings", nlohmann::ordered_json::object()}};
-  for (const Setting& setting : future.settings.table()) {
-    json["settings"][std::string(setting.key)] = value_text(setting, future.settings);
-  }
-  visit_numbers(future, [&](const char* name, const auto& value) { json[name] = value; });
-  json["is_asked"] = future.stop != StopReason::violation;
-  add_plan(json, future.reductions);
-  if (future.trace == nullptr) return json;
-  json["trace"] = future.trace->actions();
-  json["sequel"] = sequel_json(future.sequel, future.trace->length());
-  return json;
-}
-
-std::shared_ptr<const Future> read_future_record(const nlohmann::ordered_json& json,
-                                                 const SuiteRun& run,
-                                                 const FutureQuestion& question) {
-  const auto future = std::make_shared<Future>();
-  future->question = question;
-  future->settings = run.settings;
-  try {
-    for (const auto& [key, value] : json.at("settings").items()) {
-      assign_text(future->settings, key, value.get<std::string>());
-    }
-  } catch (const SettingError& error) {
-    throw NotARecord(error.what());
-  }
-  visit_numbers(*future, [&](const char* name, auto& value) { json.at(name).get_to(value); });
-  future->reductions = read_plan(json);
-  if (!json.at("is_asked").get<bool>()) {
-    future->stop = StopReason::violation;
-    return future;
-  }
-  future->verdict = future->is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
-  if (json.contains("trace")) {
-    const auto actions = json.at("trace").get<std::vector<std::string>>();
-    future->verdict = Verdict::violated;
-    future->trace = run.protocol->replayed(future->settings, {}, no_property, actions);
-    try {
-      const nlohmann::json sequel = json.at("sequel");
-      future->sequel = read_sequel(JsonPlace(sequel), actions.size(), future->settings["servers"]);
-    } catch (const NotATrace& error) {
-      throw NotARecord(error.what());
-    }
-  }
-  return future;
 }
 
 }  // namespace scrutineer

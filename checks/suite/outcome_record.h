@@ -2,14 +2,13 @@
 //
 // A record is trusted for nothing that can be checked. It has a checksum and the whole question it
 // answers; and its traces are kept as actions only, which are replayed and judged when they are
-// read, as if the search had just found them.
+// read, as if the search had just found them. That a trap has no way out would take the search
+// itself to check; there the checksum has to do.
 #pragma once
 
 #include <stdexcept>
 #include <string>
 #include <string_view>
-
-#include <nlohmann/json_fwd.hpp>
 
 #include "checks/subject/liveness.h"
 #include "checks/suite/suite.h"
@@ -31,28 +30,14 @@ class NotARecord : public std::runtime_error {
                                      const ReductionNames& in_force);
 
 /// Whether the outcome may be kept: it ended by itself.
-[[nodiscard]] bool is_lasting(const ToldOutcome& outcome);
+[[nodiscard]] bool is_lasting(const CheckOutcome& outcome);
 
 /// The record of `outcome`, with all its witnesses. REQUIRES: is_lasting(outcome).
-[[nodiscard]] std::string outcome_record(const std::string& key, const ToldOutcome& outcome);
+[[nodiscard]] std::string outcome_record(const std::string& key, const CheckOutcome& outcome);
 
 /// The outcome in `text`. Throws NotARecord for a text that is damaged, of another question, or
 /// whose traces the judge does not accept.
-[[nodiscard]] ToldOutcome read_outcome_record(std::string_view text, const std::string& key,
-                                              const SuiteRun& run);
-
-// -------------------------------------------------------------------------------------------------
-// The answer to a question about what follows, as a part of a record: see `outcome_record.h`.
-//
-// What can be checked again at once is checked: that the trace is a behaviour under its settings.
-// That nothing leads out of its end takes the search itself; there the record's checksum has to do.
-
-[[nodiscard]] nlohmann::ordered_json future_record(const Future& future);
-
-/// The same answer again, to this question of the run. Throws NotARecord, TraceRejected, and what
-/// JSON throws.
-[[nodiscard]] std::shared_ptr<const Future> read_future_record(const nlohmann::ordered_json& json,
-                                                               const SuiteRun& run,
-                                                               const FutureQuestion& question);
+[[nodiscard]] CheckOutcome read_outcome_record(std::string_view text, const std::string& key,
+                                               const SuiteRun& run);
 
 }  // namespace scrutineer

@@ -14,17 +14,15 @@
 #include <string>
 #include <vector>
 
+#include "checks/subject/subject.h"
 #include "explorer/options.h"
 #include "explorer/verdict.h"
 #include "model/reductions.h"
 #include "model/settings.h"
 #include "properties/property_choice.h"
 #include "traces/story/story.h"
-#include "traces/trace.h"
 
 namespace scrutineer {
-
-class ProtocolServices;
 
 struct PropertyExpectation {
   std::string property;
@@ -53,22 +51,28 @@ struct SettingPlaces {
 
 /// One check of a suite.
 struct SuiteRun {
-  const ProtocolServices* protocol = nullptr;
+  const Subject* protocol = nullptr;
   std::string name;      // unique in the suite: "split-brain/servers=3"
   std::size_t line = 0;  // of the file, where the run is described
-  std::string variant;   // as in ReportSubject
+  std::string variant;   // as in Check
   std::string description;
   std::string about;  // what a reader of the report should know of it; may be empty
   Settings settings;
   SettingPlaces places;            // of those that a settings file gives, and the suite leaves so
   PropertyChoice properties;       // with the protocol's witnesses_for(properties)
-  std::vector<std::string> shown;  // expressions that traces tell, see `shown_values.h`
+  std::vector<std::string> shown;  // expressions that traces tell, see `report/text.h`
   bool continue_after_violation = false;
   std::optional<ReductionNames> reductions;  // asked for; none: all that there are
   Limits budget;
   Expectation expectation;
   /// Remarks that do not fail it under --strict: actions, properties, "max_term".
   std::set<std::string> allowed;
+
+  /// Returns the run as the steps of `checks/check.h` take it.
+  [[nodiscard]] Check check(ReductionPlan plan = {}) const {
+    return {protocol,        variant, description, settings, properties,
+            std::move(plan), budget,  0,           allowed,  shown};
+  }
 };
 
 struct Suite {
@@ -110,7 +114,7 @@ struct Comparison {
 enum class BugStanding : std::uint8_t { expected, fresh, known };
 
 /// A violated property and who it is. The fingerprint is the same wherever the same bug is found:
-/// see `fingerprint.h`.
+/// see `baseline.h`.
 struct Bug {
   std::string property;
   std::size_t outcome = 0;  // index of it in the outcome's properties
@@ -124,8 +128,8 @@ struct RunResult {
   RunStatus status = RunStatus::undecided;
   std::string reason;  // in one sentence, why the status is not `passed`
   ReductionPlan reductions;
-  Limits limits;                       // in force: the budget, or what was left to the deadline
-  std::optional<ToldOutcome> outcome;  // of the properties; none if the run was not begun
+  Limits limits;                        // in force: the budget, or what was left to the deadline
+  std::optional<CheckOutcome> outcome;  // of the properties; none if the run was not begun
   std::vector<Comparison> comparisons;
   std::vector<Remark> remarks;
   std::vector<Bug> bugs;

@@ -81,8 +81,9 @@ class SuiteSearch {
   }
 
   void search(std::size_t k, const SuiteRun& run, bool is_first) {
-    const ReductionPlan plan = run.protocol->plan(
-        run.settings, run.properties, run.reductions.value_or(all_reductions(*run.protocol)));
+    Check check = run.check();
+    plan_reductions(check, run.reductions);
+    const ReductionPlan plan = check.reductions;
     if (is_first && options_.recall) {
       std::unique_lock lock(mutex_);
       auto known = options_.recall(run, plan);
@@ -102,9 +103,7 @@ class SuiteSearch {
                                       is_first ? "it was begun" : "its end")));
       return;
     }
-    ReductionPlan used = plan;
-    ToldOutcome outcome = planned_check(*run.protocol, run.settings, run.properties,
-                                        search_options(run, *limits, is_first), used);
+    CheckOutcome outcome = run_searches(check, search_options(run, *limits, is_first));
     const auto& states_max = run.budget.states_max;
     if (is_first && outcome.stop == StopReason::state_limit &&
         (!states_max || *states_max > options_.small_states)) {
@@ -112,12 +111,13 @@ class SuiteSearch {
       states_[k] = State::large;
       return;
     }
-    const bool is_as_planned = used.in_force == plan.in_force;
+    const bool is_as_planned = check.reductions.in_force == plan.in_force;
     if (!is_limit(outcome.stop) && options_.keep && is_as_planned) {
       const std::lock_guard lock(mutex_);
       options_.keep(run, plan, outcome);
     }
-    finish(k, judged_result(run, std::move(outcome), used, *limits, is_deadline, options_));
+    finish(k, judged_result(run, std::move(outcome), check.reductions, *limits, is_deadline,
+                            options_));
   }
 
   // The budget of the run, or what is left to the deadline; none if nothing is.

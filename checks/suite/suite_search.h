@@ -35,9 +35,9 @@ struct SuiteOptions {
 
   // Called one at a time, from any thread.
   /// An outcome that is known already, witnesses included.
-  std::function<std::optional<ToldOutcome>(const SuiteRun&, const ReductionPlan&)> recall;
+  std::function<std::optional<CheckOutcome>(const SuiteRun&, const ReductionPlan&)> recall;
   /// An outcome worth keeping: its search ended by itself.
-  std::function<void(const SuiteRun&, const ReductionPlan&, const ToldOutcome&)> keep;
+  std::function<void(const SuiteRun&, const ReductionPlan&, const CheckOutcome&)> keep;
   /// A result, in the order of the suite, as soon as all before it are known.
   std::function<void(const SuiteRun&, const RunResult&)> on_result;
   /// Progress of a large run.
@@ -52,17 +52,17 @@ struct SuiteOptions {
 /// One comparison for the verdict and for each other thing that is expected. Whatever a search that
 /// met a limit can no longer decide is undecided; what it refutes all the same has failed.
 [[nodiscard]] std::vector<Comparison> compare(const Expectation& expectation,
-                                              const ToldOutcome& outcome);
+                                              const CheckOutcome& outcome);
 
 /// Whether this property, found violated, is what the suite expects: by its name, or because the
 /// verdict "violated" is expected by itself; and what only goes along with an expected violation (a
 /// companion, see Property) needs no name.
 [[nodiscard]] bool is_expected_violation(const Expectation& expectation,
-                                         const ToldProperty& property);
+                                         const CheckedProperty& property);
 
 /// The result of a run whose search had this outcome, witnesses included: compared, with remarks
 /// and bugs. `limits` were in force; `is_deadline` says that their time was the suite's.
-[[nodiscard]] RunResult judged_result(const SuiteRun& run, ToldOutcome outcome,
+[[nodiscard]] RunResult judged_result(const SuiteRun& run, CheckOutcome outcome,
                                       const ReductionPlan& reductions, const Limits& limits,
                                       bool is_deadline, const SuiteOptions& options);
 

@@ -1,12 +1,19 @@
-#include "checks/vacuity/idle_guards.h"
-
+// Guards that are off and make no difference within the bounds.
+//
+// A broken rule that is never put to the test proves nothing by holding: without a crash it does
+// not matter whether a vote survives one. So the rules with the guard off run beside the rules with
+// the guard on (`twins.h`).
+//
+// Rejected: asking in the check's own search. Its reductions drop just the messages that would tell
+// (a reply does nothing where nobody heeds it), and every check would pay.
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
+#include "checks/progress/futures.h"
 #include "checks/vacuity/small_searches.h"
 #include "checks/vacuity/twins.h"
+#include "checks/vacuity/vacuity.h"
 #include "model/reduction/relative_terms.h"
 #include "traces/judge.h"
 
@@ -44,7 +51,7 @@ class Inquiry {
  public:
   explicit Inquiry(const GuardQuestion& question)
       : question_(question), asked_(question.properties) {
-    for (const FutureQuestion& one : asked_.futures) asked_.names.emplace_back(one.goal);
+    for (const LivenessQuestion& one : asked_.liveness) asked_.names.emplace_back(one.goal);
   }
 
   std::vector<Remark> run() const {
@@ -80,7 +87,7 @@ class Inquiry {
 
  private:
   [[nodiscard]] std::optional<std::string> tested(const Setting& guard) const {
-    const auto& tested_guard = question_.services.described().tested_guard;
+    const auto& tested_guard = question_.rulebook.described.tested_guard;
     return tested_guard ? tested_guard(question_.values, guard.key) : std::nullopt;
   }
 
@@ -114,7 +121,7 @@ class Inquiry {
     const int terms = std::min(kit::terms_for_span(kit::span_of(values)), kit::terms_max);
     bool has_any_terms = kit::has_relative_terms(values);
     if (!question_.properties.has_search()) {
-      const FutureQuestion& future = asked_.futures.front();
+      const LivenessQuestion& future = asked_.liveness.front();
       has_any_terms = has_any_terms || future.is_of_end();
       if (future.is_of_end()) values = for_loops(values, future);
       // Before a trap messages are lost, which lets those behind them in a queue overtake.
@@ -141,13 +148,13 @@ class Inquiry {
   // Compares the rules under these values with the rules that have these guards on as well.
   [[nodiscard]] Likeness likeness(const Values& values, const GuardRows& guards,
                                   const GuardBudget& budget) const {
-    const Services& services = question_.services;
-    const Settings off = services.configured(searched(values), asked_.names);
+    const Rulebook& rulebook = question_.rulebook;
+    const Settings off = rulebook.configured(searched(values), asked_.names);
     const Settings on = with_values(off, with_guards_on(off.values, guards));
     if (!have_same_layout(off, on)) return Likeness::different;
     // Premises are asked too: a guard that decides whether a property says anything matters.
-    const Twins twins{{*off.machine, services.chosen(asked_, off)},
-                      {*on.machine, services.chosen(asked_, on)},
+    const Twins twins{{*off.machine, rulebook.chosen(asked_, off)},
+                      {*on.machine, rulebook.chosen(asked_, on)},
                       question_.stop_requested};
     const Likeness near = compare(twins, first_pairs, ways_in(off));
     const auto* const stop = question_.stop_requested;
@@ -159,7 +166,7 @@ class Inquiry {
 
   // The variant of a known bug that has this guard as it is here, and all others on; or null.
   [[nodiscard]] const Variant* variant_without(const Setting& guard) const {
-    for (const Variant& one : question_.services.variants()) {
+    for (const Variant& one : question_.subject.variants) {
       const bool is_known_bug = !one.family.empty() || !one.violated.empty();
       if (is_known_bug && guards_off(one.settings) == GuardRows{&guard} &&
           one.settings.get(guard) == question_.values.get(guard)) {
@@ -206,7 +213,7 @@ class Inquiry {
     const auto matters = [&](const Values& next) {
       try {
         if (likeness(next, {&guard}, short_look) != Likeness::different) return false;
-        question_.services.require_supported(next);
+        question_.subject.require_supported(next);
         return true;
       } catch (const SettingError&) {
         return false;  // no search has room for it

@@ -1,14 +1,13 @@
 #include "checks/vacuity/small_searches.h"
 
 #include <array>
-#include <deque>
 #include <random>
-#include <unordered_set>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <boost/container_hash/hash.hpp>
+
+#include "explorer/base/small_search.h"
 
 namespace scrutineer {
 
@@ -86,14 +85,11 @@ Sought seek_step(const kit::Machine& machine,
       choices = successors(choices[random() % choices.size()]);
     }
   }
-  std::unordered_set<kit::World, boost::hash<kit::World>> visited = {machine.initial()};
-  std::deque<kit::World> frontier(visited.begin(), visited.end());
-  for (; !frontier.empty() && !is_found; frontier.pop_front()) {
+  SmallSearch<kit::World> search(machine.initial());
+  while (!is_found && search.next()) {
     const bool is_stopped = stop_requested != nullptr && stop_requested->load();
-    if (visited.size() > states_max || is_stopped) return Sought::not_found;
-    for (kit::World& next : successors(frontier.front())) {
-      if (visited.insert(next).second) frontier.push_back(std::move(next));
-    }
+    if (search.size() > states_max || is_stopped) return Sought::not_found;
+    for (const kit::World& next : successors(search.state())) search.add(next);
   }
   return is_found ? Sought::found : Sought::impossible;
 }

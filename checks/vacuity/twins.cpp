@@ -2,15 +2,14 @@
 
 #include <algorithm>
 #include <bit>
-#include <deque>
 #include <stdexcept>
-#include <unordered_set>
 #include <utility>
 
 #include <boost/container_hash/hash.hpp>
 
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
+#include "explorer/base/small_search.h"
 #include "model/kit/condition.h"
 #include "model/packed/tables.h"
 
@@ -70,23 +69,24 @@ std::vector<Pair> pairs_along(const Twins& twins, const std::vector<Way>& ways) 
 Likeness compare(const Twins& twins, std::size_t pairs_max, const std::vector<Way>& ways) {
   const kit::Machine& one = twins.one.machine;
   const std::vector<Pair> first = pairs_along(twins, ways);
-  std::unordered_set<Pair, boost::hash<Pair>> visited(first.begin(), first.end());
-  std::deque<Pair> frontier(first.begin(), first.end());
-  for (std::size_t done = 0; !frontier.empty(); frontier.pop_front(), ++done) {
+  SmallSearch<Pair> search(first.front());
+  for (const Pair& pair : first) search.add(pair);
+  const std::size_t given = search.size();
+  for (std::size_t done = 0; search.next(); ++done) {
     const bool is_stopped = twins.stop_requested != nullptr && twins.stop_requested->load();
-    const bool is_spent = done >= first.size() && visited.size() > pairs_max;
+    const bool is_spent = done >= given && search.size() > pairs_max;
     if (is_spent || is_stopped) return Likeness::unknown;
-    const Pair& before = frontier.front();
+    const Pair& before = search.state();
     const Steps steps = steps_from(one, before.first);
     Steps others = steps_from(twins.other.machine, before.second);
     if (steps.size() != others.size()) return Likeness::different;
     for (std::size_t k = 0; k < steps.size(); ++k) {
-      Pair after{steps[k].second, std::move(others[k].second)};
+      const Pair after{steps[k].second, std::move(others[k].second)};
       const bool is_same = steps[k].first == others[k].first &&
                            look_alike(one.protocol(), after.first, after.second) &&
                            have_same_answers(twins, before, after);
       if (!is_same) return Likeness::different;
-      if (visited.insert(after).second) frontier.push_back(std::move(after));
+      search.add(after);
     }
   }
   return Likeness::alike;

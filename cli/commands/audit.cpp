@@ -172,7 +172,7 @@ class AuditCommand : public Command {
   }
 
   void write_trace(const audit::Audit& audit, const Streams& streams) const {
-    const ProtocolServices* const protocol = find_protocol(audit::traced_protocol);
+    const Subject* const protocol = find_protocol(audit::traced_protocol);
     if (protocol == nullptr) {
       throw UsageError(
           fmt::format("--trace needs the protocol {}, which this program does not have",
@@ -193,11 +193,10 @@ class AuditCommand : public Command {
   }
 
   // Those of a protocol file.
-  [[nodiscard]] audit::ModelRules own_rules(const ProtocolServices& protocol,
+  [[nodiscard]] audit::ModelRules own_rules(const Subject& protocol,
                                             const Settings& settings) const {
     if (!trace_.empty()) throw UsageError("--trace has no steps of a protocol file");
-    audit::ModelRules rules{
-        std::string(protocol.reference()), {}, rules_of_file(protocol, settings)};
+    audit::ModelRules rules{std::string(protocol.reference), {}, rules_of_file(protocol, settings)};
     audit::require_known_names(rules);
     return rules;
   }
@@ -218,12 +217,12 @@ class AuditCommand : public Command {
           variant_, did_you_mean(variant_, names), fmt::join(names, ", "), audit::traced_protocol));
     }
     const FileSettings file = read_settings_file(variant_);
-    if (is_protocol_file(file.protocol->reference())) {
+    if (is_protocol_file(file.protocol->reference)) {
       return own_rules(*file.protocol, file.settings);
     }
-    if (file.protocol->name() != audit::traced_protocol) {
+    if (file.protocol->name != audit::traced_protocol) {
       throw ConfigurationError(fmt::format("{}: the protocol is {}; accepted: {}", variant_,
-                                           file.protocol->name(), audit::traced_protocol));
+                                           file.protocol->name, audit::traced_protocol));
     }
     return audit::rules_from(file.variant->name, file.settings);
   }

@@ -33,26 +33,21 @@
 namespace scrutineer::cli {
 namespace {
 
-ReductionPlan plan_of(const CheckArguments& arguments, const ReportSubject& subject,
-                      const PropertyChoice& properties) {
-  if (arguments.is_without_reduction) return {};
-  const ProtocolServices& protocol = *subject.protocol;
-  ReductionNames asked = all_reductions(protocol);
+void take_reductions(const CheckArguments& arguments, Check& check) {
+  if (arguments.is_without_reduction) return;
+  const ReductionNames all = check.protocol->all_reductions();
+  ReductionNames asked = all;
   if (!arguments.reductions.empty()) {
     try {
-      asked = protocol.choose_reductions(arguments.reductions);
+      asked = check.protocol->choose_reductions(arguments.reductions);
     } catch (const UnknownReduction& error) {
       throw UsageError(error.what());
     }
   }
-  if (arguments.graph.empty() || asked.empty()) {
-    return protocol.plan(subject.settings, properties, asked);
+  if (arguments.graph.empty() || asked.empty()) return plan_reductions(check, asked);
+  for (const std::string& name : all) {
+    check.reductions.switched_off.push_back({name, "--graph draws the states as they are"});
   }
-  ReductionPlan plan;
-  for (const std::string& name : all_reductions(protocol)) {
-    plan.switched_off.push_back({name, "--graph draws the states as they are"});
-  }
-  return plan;
 }
 
 CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals, Ranks& ranks) {
@@ -66,6 +61,7 @@ CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& sign
   }
   options.search.continue_after_violation = arguments.continue_after_violation;
   options.others_max = arguments.others_max;
+  options.seeks_actions = arguments.seeks_actions;
   options.search.stop_requested = &signals.stop_requested();
   options.search.threads = arguments.threads;
   options.search.uses_sleep_sets = arguments.uses_sleep_sets;
@@ -80,9 +76,8 @@ ProgressForm progress_form(const CheckArguments& arguments) {
   return arguments.progress.value_or(arguments.is_quiet ? ProgressForm::none : ProgressForm::text);
 }
 
-ToldOutcome search(const CheckArguments& arguments, ReportSubject& subject,
-                   const PropertyChoice& properties, CheckOptions options, CheckpointFolder* folder,
-                   const SignalWatch& signals, const Streams& streams) {
+CheckOutcome search(const CheckArguments& arguments, Check& check, CheckOptions options,
+                    CheckpointFolder* folder, const SignalWatch& signals, const Streams& streams) {
   auto memory_of_all = options.search.limits.memory_bytes_max;
   if (memory_of_all) *memory_of_all *= streams.ranks->count();
   ProgressReport progress(streams, progress_form(arguments), memory_of_all);
@@ -99,12 +94,11 @@ ToldOutcome search(const CheckArguments& arguments, ReportSubject& subject,
   }
   if (!arguments.graph.empty()) options.graph_states_max = arguments.graph_states_max;
   try {
-    return planned_check(*subject.protocol, subject.settings, properties, options,
-                         subject.reductions);
+    return run_searches(check, options);
   } catch (const SettingError& error) {  // a question that cannot be asked under these settings
     throw ConfigurationError(error.what());
   } catch (const kit::RuleFault& fault) {
-    throw ConfigurationError(with_place(fault.what(), subject.questions));
+    throw ConfigurationError(with_place(fault.what(), check.questions));
   }
 }
 
@@ -117,7 +111,7 @@ void write_graph(const std::string& path, const ReachedGraph& graph, const Strea
                              path, graph.states.size(), graph.states_reached);
 }
 
-void finish_graph(const std::string& path, const ToldOutcome& outcome, const SignalWatch& signals,
+void finish_graph(const std::string& path, const CheckOutcome& outcome, const SignalWatch& signals,
                   const Streams& streams) {
   if (outcome.graph) {
     write_graph(path, *outcome.graph, streams);
@@ -138,34 +132,22 @@ void require_one_on_output(const CheckArguments& arguments) {
       fmt::format("{} and {} cannot both go to standard output", options[0], options[1]));
 }
 
-// Who asks for a state wants the way there.
-std::vector<Story> ways_asked_for(const CheckArguments& arguments, const ReportSubject& subject,
-                                  const ToldOutcome& outcome) {
-  std::vector<Story> ways;
-  for (const std::string& text : arguments.properties) {
-    if (!is_sought(text)) continue;
-    for (const ToldProperty& one : outcome.properties) {
-      const bool is_it = one.name == read_question(text).name && one.trace;
-      if (is_it && !one.future) ways.push_back(told_trace(subject, one));
-    }
-  }
-  return ways;
-}
-
-std::string report(const CheckArguments& arguments, const ReportSubject& subject,
-                   const ToldOutcome& outcome, const Terminal& terminal) {
+std::string report(const CheckArguments& arguments, const Check& check, const CheckOutcome& outcome,
+                   const Terminal& terminal) {
   const RenderOptions view =
-      render_options(arguments.view, terminal, subject.protocol->lanes(subject.settings));
+      render_options(arguments.view, terminal, check.protocol->lanes(check.settings));
   const std::size_t columns = terminal.is_terminal ? view.columns : 0;
   if (arguments.is_quiet) {
-    return fitted(verdict_line(subject, outcome), columns, view.use_color);
+    return fitted(verdict_line(check, outcome), columns, view.use_color);
   }
-  std::vector<Story> stories;
-  if (!is_view_printed(arguments.view)) {
-    stories = told_counterexamples(subject, outcome);
-    if (stories.empty()) stories = ways_asked_for(arguments, subject, outcome);
+  if (is_view_printed(arguments.view)) {
+    return fitted(report_text(check, outcome, {}, view), columns, view.use_color);
   }
-  return fitted(report_text(subject, outcome, stories, view), columns, view.use_color);
+  std::vector<std::string> sought;  // who asks for a state wants the way there
+  for (const std::string& text : arguments.properties) {
+    if (is_sought(text)) sought.push_back(read_question(text).name);
+  }
+  return fitted(render_report(check, outcome, view, sought), columns, view.use_color);
 }
 
 // A result in the place of a checkpoint's file would be the end of it.
@@ -197,34 +179,32 @@ void require_separate_files(const CheckArguments& arguments) {
 
 // A protocol file may have a function for crashes, which other settings leave alone. (Where there
 // is no room for a crash, nothing is wrong with the file.)
-void try_crash(const ReportSubject& subject) {
-  Settings settings = subject.settings;
+void try_crash(const Check& check) {
+  Settings settings = check.settings;
   const Setting* const crashes = find_setting(settings.table(), "max_crashes");
   if (crashes == nullptr || settings.get(*crashes) > 0) return;
   settings.set(*crashes, 1);
   try {
-    subject.protocol->require_supported(settings);
+    check.protocol->require_supported(settings);
   } catch (const SettingError& error) {
     const std::string reason = error.what();
-    if (reason.starts_with(subject.protocol->reference())) throw ConfigurationError(reason);
+    if (reason.starts_with(check.protocol->reference)) throw ConfigurationError(reason);
   }
 }
 
-SavedCheck saved_check(const CheckArguments& arguments, const ReportSubject& subject,
-                       const PropertyChoice& properties) {
-  return {identity_with(*subject.protocol), subject, properties, arguments.continue_after_violation,
+SavedCheck saved_check(const CheckArguments& arguments, const Check& check) {
+  return {identity_with(*check.protocol), check, arguments.continue_after_violation,
           arguments.checkpoint_interval};
 }
 
 }  // namespace
 
-void require_places(const CheckArguments& arguments, const ReportSubject& subject,
-                    const PropertyChoice& properties, const Streams& streams) {
-  for (const FutureQuestion& one : properties.futures) {
+void require_places(const CheckArguments& arguments, const Check& check, const Streams& streams) {
+  for (const LivenessQuestion& one : check.properties.liveness) {
     const std::string name = fmt::format("'{}'", one.name());
     if (one.is_of_end()) require_one_rank(*streams.ranks, name);
     if (!arguments.graph.empty()) throw UsageError(name + " does not go with --graph");
-    if (!arguments.checkpoint.empty() && properties.asked().size() > 1) {
+    if (!arguments.checkpoint.empty() && check.properties.asked().size() > 1) {
       throw UsageError(name +
                        " has a search of its own, and a checkpoint is of one search; "
                        "accepted with --checkpoint: that property alone");
@@ -234,8 +214,7 @@ void require_places(const CheckArguments& arguments, const ReportSubject& subjec
   if (streams.ranks->is_first()) require_separate_files(arguments);
   require_one_on_output(arguments);
   (void)chosen_format(arguments.view);
-  (void)render_options(arguments.view, streams.out_terminal,
-                       subject.protocol->lanes(subject.settings));
+  (void)render_options(arguments.view, streams.out_terminal, check.protocol->lanes(check.settings));
   for (const std::string& file :
        {arguments.json, arguments.trace, arguments.graph, arguments.view.output}) {
     if (!file.empty() && file != "-" && streams.ranks->is_first()) require_writable(file);
@@ -252,30 +231,30 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
   std::optional<NoteOfWait> note(
       std::in_place, progress_form(arguments) == ProgressForm::text && streams.ranks->is_first());
   if (arguments.start == "-") require_one_rank(*streams.ranks, "--start -");
-  ReportSubject subject = arguments.start.empty() ? subject_of(arguments.target, arguments.settings)
-                                                  : subject_from(arguments.start, arguments.at,
-                                                                 arguments.settings, streams);
+  Check check = arguments.start.empty()
+                    ? check_of_target(arguments.target, arguments.settings)
+                    : check_from(arguments.start, arguments.at, arguments.settings, streams);
   note.reset();
-  subject.limits = arguments.limits;
-  subject.others_max = arguments.others_max;
-  subject.allowed.merge(allowed_words(arguments.allowed));
-  const PropertyChoice properties = chosen_properties(arguments.properties, subject);
-  subject.shown = shown_expressions(arguments.view.shown, subject);
-  subject.reductions = plan_of(arguments, subject, properties);
-  require_places(arguments, subject, properties, streams);
+  check.limits = arguments.limits;
+  check.others_max = arguments.others_max;
+  check.allowed.merge(allowed_words(arguments.allowed));
+  take_properties(arguments.properties, check);
+  check.shown = shown_expressions(arguments.view.shown, check);
+  take_reductions(arguments, check);
+  require_places(arguments, check, streams);
   if (arguments.is_estimate) require_one_rank(*streams.ranks, "--estimate");
-  if (arguments.is_estimate) require_estimable(arguments, properties);
+  if (arguments.is_estimate) require_estimable(arguments, check.properties);
   if (arguments.is_dry_run) {  // what the protocol does was tried when its subject was made
-    try_crash(subject);
-    streams.out << fmt::format("{} can be checked\n  within {}\n", subject.variant,
-                               subject.protocol->bounds_text(subject.settings));
+    try_crash(check);
+    streams.out << fmt::format("{} can be checked\n  within {}\n", check.variant,
+                               check.protocol->bounds_text(check.settings));
     return exit_holds;
   }
 
   if (!arguments.start.empty() && !arguments.checkpoint.empty()) {
     throw UsageError("--start and --checkpoint cannot go together");
   }
-  if (!subject.protocol->constraint().empty() && !arguments.checkpoint.empty()) {
+  if (!check.protocol->constraint.empty() && !arguments.checkpoint.empty()) {
     throw UsageError("--within and --checkpoint cannot go together");
   }
   if (arguments.start.empty() && !arguments.at.empty()) {
@@ -283,55 +262,52 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
   }
   const SignalWatch signals(true);
   if (arguments.is_estimate) {
-    const int status = print_estimate(arguments, subject, properties,
-                                      options_of(arguments, signals, *streams.ranks), streams);
+    const int status =
+        print_estimate(arguments, check, options_of(arguments, signals, *streams.ranks), streams);
     return signals.signal_number() != 0 ? exit_signal_base + signals.signal_number() : status;
   }
   std::optional<Checkpoint> checkpoint;
   if (!arguments.checkpoint.empty()) {
-    checkpoint.emplace(begin_checkpoint(
-        arguments.checkpoint, saved_check(arguments, subject, properties), *streams.ranks));
+    checkpoint.emplace(
+        begin_checkpoint(arguments.checkpoint, saved_check(arguments, check), *streams.ranks));
   }
-  return carry_out_check(arguments, std::move(subject), properties,
-                         checkpoint ? &*checkpoint : nullptr, signals, streams);
+  return carry_out_check(arguments, std::move(check), checkpoint ? &*checkpoint : nullptr, signals,
+                         streams);
 }
 
-int carry_out_check(const CheckArguments& arguments, ReportSubject subject,
-                    PropertyChoice properties, Checkpoint* checkpoint, const SignalWatch& signals,
-                    const Streams& streams) {
+int carry_out_check(const CheckArguments& arguments, Check check, Checkpoint* checkpoint,
+                    const SignalWatch& signals, const Streams& streams) {
   Ranks& ranks = *streams.ranks;
   if (!ranks.is_alone()) {
-    std::string check = saved_check_json(saved_check(arguments, subject, properties));
-    check += subject.protocol->constraint();
-    if (!arguments.start.empty()) check += read_whole_file(arguments.start, ~std::uint32_t{0});
-    require_same_check(ranks, check);
+    std::string identity = saved_check_json(saved_check(arguments, check));
+    identity += check.protocol->constraint;
+    if (!arguments.start.empty()) identity += read_whole_file(arguments.start, ~std::uint32_t{0});
+    require_same_check(ranks, identity);
   }
-  properties.witnesses = subject.protocol->witnesses_for(properties, subject.settings);
+  add_premises(check);
   std::optional<CheckpointFolder> folder;
   if (checkpoint != nullptr) folder.emplace(*checkpoint);
   const CheckOptions options = options_of(arguments, signals, ranks);
-  ToldOutcome outcome = search(arguments, subject, properties, options, folder ? &*folder : nullptr,
-                               signals, streams);
+  CheckOutcome outcome =
+      search(arguments, check, options, folder ? &*folder : nullptr, signals, streams);
   const JobUsage usage = usage_of(options.search, outcome, arguments.is_quiet);
   const int signal_to_any = ranks.any(signals.signal_number());
   if (!ranks.is_first()) return exit_holds;
-  subject.protocol->weigh(
-      outcome, {subject.settings, properties, subject.reductions.in_force, subject.allowed,
-                arguments.seeks_actions, &signals.stop_requested()});
-  subject.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
+  judge_outcome(check, options, outcome);
+  check.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
 
   // With something for programs on standard output, the report for people goes beside it.
   const bool is_beside =
       arguments.json == "-" || arguments.trace == "-" || is_view_printed(arguments.view);
   (is_beside ? streams.err : streams.out)
-      << report(arguments, subject, outcome,
+      << report(arguments, check, outcome,
                 is_beside ? file_beside(streams.out_terminal) : streams.out_terminal)
       << (folder ? folder->report(arguments.is_quiet, arguments.level_folder) : "") << std::flush;
   if (!arguments.json.empty()) {
-    write_text(arguments.json, report_json(subject, outcome), streams);
+    write_text(arguments.json, report_json(check, outcome), streams);
   }
-  write_traces({arguments.trace, arguments.view}, subject,
-               traced_property(outcome.properties, properties.companions_stop), streams);
+  write_traces({arguments.trace, arguments.view}, check,
+               traced_property(outcome.properties, check.properties.companions_stop), streams);
   streams.err << usage.notes;
   if (!arguments.graph.empty()) finish_graph(arguments.graph, outcome, signals, streams);
 

@@ -21,8 +21,8 @@ std::vector<std::unique_ptr<Command>> all_commands() {
   commands.push_back(make_replay_command());
   commands.push_back(make_why_not_command());
   commands.push_back(make_explore_command());
-  commands.push_back(make_future_command(FutureKind::possible));
-  commands.push_back(make_future_command(FutureKind::settles));
+  commands.push_back(make_future_command(LivenessKind::possible));
+  commands.push_back(make_future_command(LivenessKind::settles));
   commands.push_back(make_resume_command());
   commands.push_back(make_simulate_command());
   commands.push_back(make_grow_command());

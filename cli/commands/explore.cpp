@@ -16,6 +16,7 @@
 #include "cli/terminal/explore_session.h"
 #include "cli/terminal/line_editor.h"
 #include "model/user_text.h"
+#include "traces/replay/replay.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/decoding.h"
 
@@ -49,22 +50,22 @@ bool read_line(TextDecoder& in, std::string& line, bool& is_cut) {
 }
 
 // A faulty trace is explored up to its fault; what the file says of itself is no hindrance.
-std::unique_ptr<Exploration> replayable_part(const std::string& name, const OpenedTrace& trace,
-                                             const Streams& streams) {
+Exploration replayable_part(const std::string& name, const TraceFile& trace,
+                            const Streams& streams) {
   const auto warn = [&](const std::string& text) {
     streams.err << fmt::format("scrutineer: {}: {}\n", printable(shown_name(name)),
                                printable(text));
   };
-  const Replay replay = trace.replay(false);
+  const Replay replay = scrutineer::replay(trace, false);
   if (replay.fault && replay.fault->kind == ReplayFaultKind::initial_state) {
     throw ConfigurationError(fmt::format("{}: {}", shown_name(name), replay.fault->text));
   }
-  for (const std::string& text : trace.contradictions()) warn(text);
-  if (!replay.fault) return trace.explore(trace.length());
+  for (const Contradiction& one : trace.contradictions) warn(one.text);
+  if (!replay.fault) return {trace, trace.length()};
   warn(replay.fault->text);
-  if (!replay.fault->step) return trace.explore(trace.length());
+  if (!replay.fault->step) return {trace, trace.length()};
   warn(fmt::format("the steps from {} on are left out", *replay.fault->step));
-  return trace.explore(*replay.fault->step - 1);
+  return {trace, *replay.fault->step - 1};
 }
 
 class ExploreCommand : public Command {
@@ -92,8 +93,8 @@ class ExploreCommand : public Command {
   }
 
   int run(const Streams& streams) override {
-    const std::unique_ptr<Exploration> exploration = beginning(streams);
-    ExploreSession session(*exploration, streams.out);
+    Exploration exploration = beginning(streams);
+    ExploreSession session(exploration, streams.out);
     session.greet();
     if (streams.is_in_terminal && streams.out_terminal.is_terminal) {
       converse(session, streams);
@@ -136,29 +137,30 @@ class ExploreCommand : public Command {
     throw UsageError("a trace on standard input cannot be explored; commands come from there");
   }
 
-  static std::unique_ptr<Exploration> explored(const ReportSubject& subject) {
-    return subject.protocol->explore(
-        {subject.variant, subject.description, subject.settings, std::string(no_property)});
+  static Exploration explored(const Check& check) {
+    const Subject& protocol = *check.protocol;
+    return {protocol.first_trace(check.variant, check.description, check.settings),
+            protocol.start().size()};
   }
 
-  [[nodiscard]] std::unique_ptr<Exploration> beginning(const Streams& streams) const {
+  [[nodiscard]] Exploration beginning(const Streams& streams) const {
     const TypedSettings settings = typed_settings(servers_, max_term_, set_);
     if (start_.empty() && !at_.empty()) throw UsageError("--at goes with --start");
     if (!start_.empty()) {
       if (start_ == "-") refuse_standard_input();
       if (!property_.empty()) throw UsageError("--property goes with a trace as TARGET");
-      return explored(subject_from(start_, at_, settings, streams));
+      return explored(check_from(start_, at_, settings, streams));
     }
     if (target_ == "-") refuse_standard_input();
     if (is_trace_name(target_)) {
       if (settings.empty()) {
-        return replayable_part(target_, *read_trace(target_, property_, streams), streams);
+        return replayable_part(target_, read_trace(target_, property_, streams), streams);
       }
       throw UsageError(fmt::format("{} cannot be set; {} has its own settings",
                                    settings.front().first, target_));
     }
     if (!property_.empty()) throw UsageError("--property goes with a trace");
-    return explored(subject_of(target_, settings));
+    return explored(check_of_target(target_, settings));
   }
 
   std::string target_ = default_target();

@@ -58,10 +58,10 @@ Fairness fairness_named(const std::string& names) {
 
 class FutureCommand final : public Command {
  public:
-  explicit FutureCommand(FutureKind kind) : kind_(kind) {}
+  explicit FutureCommand(LivenessKind kind) : kind_(kind) {}
 
   CLI::App* declare(CLI::App& program) override {
-    const bool is_possible = kind_ == FutureKind::possible;
+    const bool is_possible = kind_ == LivenessKind::possible;
     CLI::App* command =
         is_possible ? program.add_subcommand("possible",
                                              "Ask whether something can always still come about")
@@ -112,9 +112,9 @@ class FutureCommand final : public Command {
     if (!property_.empty() && !question_.empty()) {
       throw UsageError("--property and --reaches cannot go together");
     }
-    FutureQuestion question{kind_, question_.empty() ? property_ : "reaches: " + question_};
-    if (is_unrepaired_) question.kind = FutureKind::unrepaired;
-    if (is_recurring_) question.kind = FutureKind::recurs;
+    LivenessQuestion question{kind_, question_.empty() ? property_ : "reaches: " + question_};
+    if (is_unrepaired_) question.kind = LivenessKind::unrepaired;
+    if (is_recurring_) question.kind = LivenessKind::recurs;
 
     if (!steps_.empty()) {
       question.steps_max =
@@ -132,7 +132,7 @@ class FutureCommand final : public Command {
   }
 
  private:
-  FutureKind kind_;
+  LivenessKind kind_;
   CheckArguments check_;
   SearchWords words_;
   std::string servers_, max_term_, property_, question_, steps_;
@@ -144,7 +144,7 @@ class FutureCommand final : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> make_future_command(FutureKind kind) {
+std::unique_ptr<Command> make_future_command(LivenessKind kind) {
   return std::make_unique<FutureCommand>(kind);
 }
 

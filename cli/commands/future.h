@@ -8,6 +8,6 @@
 
 namespace scrutineer::cli {
 
-[[nodiscard]] std::unique_ptr<Command> make_future_command(FutureKind kind);
+[[nodiscard]] std::unique_ptr<Command> make_future_command(LivenessKind kind);
 
 }  // namespace scrutineer::cli

@@ -45,13 +45,13 @@ using Bounds = GrowingSearch::Bounds;
 
 struct Searched {
   Bounds bounds;
-  ToldOutcome outcome;
+  CheckOutcome outcome;
 };
 using Foreseen = std::vector<std::pair<Bounds, ExpectedCost>>;
 
-std::string verdict_text(const ToldOutcome& outcome) {
+std::string verdict_text(const CheckOutcome& outcome) {
   std::vector<std::string> parts;
-  for (const ToldProperty& one : outcome.properties) {
+  for (const CheckedProperty& one : outcome.properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
     parts.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
   }
@@ -94,9 +94,9 @@ class GrowCommand final : public Command {
   [[nodiscard]] bool is_search() const override { return true; }
 
   int run(const Streams& streams) override {
-    subject_ = subject_of(target_, typed_settings("", "", settings_));
-    choice_ = chosen_properties(properties_.names(), subject_);
-    if (!choice_.futures.empty())
+    check_ = check_of_target(target_, typed_settings("", "", settings_));
+    take_properties(properties_.names(), check_);
+    if (!check_.properties.liveness.empty())
       throw UsageError("grow searches for violations, not for what can follow");
     take_options();
     const SignalWatch signals;
@@ -117,12 +117,12 @@ class GrowCommand final : public Command {
 
   void take_options() {
     if (keys_.empty()) {
-      for (const Setting* const row : usual_bounds(subject_.settings.table())) {
+      for (const Setting* const row : usual_bounds(check_.settings.table())) {
         keys_.emplace_back(row->key);
       }
     }
     std::vector<std::string_view> numbers;
-    for (const Setting& row : subject_.settings.table()) {
+    for (const Setting& row : check_.settings.table()) {
       if (row.type == SettingType::integer) numbers.push_back(row.key);
     }
     for (const std::string& key : keys_) {
@@ -131,7 +131,7 @@ class GrowCommand final : public Command {
         throw UsageError(fmt::format("--by has '{}'{}; accepted: each once, of {}", key,
                                      did_you_mean(key, numbers), fmt::join(numbers, ", ")));
       }
-      rows_.push_back(find_setting(subject_.settings.table(), key));
+      rows_.push_back(find_setting(check_.settings.table(), key));
     }
     if (rows_.empty()) {
       throw UsageError(fmt::format("--by is needed here; accepted: {}", fmt::join(numbers, ", ")));
@@ -163,7 +163,7 @@ class GrowCommand final : public Command {
       const std::string typed = std::string(row->key) + "=";
       const bool is_typed = std::any_of(settings_.begin(), settings_.end(),
                                         [&](const auto& word) { return word.starts_with(typed); });
-      first.push_back(is_typed ? subject_.settings.get(*row) : least_of(*row));
+      first.push_back(is_typed ? check_.settings.get(*row) : least_of(*row));
     }
     return first;
   }
@@ -173,8 +173,7 @@ class GrowCommand final : public Command {
     const Clock::time_point end = Clock::now() + budget_;
     Bounds last;
     for (const Setting* const row : rows_) last.push_back(row->max);
-    GrowingSearch growing(subject_, choice_, all_reductions(*subject_.protocol), rows_,
-                          first_bounds(), last);
+    GrowingSearch growing(check_, check_.protocol->all_reductions(), rows_, first_bounds(), last);
     while (!options_.search.stop_requested->load()) {
       const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(end - Clock::now());
       const auto next = growing.next(std::chrono::duration<double>(left).count());
@@ -200,7 +199,7 @@ class GrowCommand final : public Command {
   // ---- telling
 
   void tell_header(std::ostream& out) const {
-    out << printable(subject_.variant + ": " + subject_.description) << "\n\n";
+    out << printable(check_.variant + ": " + check_.description) << "\n\n";
     for (const Setting* const row : rows_) out << fmt::format("{:>{}}  ", row->key, width_of(*row));
     out << fmt::format("{:>15}  {:>9}  {:>10}\n", "states", "time", "memory") << std::flush;
   }
@@ -226,7 +225,7 @@ class GrowCommand final : public Command {
         << std::flush;
   }
   void tell(std::ostream& out, const Searched& one) const {
-    const ToldOutcome& outcome = one.outcome;
+    const CheckOutcome& outcome = one.outcome;
     tell(out, one.bounds,
          {static_cast<double>(outcome.distinct), outcome.seconds,
           static_cast<double>(outcome.search_bytes)},
@@ -243,11 +242,11 @@ class GrowCommand final : public Command {
       return;
     }
     write_file(plot_,
-               growth_svg(subject_.variant + ": states", std::string(rows_.back()->key), searches));
+               growth_svg(check_.variant + ": states", std::string(rows_.back()->key), searches));
   }
   [[nodiscard]] std::string json_text(const Foreseen& next) const {
     using Json = nlohmann::ordered_json;
-    Json json = {{"schema", "scrutineer-growth"}, {"version", 1}, {"variant", subject_.variant}};
+    Json json = {{"schema", "scrutineer-growth"}, {"version", 1}, {"variant", check_.variant}};
     const auto bounds_json = [&](const Bounds& bounds) {
       Json object = Json::object();
       for (std::size_t a = 0; a < bounds.size(); ++a) {
@@ -306,8 +305,7 @@ class GrowCommand final : public Command {
   PropertyWords properties_;
   std::string time_limit_, max_memory_, threads_, json_, plot_;
 
-  ReportSubject subject_;
-  PropertyChoice choice_;
+  Check check_;
   GrowingSearch::Rows rows_;  // of `keys_`
   std::chrono::milliseconds budget_ = std::chrono::minutes(1);
   CheckOptions options_;

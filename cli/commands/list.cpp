@@ -17,17 +17,17 @@
 namespace scrutineer::cli {
 namespace {
 
-std::vector<const ProtocolServices*> listed;
+std::vector<const Subject*> listed;
 
 // The texts of all protocols. Where there are several, each says whose it is.
 template <class List>
 std::string of_each(std::string_view what, std::string_view remark, const List& list) {
   std::string text;
-  for (const ProtocolServices* protocol : listed) {
+  for (const Subject* protocol : listed) {
     const std::string part = list(*protocol);
     if (part.empty()) continue;
     const std::string owner =
-        protocol == listed.front() ? "" : fmt::format(" of {}", protocol->name());
+        protocol == listed.front() ? "" : fmt::format(" of {}", protocol->name);
     text += fmt::format("{}{}{}{}\n{}", text.empty() ? "" : "\n", what, owner, remark, part);
   }
   return text;
@@ -35,8 +35,8 @@ std::string of_each(std::string_view what, std::string_view remark, const List& 
 
 std::string list_models() {
   std::string text = "models\n";
-  for (const ProtocolServices* protocol : listed) {
-    text += fmt::format("  {:<7} {}\n", protocol->name(), printable(protocol->sentence()));
+  for (const Subject* protocol : listed) {
+    text += fmt::format("  {:<7} {}\n", protocol->name, printable(protocol->sentence));
   }
   return text;
 }
@@ -51,13 +51,13 @@ std::vector<Variant> by_family(std::span<const Variant> variants) {
 }
 
 std::string list_variants() {
-  return of_each("variants", "", [](const ProtocolServices& protocol) {
+  return of_each("variants", "", [](const Subject& protocol) {
     std::string text;
-    const Settings defaults(protocol.settings());
+    const Settings defaults(protocol.settings);
     std::size_t width = 25;
-    for (const Variant& variant : protocol.variants()) width = std::max(width, variant.name.size());
+    for (const Variant& variant : protocol.variants) width = std::max(width, variant.name.size());
     std::string_view family;
-    for (const Variant& variant : by_family(protocol.variants())) {
+    for (const Variant& variant : by_family(protocol.variants)) {
       if (std::exchange(family, variant.family) != variant.family) {
         text += fmt::format("\n {}:\n", family);
       }
@@ -74,9 +74,9 @@ std::string list_variants() {
 
 std::string list_settings() {
   const std::string rows =
-      of_each("settings", " (--set KEY=VALUE, or in a file)", [](const ProtocolServices& protocol) {
+      of_each("settings", " (--set KEY=VALUE, or in a file)", [](const Subject& protocol) {
         std::string text;
-        for (const Setting& setting : protocol.settings()) {
+        for (const Setting& setting : protocol.settings) {
           text += fmt::format("  {:<32} {}\n", setting.key, printable(setting.sentence));
           text += fmt::format("  {:<32}   {}; default {}\n", "", accepted_values(setting),
                               value_text(setting, setting.usual));
@@ -92,14 +92,14 @@ void add_source(std::string& text, std::string_view source) {
 }
 
 std::string list_properties() {
-  return of_each("properties", " (* without --property)", [](const ProtocolServices& protocol) {
+  return of_each("properties", " (* without --property)", [](const Subject& protocol) {
     std::string text;
-    for (const PropertyText& property : protocol.properties()) {
+    for (const PropertyText& property : protocol.properties) {
       text += fmt::format("{} {:<18} {}: {}\n", property.is_default ? " *" : "  ", property.name,
                           property_kind_name(property.kind), printable(property.sentence));
       add_source(text, property.source);
     }
-    for (const NamedQuestion& one : protocol.questions()) {
+    for (const NamedQuestion& one : protocol.questions) {
       text += fmt::format("   {:<18} question: {}\n  {:<20} asks: {}\n", one.name,
                           printable(one.sentence), "", one.asks);
       add_source(text, one.source);
@@ -110,9 +110,9 @@ std::string list_properties() {
 
 std::string list_reductions() {
   return of_each("reductions", " (all that are sound, without --reduction)",
-                 [](const ProtocolServices& protocol) {
+                 [](const Subject& protocol) {
                    std::string text;
-                   for (const ReductionText& reduction : protocol.reductions()) {
+                   for (const ReductionText& reduction : protocol.reductions) {
                      text += fmt::format("  {:<12} {}\n", reduction.name, reduction.sentence);
                    }
                    return text;
@@ -133,7 +133,7 @@ std::string list_text(const std::string& what, const std::string& file) {
   if (what == "functions") return std::string(script::functions());
   if (file.empty()) {
     listed = protocols();
-  } else if (const ProtocolServices* const one = find_protocol(file)) {
+  } else if (const Subject* const one = find_protocol(file)) {
     listed = {one};
   } else {
     throw UsageError(fmt::format("unknown protocol '{}'{}; accepted: {}, or a file *.lua", file,

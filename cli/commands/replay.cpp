@@ -9,6 +9,7 @@
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
+#include "traces/replay/replay.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -34,7 +35,7 @@ class ReplayCommand : public Command {
   }
 
   int run(const Streams& streams) override {
-    const Replay replay = read_trace(trace_, property_, streams)->replay(true);
+    const Replay replay = scrutineer::replay(read_trace(trace_, property_, streams), true);
     const bool is_contradiction =
         replay.fault && replay.fault->kind == ReplayFaultKind::contradiction;
     const std::string name = shown_name(trace_);

@@ -25,10 +25,9 @@ same result. If this program cannot use the stored states, it says so and search
 
 SavedCheck check_of(const Checkpoint& checkpoint) {
   try {
-    SavedCheck check = saved_check_of(checkpoint.subject(), find_protocol);
-    if (!has_changed_file(check)) return check;
-    throw std::runtime_error(
-        fmt::format("{} has changed since", check.subject.protocol->reference()));
+    SavedCheck saved = saved_check_of(checkpoint.subject(), find_protocol);
+    if (!has_changed_file(saved)) return saved;
+    throw std::runtime_error(fmt::format("{} has changed since", saved.check.protocol->reference));
   } catch (const std::exception& error) {
     throw ConfigurationError(
         fmt::format("{}/checkpoint.json is of no check that can be resumed: {}",
@@ -53,32 +52,31 @@ class ResumeCommand final : public Command {
   int run(const Streams& streams) override {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
-    SavedCheck check = check_of(checkpoint);
-    std::string obstacle = bring_up_to_date(check);
+    SavedCheck saved = check_of(checkpoint);
+    std::string obstacle = bring_up_to_date(saved);
     if (checkpoint.is_obsolete()) obstacle = "they have format 1";
-    checkpoint.set_subject(saved_check_json(check));
-    arguments_.target = check.subject.variant;
-    arguments_.limits = check.subject.limits;
-    arguments_.others_max = check.subject.others_max;
-    arguments_.checkpoint_interval = check.checkpoint_interval;
-    arguments_.continue_after_violation = check.continue_after_violation;
+    checkpoint.set_subject(saved_check_json(saved));
+    arguments_.target = saved.check.variant;
+    arguments_.limits = saved.check.limits;
+    arguments_.others_max = saved.check.others_max;
+    arguments_.checkpoint_interval = saved.checkpoint_interval;
+    arguments_.continue_after_violation = saved.continue_after_violation;
     take_search_options(arguments_, words_, true);
-    check.subject.limits = arguments_.limits;
-    check.subject.allowed.merge(allowed_words(arguments_.allowed));
-    if (!arguments_.graph.empty() && !check.subject.reductions.in_force.empty()) {
+    saved.check.limits = arguments_.limits;
+    saved.check.allowed.merge(allowed_words(arguments_.allowed));
+    if (!arguments_.graph.empty() && !saved.check.reductions.in_force.empty()) {
       throw UsageError(
           "--graph draws the states as they are, and this check is up to reductions; check with "
           "--no-reduction or --graph to draw it");
     }
-    check.subject.shown =
-        shown_expressions(arguments_.view.shown, *check.subject.protocol, check.subject.settings);
-    require_places(arguments_, check.subject, check.properties, streams);
+    saved.check.shown =
+        shown_expressions(arguments_.view.shown, *saved.check.protocol, saved.check.settings);
+    require_places(arguments_, saved.check, streams);
     const SignalWatch signals(true);
     int status = 0;
     const auto search = [&]() -> std::string {
       try {
-        status = carry_out_check(arguments_, check.subject, check.properties, &checkpoint, signals,
-                                 streams);
+        status = carry_out_check(arguments_, saved.check, &checkpoint, signals, streams);
         return "";
       } catch (const UnusableStates& reason) {  // perhaps on some ranks only
         return reason.what();
@@ -94,8 +92,7 @@ class ResumeCommand final : public Command {
                   << std::flush;
     }
     checkpoint.begin_again();
-    return carry_out_check(arguments_, check.subject, check.properties, &checkpoint, signals,
-                           streams);
+    return carry_out_check(arguments_, saved.check, &checkpoint, signals, streams);
   }
 
  private:

@@ -12,6 +12,7 @@
 #include "cli/options/trace_output.h"
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
+#include "traces/replay/replay.h"
 #include "traces/replay/trace_file.h"
 
 namespace scrutineer::cli {
@@ -42,15 +43,14 @@ class ShowCommand : public Command {
       throw UsageError(fmt::format("--output is '{}'; accepted: a name that does not begin with --",
                                    view_.output));
     }
-    const auto [protocol, trace] = read_sourced_trace(trace_, property_, streams);
-    require_legal(*trace);
+    const TraceFile trace = read_trace(trace_, property_, streams);
+    require_legal(trace);
     const bool is_file = !view_.output.empty() && view_.output != "-";
     if (is_file) require_another_file();
-    Story story = trace->tell();
-    const Settings& settings = trace->subject().settings;
-    add_shown_values(story, *protocol, settings,
-                     shown_expressions(view_.shown, *protocol, settings));
-    if (wants_outlook_) add_outlook(story, *trace);
+    Story story = trace.model->story(trace);
+    add_shown_values(story, *trace.model,
+                     shown_expressions(view_.shown, protocol_of(trace), trace.model->settings));
+    if (wants_outlook_) add_outlook(story, trace);
     const Terminal& terminal = streams.out_terminal;
     const RenderOptions options =
         render_options(view_, is_file ? file_beside(terminal) : terminal, story.lanes);
@@ -63,17 +63,17 @@ class ShowCommand : public Command {
   }
 
  private:
-  static void add_outlook(Story& story, const OpenedTrace& trace) {
+  static void add_outlook(Story& story, const TraceFile& trace) {
     constexpr std::uint64_t states_max = 2'000'000;  // some seconds
-    if (trace.subject().property == no_property) {
+    if (trace.property == no_property) {
       throw UsageError("--outlook needs a trace that decides a property; this one is a behaviour");
     }
-    story.explanation.outlook = trace.outlook(states_max);
+    story.explanation.outlook = trace.model->outlook(trace, states_max);
   }
 
   // A story of what the model cannot do would be a lie.
-  void require_legal(const OpenedTrace& trace) const {
-    const Replay replay = trace.replay(true);
+  void require_legal(const TraceFile& trace) const {
+    const Replay replay = scrutineer::replay(trace, true);
     if (!replay.fault) return;
     throw ConfigurationError(fmt::format("{}: {}", shown_name(trace_), replay_text(replay)));
   }

@@ -84,23 +84,24 @@ class SimulateCommand : public Command {
   int run(const Streams& streams) override {
     const TypedSettings settings = typed_settings(servers_, max_term_, settings_);
     if (start_.empty() && !at_.empty()) throw UsageError("--at goes with --start");
-    ReportSubject subject = start_.empty() ? subject_of(target_, settings)
-                                           : subject_from(start_, at_, settings, streams);
-    const PropertyChoice properties = chosen_properties(properties_.names(), subject);
-    if (!properties.futures.empty()) {
+    Check check = start_.empty() ? check_of_target(target_, settings)
+                                 : check_from(start_, at_, settings, streams);
+    take_properties(properties_.names(), check);
+    const PropertyChoice& properties = check.properties;
+    if (!properties.liveness.empty()) {
       throw UsageError(
           fmt::format("random walks say nothing of '{}'; accepted: check, or another --property",
-                      properties.futures.front().name()));
+                      properties.liveness.front().name()));
     }
-    subject.shown = shown_expressions(view_.shown, subject);
+    check.shown = shown_expressions(view_.shown, check);
     take_options();
-    require_outputs(subject, streams);
+    require_outputs(check, streams);
 
     const SignalWatch signals;
     options_.stop_requested = &signals.stop_requested();
-    const ToldSimulation outcome = walk(subject, properties, streams);
-    write_report(subject, outcome, streams);
-    write_traces({trace_, view_}, subject,
+    const WalkOutcome outcome = walk(check, streams);
+    write_report(check, outcome, streams);
+    write_traces({trace_, view_}, check,
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(outcome.verdict);
@@ -135,9 +136,9 @@ class SimulateCommand : public Command {
   }
 
   // Looks at everything that could fail after the walks.
-  void require_outputs(const ReportSubject& subject, const Streams& streams) const {
+  void require_outputs(const Check& check, const Streams& streams) const {
     (void)chosen_format(view_);
-    (void)render_options(view_, streams.out_terminal, subject.protocol->lanes(subject.settings));
+    (void)render_options(view_, streams.out_terminal, check.protocol->lanes(check.settings));
     if (trace_ == "-" && is_view_printed(view_)) {
       throw UsageError("--trace and --format cannot both go to standard output");
     }
@@ -158,8 +159,7 @@ class SimulateCommand : public Command {
     }
   }
 
-  ToldSimulation walk(const ReportSubject& subject, const PropertyChoice& properties,
-                      const Streams& streams) {
+  WalkOutcome walk(const Check& check, const Streams& streams) {
     ProgressLine progress(streams.err, streams.is_err_terminal);
     if (!is_quiet_) {
       options_.on_progress = [&](const SimulationProgress& one) {
@@ -167,24 +167,23 @@ class SimulateCommand : public Command {
       };
       options_.progress_interval = progress.interval();
     }
-    return subject.protocol->simulate(subject.settings, properties, options_);
+    return check.protocol->simulate(check.settings, check.properties, options_);
   }
 
   // With something for programs on standard output, the report for people goes beside it.
-  void write_report(const ReportSubject& subject, const ToldSimulation& outcome,
-                    const Streams& streams) const {
+  void write_report(const Check& check, const WalkOutcome& outcome, const Streams& streams) const {
     const bool is_beside = trace_ == "-" || is_view_printed(view_);
     std::ostream& out = is_beside ? streams.err : streams.out;
     if (is_quiet_) {
-      out << simulation_verdict(subject, options_, outcome) << std::flush;
+      out << simulation_verdict(check, options_, outcome) << std::flush;
       return;
     }
     std::vector<Story> stories;
-    if (!is_view_printed(view_)) stories = told_counterexamples(subject, outcome.properties);
+    if (!is_view_printed(view_)) stories = counterexample_stories(check, outcome.properties);
     const Terminal terminal = is_beside ? file_beside(streams.out_terminal) : streams.out_terminal;
     const RenderOptions view =
-        render_options(view_, terminal, subject.protocol->lanes(subject.settings));
-    const std::string text = simulation_text(subject, options_, outcome, stories, view);
+        render_options(view_, terminal, check.protocol->lanes(check.settings));
+    const std::string text = simulation_text(check, options_, outcome, stories, view);
     out << fitted(text, terminal.is_terminal ? view.columns : 0, view.use_color) << std::flush;
   }
 

@@ -12,6 +12,8 @@
 #include "cli/system/errors.h"
 #include "model/kit/actions.h"
 #include "model/user_text.h"
+#include "traces/replay/exploration.h"
+#include "traces/replay/replay.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -39,16 +41,17 @@ class WhyNotCommand : public Command {
   }
 
   int run(const Streams& streams) override {
-    const std::unique_ptr<OpenedTrace> trace = read_trace(trace_, property_, streams);
+    const TraceFile trace = read_trace(trace_, property_, streams);
     // An illegal step can be asked about all the same.
-    const Replay replay = trace->replay(true);
+    const Replay replay = scrutineer::replay(trace, true);
     if (replay.fault) {
       streams.err << fmt::format("scrutineer: {}: {}\n", printable(shown_name(trace_)),
                                  printable(replay.fault->text));
     }
-    const std::size_t step = chosen_step(trace->length());
+    const std::size_t step = chosen_step(trace.length());
     try {
-      streams.out << trace->why_not(step, fmt::format("{}", fmt::join(words_, " ")), is_json_);
+      const auto answer = is_json_ ? why_not_json : why_not_text;
+      streams.out << answer(trace, step, fmt::format("{}", fmt::join(words_, " ")));
     } catch (const kit::UnreadableAction& error) {
       throw UsageError(error.what());
     }

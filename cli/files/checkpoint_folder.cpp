@@ -41,12 +41,12 @@ std::string resume_text(const std::string& folder) {
   return fmt::format("{} resume {}", program_name(), shell_word(folder));
 }
 
-[[noreturn]] void refuse(const std::string& folder, const SavedCheck& check) {
+[[noreturn]] void refuse(const std::string& folder, const SavedCheck& saved) {
   const Checkpoint there = Checkpoint::open(folder);
   std::string difference;
   try {
     const SavedCheck stored = saved_check_of(there.subject(), find_protocol);
-    difference = scrutineer::difference(stored, check);
+    difference = scrutineer::difference(stored, saved);
     if (difference.empty() && has_changed_file(stored)) difference = "the protocol file differs";
   } catch (const std::exception& error) {
     difference = fmt::format("this program understands nothing: {}", error.what());
@@ -63,15 +63,15 @@ std::string resume_text(const std::string& folder) {
 
 }  // namespace
 
-Checkpoint begin_checkpoint(const std::string& folder, SavedCheck check, Ranks& ranks) {
+Checkpoint begin_checkpoint(const std::string& folder, SavedCheck saved, Ranks& ranks) {
   if (ranks.is_first()) {
     const std::filesystem::path place = place_of(folder);
     std::error_code unknown;  // then it says itself what is wrong
     if (!std::filesystem::exists(place, unknown)) require_writable(place.string());
-    if (is_checkpoint(folder)) refuse(folder, check);
+    if (is_checkpoint(folder)) refuse(folder, saved);
   }
-  check.tables = tables_identity(check);
-  return Checkpoint::begin(folder, saved_check_json(check), ranks);
+  saved.tables = tables_identity(saved);
+  return Checkpoint::begin(folder, saved_check_json(saved), ranks);
 }
 
 void CheckpointFolder::note(const CheckpointNote& note) {
@@ -156,8 +156,8 @@ class TablesDigest {
 };
 
 // A program for a user's model offers that model alone, and protocol files.
-bool is_compiled_by_user(const ProtocolServices& protocol) {
-  return protocol_names().size() == 1 && !is_protocol_file(protocol.reference());
+bool is_compiled_by_user(const Subject& protocol) {
+  return protocol_names().size() == 1 && !is_protocol_file(protocol.reference);
 }
 
 // What Boost before 1.81 makes of a string: each byte goes through a round of MurmurHash64A.
@@ -173,19 +173,21 @@ std::uint64_t early_boost_hash(const std::string& text) {
 
 }  // namespace
 
-std::string tables_identity(const SavedCheck& check) {
-  if (is_compiled_by_user(*check.subject.protocol)) return program_identity();
-  const served::Settings settings = dynamic_cast<const served::Services&>(*check.subject.protocol)
-                                        .configured(check.subject.settings, check.properties.names);
+std::string tables_identity(const SavedCheck& saved) {
+  if (is_compiled_by_user(*saved.check.protocol)) return program_identity();
+  const served::Settings settings =
+      dynamic_cast<const served::KitSubject&>(*saved.check.protocol)
+          .rulebook()
+          .configured(saved.check.settings, saved.check.properties.names);
   return fmt::format("{:016x}", TablesDigest(*kit::tables_of(*settings.machine)).value());
 }
 
 // Version 0.1.0 hashed the bytes of the file as they were, with the Boost of its system.
 bool has_changed_file(const SavedCheck& stored) {
-  const ProtocolServices& protocol = *stored.subject.protocol;
-  if (!is_protocol_file(protocol.reference())) return false;
-  if (stored.program.ends_with(protocol.edition())) return false;
-  const std::string bytes = read_whole_file(std::string(protocol.reference()), ~std::uint32_t{0});
+  const Subject& protocol = *stored.check.protocol;
+  if (!is_protocol_file(protocol.reference)) return false;
+  if (stored.program.ends_with(protocol.edition)) return false;
+  const std::string bytes = read_whole_file(std::string(protocol.reference), ~std::uint32_t{0});
   const auto lacks = [&](std::uint64_t hash) {
     return stored.program.find(fmt::format(" {:016x}", hash)) == std::string::npos;
   };
@@ -193,12 +195,13 @@ bool has_changed_file(const SavedCheck& stored) {
 }
 
 std::string bring_up_to_date(SavedCheck& stored) {
-  const ProtocolServices& protocol = *stored.subject.protocol;
+  const Subject& protocol = *stored.check.protocol;
   stored.program = identity_with(protocol);
   const std::string tables = std::exchange(stored.tables, tables_identity(stored));
-  ReductionPlan& plan = stored.subject.reductions;
+  ReductionPlan& plan = stored.check.reductions;
   if (!plan.in_force.empty()) {
-    ReductionPlan today = protocol.plan(stored.subject.settings, stored.properties, plan.in_force);
+    ReductionPlan today =
+        protocol.plan(stored.check.settings, stored.check.properties, plan.in_force);
     if (today.in_force != plan.in_force) {
       today.switched_off.insert(today.switched_off.end(), plan.switched_off.begin(),
                                 plan.switched_off.end());

@@ -12,7 +12,7 @@ namespace scrutineer::cli {
 
 /// Begins a checkpoint for the check. Throws ConfigurationError if the folder holds one already,
 /// saying of what, and CheckpointError for any other folder that is neither new nor empty.
-[[nodiscard]] Checkpoint begin_checkpoint(const std::string& folder, SavedCheck check,
+[[nodiscard]] Checkpoint begin_checkpoint(const std::string& folder, SavedCheck saved,
                                           Ranks& ranks);
 
 /// What became of a check's checkpoints.
@@ -46,7 +46,7 @@ class CheckpointFolder {
 
 /// The digest of the model's tables. For a model that a user compiled into a program, it is the
 /// identity of that program: any of its functions may have changed with a build.
-[[nodiscard]] std::string tables_identity(const SavedCheck& check);
+[[nodiscard]] std::string tables_identity(const SavedCheck& saved);
 
 /// Whether the check is of a protocol file whose text has changed since it was stored.
 [[nodiscard]] bool has_changed_file(const SavedCheck& stored);

@@ -28,29 +28,29 @@ std::string& name() {
 // A protocol is made when it is asked for: that takes a millisecond, a small check a dozen.
 struct Offer {
   std::string_view name;
-  std::function<const ProtocolServices*()> services;
+  std::function<const Subject*()> subject;
   std::string_view (*examples)(std::string_view command) = nullptr;
 };
 template <class P>
-const ProtocolServices* services_of(auto properties) {
-  static const served::Services all(serve<P>(properties()));
+const Subject* subject_for(auto properties) {
+  static const served::KitSubject all(serve<P>(properties()));
   return &all;
 }
 std::vector<Offer>& list() {
   static std::vector<Offer> all = {
-      {raft::protocol_name, [] { return &raft::services(); }, raft::examples_of},
-      {bully::Bully::name, [] { return services_of<bully::Bully>(bully::properties); }},
+      {raft::protocol_name, [] { return &raft::subject(); }, raft::examples_of},
+      {bully::Bully::name, [] { return subject_for<bully::Bully>(bully::properties); }},
   };
   return all;
 }
 
 // By name; each is read once.
-std::map<std::string, served::Services>& files() {
-  static std::map<std::string, served::Services> known;
+std::map<std::string, served::KitSubject>& files() {
+  static std::map<std::string, served::KitSubject> known;
   return known;
 }
 
-const ProtocolServices& protocol_in_file(const std::string& path) {
+const Subject& protocol_in_file(const std::string& path) {
   constexpr std::uint64_t bytes_max = std::uint64_t{1} << 20U;
   const auto found = files().find(path);
   if (found != files().end()) return found->second;
@@ -66,14 +66,14 @@ const ProtocolServices& protocol_in_file(const std::string& path) {
 
 }  // namespace
 
-std::vector<const ProtocolServices*> protocols() {
-  std::vector<const ProtocolServices*> all;
-  for (const Offer& one : list()) all.push_back(one.services());
+std::vector<const Subject*> protocols() {
+  std::vector<const Subject*> all;
+  for (const Offer& one : list()) all.push_back(one.subject());
   return all;
 }
 
-void offer(const ProtocolServices& only, std::string program) {
-  list() = {{only.name(), [&only] { return &only; }}};
+void offer(const Subject& only, std::string program) {
+  list() = {{only.name, [&only] { return &only; }}};
   name() = std::move(program);
 }
 
@@ -90,8 +90,8 @@ bool is_protocol_file(std::string_view name) { return !protocol_file_in(name).em
 FoundVariant variant_in_file(const std::string& name) {
   const std::size_t end = protocol_file_in(name).size();
   const std::string path = name.substr(0, end);
-  const ProtocolServices& protocol = protocol_in_file(path);
-  if (end == name.size()) return {&protocol, &protocol.variants().front()};
+  const Subject& protocol = protocol_in_file(path);
+  if (end == name.size()) return {&protocol, &protocol.variants.front()};
   const std::string variant = name.substr(end + 1);
   const FoundVariant found = find_variant(variant, &protocol);
   if (found.variant != nullptr) return found;
@@ -101,16 +101,16 @@ FoundVariant variant_in_file(const std::string& name) {
 }
 
 std::function<std::shared_ptr<const kit::Protocol>(const kit::Extent&)> rules_of_file(
-    const ProtocolServices& protocol, const Settings& values) {
+    const Subject& protocol, const Settings& values) {
   // What a file describes is served by its handlers.
-  return [services = static_cast<const served::Services*>(&protocol),
-          values](const kit::Extent& extent) { return services->rules_within(extent, values); };
+  return [rulebook = &static_cast<const served::KitSubject&>(protocol).rulebook(),
+          values](const kit::Extent& extent) { return rulebook->rules_within(extent, values); };
 }
 
-const ProtocolServices* find_protocol(std::string_view name) {
+const Subject* find_protocol(std::string_view name) {
   if (is_protocol_file(name)) return &protocol_in_file(std::string(name));
   for (const Offer& one : list()) {
-    if (one.name == name) return one.services();
+    if (one.name == name) return one.subject();
   }
   return nullptr;
 }
@@ -121,29 +121,29 @@ std::vector<std::string_view> protocol_names() {
   return names;
 }
 
-FoundVariant find_variant(std::string_view name, const ProtocolServices* of) {
-  const auto variant_of = [&](const ProtocolServices* protocol) -> FoundVariant {
-    for (const Variant& variant : protocol->variants()) {
+FoundVariant find_variant(std::string_view name, const Subject* of) {
+  const auto variant_of = [&](const Subject* protocol) -> FoundVariant {
+    for (const Variant& variant : protocol->variants) {
       if (variant.name == name) return {protocol, &variant};
     }
     return {};
   };
   if (of != nullptr) return variant_of(of);
   for (const Offer& one : list()) {
-    if (const FoundVariant found = variant_of(one.services()); found.variant) return found;
+    if (const FoundVariant found = variant_of(one.subject()); found.variant) return found;
   }
   return {};
 }
 
-std::vector<const ProtocolServices*> known_protocols() {
-  std::vector<const ProtocolServices*> all = protocols();
+std::vector<const Subject*> known_protocols() {
+  std::vector<const Subject*> all = protocols();
   for (const auto& [name, protocol] : files()) all.push_back(&protocol);
   return all;
 }
 
 std::vector<std::string_view> variant_names() {
   std::vector<std::string_view> names;
-  for (const ProtocolServices* protocol : protocols()) {
+  for (const Subject* protocol : protocols()) {
     const std::vector<std::string_view> own = protocol->variant_names();
     names.insert(names.end(), own.begin(), own.end());
   }

@@ -28,7 +28,7 @@ std::string ResultCache::file_of(const std::string& key) const {
   return fmt::format("{}/{:016x}.result", folder_, text_hash(key));
 }
 
-std::optional<ToldOutcome> ResultCache::recall(const SuiteRun& run, const ReductionPlan& plan) {
+std::optional<CheckOutcome> ResultCache::recall(const SuiteRun& run, const ReductionPlan& plan) {
   if (folder_.empty()) return std::nullopt;
   const std::string key = record_key(program_, run, plan.in_force);
   const std::string path = file_of(key);
@@ -51,7 +51,8 @@ std::optional<ToldOutcome> ResultCache::recall(const SuiteRun& run, const Reduct
   return std::nullopt;
 }
 
-void ResultCache::keep(const SuiteRun& run, const ReductionPlan& plan, const ToldOutcome& outcome) {
+void ResultCache::keep(const SuiteRun& run, const ReductionPlan& plan,
+                       const CheckOutcome& outcome) {
   if (folder_.empty()) return;
   const std::string key = record_key(program_, run, plan.in_force);
   try {

@@ -19,8 +19,8 @@ class ResultCache {
   /// `warnings`, which must outlive it.
   ResultCache(std::string folder, std::ostream& warnings);
 
-  [[nodiscard]] std::optional<ToldOutcome> recall(const SuiteRun& run, const ReductionPlan& plan);
-  void keep(const SuiteRun& run, const ReductionPlan& plan, const ToldOutcome& outcome);
+  [[nodiscard]] std::optional<CheckOutcome> recall(const SuiteRun& run, const ReductionPlan& plan);
+  void keep(const SuiteRun& run, const ReductionPlan& plan, const CheckOutcome& outcome);
 
  private:
   [[nodiscard]] std::string file_of(const std::string& key) const;

@@ -135,9 +135,9 @@ void take_properties(FileSettings& result, const std::string& path, const toml::
 
 }  // namespace
 
-const ProtocolServices& protocol_in(const std::string& path, const toml::node& node) {
+const Subject& protocol_in(const std::string& path, const toml::node& node) {
   const std::string name = scalar_text(path, "protocol", node);
-  const ProtocolServices* const found = [&] {
+  const Subject* const found = [&] {
     if (!is_protocol_file(name)) return find_protocol(name);
     try {
       return find_protocol((std::filesystem::path(path).parent_path() / name).string());
@@ -154,20 +154,20 @@ const ProtocolServices& protocol_in(const std::string& path, const toml::node& n
 
 FoundVariant base_variant(const std::string& path, const toml::table& table) {
   const toml::node* const protocol = table.get("protocol");
-  const ProtocolServices* const named = protocol ? &protocol_in(path, *protocol) : nullptr;
+  const Subject* const named = protocol ? &protocol_in(path, *protocol) : nullptr;
   // Those of a file have names of their own.
-  const bool is_of_file = named != nullptr && named->reference() != named->name();
+  const bool is_of_file = named != nullptr && named->reference != named->name;
   const std::string name =
       name_in(path, table, "variant", is_of_file ? named->variant_names() : variant_names());
   if (name.empty()) {
-    const ProtocolServices* const chosen = named != nullptr ? named : protocols().front();
-    return {chosen, &chosen->variants().front()};
+    const Subject* const chosen = named != nullptr ? named : protocols().front();
+    return {chosen, &chosen->variants.front()};
   }
   const FoundVariant found = find_variant(name, is_of_file ? named : nullptr);
   if (named != nullptr && found.protocol != named) {
     reject_node(path, *table.get("variant"),
-                fmt::format("variant '{}' is one of {}, not of {}", name, found.protocol->name(),
-                            named->name()));
+                fmt::format("variant '{}' is one of {}, not of {}", name, found.protocol->name,
+                            named->name));
   }
   return found;
 }
@@ -272,7 +272,7 @@ QuestionTable read_questions(const std::string& path, const toml::table& table) 
 std::vector<std::string> with_questions(std::vector<std::string> names,
                                         const QuestionTable& questions) {
   for (std::string& name : names) {
-    auto future = future_question(name);
+    auto future = liveness_question(name);
     if (future && is_sought(future->goal) && printable(name) != name) {
       future->goal = read_question(future->goal).question;  // in one line, as its property's name
       name = future->name();
@@ -301,7 +301,7 @@ void add_places(const std::string& path, const toml::node& node,
                 const std::vector<std::string>& texts, QuestionTable& questions) {
   const toml::array* const list = node.as_array();
   for (std::size_t k = 0; k < texts.size(); ++k) {
-    const auto future = future_question(texts[k]);
+    const auto future = liveness_question(texts[k]);
     const std::string text = future ? future->goal : texts[k];
     if (text.find(": ") == std::string::npos) continue;
     const QuestionText question = read_question(text);
@@ -325,7 +325,7 @@ namespace {
 // What is wrong with the word; empty if nothing is.
 std::string fault_of(const std::string& word) {
   std::vector<std::string> accepted;
-  for (const ProtocolServices* protocol : known_protocols()) {
+  for (const Subject* protocol : known_protocols()) {
     for (std::string& subject : protocol->remark_subjects()) {
       const bool is_new = std::find(accepted.begin(), accepted.end(), subject) == accepted.end();
       if (is_new) accepted.push_back(std::move(subject));

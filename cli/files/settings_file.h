@@ -55,7 +55,7 @@ void add_places(const std::string& path, const toml::node& node,
 [[nodiscard]] std::string with_place(std::string_view reason, const QuestionTable& questions);
 
 struct FileSettings {
-  const ProtocolServices* protocol = nullptr;
+  const Subject* protocol = nullptr;
   const Variant* variant = nullptr;
   Settings settings;
   /// By key: the line that gives a setting its value, be it through the variant. Settings that the
@@ -70,7 +70,7 @@ struct FileSettings {
 };
 
 /// The protocol of a name, or in a file beside this one. Throws ConfigurationError.
-[[nodiscard]] const ProtocolServices& protocol_in(const std::string& path, const toml::node& node);
+[[nodiscard]] const Subject& protocol_in(const std::string& path, const toml::node& node);
 
 /// The variant that the keys `variant` and `protocol` of a table stand for; by default the first of
 /// all. Throws ConfigurationError.

@@ -37,10 +37,10 @@ std::string place_of_protocol(const std::string& named, const std::string& trace
   return named;
 }
 
-void require_known(const ProtocolServices& protocol, const std::string& property) {
+void require_known(const Subject& protocol, const std::string& property) {
   try {
-    (void)choose_properties(protocol.properties(), std::vector<std::string>{property},
-                            protocol.questions());
+    (void)choose_properties(protocol.properties, std::vector<std::string>{property},
+                            protocol.questions);
   } catch (const UnknownProperty& error) {
     throw UsageError(error.what());
   }
@@ -88,26 +88,20 @@ bool is_trace_name(const std::string& target) {
 
 std::string shown_name(const std::string& name) { return name == "-" ? "standard input" : name; }
 
-std::unique_ptr<OpenedTrace> read_trace(const std::string& name, const std::string& property,
-                                        const Streams& streams) {
-  return read_sourced_trace(name, property, streams).trace;
-}
-
-SourcedTrace read_sourced_trace(const std::string& name, const std::string& property,
-                                const Streams& streams) {
+TraceFile read_trace(const std::string& name, const std::string& property, const Streams& streams) {
   const std::string text = text_of(name, streams);
   try {
     const nlohmann::json document =
         parse_strictly(text.find_first_not_of(" \t\n") == text.npos ? std::string_view() : text);
     const JsonPlace model = JsonPlace(document).member("model");
-    const ProtocolServices* protocol =
+    const Subject* protocol =
         model.is_string() ? find_protocol(place_of_protocol(model.string(), name)) : nullptr;
     if (protocol == nullptr) {
       model.reject(fmt::format("'{}', or a protocol file", fmt::join(protocol_names(), "', '")));
     }
     protocol = &protocol->asking(properties_in(document));
     if (!property.empty()) require_known(*protocol, property);
-    return {protocol, protocol->open(document, property)};
+    return protocol->open(document, property);
   } catch (const NotATrace& error) {
     throw ConfigurationError(fmt::format("{}: {}", shown_name(name), error.what()));
   }

@@ -26,17 +26,13 @@ void add_trace_property(CLI::App& command, std::string& property);
 
 /// Reads `name`, of at most 64 MiB. `property`: see `traces/replay/trace_file.h`; empty for none.
 /// Throws ConfigurationError that begins with the name.
-[[nodiscard]] std::unique_ptr<OpenedTrace> read_trace(const std::string& name,
-                                                      const std::string& property,
-                                                      const Streams& streams);
+[[nodiscard]] TraceFile read_trace(const std::string& name, const std::string& property,
+                                   const Streams& streams);
 
-/// The same with the protocol that it is a trace of.
-struct SourcedTrace {
-  const ProtocolServices* protocol = nullptr;
-  std::unique_ptr<OpenedTrace> trace;
-};
-[[nodiscard]] SourcedTrace read_sourced_trace(const std::string& name, const std::string& property,
-                                              const Streams& streams);
+/// Returns the subject that made the model of this trace.
+[[nodiscard]] inline const Subject& protocol_of(const TraceFile& trace) {
+  return static_cast<const Subject&>(trace.model->protocol);
+}
 
 /// "standard input" for -.
 [[nodiscard]] std::string shown_name(const std::string& name);

@@ -155,7 +155,7 @@ struct Program {
 
   // Not every protocol has terms.
   void suit_the_only_protocol() {
-    const bool has_terms = find_setting(protocols().front()->settings(), "max_term") != nullptr;
+    const bool has_terms = find_setting(protocols().front()->settings, "max_term") != nullptr;
     for (CLI::App* command : app.get_subcommands({})) {
       CLI::Option* const max_term = command->get_option_no_throw("--max-term");
       if (!has_terms && max_term != nullptr) command->remove_option(max_term);

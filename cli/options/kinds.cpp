@@ -108,7 +108,7 @@ constexpr std::array option_rows = {
 template <class List>
 std::vector<std::string> names_in(const List& list) {
   std::vector<std::string> words;
-  for (const ProtocolServices* protocol : protocols()) {
+  for (const Subject* protocol : protocols()) {
     for (const auto& text : list(*protocol)) {
       const bool is_known = std::find(words.begin(), words.end(), text.name) != words.end();
       if (!is_known) words.emplace_back(text.name);
@@ -118,15 +118,15 @@ std::vector<std::string> names_in(const List& list) {
 }
 
 std::vector<std::string> words_of(const std::string& option) {
-  using P = ProtocolServices;
-  if (option == "TARGET") return names_in([](const P& p) { return p.variants(); });
+  using P = Subject;
+  if (option == "TARGET") return names_in([](const P& p) { return p.variants; });
   if (option == "--property") {
-    std::vector<std::string> names = names_in([](const P& p) { return p.properties(); });
-    const std::vector<std::string> questions = names_in([](const P& p) { return p.questions(); });
+    std::vector<std::string> names = names_in([](const P& p) { return p.properties; });
+    const std::vector<std::string> questions = names_in([](const P& p) { return p.questions; });
     names.insert(names.end(), questions.begin(), questions.end());
     return names;
   }
-  if (option == "--reduction") return names_in([](const P& p) { return p.reductions(); });
+  if (option == "--reduction") return names_in([](const P& p) { return p.reductions; });
   if (option == "--progress") return {"none", "text", "json"};
   if (option == "--color") return {"auto", "always", "never"};
   if (option == "SHELL") return {"bash", "zsh", "fish"};
@@ -183,8 +183,8 @@ void label_options(CLI::App& command) {
 
 std::vector<SettingWords> setting_words() {
   std::vector<SettingWords> all;
-  for (const ProtocolServices* protocol : protocols()) {
-    for (const Setting& setting : protocol->settings()) {
+  for (const Subject* protocol : protocols()) {
+    for (const Setting& setting : protocol->settings) {
       const bool is_known = std::any_of(
           all.begin(), all.end(), [&](const SettingWords& one) { return one.key == setting.key; });
       if (is_known) continue;

@@ -16,7 +16,7 @@ struct PropertyWords {
   std::vector<std::string> reaches;
   std::vector<std::string> within;
 
-  /// The names that `chosen_properties` takes.
+  /// The names that `take_properties` takes.
   [[nodiscard]] std::vector<std::string> names() const;
 };
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/check.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/trace_source.h"
@@ -14,6 +15,7 @@
 #include "model/user_text.h"
 #include "properties/lua/question_text.h"
 #include "traces/judge.h"
+#include "traces/replay/replay.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/decoding.h"
 
@@ -38,16 +40,16 @@ bool has_guards_of(const Variant& variant, const Settings& settings) {
 
 // What the file asks for, where a question about what follows names no goal: the same question, or
 // what some state is to have. The protocol's own goal, if it asks for neither.
-std::string with_goal_of_file(FutureQuestion question, const ReportSubject& subject) {
-  const auto known = subject.protocol->properties();
+std::string with_goal_of_file(LivenessQuestion question, const Check& check) {
+  const auto known = check.protocol->properties;
   std::vector<std::string> goals;
-  for (const std::string& text : subject.properties) {
+  for (const std::string& text : check.properties_in_file) {
     const auto is_named = [&](const PropertyText& one) {
       return one.name == text && one.kind == PropertyKind::reachable;
     };
-    if (const auto future = future_question(text)) {
+    if (const auto future = liveness_question(text)) {
       goals.push_back(future->goal);
-    } else if (named_question(subject.protocol->questions(), text)) {
+    } else if (named_question(check.protocol->questions, text)) {
       goals.push_back(text);
     } else if (is_sought(text) || std::any_of(known.begin(), known.end(), is_named)) {
       goals.push_back(text);
@@ -56,7 +58,7 @@ std::string with_goal_of_file(FutureQuestion question, const ReportSubject& subj
   if (goals.size() > 1) {
     throw UsageError(
         fmt::format("{} asks whether {} can come about; accepted: one of them, with --property",
-                    subject.variant, fmt::join(property_names_in(goals), ", ")));
+                    check.variant, fmt::join(property_names_in(goals), ", ")));
   }
   if (!goals.empty()) question.goal = goals.front();
   return question.name();
@@ -101,47 +103,46 @@ bool is_file_name(const std::string& target) {
          target.find('/') != std::string::npos;
 }
 
-ReportSubject subject_of(const std::string& target, const TypedSettings& settings) {
-  ReportSubject subject;
-  subject.variant = target;
+Check check_of_target(const std::string& target, const TypedSettings& settings) {
+  Check check;
+  check.variant = target;
   const bool is_file = is_file_name(target) && !is_protocol_file(target);
   const Variant* variant = nullptr;
   if (is_protocol_file(target)) {
     const FoundVariant found = variant_in_file(target);
-    subject.protocol = found.protocol;
+    check.protocol = found.protocol;
     variant = found.variant;
-    subject.settings = variant->settings;
+    check.settings = variant->settings;
   } else if (is_file) {
     const FileSettings file = read_settings_file(target);
-    subject.protocol = file.protocol;
-    subject.settings = file.settings;
-    subject.allowed = file.allowed;
-    subject.properties = file.properties;
-    subject.questions = file.questions;
-    subject.shown = file.shown;
+    check.protocol = file.protocol;
+    check.settings = file.settings;
+    check.allowed = file.allowed;
+    check.properties_in_file = file.properties;
+    check.questions = file.questions;
+    check.shown = file.shown;
     variant = file.variant;
   } else {
     const FoundVariant found = find_variant(target);
     variant = found.variant;
     if (variant == nullptr) reject_variant(target);
-    subject.protocol = found.protocol;
-    subject.settings = variant->settings;
+    check.protocol = found.protocol;
+    check.settings = variant->settings;
   }
   try {
-    for (const auto& [key, value] : settings) assign_text(subject.settings, key, value);
-    subject.protocol->require_supported(subject.settings);
+    for (const auto& [key, value] : settings) assign_text(check.settings, key, value);
+    check.protocol->require_supported(check.settings);
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
   }
-  subject.description = description_of(*variant, subject.settings, !is_file);
-  return subject;
+  check.description = description_of(*variant, check.settings, !is_file);
+  return check;
 }
 
-ReportSubject subject_from(const std::string& trace, const std::string& at,
-                           const TypedSettings& settings, const Streams& streams) {
-  const SourcedTrace source = read_sourced_trace(trace, "", streams);
-  const std::unique_ptr<OpenedTrace>& opened = source.trace;
-  const std::size_t last = opened->length();
+Check check_from(const std::string& trace, const std::string& at, const TypedSettings& settings,
+                 const Streams& streams) {
+  const TraceFile from = read_trace(trace, "", streams);
+  const std::size_t last = from.length();
   std::size_t step = last;
   if (!at.empty()) {
     const auto [end, error] = std::from_chars(at.data(), at.data() + at.size(), step);
@@ -150,22 +151,19 @@ ReportSubject subject_from(const std::string& trace, const std::string& at,
           fmt::format("--at is '{}'; accepted: a step of {}, 0 to {}", at, trace, last));
     }
   }
-  const Replay replay = opened->replay(false);
-  if (replay.fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
-  StartPoint start{fmt::format("step {} of {}", step, trace), {}};
-  const std::unique_ptr<Exploration> steps = opened->explore(step);
-  for (std::size_t k = 1; k <= step; ++k) start.actions.push_back(steps->action(k));
+  if (replay(from, false).fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
+  StartPoint start{fmt::format("step {} of {}", step, trace), actions_of(from.path)};
+  start.actions.resize(step);
 
-  ReportSubject subject;
-  const TraceSubject& from = opened->subject();
-  subject.variant = from.variant;
-  subject.protocol = &source.protocol->starting(start);
-  subject.settings = moved_to(subject.protocol->settings(), from.settings);
+  Check check;
+  check.variant = from.variant;
+  check.protocol = &protocol_of(from).starting(start);
+  check.settings = moved_to(check.protocol->settings, from.model->settings);
   try {
-    for (const auto& [key, value] : settings) assign_text(subject.settings, key, value);
-    subject.protocol->require_supported(subject.settings);
+    for (const auto& [key, value] : settings) assign_text(check.settings, key, value);
+    check.protocol->require_supported(check.settings);
     if (!settings.empty()) {
-      (void)subject.protocol->replayed(subject.settings, {}, no_property, start.actions);
+      (void)replayed(*check.protocol->model(check.settings), no_property, start.actions);
     }
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
@@ -173,39 +171,29 @@ ReportSubject subject_from(const std::string& trace, const std::string& at,
     throw ConfigurationError(
         fmt::format("{} is no behaviour under these settings: {}", trace, error.what()));
   }
-  subject.description = fmt::format("from step {} of {} on", step, trace);
+  check.description = fmt::format("from step {} of {} on", step, trace);
   // Where nobody names a property, the question that the trace answers is asked on.
-  const std::string question = asked_as(subject.protocol->properties(), from.property);
-  if (is_question(question)) subject.properties.push_back(question);
-  return subject;
+  const std::string question = asked_as(check.protocol->properties, from.property);
+  if (is_question(question)) check.properties_in_file.push_back(question);
+  return check;
 }
 
-PropertyChoice chosen_properties(const std::vector<std::string>& typed, ReportSubject& subject) {
-  std::vector<std::string> names = with_questions(typed, subject.questions);
+void take_properties(const std::vector<std::string>& typed, Check& check) {
+  std::vector<std::string> names = with_questions(typed, check.questions);
   const bool are_named = !std::all_of(names.begin(), names.end(), is_constraint);
-  for (const std::string& text : subject.properties) {
+  for (const std::string& text : check.properties_in_file) {
     if (!are_named || is_constraint(text)) names.push_back(text);
   }
   for (std::string& name : names) {
-    const auto future = future_question(name);
-    if (future && future->goal.empty()) name = with_goal_of_file(*future, subject);
-  }
-  const ProtocolServices& asked = subject.protocol->asking(names);
-  if (&asked != subject.protocol) {
-    subject.protocol = &asked;
-    subject.settings = moved_to(asked.settings(), subject.settings);
-    try {
-      asked.require_supported(subject.settings);
-    } catch (const SettingError& error) {
-      throw ConfigurationError(error.what());
-    }
+    const auto future = liveness_question(name);
+    if (future && future->goal.empty()) name = with_goal_of_file(*future, check);
   }
   try {
-    PropertyChoice choice = subject.protocol->choose(subject.settings, property_names_in(names));
-    subject.protocol->require_available(choice, subject.settings);
-    return choice;
+    choose_properties(check, names);
+  } catch (const SettingError& error) {
+    throw ConfigurationError(error.what());
   } catch (const kit::RuleFault& error) {
-    throw ConfigurationError(with_place(error.what(), subject.questions));
+    throw ConfigurationError(with_place(error.what(), check.questions));
   } catch (const UnavailableProperty& error) {
     throw ConfigurationError(error.what());
   } catch (const UnknownProperty& error) {

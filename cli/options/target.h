@@ -32,18 +32,17 @@ using TypedSettings = std::vector<std::pair<std::string, std::string>>;
 /// *.lua) with `settings` on top of it. Limits and reductions are left as they are. Throws
 /// UsageError for an unknown variant, ConfigurationError for a setting or a file that cannot be
 /// taken.
-[[nodiscard]] ReportSubject subject_of(const std::string& target, const TypedSettings& settings);
+[[nodiscard]] Check check_of_target(const std::string& target, const TypedSettings& settings);
 
 /// The subject of a check that begins with a trace: its protocol and settings, with `settings` on
 /// top of them, from the state after step `at` on (empty: the last). Throws as the above, and
 /// ConfigurationError for a trace that does not replay under them.
-[[nodiscard]] ReportSubject subject_from(const std::string& trace, const std::string& at,
-                                         const TypedSettings& settings, const Streams& streams);
+[[nodiscard]] Check check_from(const std::string& trace, const std::string& at,
+                               const TypedSettings& settings, const Streams& streams);
 
-/// `choose_properties` of its protocol, whose error becomes a UsageError. From then on the
-/// subject's protocol has the questions among the names. Throws ConfigurationError for a property
-/// that says nothing under its settings, and kit::RuleFault for a question that cannot be asked.
-[[nodiscard]] PropertyChoice chosen_properties(const std::vector<std::string>& names,
-                                               ReportSubject& subject);
+/// Calls `choose_properties` with the names that were typed, or else with those of the settings
+/// file. Throws UsageError for an unknown property, and ConfigurationError for one that cannot be
+/// asked.
+void take_properties(const std::vector<std::string>& names, Check& check);
 
 }  // namespace scrutineer::cli

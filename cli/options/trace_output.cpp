@@ -8,9 +8,10 @@
 
 namespace scrutineer::cli {
 
-const ToldProperty* traced_property(const std::vector<ToldProperty>& properties, bool is_named) {
-  const ToldProperty* violated = nullptr;
-  const ToldProperty* witnessed = nullptr;
+const CheckedProperty* traced_property(const std::vector<CheckedProperty>& properties,
+                                       bool is_named) {
+  const CheckedProperty* violated = nullptr;
+  const CheckedProperty* witnessed = nullptr;
   for (const auto& one : properties) {
     const bool is_violated = one.verdict == PropertyVerdict::violated;
     if (is_violated && (violated == nullptr || (!violated->stops_search && one.stops_search))) {
@@ -35,8 +36,8 @@ void tell_of_no_trace(const std::string& file, const Streams& streams) {
                              file == "-" ? "the trace" : file);
 }
 
-void write_traces(const TraceTargets& targets, const ReportSubject& subject,
-                  const ToldProperty* traced, const Streams& streams) {
+void write_traces(const TraceTargets& targets, const Check& check, const CheckedProperty* traced,
+                  const Streams& streams) {
   const auto& [file, view] = targets;
   if (file.empty() && !is_viewed(view)) return;
   const std::string view_file = view.output.empty() ? "-" : view.output;
@@ -45,7 +46,7 @@ void write_traces(const TraceTargets& targets, const ReportSubject& subject,
     if (is_viewed(view)) tell_of_no_trace(view_file, streams);
     return;
   }
-  const Story story = told_trace(subject, *traced);
+  const Story story = story_of(check, *traced);
   if (!file.empty()) write_text(file, story.document(), streams);
   if (!is_viewed(view)) return;
   const Terminal& terminal = streams.out_terminal;

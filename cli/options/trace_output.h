@@ -13,8 +13,8 @@ namespace scrutineer::cli {
 /// The property whose trace is meant: the first that is violated, of those that end a search if
 /// there is one; else, where properties were asked for by name, the first with a witness. Null for
 /// none.
-[[nodiscard]] const ToldProperty* traced_property(const std::vector<ToldProperty>& properties,
-                                                  bool is_named);
+[[nodiscard]] const CheckedProperty* traced_property(const std::vector<CheckedProperty>& properties,
+                                                     bool is_named);
 
 /// To a file, or to standard output for "-". Throws OutputError.
 void write_text(const std::string& file, const std::string& text, const Streams& streams);
@@ -27,8 +27,8 @@ struct TraceTargets {
 
 /// Writes the trace of this property (null: says that there is none) to its targets. Throws
 /// OutputError.
-void write_traces(const TraceTargets& targets, const ReportSubject& subject,
-                  const ToldProperty* traced, const Streams& streams);
+void write_traces(const TraceTargets& targets, const Check& check, const CheckedProperty* traced,
+                  const Streams& streams);
 
 /// Says on standard error that there is no trace for `file` ("-" for standard output).
 void tell_of_no_trace(const std::string& file, const Streams& streams);

@@ -102,11 +102,10 @@ const TraceFormat& chosen_format(const ViewOptions& view) {
 }
 
 std::vector<std::string> shown_expressions(const std::vector<std::string>& typed,
-                                           const ProtocolServices& protocol,
-                                           const Settings& settings) {
+                                           const Subject& protocol, const Settings& settings) {
   if (typed.empty()) return {};
   try {
-    (void)protocol.read(settings, typed, {});
+    (void)protocol.model(settings)->evaluate(typed, {});
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
   }
@@ -114,12 +113,11 @@ std::vector<std::string> shown_expressions(const std::vector<std::string>& typed
 }
 
 std::vector<std::string> shown_expressions(const std::vector<std::string>& typed,
-                                           const ReportSubject& subject) {
+                                           const Check& check) {
   try {
-    return shown_expressions(typed.empty() ? subject.shown : typed, *subject.protocol,
-                             subject.settings);
+    return shown_expressions(typed.empty() ? check.shown : typed, *check.protocol, check.settings);
   } catch (const kit::RuleFault& fault) {
-    throw ConfigurationError(with_place(fault.what(), subject.questions));
+    throw ConfigurationError(with_place(fault.what(), check.questions));
   }
 }
 

@@ -15,7 +15,7 @@ class App;
 }
 
 namespace scrutineer {
-class ProtocolServices;
+class Subject;
 }
 
 namespace scrutineer::cli {
@@ -43,11 +43,11 @@ void add_view_options(CLI::App& command, ViewOptions& view);
 /// The expressions of --show, which the protocol understands under these settings. Throws what is
 /// wrong with them.
 [[nodiscard]] std::vector<std::string> shown_expressions(const std::vector<std::string>& typed,
-                                                         const ProtocolServices& protocol,
+                                                         const Subject& protocol,
                                                          const Settings& settings);
 /// The same of a check, whose settings file may have some too.
 [[nodiscard]] std::vector<std::string> shown_expressions(const std::vector<std::string>& typed,
-                                                         const ReportSubject& subject);
+                                                         const Check& check);
 
 /// Whether a view was asked for at all.
 [[nodiscard]] bool is_viewed(const ViewOptions& view);

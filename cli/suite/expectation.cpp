@@ -44,14 +44,14 @@ std::uint64_t count_of(const std::string& path, const std::string& key, const to
   return static_cast<std::uint64_t>(number->get());
 }
 
-PropertyKind kind_of(const ProtocolServices& protocol, const std::string& property) {
-  for (const PropertyText& text : protocol.properties()) {
+PropertyKind kind_of(const Subject& protocol, const std::string& property) {
+  for (const PropertyText& text : protocol.properties) {
     if (text.name == property) return text.kind;
   }
   return PropertyKind::invariant;
 }
 
-PropertyExpectation property_expectation(const ProtocolServices& protocol, const std::string& path,
+PropertyExpectation property_expectation(const Subject& protocol, const std::string& path,
                                          const std::string& name, const toml::node& node) {
   PropertyExpectation result;
   result.property = name;

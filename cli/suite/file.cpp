@@ -73,8 +73,8 @@ class SuiteReader {
  private:
   static std::vector<std::string_view> settings() {
     std::vector<std::string_view> keys;
-    for (const ProtocolServices* protocol : known_protocols()) {
-      for (const Setting& setting : protocol->settings()) {
+    for (const Subject* protocol : known_protocols()) {
+      for (const Setting& setting : protocol->settings) {
         const bool is_known = std::find(keys.begin(), keys.end(), setting.key) != keys.end();
         if (!is_known && setting.key.find('.') == std::string_view::npos) {
           keys.push_back(setting.key);
@@ -207,8 +207,7 @@ class SuiteReader {
   }
 
   // What all cells of a run have in common.
-  [[nodiscard]] SuiteRun common_part(const toml::table& table,
-                                     const ProtocolServices& protocol) const {
+  [[nodiscard]] SuiteRun common_part(const toml::table& table, const Subject& protocol) const {
     SuiteRun run;
     run.about = text_of(table, "about");
     run.line = table.source().begin.line;
@@ -256,8 +255,8 @@ class SuiteReader {
     }
     asked_.insert(names.begin(), names.end());
     try {
-      const ProtocolServices& asked = run.protocol->asking(names);
-      if (&asked != run.protocol) run.settings = moved_to(asked.settings(), run.settings);
+      const Subject& asked = run.protocol->asking(names);
+      if (&asked != run.protocol) run.settings = moved_to(asked.settings, run.settings);
       run.protocol = &asked;
       run.properties = run.protocol->choose(run.settings, property_names_in(names));
     } catch (const UnknownProperty& error) {
@@ -265,7 +264,7 @@ class SuiteReader {
     } catch (const kit::RuleFault& error) {
       reject_question(table, error, cell);
     }
-    run.properties.witnesses = run.protocol->witnesses_for(run.properties, run.settings);
+    run.properties.witnesses = run.protocol->witnesses_for(run.properties);
   }
 
   void take_shown(SuiteRun& run, const toml::table& table, const SuiteCell& cell) const {
@@ -278,8 +277,7 @@ class SuiteReader {
     }
   }
 
-  void take_reductions(SuiteRun& run, const toml::table& table,
-                       const ProtocolServices& protocol) const {
+  void take_reductions(SuiteRun& run, const toml::table& table, const Subject& protocol) const {
     const toml::node* const node = value(table, "reductions");
     if (node == nullptr || node->value_or(std::string()) == "all") return;
     try {
@@ -325,18 +323,18 @@ class SuiteReader {
 
 // The protocol, and the variants that it declares, each with what it says of them.
 Suite suite_of_protocol(const std::string& path) {
-  const ProtocolServices& protocol = *find_protocol(path);
+  const Subject& protocol = *find_protocol(path);
   Suite suite;
   suite.file = path;
-  for (const Variant& variant : protocol.variants()) {
-    if (&variant != &protocol.variants().front() && !variant.is_expected) continue;
+  for (const Variant& variant : protocol.variants) {
+    if (&variant != &protocol.variants.front() && !variant.is_expected) continue;
     SuiteRun& run = suite.runs.emplace_back();
     run.protocol = &protocol;
     run.name = run.variant = variant.name;
     run.line = protocol.line_of(fmt::format(":{}", variant.name));
     run.description = variant.sentence;
     run.settings = variant.settings;
-    const auto known = protocol.properties();
+    const auto known = protocol.properties;
     const auto fallen = std::find_if(known.begin(), known.end(), [&](const PropertyText& one) {
       return one.name == variant.violated;
     });
@@ -347,7 +345,7 @@ Suite suite_of_protocol(const std::string& path) {
     } catch (const UnknownProperty& error) {  // there is none
       throw ConfigurationError(error.what());
     }
-    run.properties.witnesses = protocol.witnesses_for(run.properties, run.settings);
+    run.properties.witnesses = protocol.witnesses_for(run.properties);
     if (variant.violated.empty()) continue;
     PropertyExpectation& expected = run.expectation.properties.emplace_back();
     expected.property = variant.violated;

@@ -36,7 +36,7 @@ namespace scrutineer::cli {
 /// One cell: the values of the lists that it was chosen from, and the settings it amounts to.
 struct SuiteCell {
   std::vector<std::pair<std::string, std::string>> coordinates;  // key, value as text; in order
-  const ProtocolServices* protocol = nullptr;
+  const Subject* protocol = nullptr;
   std::string variant;      // or the settings file, as it was named
   std::string description;  // see `description_of`
   Settings settings;

@@ -54,7 +54,7 @@ std::vector<const toml::node*> elements(const std::string& path, const std::stri
   return nodes;
 }
 
-void take_variant(SuiteCell& cell, const ProtocolServices& protocol, const Variant& variant) {
+void take_variant(SuiteCell& cell, const Subject& protocol, const Variant& variant) {
   cell.protocol = &protocol;
   cell.variant = variant.name;
   cell.settings = variant.settings;
@@ -63,17 +63,17 @@ void take_variant(SuiteCell& cell, const ProtocolServices& protocol, const Varia
 
 // `of`: the protocol that the run names, or null; else all variants of a list are of one protocol.
 std::vector<Choice> variant_choices(const std::string& path, const toml::node& node,
-                                    const ProtocolServices* of) {
+                                    const Subject* of) {
   const std::vector<std::string_view> names = of ? of->variant_names() : variant_names();
   std::vector<Choice> choices;
-  const auto add = [&](const ProtocolServices& protocol, const Variant& variant) {
+  const auto add = [&](const Subject& protocol, const Variant& variant) {
     choices.push_back({std::string(variant.name), [&protocol, &variant](SuiteCell& cell) {
                          take_variant(cell, protocol, variant);
                        }});
   };
   if (node.value_or(std::string()) == "each") {
-    const ProtocolServices& protocol = of == nullptr ? *protocols().front() : *of;
-    for (const Variant& variant : protocol.variants()) add(protocol, variant);
+    const Subject& protocol = of == nullptr ? *protocols().front() : *of;
+    for (const Variant& variant : protocol.variants) add(protocol, variant);
     return choices;
   }
   for (const toml::node* element : elements(path, "variant", node)) {
@@ -88,7 +88,7 @@ std::vector<Choice> variant_choices(const std::string& path, const toml::node& n
     if (found.protocol != of) {
       reject_node(path, *element,
                   fmt::format("variant '{}' is one of {}; accepted in this list: variants of {}",
-                              name, found.protocol->name(), of->name()));
+                              name, found.protocol->name, of->name));
     }
     add(*found.protocol, *found.variant);
   }
@@ -235,11 +235,10 @@ std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
                                 const toml::table& defaults) {
   const toml::node* const protocol =
       run.contains("protocol") ? run.get("protocol") : defaults.get("protocol");
-  const ProtocolServices* const named =
-      protocol == nullptr ? nullptr : &protocol_in(path, *protocol);
-  const ProtocolServices& usual = named == nullptr ? *protocols().front() : *named;
+  const Subject* const named = protocol == nullptr ? nullptr : &protocol_in(path, *protocol);
+  const Subject& usual = named == nullptr ? *protocols().front() : *named;
   SuiteCell first;
-  take_variant(first, usual, usual.variants().front());
+  take_variant(first, usual, usual.variants.front());
   Cells cells = {first};
   const toml::node* const variant = run.get("variant");
   const toml::node* const file = run.get("file");

@@ -62,11 +62,11 @@ std::string program_identity() {
   return text;
 }
 
-std::string identity_with(const ProtocolServices& protocol) {
+std::string identity_with(const Subject& protocol) {
   const std::string program = program_identity();
-  return protocol.edition().empty()
+  return protocol.edition.empty()
              ? program
-             : fmt::format("{} with {} {}", program, protocol.reference(), protocol.edition());
+             : fmt::format("{} with {} {}", program, protocol.reference, protocol.edition);
 }
 
 }  // namespace scrutineer::cli

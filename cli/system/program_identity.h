@@ -17,6 +17,6 @@ namespace scrutineer::cli {
 [[nodiscard]] std::string program_identity();
 
 /// The same with the edition of a protocol that a file describes.
-[[nodiscard]] std::string identity_with(const ProtocolServices& protocol);
+[[nodiscard]] std::string identity_with(const Subject& protocol);
 
 }  // namespace scrutineer::cli

@@ -12,6 +12,7 @@
 
 #include "checks/check.h"
 #include "cli/files/output.h"
+#include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
 #include "model/kit/actions.h"
 #include "model/kit/condition.h"
@@ -60,6 +61,46 @@ std::string standing_text(const PropertyStanding& one) {
   return fmt::format("witnessed at step {}", *one.decided_at);
 }
 
+CheckOutcome search_from(const Subject& from, const Settings& values,
+                         const std::string& expression) {
+  const std::vector<std::string> question = {"reaches: " + expression};
+  Check check{&from.asking(question), "", "", {}};
+  check.settings = moved_to(check.protocol->settings, values);
+  check.properties = check.protocol->choose(check.settings, question);
+  plan_reductions(check);
+  CheckOptions options;
+  options.search.limits.states_max = 2'000'000;  // some seconds
+  return run_searches(check, options);
+}
+
+// Goes to the next state in which the expression is true of some nodes: along the history if such a
+// state lies ahead, else by a shortest way. If it stays, it returns why. Throws kit::RuleFault.
+std::optional<std::string> go_until(Exploration& walk, const std::string& expression) {
+  const std::size_t here = walk.position();
+  StartPoint start{"here", actions_of(walk.trace().path)};
+  const auto readings = walk.model().evaluate({&expression, 1}, start.actions);
+  for (std::size_t k = here; k < readings.size(); ++k) {
+    if (!readings[k].front().is_true) continue;
+    if (k == here) return "it is true here";
+    walk.go_to(k);
+    return std::nullopt;
+  }
+  start.actions.resize(here);
+  const CheckOutcome found =
+      search_from(protocol_of(walk.trace()).starting(start), walk.model().settings, expression);
+  const std::optional<Trace>& trace = found.properties.front().trace;
+  if (!trace) {
+    return found.stop == StopReason::exhausted
+               ? "no such state can follow within these bounds"
+               : fmt::format("no such state among the first {} that can follow",
+                             count_text(found.distinct));
+  }
+  for (std::size_t k = here; k < trace->steps.size(); ++k) {
+    (void)walk.take(trace->steps[k].first.text);
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 struct ExploreSession::Verb {
@@ -104,10 +145,10 @@ std::span<const ExploreSession::Verb> ExploreSession::verbs() {
 }
 
 void ExploreSession::greet() {
-  const TraceSubject& subject = exploration_.subject();
-  out_ << printable(subject.variant)
-       << (subject.description.empty() ? "" : ": " + printable(subject.description)) << "\n  "
-       << exploration_.bounds() << "\n";
+  const TraceFile& trace = exploration_.trace();
+  out_ << printable(trace.variant)
+       << (trace.description.empty() ? "" : ": " + printable(trace.description)) << "\n  "
+       << protocol_of(trace).bounds_text(trace.model->settings) << "\n";
   show_here();
 }
 
@@ -154,12 +195,12 @@ void ExploreSession::obey_words(const std::string& line, std::string_view verb,
   }
   if (const auto number = number_in(line)) {
     choose(*number);
-  } else if (exploration_.begins_with_action(line)) {
+  } else if (exploration_.model().begins_with_action(line)) {
     take(line);
   } else {
     throw Refusal(fmt::format("unknown command '{}'{}; accepted: a number, an action as {}, {}",
-                              line, did_you_mean(verb, names), exploration_.example_of_action(),
-                              fmt::join(names, ", ")));
+                              line, did_you_mean(verb, names),
+                              exploration_.model().example_action(), fmt::join(names, ", ")));
   }
 }
 
@@ -218,7 +259,9 @@ void ExploreSession::save(const std::string& path, bool may_replace) {
                       printable(path), saved.property);
 }
 
-void ExploreSession::why_not(const std::string& words) { out_ << exploration_.why_not(words); }
+void ExploreSession::why_not(const std::string& words) {
+  out_ << why_not_text(exploration_.trace(), exploration_.position(), words);
+}
 
 void ExploreSession::show_here() {
   show_state();
@@ -234,7 +277,7 @@ void ExploreSession::show_state() {
     out_ << fmt::format("  {} is {} here\n", one.name,
                         one.standing == Standing::violated ? "violated" : "witnessed");
   }
-  const auto& sequel = exploration_.subject().sequel;
+  const auto& sequel = exploration_.trace().sequel;
   if (!sequel) return;
   const std::size_t last = exploration_.length();
   if (k == last) out_ << fmt::format("  the end: {}\n", printable(claim_text(*sequel, last)));
@@ -269,7 +312,7 @@ void ExploreSession::show_properties() {
 }
 
 void ExploreSession::show_history() {
-  const auto& sequel = exploration_.subject().sequel;
+  const auto& sequel = exploration_.trace().sequel;
   const std::size_t round = sequel ? sequel->round : 0;
   const std::size_t last = exploration_.length();
   for (std::size_t k = 0; k <= last; ++k) {
@@ -282,55 +325,8 @@ void ExploreSession::show_history() {
 
 void ExploreSession::show_help() {
   out_ << fmt::format("  {:<18} {}\n  {:<18} {}\n", "a number", "take that action", "an action",
-                      "take it, as " + exploration_.example_of_action());
+                      "take it, as " + exploration_.model().example_action());
   for (const Verb& verb : verbs()) out_ << fmt::format("  {:<18} {}\n", verb.form, verb.sentence);
 }
 
 }  // namespace scrutineer::cli
-
-namespace scrutineer {
-namespace {
-
-constexpr std::uint64_t states_sought_max = 2'000'000;  // some seconds
-
-ToldOutcome search_from(const ProtocolServices& from, const Settings& values,
-                        const std::string& expression) {
-  const std::vector<std::string> question = {"reaches: " + expression};
-  const ProtocolServices& asked = from.asking(question);
-  const Settings settings = moved_to(asked.settings(), values);
-  const PropertyChoice choice = asked.choose(settings, question);
-  CheckOptions options;
-  options.search.limits.states_max = states_sought_max;
-  ReductionPlan plan = asked.plan(settings, choice, all_reductions(asked));
-  return planned_check(asked, settings, choice, options, plan);
-}
-
-}  // namespace
-
-std::optional<std::string> go_until(Exploration& walk, const std::string& expression) {
-  const std::size_t here = walk.position();
-  const Settings& settings = walk.subject().settings;
-  StartPoint start{"here", {}};
-  for (std::size_t k = 1; k <= walk.length(); ++k) start.actions.push_back(walk.action(k));
-  const std::vector<std::string> expressions = {expression};
-  const auto readings = walk.protocol().read(settings, expressions, start.actions);
-  for (std::size_t k = here; k < readings.size(); ++k) {
-    if (!readings[k].front().is_true) continue;
-    if (k == here) return "it is true here";
-    walk.go_to(k);
-    return std::nullopt;
-  }
-  start.actions.resize(here);
-  const ToldOutcome found = search_from(walk.protocol().starting(start), settings, expression);
-  const TracePointer& trace = found.properties.front().trace;
-  if (trace == nullptr) {
-    return found.stop == StopReason::exhausted
-               ? "no such state can follow within these bounds"
-               : fmt::format("no such state among the first {} that can follow",
-                             count_text(found.distinct));
-  }
-  for (std::size_t k = here; k < trace->length(); ++k) (void)walk.take(trace->actions()[k]);
-  return std::nullopt;
-}
-
-}  // namespace scrutineer

@@ -13,7 +13,7 @@
 #include <tuple>
 #include <vector>
 
-#include <scrutineer/properties/served_protocol.h>
+#include <scrutineer/scrutineer.h>
 
 namespace lease_lock {
 

@@ -1,5 +1,5 @@
 // A program that checks the ring election: all that scrutineer does for Raft, for this protocol.
-#include <scrutineer/cli/own_protocol.h>
+#include <scrutineer/scrutineer.h>
 
 #include "ring.h"
 

@@ -11,10 +11,7 @@
 
 #include <fmt/format.h>
 
-#include <scrutineer/traces/check.h>
-#include <scrutineer/traces/exit_status.h>
-#include <scrutineer/traces/simulate.h>
-#include <scrutineer/traces/text_trace.h>
+#include <scrutineer/scrutineer.h>
 
 #include "two_phase_commit.h"
 

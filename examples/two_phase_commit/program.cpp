@@ -1,6 +1,6 @@
 // two_phase: the same model with the whole command line of scrutineer: check, suite, resume,
 // replay, explore, every report.
-#include <scrutineer/cli/own_protocol.h>
+#include <scrutineer/scrutineer.h>
 
 #include "two_phase_commit.h"
 

@@ -17,8 +17,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <scrutineer/model/transition_system.h>
-#include <scrutineer/properties/property.h>
+#include <scrutineer/scrutineer.h>
 
 namespace two_phase_commit {
 

@@ -1,6 +1,6 @@
 // A set of states that numbers them in the order of insertion: what analyses after a search use.
 //
-// Open addressing over positions, whole states are compared; see `object_shard.h` and
+// Open addressing over positions, whole states are compared; see `object_store.h` and
 // `line_table.h` for the visited set proper, which has to be smaller and shared.
 #pragma once
 

@@ -22,7 +22,7 @@
 // files are removed once the small file refers to the new ones.
 //
 // What is refused rather than believed: a folder that holds something else, a file with a byte that
-// is not as it was written (see `file_checksum.h` for what that protects against), and a folder
+// is not as it was written (see `durable_file.h` for what that protects against), and a folder
 // that another process works in (a lock of the system, which ends with its process).
 //
 // The folder is held open, not looked up again by its name. If it is moved, the search goes on
@@ -49,10 +49,9 @@
 
 #include "explorer/base/durable_file.h"
 #include "explorer/checkpoint/manifest.h"
-#include "explorer/checkpoint/position.h"
 #include "explorer/options.h"
 #include "explorer/ranks/ranks.h"
-#include "explorer/store/placement.h"
+#include "explorer/store/record_layout.h"
 
 namespace scrutineer {
 

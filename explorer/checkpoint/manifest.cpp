@@ -9,8 +9,39 @@
 #include <nlohmann/json.hpp>
 
 #include "explorer/base/durable_file.h"
+#include "explorer/checkpoint/record.h"
 
 namespace scrutineer {
+
+template <>
+struct Record<SavedFinding> {
+  static void fields(auto& finding, const auto& field) {
+    field("property", finding.property);
+    field("length", finding.length);
+    field("state", finding.state);
+    field("action", finding.action);
+    if (finding.action) field("next", finding.next);
+  }
+};
+
+template <>
+struct Record<SearchPosition> {
+  static void fields(auto& position, const auto& field) {
+    field("action_kinds", position.action_kinds);
+    field("properties", position.properties);
+    field("significant", position.significant);
+    field("record_bytes", position.record_bytes);
+    field("level_sizes", position.level_sizes);
+    field("level_expanded", position.level_expanded);
+    field("expanded", position.expanded);
+    field("actions", position.actions);
+    field("findings", position.findings);
+    field("pending", position.pending);
+    field("seconds", position.seconds);
+    field("graph_states", position.graph_states);
+  }
+};
+
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -30,74 +61,6 @@ std::uint64_t checksum_of(const std::string& bytes) {
 // The last line, for the text before it.
 std::string seal_of(const std::string& body) {
   return fmt::format(",\n  \"checksum\": \"{}\"\n}}\n", checksum_text(checksum_of(body)));
-}
-
-Json finding_json(const SavedFinding& finding) {
-  Json json = {
-      {"property", finding.property}, {"length", finding.length}, {"state", finding.state}};
-  if (finding.action) {
-    json["action"] = *finding.action;
-    json["next"] = finding.next;
-  }
-  return json;
-}
-
-SavedFinding finding_of(const Json& json) {
-  SavedFinding finding;
-  json.at("property").get_to(finding.property);
-  json.at("length").get_to(finding.length);
-  json.at("state").get_to(finding.state);
-  if (json.contains("action")) {
-    finding.action = json.at("action").get<std::uint64_t>();
-    json.at("next").get_to(finding.next);
-  }
-  return finding;
-}
-
-Json findings_json(const std::vector<SavedFinding>& findings) {
-  Json json = Json::array();
-  for (const SavedFinding& one : findings) json.push_back(finding_json(one));
-  return json;
-}
-
-std::vector<SavedFinding> findings_of(const Json& json) {
-  std::vector<SavedFinding> findings;
-  for (const Json& one : json) findings.push_back(finding_of(one));
-  return findings;
-}
-
-Json position_json(const SearchPosition& position) {
-  Json json = {{"action_kinds", position.action_kinds},
-               {"properties", position.properties},
-               {"significant", position.significant},
-               {"record_bytes", position.record_bytes},
-               {"level_sizes", position.level_sizes},
-               {"level_expanded", position.level_expanded},
-               {"expanded", position.expanded},
-               {"actions", position.actions},
-               {"findings", findings_json(position.findings)},
-               {"pending", findings_json(position.pending)},
-               {"seconds", position.seconds}};
-  if (position.graph_states) json["graph_states"] = *position.graph_states;
-  return json;
-}
-
-SearchPosition position_of(const Json& json) {
-  SearchPosition position;
-  json.at("action_kinds").get_to(position.action_kinds);
-  json.at("properties").get_to(position.properties);
-  json.at("significant").get_to(position.significant);
-  json.at("record_bytes").get_to(position.record_bytes);
-  json.at("level_sizes").get_to(position.level_sizes);
-  json.at("level_expanded").get_to(position.level_expanded);
-  json.at("expanded").get_to(position.expanded);
-  json.at("actions").get_to(position.actions);
-  position.findings = findings_of(json.at("findings"));
-  position.pending = findings_of(json.at("pending"));
-  json.at("seconds").get_to(position.seconds);
-  if (json.contains("graph_states"))
-    json.at("graph_states").get_to(position.graph_states.emplace());
-  return position;
 }
 
 // Each property at most once: a search keeps the first finding of it.
@@ -170,7 +133,7 @@ CheckpointManifest manifest_from(const Json& json) {
   }
   for (const Json& one : json.at("stretches"))
     manifest.stretches.push_back({one.at("end"), one.at("ranks")});
-  if (!json.at("position").is_null()) manifest.position = position_of(json.at("position"));
+  if (!json.at("position").is_null()) read_record(json.at("position"), manifest.position.emplace());
   if (!is_consistent(manifest)) throw ManifestError("is damaged: its numbers do not fit together");
   return manifest;
 }
@@ -221,7 +184,7 @@ std::string manifest_text(const CheckpointManifest& manifest) {
   json["stretches"] = Json::array();
   for (const auto& [end, ranks] : manifest.stretches)
     json["stretches"].push_back({{"end", end}, {"ranks", ranks}});
-  json["position"] = manifest.position ? position_json(*manifest.position) : Json();
+  json["position"] = manifest.position ? write_record(*manifest.position) : Json();
   // A file's name may have any bytes; JSON has UTF-8 only.
   std::string body = json.dump(2, ' ', false, Json::error_handler_t::replace);
   body.resize(body.size() - 2);  // without the last "\n}"

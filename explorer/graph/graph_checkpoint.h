@@ -6,8 +6,8 @@
 // left to expand; what follows in the file is of the next one. The states that a graph begins with
 // are not written: its owner adds them again.
 //
-// Rejected: writing the states alone, as `of_search.h` does. To find their steps again takes as
-// long as the search did.
+// Rejected: writing the states alone, as `search_checkpoint.h` does. To find their steps again
+// takes as long as the search did.
 #pragma once
 
 #include <chrono>

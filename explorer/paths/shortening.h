@@ -23,12 +23,12 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
+#include "explorer/base/small_search.h"
 #include "explorer/base/state_hash.h"
 #include "explorer/path.h"
 #include "model/transition_system.h"
@@ -181,31 +181,17 @@ class Shortening {
     // The step that violates a step invariant stays: its state after may be one before as well.
     const std::size_t target = is_step ? last - 1 : last;
     for (std::size_t k = 0; k <= target; ++k) place.insert_or_assign(state(k), k);
-    struct Origin {
-      std::size_t before;
-      Action action;
-    };
-    std::unordered_map<std::size_t, Origin> origins;
-    const std::size_t first = place.at(state(0));
-    std::deque<std::size_t> queue = {first};
-    while (!queue.empty() && first != target && !origins.contains(target) && !is_over()) {
-      const std::size_t k = queue.front();
-      queue.pop_front();
+    SmallSearch<std::size_t, std::pair<Action, std::size_t>> search(place.at(state(0)));
+    while (!search.contains(target) && search.next() && !is_over()) {
       ++expansions_;
-      visit_successors(model_, state(k), [&](const Action& action, const State& next) {
+      visit_successors(model_, state(search.state()), [&](const Action& action, const State& next) {
         const auto found = place.find(next);
-        if (found == place.end() || found->second == first) return;
-        if (origins.try_emplace(found->second, Origin{k, action}).second) {
-          queue.push_back(found->second);
-        }
+        if (found != place.end()) search.add(found->second, std::pair(action, found->second));
       });
     }
-    if (first != target && !origins.contains(target)) return;  // the limit
+    if (!search.contains(target)) return;  // the limit
     Steps steps;
-    for (std::size_t k = target; k != first; k = origins.at(k).before) {
-      steps.emplace_back(origins.at(k).action, state(k));
-    }
-    std::reverse(steps.begin(), steps.end());
+    for (const auto& [action, k] : search.actions_to(target)) steps.emplace_back(action, state(k));
     if (is_step) steps.push_back(path_.steps.back());
     path_.steps = std::move(steps);
     cut_after_decision();  // a shortcut may be a violation itself, of a step invariant

@@ -1,6 +1,6 @@
 // The tidiest of all shortest paths, and how many there are, in the model as it is.
 //
-// Idea: `shortest_graph.h` says which states are on shortest paths; walking forward from the
+// Idea: `shortest_path.h` says which states are on shortest paths; walking forward from the
 // initial states over real steps, never leaving it, gives all of these paths as a graph. Its nodes
 // are states up to renaming, where the model's parts (servers, say) are interchangeable: how many
 // paths lead on from a state, and what they cost, does not depend on names. So 7 servers need

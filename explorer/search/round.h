@@ -2,13 +2,13 @@
 //
 // Idea: workers expand slabs of the frontier, each into a list of candidates of its own. The store
 // then takes the lists in the order of the slabs (`store/record_store.h`), and the properties look
-// at the states that were new. Where a model allows it, a slab is expanded in passes (`passes.h`).
+// at the states that were new. Where a model allows it, a slab is expanded in passes.
 //
 // What it gives:
 //   - no locks and no atomic operations on states;
 //   - order: every state has the same place in every run, for any number of threads and ranks;
 //   - locality: a level keeps the states of a slab together, whose successors often coincide
-//     (`recent_states.h`).
+//     (`slab.h`).
 // It costs a copy of each successor through memory, written and read in order. Rejected: a level in
 // the order of shards, which scatters relatives (the filter then finds 2 % of what it finds now).
 #pragma once
@@ -20,7 +20,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "explorer/search/recent_states.h"
 #include "explorer/search/slab.h"
 #include "explorer/search/sleep_sets.h"
 #include "explorer/store/state_store.h"

@@ -27,7 +27,7 @@
 // The set that counts is that of the first way to a state, so it travels with a candidate and is
 // kept until the state is expanded (`store/record_store.h`). After a checkpoint it is empty, which
 // is always right. Step invariants have to see every step that changes what they read, asleep or
-// not (`step_filter.h`); what sleeps is still not looked up.
+// not (`property_watch.h`); what sleeps is still not looked up.
 //
 // It is not a reduction: the same states are stored. It is a quarter of the look-ups and half of
 // the time on an election of three servers. Source: Godefroid, "Partial-Order Methods for the

@@ -23,7 +23,7 @@ namespace scrutineer {
 // -------------------------------------------------------------------------------------------------
 // One shard of the store for states of any type: an append-only array and an index of 32-bit slots.
 //
-// For a user's own states; packed ones have `word_store.h`, which takes half of the memory.
+// For a user's own states; packed ones have `state_store.h`, which takes half of the memory.
 //
 // Idea: the states of a shard are kept in the order in which they were found, in chunks that never
 // move; an open-addressing index (linear probing, 16 slots a cache line) maps a hash to positions.

@@ -1,12 +1,12 @@
 // The store for packed states, as records of any length: a visited set that knows them, and a log
-// that keeps their order. It is compiled once; `word_store.h` gives it the types of a model.
+// that keeps their order. It is compiled once; `state_store.h` gives it the types of a model.
 //
 // A round brings the candidates of some slabs. The visited set says which are new. These get the
 // next positions, slab by slab and in the order of generation, and go to the log with what is
 // asleep in them. A limit on states cuts that order, so it is exact.
 //
-// On several ranks each has a part of both. The owner of a state knows it (`ranks/owners.h`), and
-// the holder of its position logs it, and will expand it (`placement.h`). The ranks agree on
+// On several ranks each has a part of both. The owner of a state knows it (`owners.h`), and
+// the holder of its position logs it, and will expand it (`record_layout.h`). The ranks agree on
 // positions by telling each other how many new states each slab has.
 #pragma once
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "explorer/store/placement.h"
+#include "explorer/store/record_layout.h"
 #include "explorer/verdict.h"
 
 namespace scrutineer {

@@ -1,6 +1,6 @@
 // The store: all states found so far, by level.
 //
-// Packed states are kept by `word_store.h`, all others by `object_store.h`.
+// Packed states are kept by the WordStore below, all others by `object_store.h`.
 #pragma once
 
 #include <concepts>

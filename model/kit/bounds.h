@@ -34,7 +34,7 @@ struct Bounds {
   CutMessages cut_messages = CutMessages::lost;
   bool needs_suspicion = false;     // see Protocol::signal
   int max_queue = 2;                // messages that a link carries, where it is a queue
-  bool has_relative_terms = false;  // tables are closed under lowering: see `term_shift.h`
+  bool has_relative_terms = false;  // tables are closed under lowering: see `renaming.h`
 
   bool operator==(const Bounds&) const = default;
 

@@ -7,6 +7,9 @@
 // compiled in.
 //
 // The meaning is `machine.h`; tests hold the two together state by state.
+//
+// This file is longer than others may be. It is one class template, whose parts the compiler must
+// see together to inline them.
 #pragma once
 
 #include <algorithm>
@@ -362,8 +365,6 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
 
 // -------------------------------------------------------------------------------------------------
 // Faults on packed states: crashes, restarts, partitions, and links that fail or heal one by one.
-//
-// Definitions of `model/packed/model.h`, which includes this file.
 
 template <std::size_t Count>
 template <class Sink>
@@ -474,8 +475,6 @@ void PackedModel<Count>::link_changes(const State& s, Sink& sink) const {
 // -------------------------------------------------------------------------------------------------
 // Events in which others take part, on packed states: inputs with a service or about another
 // server, those that all nodes take together, and messages to services.
-//
-// Definitions of `model/packed/model.h`, which includes this file.
 
 // The bit of an input. (Two that share one are looked at together.)
 [[nodiscard]] constexpr std::uint64_t bit_of_input(unsigned kind) {
@@ -635,8 +634,6 @@ void PackedModel<Count>::look(State& next) const {
 //
 // Such a state has no bit for a message, and no sleep sets: the order of two sends to one link
 // matters.
-//
-// Definitions of `model/packed/model.h`, which includes this file.
 
 template <std::size_t Count>
 void PackedModel<Count>::settle(State& next, std::size_t i, std::uint32_t local,
@@ -711,8 +708,6 @@ void PackedModel<Count>::queue_deliveries(const State& s, const Parent& p, Sink&
 
 // -------------------------------------------------------------------------------------------------
 // Deliveries on packed states, where a link is a set with a bit for each message.
-//
-// Definitions of `model/packed/model.h`, which includes this file.
 
 template <std::size_t Count>
 template <bool IsPlain, class Sink>
@@ -752,8 +747,6 @@ void PackedModel<Count>::deliveries(const State& s, const Parent& p, Sink& sink)
 
 // -------------------------------------------------------------------------------------------------
 // Links on packed states: what they carry, which have failed, and whom a node hears over them.
-//
-// Definitions of `model/packed/model.h`, which includes this file.
 
 template <std::size_t Count>
 void PackedModel<Count>::index_links() {

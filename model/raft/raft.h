@@ -4,12 +4,9 @@
 // and judge, "why not" and the question whether a guard matters all run these (`model/kit/`). The
 // network, crashes of others, and failing links are the kit's.
 //
-//   raft.cpp           the election: all that there is unless a setting adds to it
-//   crash.cpp          what is on disk, and what is not
+//   raft.cpp           the election, and what a crash leaves of a server
 //   log.cpp            client requests, appends, what is decided, and whose log is good enough
-//   pre_vote.cpp       asking first whether one would be elected
-//   check_quorum.cpp   leaders that hear from nobody, and requests that are ignored
-//   transfer.cpp       leadership that is handed over
+//   extensions.cpp     pre-vote, check-quorum and leadership transfer
 //
 // "Raft" below is D. Ongaro and J. Ousterhout, "In Search of an Understandable Consensus
 // Algorithm (Extended Version)", 2014; Figure 2 is its condensed summary. "Thesis" is D. Ongaro,
@@ -94,17 +91,17 @@ class Raft {
   [[nodiscard]] kit::Entries merged(const kit::Entries& old, int p,
                                     const kit::Entries& entries) const;
 
-  // pre_vote.cpp
+  // extensions.cpp
   void ask_first(Turn& t, const ServerSet& votes) const;
   void receive_request_pre_vote(Turn& t, const Message& m) const;
   void receive_pre_vote(Turn& t, const Message& m) const;
 
-  // check_quorum.cpp
+  // extensions.cpp
   void lose_quorum(Turn& t) const;
   bool ignores(Turn& t, const Message& m) const;
   [[nodiscard]] static bool hears_leader(const Turn& t);
 
-  // transfer.cpp
+  // extensions.cpp
   void transfer(Turn& t, Transfers& transfers, ServerId to) const;
   void receive_timeout_now(Turn& t, const Message& m) const;
 

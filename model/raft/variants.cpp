@@ -3,8 +3,19 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/raft/setting_table.h"
+
 namespace scrutineer::raft {
 namespace {
+
+struct Entry {
+  std::string_view name;
+  Settings settings;
+  std::string_view sentence;
+  std::string_view source;
+  std::string_view family = {};
+  std::string_view violated = {};  // a property that falls within its bounds, if that is recorded
+};
 
 struct Bounds {
   int servers = 3;
@@ -37,7 +48,7 @@ Settings write_up_fix() {
   return settings;
 }
 
-std::vector<Variant> make_variants() {
+std::vector<Entry> make_variants() {
   using G = Guards;
   return {
       {"raft", Settings{}, "correct Raft: every guard on", "Raft paper, section 5.2, Figure 2"},
@@ -91,31 +102,8 @@ std::vector<Variant> make_variants() {
   };
 }
 
-}  // namespace
-
-std::span<const Variant> variants() {
-  static const std::vector<Variant> all = [] {
-    std::vector<Variant> list = make_variants();
-    for (Variant& one : list) {
-      const bool is_safe = one.name == "raft" || one.name == "ignore-higher-term";
-      if (!is_safe) one.violated = "election_safety";
-    }
-    return list;
-  }();
-  return all;
-}
-
-const Variant* find_variant(std::string_view name) {
-  const auto all = variants();
-  const auto found = std::find_if(all.begin(), all.end(),
-                                  [&](const Variant& variant) { return variant.name == name; });
-  return found == all.end() ? nullptr : &*found;
-}
-
 // -------------------------------------------------------------------------------------------------
 // Bugs of real programs that an election alone does not have. docs/museum.md tells each story.
-
-namespace {
 
 Settings with(bool Settings::*part, bool Guards::*guard, int max_term = 2) {
   Settings settings;
@@ -133,7 +121,7 @@ Settings with_entries(int count, int servers, int max_term) {
   return settings;
 }
 
-void add_of_votes(std::vector<Variant>& all) {
+void add_of_votes(std::vector<Entry>& all) {
   Settings lead_on;
   lead_on.guards.step_down_on_request = false;
   all.push_back({"lead-on-when-asked", lead_on,
@@ -146,7 +134,7 @@ void add_of_votes(std::vector<Variant>& all) {
                  "microsoft/CCF issue 5891, whose maintainers call it safe", family::voting});
 }
 
-void add_of_pre_vote(std::vector<Variant>& all) {
+void add_of_pre_vote(std::vector<Entry>& all) {
   all.push_back({"forget-vote-as-pre-candidate",
                  with(&Settings::pre_vote, &Guards::keep_vote_after_candidacy),
                  "the same with pre-vote, where a pre-candidate still has a real vote",
@@ -160,7 +148,7 @@ void add_of_pre_vote(std::vector<Variant>& all) {
                  "canonical/raft issue 196", family::parts});
 }
 
-void add_of_leaders(std::vector<Variant>& all) {
+void add_of_leaders(std::vector<Entry>& all) {
   all.push_back({"step-down-erases-vote",
                  with(&Settings::check_quorum, &Guards::keep_vote_on_step_down, 1),
                  "a leader that lost its quorum steps down and forgets whom it voted for",
@@ -173,7 +161,7 @@ void add_of_leaders(std::vector<Variant>& all) {
                  "canonical/raft pull request 139", family::parts});
 }
 
-void add_of_logs(std::vector<Variant>& all) {
+void add_of_logs(std::vector<Entry>& all) {
   Settings unchecked = with_entries(1, 3, 2);
   unchecked.guards.check_log = LogCheck::none;
   all.push_back({"skip-log-check", unchecked, "votes for anybody, however far behind its log is",
@@ -211,7 +199,7 @@ void add_of_logs(std::vector<Variant>& all) {
                  "Raft paper, Figure 8; bakwc/PySyncObj issue 169", family::logs});
 }
 
-void add_of_recovery(std::vector<Variant>& all) {
+void add_of_recovery(std::vector<Entry>& all) {
   Settings empty = with_entries(1, 3, 2);
   empty.max_crashes = 1;
   empty.guards.persist_term = empty.guards.persist_vote = empty.guards.persist_log = false;
@@ -235,14 +223,24 @@ void add_of_recovery(std::vector<Variant>& all) {
 
 }  // namespace
 
-std::span<const Variant> full_variants() {
-  static const std::vector<Variant> all = [] {
-    std::vector<Variant> list;
-    add_of_votes(list);
-    add_of_pre_vote(list);
-    add_of_leaders(list);
-    add_of_logs(list);
-    add_of_recovery(list);
+std::span<const scrutineer::Variant> named_variants() {
+  static const std::vector<scrutineer::Variant> all = [] {
+    std::vector<Entry> entries = make_variants();
+    for (Entry& one : entries) {
+      const bool is_safe = one.name == "raft" || one.name == "ignore-higher-term";
+      if (!is_safe) one.violated = "election_safety";
+    }
+    add_of_votes(entries);
+    add_of_pre_vote(entries);
+    add_of_leaders(entries);
+    add_of_logs(entries);
+    add_of_recovery(entries);
+    std::vector<scrutineer::Variant> list;
+    for (const Entry& one : entries) {
+      list.push_back({one.name, values_of(one.settings), one.sentence, one.source});
+      list.back().violated = one.violated;
+      list.back().family = one.family;
+    }
     return list;
   }();
   return all;

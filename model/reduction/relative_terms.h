@@ -1,6 +1,6 @@
 // Any number of terms, for any protocol whose tables allow it.
 //
-// Idea: once every node has left a term behind, all terms are lowered by one (`term_shift.h`).
+// Idea: once every node has left a term behind, all terms are lowered by one (`renaming.h`).
 // Messages of terms that are over for everybody become one class for each type and link. That is
 // sound if no rule can tell the difference, and the tables say whether one can: each row is held
 // against the row that lowering makes of it. So nothing rests on the type of a member, and a

@@ -8,8 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/reduction/dead_messages.h"
-#include "model/reduction/facts.h"
+#include "model/reduction/messages.h"
 #include "model/reduction/representatives.h"
 #include "model/reduction/sleeping.h"
 #include "model/reduction/symmetry.h"

@@ -7,7 +7,7 @@
 // Both are found by trying, once for each local state and pair of events, on the tables; what is
 // left for a step are two masks.
 //
-// Faults are in no set of events (`event_sets.h`); after a crash or a restart the other nodes'
+// Faults are in no set of events; after a crash or a restart the other nodes'
 // events are as they were. A cut takes messages away, and where calls end with a crash, so does a
 // crash: after it nothing is known.
 //

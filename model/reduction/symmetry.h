@@ -12,8 +12,8 @@
 // state counts first, and similar ones have neighbouring colours. So many steps leave the servers
 // in order, and then neither messages are looked at nor names changed.
 //
-// Where messages amount to the same (`facts.h`), which of them stands for all depends on the names.
-// So each renaming chooses again, and a colour has all of them in it.
+// Where messages amount to the same (`messages.h`), which of them stands for all depends on the
+// names. So each renaming chooses again, and a colour has all of them in it.
 //
 // Rejected: a declaration by the author (one more thing to write, and to get wrong); trying all
 // renamings of every state.
@@ -30,7 +30,7 @@
 #include "model/kit/renaming.h"
 #include "model/packed/state_bits.h"
 #include "model/packed/tables.h"
-#include "model/reduction/facts.h"
+#include "model/reduction/messages.h"
 #include "model/reduction/representatives.h"
 
 namespace scrutineer::kit {

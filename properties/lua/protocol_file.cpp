@@ -120,7 +120,7 @@ std::map<std::string, std::size_t, std::less<>> lines_in(const script::Declarati
 std::vector<NamedQuestion> questions_in(const script::Declarations& said, const std::string& file) {
   std::vector<NamedQuestion> questions;
   for (const script::OwnQuestion& own : said.questions) {
-    const auto asked = future_question(own.asks);
+    const auto asked = liveness_question(own.asks);
     const bool is_known =
         asked && std::any_of(said.properties.begin(), said.properties.end(), [&](const auto& one) {
           return one.name == asked->goal && one.kind == static_cast<int>(PropertyKind::reachable);

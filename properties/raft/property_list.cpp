@@ -123,15 +123,6 @@ std::vector<std::string_view> told_beside(const Settings& settings, std::string_
   return names;
 }
 
-PropertyChoice choose_properties(std::span<const std::string> names) {
-  std::vector<scrutineer::PropertyText> known;
-  for (const PropertyText& one : property_texts()) {
-    known.push_back(
-        {one.name, one.kind, one.is_default, one.is_companion, one.sentence, one.source});
-  }
-  return scrutineer::choose_properties(known, names);
-}
-
 std::vector<Property<kit::Cluster>> cluster_properties(const Settings& settings,
                                                        const kit::Extent& extent,
                                                        const PropertyChoice& choice) {

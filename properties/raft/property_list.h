@@ -56,9 +56,6 @@ struct PropertyText {
 [[nodiscard]] std::span<const PropertyText> witness_texts();
 inline constexpr std::string_view timeout_cut = "timeout_cut_by_max_term";
 
-/// `scrutineer::choose_properties` among these properties, for settings without logs.
-[[nodiscard]] PropertyChoice choose_properties(std::span<const std::string> names);
-
 /// Throws UnavailableProperty if one of the chosen properties says nothing under these settings.
 void require_available(const PropertyChoice& choice, const Settings& settings);
 

@@ -10,27 +10,28 @@
 #include "model/raft/setting_table.h"
 #include "tests/checks/suite_results.h"
 #include "tests/configurations.h"
-#include "traces/kit/terms.h"
+#include "tests/election/variants.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::test {
 namespace {
 
 // The trace with these actions.
-TracePointer trace_of(const std::vector<std::string>& actions, const Settings& settings) {
-  return raft::services().replayed(settings, {}, "none", actions);
+std::optional<Trace> trace_of(const std::vector<std::string>& actions, const Settings& settings) {
+  return replayed(*raft::subject().model(settings), "none", actions);
 }
 
 std::string slice_of(const Trace& trace, const Settings& settings,
                      const std::vector<bool>& is_needed = {}) {
-  return raft::services().canonical_slice(settings, "none", trace, is_needed);
+  return raft::subject().model(settings)->canonical_slice(trace, is_needed);
 }
 
-TracePointer found_in(const std::string& variant) {
+std::optional<Trace> found_in(const std::string& variant) {
   const auto report = report_on({run_of(variant)});
-  for (const ToldProperty& one : report.results[0].outcome->properties) {
+  for (const CheckedProperty& one : report.results[0].outcome->properties) {
     if (one.name == "election_safety") return one.trace;
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 SuiteRun holding(const std::string& variant, std::string name = "") {
@@ -48,11 +49,11 @@ TEST_CASE("suite: a slice is the same under every renaming of the servers") {
        {"split-brain", "write-up-fix", "vote-twice", "obey-stale-heartbeats"}) {
     CAPTURE(variant);
     const Settings settings = run_of(variant).settings;
-    const TracePointer trace = found_in(variant);
+    const std::optional<Trace> trace = found_in(variant);
     const std::string slice = slice_of(*trace, settings);
     std::string names = "123";
     do {
-      std::vector<std::string> actions = trace->actions();
+      std::vector<std::string> actions = actions_of(*trace);
       for (std::string& action : actions) {
         for (std::size_t k = 1; k < action.size(); ++k) {
           const bool is_server = action[k - 1] == 'n' && action[k] >= '1' && action[k] <= '3';
@@ -66,7 +67,7 @@ TEST_CASE("suite: a slice is the same under every renaming of the servers") {
 
 TEST_CASE("suite: a slice leaves out what is not needed, and keeps what tells bugs apart") {
   const Settings settings = run_of("split-brain").settings;
-  const TracePointer trace = found_in("split-brain");
+  const std::optional<Trace> trace = found_in("split-brain");
   CHECK(slice_of(*trace, settings) == "Timeout n1\nTimeout n2\n");
   CHECK(slice_of(*trace, settings, {false, true}) == "Timeout n1\n");
   CHECK(slice_of(*trace, settings, {false, false}).empty());
@@ -79,7 +80,7 @@ TEST_CASE("suite: a slice leaves out what is not needed, and keeps what tells bu
 
 TEST_CASE("suite: links of a partition are part of a slice, under renamings too") {
   const Settings settings = raft::values_of(settings_of("max_cuts=1"));
-  const TracePointer trace = trace_of({"Partition({n1 n2} {n3})"}, settings);
+  const std::optional<Trace> trace = trace_of({"Partition({n1 n2} {n3})"}, settings);
   CHECK(slice_of(*trace, settings) == "Partition n1/n2 n1/n3 n2/n1 n3/n1\n");
 }
 
@@ -160,7 +161,7 @@ TEST_CASE("suite: a kept outcome is the outcome that was found") {
     CAPTURE(variant);
     const auto run = run_of(variant);
     const auto plan =
-        run.protocol->plan(run.settings, run.properties, all_reductions(*run.protocol));
+        run.protocol->plan(run.settings, run.properties, run.protocol->all_reductions());
     const auto found = run.protocol->check(run.settings, run.properties, {}, plan.in_force);
     const std::string key = record_key("scrutineer 1", run, plan.in_force);
     const std::string record = outcome_record(key, found);
@@ -178,13 +179,21 @@ TEST_CASE("suite: a kept outcome is the outcome that was found") {
       CHECK(kept.properties[p].name == one.name);
       CHECK(kept.properties[p].verdict == one.verdict);
       CHECK(kept.properties[p].stops_search == one.stops_search);
-      REQUIRE((kept.properties[p].trace != nullptr) == (one.trace != nullptr));
+      REQUIRE((kept.properties[p].trace.has_value()) == (one.trace.has_value()));
       if (!one.trace) continue;
-      CHECK(path_of<served::Model>(*kept.properties[p].trace).steps ==
-            path_of<served::Model>(*one.trace).steps);
+      CHECK(kept.properties[p].trace->steps == one.trace->steps);
     }
     CHECK(outcome_record(key, kept) == record);
   }
+}
+
+TEST_CASE("suite: the record of a search that ended with its last witness is read back") {
+  auto run = run_of("raft");
+  run.properties = raft::choose_properties(std::vector<std::string>{"leader_elected"});
+  const auto found = run.protocol->check(run.settings, run.properties, {}, {});
+  REQUIRE(found.stop == StopReason::witnessed);
+  const std::string key = record_key("scrutineer 1", run, {});
+  CHECK(read_outcome_record(outcome_record(key, found), key, run).stop == StopReason::witnessed);
 }
 
 TEST_CASE("suite: a damaged record is refused, whichever byte is damaged") {
@@ -235,7 +244,7 @@ TEST_CASE("suite: a record that lies about a violation is refused by the judge")
 TEST_CASE("suite: the key of a record changes with everything that the outcome depends on") {
   const auto run = run_of("raft");
   std::set<std::string> keys = {record_key("a", run, {}), record_key("b", run, {}),
-                                record_key("a", run, all_reductions(*run.protocol))};
+                                record_key("a", run, run.protocol->all_reductions())};
   CHECK(keys.size() == 3);
   for (const Setting& setting : run.settings.table()) {
     auto other = run;

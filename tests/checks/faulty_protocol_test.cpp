@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
 #include "examples/ring/ring.h"
 #include "properties/served_protocol.h"
@@ -67,9 +68,9 @@ class Caller {
 
 template <class P>
 std::string fault_of() {
-  const served::Services services(serve<P>());
+  const served::KitSubject services(serve<P>());
   try {
-    services.require_supported(services.variants().front().settings);
+    services.require_supported(services.variants.front().settings);
   } catch (const SettingError& error) {
     return error.what();
   }
@@ -77,14 +78,14 @@ std::string fault_of() {
 }
 
 // The default settings with the guard off, searched.
-ToldOutcome without(const ProtocolServices& protocol, const std::string& guard,
-                    const std::string& servers) {
-  Settings settings = protocol.variants().front().settings;
+CheckOutcome without(const Subject& protocol, const std::string& guard,
+                     const std::string& servers) {
+  Settings settings = protocol.variants.front().settings;
   assign_text(settings, "servers", servers);
   assign_text(settings, "guards." + guard, "false");
-  const PropertyChoice properties = choose_properties(protocol.properties(), {});
-  ToldOutcome outcome = protocol.check(settings, properties, {}, {});
-  protocol.weigh(outcome, Question{settings, properties, {}, {}});
+  const PropertyChoice properties = choose_properties(protocol.properties, {});
+  CheckOutcome outcome = protocol.check(settings, properties, {}, {});
+  judge_outcome({&protocol, "", "", settings, properties}, {}, outcome);
   return outcome;
 }
 
@@ -100,19 +101,19 @@ TEST_CASE("a faulty protocol: a message to nobody, or in another's name, is refu
 }
 
 TEST_CASE("a faulty protocol: no two of its guards and properties have one name") {
-  CHECK_THROWS_WITH_AS(served::Services((serve<Caller<0, 1, true>>())),
+  CHECK_THROWS_WITH_AS(served::KitSubject((serve<Caller<0, 1, true>>())),
                        "two of its guards or properties are 'polite'", std::invalid_argument);
 }
 
 TEST_CASE("a guard that is off and that no rule asks is said to be for nothing") {
-  const served::Services callers(serve<Caller<0, 1>>());
-  const ToldOutcome outcome = without(callers, "polite", "2");
+  const served::KitSubject callers(serve<Caller<0, 1>>());
+  const CheckOutcome outcome = without(callers, "polite", "2");
   CHECK(outcome.verdict == Verdict::expectation_not_met);
   REQUIRE_FALSE(outcome.remarks.empty());
   CHECK(outcome.remarks.front().text == "polite is off and cannot matter within these bounds");
 
-  const served::Services rings(serve<ring::Ring>());
-  const ToldOutcome alone = without(rings, "pass_on_greater_only", "1");
+  const served::KitSubject rings(serve<ring::Ring>());
+  const CheckOutcome alone = without(rings, "pass_on_greater_only", "1");
   CHECK(alone.verdict == Verdict::expectation_not_met);
   REQUIRE_FALSE(alone.remarks.empty());
   CHECK(alone.remarks.front().text ==

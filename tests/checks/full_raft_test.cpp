@@ -11,6 +11,7 @@
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
 #include "tests/explorer/reference_search.h"
+#include "traces/replay/exploration.h"
 
 namespace scrutineer::test {
 namespace {
@@ -139,9 +140,9 @@ Settings values(const char* text) { return raft::values_of(settings_of(text)); }
 
 TEST_CASE("all of Raft: an action is read by its name with logs and by that without") {
   const auto asked = [](const char* settings, const char* words) {
-    const auto walk = raft::services().explore({"raft", "", values(settings), "none"});
-    CHECK(walk->begins_with_action(words));
-    return walk->why_not(words);
+    Exploration walk(raft::subject().first_trace("raft", "", values(settings)), 0);
+    CHECK(walk.model().begins_with_action(words));
+    return why_not_text(walk.trace(), walk.position(), words);
   };
   for (const char* words : {"SendHeartbeats(n1)", "sendappend n1 0", "sendappend n1"}) {
     CHECK(asked("max_entries=1", words).starts_with("SendAppend(n1 0) is not enabled"));
@@ -161,7 +162,7 @@ TEST_CASE("all of Raft: the counts of the specification, with any number of thre
       CAPTURE(threads);
       CheckOptions options;
       options.search.threads = threads;
-      const ToldOutcome outcome = raft::services().check(values(row.settings), {}, options, {});
+      const CheckOutcome outcome = raft::subject().check(values(row.settings), {}, options, {});
       CHECK(outcome.distinct == row.distinct);
       CHECK(outcome.generated == row.generated);
       CHECK(outcome.depth == row.depth);
@@ -171,13 +172,13 @@ TEST_CASE("all of Raft: the counts of the specification, with any number of thre
 
 TEST_CASE("all of Raft: with all guards on, no property falls in any row of the counts" *
           doctest::test_suite("unsanitized")) {
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   for (const Count& row : specified) {
     if (std::string_view(row.settings).find("guards.") != std::string_view::npos) continue;
     const Settings settings = values(row.settings);
-    const ToldOutcome outcome = raft.check(settings, raft.choose(settings, {}), {}, {});
+    const CheckOutcome outcome = raft.check(settings, raft.choose(settings, {}), {}, {});
     CHECK(outcome.distinct == row.distinct);
-    for (const ToldProperty& one : outcome.properties) {
+    for (const CheckedProperty& one : outcome.properties) {
       CHECK_MESSAGE(one.verdict == PropertyVerdict::holds, row.settings, ": ", one.name);
     }
   }
@@ -185,22 +186,22 @@ TEST_CASE("all of Raft: with all guards on, no property falls in any row of the 
 
 TEST_CASE("all of Raft: the lengths of the specification's counterexamples, reduced and not" *
           doctest::test_suite("unsanitized")) {
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   for (const Lengths& row : lengths) {
     const Settings settings = values(row.settings);
     for (const auto& [property, steps] : row.steps) {
       const PropertyChoice choice = raft.choose(settings, std::vector<std::string>{property});
-      const ReductionNames all = raft.plan(settings, choice, all_reductions(raft)).in_force;
+      const ReductionNames all = raft.plan(settings, choice, raft.all_reductions()).in_force;
       for (const auto& [reductions, threads] : {std::pair(all, 2U),
                                                 {ReductionNames(), 1U},
                                                 {ReductionNames(), 2U},
                                                 {ReductionNames(), 8U}}) {
         CheckOptions options;
         options.search.threads = threads;
-        const ToldOutcome outcome = raft.check(settings, choice, options, reductions);
+        const CheckOutcome outcome = raft.check(settings, choice, options, reductions);
         REQUIRE(outcome.properties.size() == 1);
-        const ToldProperty& one = outcome.properties[0];
-        const bool is_right = one.trace ? one.trace->length() == steps
+        const CheckedProperty& one = outcome.properties[0];
+        const bool is_right = one.trace ? one.trace->steps.size() == steps
                                         : steps == 0 && one.verdict == PropertyVerdict::holds;
         CHECK_MESSAGE(is_right, row.settings, ": ", one.name, ", threads ", options.search.threads);
       }
@@ -228,7 +229,7 @@ TEST_CASE("all of Raft: packed states and the judge's agree on every count") {
 }
 
 TEST_CASE("all of Raft: what says nothing under some settings is refused with what to set") {
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   const std::vector<std::string> names = {"log_matching"};
   const Settings alone = values("servers=3");
   CHECK_THROWS_WITH_AS(

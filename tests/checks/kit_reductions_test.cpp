@@ -10,11 +10,11 @@
 #include "checks/safety/kit_properties.h"
 #include "examples/lease_lock/lease_lock.h"
 #include "model/kit/renaming.h"
-#include "model/raft/variants.h"
 #include "properties/bully/properties.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer {
 namespace {

@@ -114,23 +114,26 @@ TEST_CASE("messages in flight: questions have the answers of a plain enumeration
   for (const Row& row : rows()) {
     CAPTURE(row.protocol);
     CAPTURE(row.question);
-    const ProtocolServices& protocol =
+    const Subject& protocol =
         cli::find_protocol(row.protocol)->asking(std::vector<std::string>{row.question});
-    Settings values(protocol.settings());
+    Settings values(protocol.settings);
     for (const std::string& text : row.settings) {
       assign_text(values, text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
     }
-    const auto configured = dynamic_cast<const served::Services&>(protocol).configured(values);
+    const auto configured =
+        dynamic_cast<const served::KitSubject&>(protocol).rulebook().configured(values);
     const auto expected = nearest(*configured.machine, row.is_so);
     if (expected) ++found;
     const PropertyChoice choice = protocol.choose(values, std::vector<std::string>{row.question});
-    ReductionPlan plan = protocol.plan(values, choice, all_reductions(protocol));
+    ReductionPlan plan = protocol.plan(values, choice, protocol.all_reductions());
     REQUIRE(plan.switched_off.size() >= 2);
     CHECK(plan.switched_off[0].reason == row.question + " speaks of messages in flight");
-    const ToldOutcome outcome = planned_check(protocol, values, choice, {}, plan);
+    Check check{&protocol, "", "", values, choice, plan};
+    const CheckOutcome outcome = run_searches(check, {});
+    plan = check.reductions;
     REQUIRE(outcome.properties.size() == 1);
-    const ToldProperty& one = outcome.properties[0];
-    REQUIRE((one.trace != nullptr) == expected.has_value());
+    const CheckedProperty& one = outcome.properties[0];
+    REQUIRE((one.trace.has_value()) == expected.has_value());
     if (expected) CHECK(one.length() == *expected);
     CHECK(one.verdict == ((one.kind == PropertyKind::reachable) == expected.has_value()
                               ? PropertyVerdict::holds
@@ -146,11 +149,12 @@ TEST_CASE("messages in flight: a constraint leaves out the states of a plain enu
        {std::string("raft"), SCRUTINEER_SOURCE_DIR + std::string("/examples/protocols/raft.lua")}) {
     CAPTURE(protocol);
     const std::string constraint = R"(within: not (m.type == "Vote" and m.term > a.term))";
-    const ProtocolServices& asked =
+    const Subject& asked =
         cli::find_protocol(protocol)->asking(std::vector<std::string>{constraint});
-    Settings values(asked.settings());
+    Settings values(asked.settings);
     assign_text(values, "servers", "2");
-    const auto configured = dynamic_cast<const served::Services&>(asked).configured(values);
+    const auto configured =
+        dynamic_cast<const served::KitSubject&>(asked).rulebook().configured(values);
     const kit::Protocol& rules = configured.machine->protocol();
     const auto is_outside = [&](const World& world) {
       return std::any_of(world.messages.begin(), world.messages.end(), [&](kit::Value message) {
@@ -177,10 +181,10 @@ TEST_CASE("messages in flight: a constraint leaves out the states of a plain enu
     }
     CHECK(outside.size() > 10);
     const PropertyChoice none = asked.choose(values, std::vector<std::string>{"none"});
-    const ReductionPlan plan = asked.plan(values, none, all_reductions(asked));
+    const ReductionPlan plan = asked.plan(values, none, asked.all_reductions());
     CHECK(plan.in_force == ReductionNames{"symmetry"});
     CHECK(plan.switched_off[0].reason == constraint + " speaks of messages in flight");
-    const ToldOutcome outcome = asked.check(values, none, {}, {});
+    const CheckOutcome outcome = asked.check(values, none, {}, {});
     CHECK(outcome.stop == StopReason::constraint);
     CHECK(outcome.distinct == inside.size() + outside.size());
   }

@@ -6,9 +6,10 @@
 
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
+#include "checks/protocols/kit_subject.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -74,7 +75,8 @@ std::vector<Outlook> outlook_of(const Settings& settings, const std::string& pro
                                 const Path<ReadableModel>& path, std::uint64_t states_max) {
   const served::Settings told = settings_to_tell(settings, property);
   const WorldPath worlds = ElectionTrial(settings, property).worlds(path);
-  return served::outlook_on({"", "", told, property, {worlds}}, states_max);
+  const auto model = served::trace_model(told, property);
+  return model->outlook({"", "", model, property, served::trace_of(told, worlds)}, states_max);
 }
 
 struct Asked {

@@ -7,8 +7,8 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/packed_layout.h"
-#include "model/raft/variants.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::raft {
 namespace {

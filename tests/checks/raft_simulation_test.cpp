@@ -2,10 +2,10 @@
 #include <doctest/doctest.h>
 
 #include "checks/report/text.h"
-#include "model/raft/variants.h"
 #include "tests/checks/raft_subjects.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {
@@ -96,11 +96,11 @@ std::size_t require_sound(const raft::Settings& settings, const raft::PropertyCh
 // The report without the line of costs.
 std::string report(const raft::Settings& settings, const SimulationOptions& options,
                    const raft::PropertyChoice& properties) {
-  const ReportSubject subject = subject_of("", "", settings);
-  const ToldSimulation outcome =
-      raft::services().simulate(raft::values_of(settings), properties, options);
+  const Check subject = subject_of("", "", settings);
+  const WalkOutcome outcome =
+      raft::subject().simulate(raft::values_of(settings), properties, options);
   std::string text = simulation_text(subject, options, outcome,
-                                     told_counterexamples(subject, outcome.properties), {});
+                                     counterexample_stories(subject, outcome.properties), {});
   const std::size_t cost = text.find("\ncost ");
   REQUIRE(cost != std::string::npos);
   return text.erase(cost, text.find('\n', cost + 1) - cost);

@@ -8,32 +8,31 @@
 #include "checks/protocols/raft/subject.h"
 #include "checks/report/text.h"
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 
-inline ReportSubject subject_of(std::string_view name, std::string_view sentence,
-                                const raft::Settings& settings) {
-  ReportSubject subject;
-  subject.protocol = &raft::services();
+inline Check subject_of(std::string_view name, std::string_view sentence,
+                        const raft::Settings& settings) {
+  Check subject;
+  subject.protocol = &raft::subject();
   subject.variant = name;
   subject.description = sentence;
   subject.settings = raft::values_of(settings);
   return subject;
 }
-inline ReportSubject subject_of_variant(std::string_view name) {
+inline Check subject_of_variant(std::string_view name) {
   const raft::Variant* const variant = raft::find_variant(name);
   return subject_of(variant->name, variant->sentence, variant->settings);
 }
 
 /// Of these properties, with all reductions that are sound.
-inline ToldOutcome outcome_of(const ReportSubject& subject,
-                              const std::vector<std::string>& properties,
-                              const CheckOptions& options = {}) {
+inline CheckOutcome outcome_of(const Check& subject, const std::vector<std::string>& properties,
+                               const CheckOptions& options = {}) {
   const PropertyChoice choice = raft::choose_properties(properties);
   const ReductionPlan plan =
-      subject.protocol->plan(subject.settings, choice, all_reductions(*subject.protocol));
+      subject.protocol->plan(subject.settings, choice, subject.protocol->all_reductions());
   return subject.protocol->check(subject.settings, choice, options, plan.in_force);
 }
 

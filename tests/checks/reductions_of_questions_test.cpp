@@ -11,8 +11,8 @@
 namespace scrutineer {
 namespace {
 
-Settings small(const ProtocolServices& protocol, const std::string& network) {
-  Settings values(protocol.settings());
+Settings small(const Subject& protocol, const std::string& network) {
+  Settings values(protocol.settings);
   assign_text(values, "servers", "2");
   assign_text(values, "network", network);
   return values;
@@ -28,32 +28,32 @@ TEST_CASE("raft: questions have the same verdicts and lengths with its own reduc
       "holds: a.voted_for ~= b.id or b.voted_for ~= a.id",
       "reaches: a.role == \"leader\" and b.term > a.term",
       "reaches: #(a.elected & b.elected) > 0"};
-  const ProtocolServices& protocol = cli::find_protocol("raft")->asking(questions);
+  const Subject& protocol = cli::find_protocol("raft")->asking(questions);
   const PropertyChoice choice = protocol.choose(small(protocol, "rpc"), questions);
   CheckOptions options;
   options.search.continue_after_violation = true;
   std::uint64_t reduced_states = 0;
   std::uint64_t all_states = 0;
   for (const char* network : {"duplicating", "at-most-once", "rpc"}) {
-    for (const Setting& guard : protocol.settings()) {
+    for (const Setting& guard : protocol.settings) {
       const bool is_switch = guard.key.starts_with("guards.") && guard.choices.empty();
       if (!is_switch) continue;
       CAPTURE(network);
       CAPTURE(guard.key);
       Settings values = small(protocol, network);
       values.set(guard, 0);
-      const ReductionPlan plan = protocol.plan(values, choice, all_reductions(protocol));
-      const ToldOutcome reduced = protocol.check(values, choice, options, plan.in_force);
-      const ToldOutcome whole = protocol.check(values, choice, options, {});
+      const ReductionPlan plan = protocol.plan(values, choice, protocol.all_reductions());
+      const CheckOutcome reduced = protocol.check(values, choice, options, plan.in_force);
+      const CheckOutcome whole = protocol.check(values, choice, options, {});
       reduced_states += reduced.distinct;
       all_states += whole.distinct;
       REQUIRE(reduced.properties.size() == whole.properties.size());
       for (std::size_t k = 0; k < whole.properties.size(); ++k) {
-        const ToldProperty& one = whole.properties[k];
+        const CheckedProperty& one = whole.properties[k];
         CAPTURE(one.name);
         CHECK(reduced.properties[k].verdict == one.verdict);
-        REQUIRE((reduced.properties[k].trace == nullptr) == (one.trace == nullptr));
-        if (one.trace != nullptr) CHECK(reduced.properties[k].length() == one.length());
+        REQUIRE((!reduced.properties[k].trace) == (!one.trace));
+        if (one.trace.has_value()) CHECK(reduced.properties[k].length() == one.length());
       }
     }
   }
@@ -62,7 +62,7 @@ TEST_CASE("raft: questions have the same verdicts and lengths with its own reduc
 
 // It can fail only where numbers are shuffled: in another order, facts took too much room here.
 TEST_CASE("raft: whether there is room for facts does not depend on the numbers of local states") {
-  const ProtocolServices& protocol = *cli::find_protocol("raft");
+  const Subject& protocol = *cli::find_protocol("raft");
   Settings values = cli::find_variant("compare-terms-only").variant->settings;
   assign_text(values, "servers", "2");
   assign_text(values, "max_term", "4");
@@ -73,10 +73,10 @@ TEST_CASE("raft: whether there is room for facts does not depend on the numbers 
 TEST_CASE("raft: a question loses only the reductions that hide what it reads") {
   const auto reasons = [](const std::string& question, const std::string& network) {
     const std::vector<std::string> names = {question};
-    const ProtocolServices& asked = cli::find_protocol("raft")->asking(names);
+    const Subject& asked = cli::find_protocol("raft")->asking(names);
     const Settings values = small(asked, network);
     std::vector<std::string> all;
-    const auto plan = asked.plan(values, asked.choose(values, names), all_reductions(asked));
+    const auto plan = asked.plan(values, asked.choose(values, names), asked.all_reductions());
     for (const SwitchedOff& one : plan.switched_off) all.push_back(one.name + ": " + one.reason);
     return all;
   };

@@ -4,6 +4,7 @@
 #include "checks/protocols/raft/search.h"
 #include "cli/files/protocols.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -49,7 +50,7 @@ TEST_CASE("relative terms: where they have no meaning they are refused") {
   for (const char* settings : {"network=rpc", "max_term=1", "max_term=7",
                                "guards.check_heartbeat_term=false", "mitigations.leases=true"}) {
     CAPTURE(settings);
-    const ProtocolServices& raft = *cli::find_protocol("raft");
+    const Subject& raft = *cli::find_protocol("raft");
     const Settings values = raft::values_of(settings_of(std::string("terms=relative ") + settings));
     CHECK_THROWS_AS(raft.require_supported(values), SettingError);
   }

@@ -2,28 +2,30 @@
 
 #include <doctest/doctest.h>
 
+#include "checks/check.h"
 #include "checks/report/plain_text.h"
 #include "tests/checks/raft_subjects.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/explorer/toy_models.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::test {
 namespace {
 
-ReportSubject correct_raft(const std::string& settings) {
+Check correct_raft(const std::string& settings) {
   return subject_of("raft", "", settings_of(settings));
 }
 
 // Without reductions.
-ToldOutcome checked(const ReportSubject& subject, const std::vector<std::string>& properties = {},
-                    const CheckOptions& options = {}) {
+CheckOutcome checked(const Check& subject, const std::vector<std::string>& properties = {},
+                     const CheckOptions& options = {}) {
   return subject.protocol->check(subject.settings, raft::choose_properties(properties), options,
                                  {});
 }
 
 TEST_CASE("report: the verdict line names bounds, network, guards, reductions and storage") {
-  const ReportSubject subject = correct_raft("servers=2 max_term=1 max_cuts=1 cut=links");
+  const Check subject = correct_raft("servers=2 max_term=1 max_cuts=1 cut=links");
   CHECK(verdict_line(subject, checked(subject)) ==
         "HOLDS: election_safety, leader_has_quorum, term_monotonic, vote_once; witnessed: "
         "leader_elected\n"
@@ -32,11 +34,11 @@ TEST_CASE("report: the verdict line names bounds, network, guards, reductions an
 }
 
 TEST_CASE("report: a limit never reads like a proof") {
-  ReportSubject subject = correct_raft("");
+  Check subject = correct_raft("");
   subject.limits.states_max = 10;
   CheckOptions options;
   options.search.limits = subject.limits;
-  const std::string text = report_text(subject, checked(subject, {}, options));
+  const std::string text = render_report(subject, checked(subject, {}, options), {});
   CHECK(text.find("INCOMPLETE: the limit of 10 states was reached; nothing is proved") !=
         std::string::npos);
   CHECK(text.find("HOLDS") == std::string::npos);
@@ -44,7 +46,7 @@ TEST_CASE("report: a limit never reads like a proof") {
 }
 
 TEST_CASE("report: a search of no property says that it proves nothing about any") {
-  const ReportSubject subject = correct_raft("servers=2 max_term=1");
+  const Check subject = correct_raft("servers=2 max_term=1");
   const std::string line = verdict_line(subject, checked(subject, {"none"}));
   CHECK(line.find("no property was checked") != std::string::npos);
 }

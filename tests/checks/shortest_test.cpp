@@ -11,9 +11,9 @@
 
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/explorer/every_path.h"
 #include "tests/model/packed_election.h"
 
@@ -129,7 +129,7 @@ void require_like_every_path(const Settings& settings, const One& one) {
 }
 
 RaftOutcome checked(const Settings& settings, const PropertyChoice& properties,
-                    const ReductionChoice& reductions, unsigned threads, bool goes_on = false) {
+                    const ReductionNames& reductions, unsigned threads, bool goes_on = false) {
   CheckOptions options;
   options.search.threads = threads;
   options.search.continue_after_violation = goes_on;
@@ -161,9 +161,9 @@ int require_tidiest(const Settings& settings, const PropertyChoice& properties,
   for (const unsigned threads : {2U, 3U}) {
     require_same_traces(outcome, checked(settings, properties, every_reduction, threads, goes_on));
   }
-  for (const ReductionChoice& choice :
-       {ReductionChoice{}, ReductionChoice{true, false, false}, ReductionChoice{true, true, false},
-        ReductionChoice{false, false, true}}) {
+  for (const ReductionNames& choice :
+       {ReductionNames{}, ReductionNames{"dead-parts"}, ReductionNames{"dead-parts", "facts"},
+        ReductionNames{"symmetry"}}) {
     require_same_traces(outcome, checked(settings, properties, choice, 2, goes_on));
   }
   int compared = 0;

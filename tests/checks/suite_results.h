@@ -8,6 +8,7 @@
 #include "checks/suite/reports/suite_report.h"
 #include "checks/suite/suite_search.h"
 #include "tests/checks/raft_subjects.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 
@@ -17,10 +18,10 @@ inline SuiteRun run_of(const std::string& variant, std::string name = "") {
   run.name = name.empty() ? variant : std::move(name);
   run.line = 1;
   run.variant = variant;
-  run.protocol = &raft::services();
+  run.protocol = &raft::subject();
   run.settings = raft::values_of(raft::find_variant(variant)->settings);
   run.properties = raft::choose_properties({});
-  run.properties.witnesses = run.protocol->witnesses_for(run.properties, run.settings);
+  run.properties.witnesses = run.protocol->witnesses_for(run.properties);
   return run;
 }
 

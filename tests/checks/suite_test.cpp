@@ -7,8 +7,10 @@
 #include "checks/check.h"
 #include "checks/suite/baseline.h"
 #include "checks/vacuity/small_searches.h"
+#include "checks/vacuity/vacuity.h"
 #include "model/raft/protocols.h"
 #include "tests/checks/suite_results.h"
+#include "tests/election/variants.h"
 #include "tests/sanitized.h"
 
 namespace scrutineer::test {
@@ -170,7 +172,7 @@ TEST_CASE("suite: an interruption leaves every run with a verdict of its own") {
 
 TEST_CASE("suite: a fault of the program is told of its run, and the others go on") {
   SuiteOptions options;
-  options.recall = [](const SuiteRun& run, const auto&) -> std::optional<ToldOutcome> {
+  options.recall = [](const SuiteRun& run, const auto&) -> std::optional<CheckOutcome> {
     if (run.name == "second") throw std::logic_error("a fault");
     return std::nullopt;
   };
@@ -225,7 +227,7 @@ TEST_CASE("suite: witnesses never change the verdict of the properties") {
     assign_text(run.settings, "max_term", std::to_string(std::min(run.settings["max_term"], 2)));
     CheckOptions options;
     auto with = run.protocol->check(run.settings, run.properties, options, {});
-    (void)take_witnesses(with, run.properties);
+    (void)served::take_witnesses(with, run.properties);
     auto choice = run.properties;
     choice.witnesses.clear();
     const auto without = run.protocol->check(run.settings, choice, options, {});
@@ -241,7 +243,7 @@ TEST_CASE("suite: witnesses never change the verdict of the properties") {
   assign_text(lonely.settings, "servers", "1");
   auto outcome = lonely.protocol->check(lonely.settings, lonely.properties, {}, {});
   CHECK(outcome.verdict == Verdict::expectation_not_met);
-  const auto witnesses = take_witnesses(outcome, lonely.properties);
+  const auto witnesses = served::take_witnesses(outcome, lonely.properties);
   CHECK(outcome.verdict == Verdict::holds);
   CHECK(witnesses.size() == lonely.properties.witnesses.size());
 }
@@ -286,7 +288,7 @@ TEST_CASE("suite: that a single server disputes nothing is a remark, and no fail
 TEST_CASE("suite: a run without any question passes --strict only if it expects a count") {
   auto run = run_of("raft");
   run.properties = raft::choose_properties(std::vector<std::string>{"none"});
-  run.properties.witnesses = run.protocol->witnesses_for(run.properties, run.settings);
+  run.properties.witnesses = run.protocol->witnesses_for(run.properties);
   run.allowed = {"max_term"};
   SuiteOptions strict;
   strict.is_strict = true;
@@ -303,16 +305,15 @@ TEST_CASE("suite: a witness that is never reached fails, unless it is expected")
   assign_text(run.settings, "guards.quorum", "majority");
   assign_text(run.settings, "max_cuts", "0");
   CHECK(result_of(run).outcome->verdict == Verdict::holds);
-  ToldOutcome outcome = *result_of(run).outcome;
+  CheckOutcome outcome = *result_of(run).outcome;
   outcome.properties.back().verdict = PropertyVerdict::expectation_not_met;
   outcome.verdict = Verdict::expectation_not_met;
   const auto unweighed = [&] {
-    ToldOutcome again = outcome;
+    CheckOutcome again = outcome;
     again.remarks.clear();
     for (const std::string_view witness : run.properties.witnesses) {
       again.properties.push_back({{std::string(witness), PropertyKind::reachable, "",
-                                   PropertyVerdict::holds, false, std::nullopt},
-                                  nullptr});
+                                   PropertyVerdict::holds, false, std::nullopt}});
     }
     again.properties.back().verdict = PropertyVerdict::undecided;  // that max_term cuts
     return again;
@@ -359,7 +360,7 @@ TEST_CASE("suite: an action that reductions hide is sought without them before i
   auto calm = run_of("split-brain");  // nobody suspects the first leader
   assign_text(calm.settings, "timeouts", "suspect");
   calm.properties = raft::choose_properties(std::vector<std::string>{"election_safety"});
-  calm.properties.witnesses = calm.protocol->witnesses_for(calm.properties, calm.settings);
+  calm.properties.witnesses = calm.protocol->witnesses_for(calm.properties);
   CHECK(has_remark(result_of(calm), "ReceiveHeartbeatReject"));
   // What the settings exclude is not missed, and neither is what an ended search did not come to.
   CHECK_FALSE(has_remark(result_of(run), "Crash"));

@@ -11,7 +11,7 @@
 #include "properties/lua/protocol_file.h"
 #include "tests/configurations.h"
 #include "tests/run_program.h"
-#include "traces/text/settings.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::test {
 namespace {
@@ -24,11 +24,11 @@ struct BothRules {
     values.set(guard, guard.usual);
     return values;
   }
-  BothRules(const served::Services& protocol, const Settings& values, const Setting& guard)
-      : off(protocol.configured(values)),
+  BothRules(const served::KitSubject& protocol, const Settings& values, const Setting& guard)
+      : off(protocol.rulebook().configured(values)),
         on(served::with_values(off, with_on(values, guard))),
-        twins{{*off.machine, protocol.chosen(protocol.choose(off.values, {}), off)},
-              {*on.machine, protocol.chosen(protocol.choose(off.values, {}), on)}} {}
+        twins{{*off.machine, protocol.rulebook().chosen(protocol.choose(off.values, {}), off)},
+              {*on.machine, protocol.rulebook().chosen(protocol.choose(off.values, {}), on)}} {}
 
   served::Settings off;
   served::Settings on;
@@ -38,8 +38,8 @@ struct BothRules {
 Likeness without(const std::string& guard, const std::string& max_term,
                  std::size_t pairs_max = 20'000) {
   const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
-  const served::Services raft(read_protocol(file, read_file(file)));
-  Settings values = raft.variants().front().settings;
+  const served::KitSubject raft(read_protocol(file, read_file(file)));
+  Settings values = raft.variants.front().settings;
   assign_text(values, "servers", "2");
   assign_text(values, "max_term", max_term);
   assign_text(values, "guards." + guard, "false");
@@ -47,8 +47,8 @@ Likeness without(const std::string& guard, const std::string& max_term,
   return served::compare(both.twins, pairs_max);
 }
 
-const served::Services& built_in_raft() {
-  return dynamic_cast<const served::Services&>(raft::services());
+const served::KitSubject& built_in_raft() {
+  return dynamic_cast<const served::KitSubject&>(raft::subject());
 }
 
 // Holds the search of representatives against the plain comparison; returns the latter's answer.

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {

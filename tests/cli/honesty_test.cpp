@@ -6,10 +6,11 @@
 #include <regex>
 #include <set>
 
-#include "model/raft/variants.h"
+#include "checks/protocols/kit_subject.h"
 #include "tests/cli/json_run.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/traces/explain/walks.h"
 #include "tests/traces/recorded_trace.h"
 
@@ -34,7 +35,8 @@ std::string long_trace() {
   const served::Settings told = raft::settings_to_tell(settings, no_property);
   const WorldPath path = random_walk(raft::ElectionTrial(settings, "election_safety"), 1, 2000);
   REQUIRE(path.steps.size() == 2000);
-  return trace_file_text(served::TraceFile{"raft", "", told, std::string(no_property), {path}});
+  return trace_file_text({"raft", "", served::trace_model(told, no_property),
+                          std::string(no_property), served::trace_of(told, path)});
 }
 
 }  // namespace
@@ -236,7 +238,9 @@ TEST_CASE("honesty: the action of each step is the one that was taken (Staterigh
     const std::string file = folder.path() + "/trace.json";
     const auto check = run_line("check " + std::string(variant.name) + " --quiet --trace " + file);
     if (check.exit_status != 1) continue;
-    const served::TraceFile trace = read_trace_file(read_file(file));
+    const TraceFile read = read_trace_file(read_file(file));
+    const served::KitTrace trace{"", "", raft::settings_to_tell(variant.settings, read.property),
+                                 read.property, served::kit_path(read.path)};
     const kit::World* before = &trace.path.initial;
     for (const auto& pair : trace.path.steps) {
       const auto& action = pair.first;

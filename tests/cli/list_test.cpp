@@ -7,9 +7,9 @@
 #include "cli/commands/list.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {
@@ -180,12 +180,12 @@ TEST_CASE("cli: list properties shows the questions that have names, and what th
     CHECK(has(entry, " question: " + std::string(question.sentence)));
     CHECK(has(entry, "asks: " + std::string(question.asks)));
     CHECK(has(entry, "source: " + std::string(question.source)));
-    CHECK(future_question(question.asks)->name() == question.asks);
+    CHECK(liveness_question(question.asks)->name() == question.asks);
   }
 }
 
 TEST_CASE("cli: list reductions shows every reduction") {
-  for (const raft::ReductionText& reduction : raft::reduction_texts()) {
+  for (const ReductionText& reduction : raft::reduction_texts()) {
     const std::string entry = entry_of(list_text("reductions"), std::string(reduction.name));
     CHECK(has(entry, std::string(reduction.sentence)));
   }

@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {

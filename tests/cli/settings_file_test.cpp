@@ -5,8 +5,8 @@
 
 #include "cli/system/errors.h"
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {

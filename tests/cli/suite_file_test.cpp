@@ -7,9 +7,9 @@
 #include "cli/suite/file.h"
 #include "cli/system/errors.h"
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {
@@ -58,7 +58,7 @@ TEST_CASE("suite file: a run has its variant's settings, and its own on top") {
   CHECK_FALSE(raft::settings_of(run.settings).guards.persist_term);
   CHECK(raft::settings_of(run.settings).guards.clear_votes);
   CHECK(raft::settings_of(suite.runs[1].settings) == raft::Settings{});
-  CHECK(run.properties.witnesses == run.protocol->witnesses_for(run.properties, run.settings));
+  CHECK(run.properties.witnesses == run.protocol->witnesses_for(run.properties));
 }
 
 TEST_CASE("suite file: lists make matrices, the last key fastest") {
@@ -222,8 +222,7 @@ TEST_CASE("suite file: a question has a name and a sentence, and stands where a 
                                "expect = { close_terms = 'violated', vote_once = 'holds' }\n");
   const SuiteRun& run = suite.runs.at(0);
   CHECK(run.properties.names == std::vector<std::string_view>{"vote_once", "close_terms"});
-  const auto asked = run.protocol->asked(run.properties);
-  CHECK(asked.at(1).sentence == "no server is two terms ahead");
+  CHECK(run.protocol->properties.back().sentence == "no server is two terms ahead");
   CHECK(run.expectation.properties.at(0).property == "close_terms");
 
   const std::string all = "[[run]]\nproperties = 'close_terms'\n";

@@ -7,8 +7,8 @@
 #include <regex>
 
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {

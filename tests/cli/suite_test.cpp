@@ -10,8 +10,8 @@
 
 #include <fmt/ranges.h>
 
-#include "model/raft/variants.h"
 #include "tests/cli/running_program.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {

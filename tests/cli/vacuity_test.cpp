@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {
@@ -34,7 +34,7 @@ std::string verdicts_beside_questions(const std::vector<std::string>& words) {
   return text;
 }
 
-std::vector<std::string> random_check(unsigned seed) {
+std::vector<std::string> random_words(unsigned seed) {
   raft::Settings settings = seed % 3 == 0 ? random_full_settings(seed) : random_settings(seed);
   if (seed % 3 == 0) settings.servers = 2;
   settings.max_cuts = 0;
@@ -92,7 +92,7 @@ TEST_CASE("vacuity: adding a question that is always true changes no other verdi
       "m.from ~= m.to or true", "after.up or not after.up or before.up"};
   std::map<char, int> statuses;
   for (unsigned seed = 0; seed < 54; ++seed) {
-    std::vector<std::string> words = random_check(seed);
+    std::vector<std::string> words = random_words(seed);
     const std::string alone = verdicts_beside_questions(words);
     words.insert(words.end(), {"--holds", truths[seed / 3 % truths.size()]});
     CAPTURE(fmt::format("{}", fmt::join(words, " ")));

@@ -2,8 +2,8 @@
 // and the write-up's fix explored to its end.
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 

@@ -1,9 +1,9 @@
 // `scrutineer why-not`: each condition of an action with its value, as it is printed.
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "tests/cli/json_run.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/traces/recorded_trace.h"
 
 namespace scrutineer::test {

@@ -6,7 +6,7 @@
 
 #include "cli/files/protocols.h"
 #include "tests/cli/json_run.h"
-#include "traces/text/settings.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::test {
 namespace {
@@ -76,7 +76,7 @@ TEST_CASE("worth: for all of Raft, and any other protocol, the bound is named to
 TEST_CASE("worth: a protocol file is told of the same guards as the model that it writes again" *
           doctest::test_suite("unsanitized")) {
   const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
-  const Settings correct = cli::find_protocol(file)->variants().front().settings;
+  const Settings correct = cli::find_protocol(file)->variants.front().settings;
   for (const std::string bounds : {"--max-term 1", "--servers 2", "--servers 1"}) {
     for (const Setting& setting : correct.table()) {
       if (!setting.key.starts_with(guard_prefix)) continue;

@@ -6,12 +6,13 @@
 #include "checks/safety/kit_check.h"
 #include "model/raft/setting_table.h"
 #include "traces/kit/proof.h"
+#include "traces/replay/trace_file.h"
 
 namespace scrutineer::raft {
 namespace {
 
-const served::Services& served_services() {
-  return dynamic_cast<const served::Services&>(services());
+const served::KitSubject& served_services() {
+  return dynamic_cast<const served::KitSubject&>(subject());
 }
 
 Path<ReadableModel> readable_path(const Translation& translation, const WorldPath& path) {
@@ -26,8 +27,8 @@ std::vector<PropertyOutcome<ReadableModel>> readable_properties(
     const Settings& settings, const PropertyChoice& choice,
     std::vector<PropertyOutcome<kit::ReadableModel>> properties) {
   const Translation translation(settings, history_for(choice.names));
-  return retold<ReadableModel>(std::move(properties),
-                               [&](const auto& path) { return readable_path(translation, path); });
+  return with_paths<ReadableModel>(
+      std::move(properties), [&](const auto& path) { return readable_path(translation, path); });
 }
 
 // With the history that is told.
@@ -41,7 +42,7 @@ Path<served::Model> told_path(const served::Settings& settings, const Settings& 
 }  // namespace
 
 RaftOutcome check(const Settings& settings, const PropertyChoice& properties,
-                  const CheckOptions& options, const ReductionChoice& reductions) {
+                  const CheckOptions& options, const ReductionNames& reductions) {
   auto outcome = search(settings, properties, options, reductions);
   auto told = readable_properties(settings, properties, std::move(outcome.properties));
   return {std::move(outcome), std::move(told)};
@@ -51,15 +52,17 @@ RaftSimulation simulate(const Settings& settings, const PropertyChoice& properti
                         const SimulationOptions& options) {
   require_available(properties, settings);
   const served::Settings walked =
-      served_services().configured(values_of(settings), properties.names);
-  auto outcome = scrutineer::simulate(kit::ReadableModel(*walked.machine),
-                                      served_services().chosen(properties, walked), options);
+      served_services().rulebook().configured(values_of(settings), properties.names);
+  auto outcome =
+      scrutineer::simulate(kit::ReadableModel(*walked.machine),
+                           served_services().rulebook().chosen(properties, walked), options);
   auto told = readable_properties(settings, properties, std::move(outcome.properties));
   return {std::move(outcome), std::move(told)};
 }
 
 served::Settings settings_to_tell(const Settings& settings, std::string_view property) {
-  return served_services().configured(values_of(settings), told_beside(settings, property));
+  return served_services().rulebook().configured(values_of(settings),
+                                                 told_beside(settings, property));
 }
 
 ElectionTrial::ElectionTrial(const Settings& settings, std::string_view property)
@@ -93,7 +96,15 @@ Explained explain_with_passing_run(const Settings& settings, std::string_view pr
 
 namespace {
 
-served::TraceFile trace_of(const StorySubject& subject, const Path<ReadableModel>& path) {
+std::function<std::string()> document_of(const served::KitTrace& trace) {
+  return [trace] {
+    return trace_file_text({trace.variant, trace.description,
+                            served::trace_model(trace.settings, trace.property), trace.property,
+                            served::trace_of(trace.settings, trace.path)});
+  };
+}
+
+served::KitTrace trace_of(const StorySubject& subject, const Path<ReadableModel>& path) {
   const served::Settings told = settings_to_tell(subject.settings, subject.property);
   return {subject.variant, subject.description, told, subject.property,
           told_path(told, subject.settings, path)};
@@ -103,12 +114,15 @@ served::TraceFile trace_of(const StorySubject& subject, const Path<ReadableModel
 
 Story tell(const StorySubject& subject, const Path<ReadableModel>& path, Explanation explanation) {
   Story story = served::tell(trace_of(subject, path));
+  story.document = document_of(trace_of(subject, path));
   story.explanation = std::move(explanation);
   return story;
 }
 
 Story tell_explained(const StorySubject& subject, const Path<ReadableModel>& path) {
-  return served::tell_explained(trace_of(subject, path));
+  Story story = served::tell_explained(trace_of(subject, path));
+  story.document = document_of(trace_of(subject, path));
+  return story;
 }
 
 }  // namespace scrutineer::raft

@@ -13,7 +13,7 @@
 #include "properties/raft/property_list.h"
 #include "tests/election/readable_model.h"
 #include "traces/explain/trial.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::raft {
 
@@ -22,8 +22,7 @@ using RaftSimulation = SimulationOutcome<ReadableModel>;
 
 /// A search, and random walks.
 [[nodiscard]] RaftOutcome check(const Settings& settings, const PropertyChoice& properties,
-                                const CheckOptions& options,
-                                const ReductionChoice& reductions = {});
+                                const CheckOptions& options, const ReductionNames& reductions = {});
 [[nodiscard]] RaftSimulation simulate(const Settings& settings, const PropertyChoice& properties,
                                       const SimulationOptions& options);
 

@@ -3,8 +3,8 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/setting_table.h"
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
+#include "tests/election/variants.h"
 #include "tests/explorer/checkpoint_runs.h"
 #include "tests/model/packed_election.h"
 
@@ -67,7 +67,7 @@ TEST_CASE("checkpoint: a check of an election up to reductions goes on from any 
     const auto choice = raft::choose_properties(std::vector<std::string>{});
     const auto plan =
         raft::plan_reductions(settings, raft::every_reduction, raft::needs_of(choice));
-    REQUIRE_FALSE(plan.in_force.is_empty());
+    REQUIRE_FALSE(plan.in_force.empty());
     const raft::ReducedModel<2> model(settings, plan.in_force);
     const bool is_correct = std::string_view(variant) == "raft";
     require_same(model, {}, is_correct ? Verdict::holds : Verdict::violated);

@@ -1,4 +1,4 @@
-#include "explorer/graph/components.h"
+#include "explorer/graph/step_graph.h"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
-#include "explorer/graph/components.h"
 #include "explorer/graph/reached_states.h"
+#include "explorer/graph/step_graph.h"
 #include "explorer/search/search.h"
 #include "explorer/verdict.h"
 #include "tests/explorer/toy_models.h"

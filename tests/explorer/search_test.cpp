@@ -6,6 +6,7 @@
 #include "explorer/paths/shortest_path.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/explorer/reference_search.h"
 #include "tests/explorer/toy_models.h"
 #include "tests/model/packed_election.h"

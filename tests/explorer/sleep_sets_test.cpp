@@ -4,9 +4,9 @@
 #include <doctest/doctest.h>
 
 #include "explorer/search/search.h"
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/explorer/checkpoint_runs.h"
 #include "tests/model/packed_election.h"
 

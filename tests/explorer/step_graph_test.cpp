@@ -5,7 +5,6 @@
 #include <map>
 #include <random>
 
-#include "explorer/graph/components.h"
 #include "explorer/graph/grown_graph.h"
 #include "tests/explorer/toy_models.h"
 

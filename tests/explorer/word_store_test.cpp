@@ -8,7 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "explorer/base/workers.h"
-#include "explorer/search/recent_states.h"
+#include "explorer/search/slab.h"
 #include "explorer/store/line_table.h"
 #include "explorer/store/state_store.h"
 #include "tests/run_program.h"

@@ -3,7 +3,9 @@
 
 #include <set>
 
+#include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
+#include "checks/vacuity/vacuity.h"
 #include "tests/configurations.h"
 #include "tests/traces/random_path.h"
 
@@ -18,9 +20,12 @@ TEST_CASE(
     const raft::ReadableModel model(settings);
     CAPTURE(raft::differences_from_default(settings));
     std::set<std::string_view> missed_if_absent;
+    const auto configured = dynamic_cast<const served::KitSubject&>(raft::subject())
+                                .rulebook()
+                                .configured(raft::values_of(settings));
     const auto kinds = model.action_kinds();
     for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
-      if (raft::services().is_expected(kind, raft::values_of(settings))) {
+      if (served::is_expected(configured, kind)) {
         missed_if_absent.insert(kinds[kind]);
       } else {
         unexpected.emplace(kinds[kind]);

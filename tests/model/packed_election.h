@@ -81,10 +81,10 @@ class ReducedModel : public SleepingModel<Count> {
   using State = typename SleepingModel<Count>::State;
   using Action = typename SleepingModel<Count>::Action;
 
-  ReducedModel(const Settings& settings, const ReductionChoice& choice,
+  ReducedModel(const Settings& settings, const ReductionNames& choice,
                const mitigations::History& history = {})
-      : SleepingModel<Count>(kit::SetUse{choice.is_empty()}, settings, history) {
-    if (!choice.is_empty()) reducer_.emplace(this->layout(), choice);
+      : SleepingModel<Count>(kit::SetUse{choice.empty()}, settings, history) {
+    if (!choice.empty()) reducer_.emplace(this->layout(), choice);
   }
   ReducedModel(const ReducedModel&) = delete;
   ReducedModel& operator=(const ReducedModel&) = delete;

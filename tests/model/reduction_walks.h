@@ -16,6 +16,7 @@
 
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/model/packed_election.h"
 
 namespace scrutineer::test {
@@ -229,13 +230,13 @@ inline std::vector<std::string> guard_variants() {
 }
 
 /// Each reduction alone (with what it needs), and all together.
-inline std::vector<raft::ReductionChoice> reduction_choices() {
-  return {{true, false, false}, {true, true, false}, {false, false, true}, raft::every_reduction};
+inline std::vector<ReductionNames> reduction_choices() {
+  return {
+      {"dead-parts"}, ReductionNames{"dead-parts", "facts"}, {"symmetry"}, raft::every_reduction};
 }
 
 /// What of a choice is in force under these settings; properties play no part.
-inline raft::ReductionChoice in_force(const raft::Settings& settings,
-                                      const raft::ReductionChoice& choice) {
+inline ReductionNames in_force(const raft::Settings& settings, const ReductionNames& choice) {
   return raft::plan_reductions(settings, choice, {}).in_force;
 }
 

@@ -1,16 +1,15 @@
 // What the reductions drop, merge and leave alone, and when they switch themselves off.
+#include "tests/election/variants.h"
 #include "tests/model/reduction_walks.h"
 
 namespace scrutineer::test {
 namespace {
 
 using raft::MessageType;
-using raft::Reduction;
 
 // A model and a state of it to be built up; all servers up, followers, in term 0.
 struct Scene {
-  explicit Scene(const std::string& settings,
-                 const raft::ReductionChoice& choice = {true, false, false})
+  explicit Scene(const std::string& settings, const ReductionNames& choice = {"dead-parts"})
       : model(settings_of(settings), choice) {}
 
   void server(int i, raft::Role role, int term, int voted_for, std::vector<int> votes = {}) {
@@ -36,9 +35,9 @@ struct Scene {
 
 constexpr raft::Role F = raft::Role::follower;
 constexpr raft::Role C = raft::Role::candidate;
-const raft::ReductionChoice with_facts = {true, true, false};
+const ReductionNames with_facts = ReductionNames{"dead-parts", "facts"};
 
-std::size_t reduced_states(const std::string& settings, const raft::ReductionChoice& choice) {
+std::size_t reduced_states(const std::string& settings, const ReductionNames& choice) {
   return walk(WalkModel(settings_of(settings), choice), false)->states;
 }
 
@@ -191,7 +190,7 @@ TEST_CASE("symmetry: every renaming of a state has the same representative") {
         "servers=3 max_term=1 network=at-most-once max_cuts=1 cut=links",
         "servers=3 max_term=1 guards.count_voters_once=false guards.clear_votes=false"}) {
     CAPTURE(settings);
-    for (const raft::ReductionChoice& choice : {raft::every_reduction, {false, false, true}}) {
+    for (const ReductionNames& choice : {raft::every_reduction, {"symmetry"}}) {
       const WalkModel model(settings_of(settings), choice);
       std::vector<WalkWords> states = model.initial_states();
       WalkSet known(states.begin(), states.end());
@@ -237,21 +236,12 @@ TEST_CASE("reductions: classes are kept step by step, over every guard and envir
 
 TEST_CASE("reductions: recorded counts") {
   const std::string raft3 = "servers=3 max_term=2";
-  CHECK(reduced_states(raft3, {true, false, false}) == 1944);
-  CHECK(reduced_states(raft3, {true, true, false}) == 891);
+  CHECK(reduced_states(raft3, {"dead-parts"}) == 1944);
+  CHECK(reduced_states(raft3, ReductionNames{"dead-parts", "facts"}) == 891);
   CHECK(reduced_states(raft3, raft::every_reduction) == 161);
   CHECK(reduced_states(raft3 + " network=at-most-once", raft::every_reduction) == 620);
   CHECK(reduced_states("servers=4 max_term=2", raft::every_reduction) == 654);
   CHECK(reduced_states("servers=7 max_term=1", raft::every_reduction) == 161);
-}
-
-TEST_CASE("reductions: names stand for reductions, and bring along what they need") {
-  using Names = std::vector<std::string>;
-  CHECK(raft::choose_reductions(Names{"facts"}) == raft::ReductionChoice{true, true, false});
-  CHECK(raft::choose_reductions(Names{"symmetry"}) == raft::ReductionChoice{false, false, true});
-  CHECK(raft::choose_reductions(Names{"none"}).is_empty());
-  CHECK_THROWS_AS((void)raft::choose_reductions(Names{"fact"}), raft::UnknownReduction);
-  CHECK_THROWS_AS((void)raft::choose_reductions(Names{"none", "facts"}), raft::UnknownReduction);
 }
 
 TEST_CASE("reductions: terms that may fall leave nothing but symmetry") {
@@ -263,14 +253,14 @@ TEST_CASE("reductions: terms that may fall leave nothing but symmetry") {
     const auto& settings_here = settings;
     CAPTURE(settings_here);
     const auto plan = raft::plan_reductions(settings_of(settings), raft::every_reduction, {});
-    CHECK(plan.names().size() == count);
+    CHECK(plan.in_force.size() == count);
     CHECK(plan.switched_off.size() == 3 - count);
   }
 }
 
 TEST_CASE("reductions: a property switches off what would hide it") {
   const auto names = [](const raft::PropertyNeeds& needs) {
-    return raft::plan_reductions({}, raft::every_reduction, std::vector{needs}).names();
+    return raft::plan_reductions({}, raft::every_reduction, std::vector{needs}).in_force;
   };
   using Names = std::vector<std::string>;
   CHECK(names({"reads_roles", {"role", "term"}, true}).size() == 3);
@@ -287,14 +277,12 @@ TEST_CASE("reductions: a property switches off what would hide it") {
 
 TEST_CASE("reductions: every name that a reduction hides is a field of the state") {
   const raft::PackedLayout layout(settings_of("max_crashes=1 max_cuts=1"));
-  for (const raft::ReductionText& text : raft::reduction_texts()) {
-    for (const std::string_view hidden : text.hides) {
-      const auto fields = layout.bits().fields();
-      bool is_there = std::any_of(fields.begin(), fields.end(),
-                                  [&](const auto& field) { return field.name == hidden; });
-      for (const auto& member : layout.codec.node_fields()) is_there |= member.name == hidden;
-      CHECK_MESSAGE(is_there, hidden);
-    }
+  for (const std::string_view hidden : {"message", "votes"}) {
+    const auto fields = layout.bits().fields();
+    bool is_there = std::any_of(fields.begin(), fields.end(),
+                                [&](const auto& field) { return field.name == hidden; });
+    for (const auto& member : layout.codec.node_fields()) is_there |= member.name == hidden;
+    CHECK_MESSAGE(is_there, hidden);
   }
 }
 

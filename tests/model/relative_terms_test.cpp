@@ -2,6 +2,7 @@
 // off. See `model/raft/reduction/normal_form.h`.
 #include "model/raft/reduction/normal_form.h"
 
+#include "tests/election/variants.h"
 #include "tests/model/reduction_walks.h"
 
 namespace scrutineer::test {
@@ -70,7 +71,7 @@ WalkSet reached(const WalkModel& model) {
 // All states up to some term in which no server is as far behind: each has its representative among
 // those reached. Returns their number.
 std::size_t count_covered(const std::string& settings, int lag, int terms,
-                          const raft::ReductionChoice& choice) {
+                          const ReductionNames& choice) {
   const auto with = [&](const std::string& more) { return settings_of(settings + more); };
   const WalkModel relative(with(" terms=relative max_term=" + std::to_string(lag + 1)), choice);
   const WalkSet known = reached(relative);
@@ -97,8 +98,8 @@ std::size_t count_covered(const std::string& settings, int lag, int terms,
 }  // namespace
 
 TEST_CASE("relative terms: what is reached in later terms is reached up to a shift") {
-  constexpr raft::ReductionChoice symmetry = {false, false, true};
-  const auto check = [&](const std::string& settings, const raft::ReductionChoice& choice) {
+  const ReductionNames symmetry = {"symmetry"};
+  const auto check = [&](const std::string& settings, const ReductionNames& choice) {
     if (!raft::Premises(settings_of(settings)).terms_only_rise) return;
     CAPTURE(settings);
     CHECK(count_covered(settings, 2, 3, choice) > 100);

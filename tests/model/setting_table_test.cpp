@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "model/user_text.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::raft {
 namespace {

@@ -23,7 +23,7 @@ std::string twin_of(const Settings& settings) {
 
 TEST_CASE("oracle: the bully algorithm in Murphi has the same states and steps, in every network") {
   if (!has_rumur()) return;
-  const ProtocolServices& bully = *cli::find_protocol("bully");
+  const Subject& bully = *cli::find_protocol("bully");
   for (const auto& [network, timeouts, servers, crashes] :
        {std::array{"duplicating", "any", "3", "0"},
         {"duplicating", "suspect", "2", "2"},
@@ -32,14 +32,14 @@ TEST_CASE("oracle: the bully algorithm in Murphi has the same states and steps, 
         {"rpc", "any", "3", "1"},
         {"rpc", "suspect", "3", "1"},
         {"rpc", "suspect", "2", "3"}}) {
-    Settings settings(bully.settings());
+    Settings settings(bully.settings);
     assign_text(settings, "network", network);
     assign_text(settings, "timeouts", timeouts);
     assign_text(settings, "servers", servers);
     assign_text(settings, "max_crashes", crashes);
     CAPTURE(bully.bounds_text(settings));
     const MurphiCounts twin = run_murphi(twin_of(settings));
-    const ToldOutcome ours = bully.check(settings, {}, {}, {});
+    const CheckOutcome ours = bully.check(settings, {}, {}, {});
     CHECK(ours.distinct == twin.states);
     CHECK(ours.generated == twin.rules);
   }

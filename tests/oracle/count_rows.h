@@ -11,6 +11,7 @@
 #include "model/raft/setting_table.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 
@@ -28,7 +29,7 @@ inline void require_counts(const CountRow& row, const std::vector<unsigned>& thr
     CAPTURE(threads);
     CheckOptions options;
     options.search.threads = threads;
-    const auto outcome = raft::services().check(
+    const auto outcome = raft::subject().check(
         raft::values_of(settings_of(row.settings)),
         raft::choose_properties(std::vector<std::string>{"none"}), options, {});
     CHECK(outcome.verdict == Verdict::holds);

@@ -2,6 +2,7 @@
 // preservation_slow_test.cpp for the election alone.
 #include <random>
 
+#include "tests/election/variants.h"
 #include "tests/model/reduction_walks.h"
 
 namespace scrutineer::test {
@@ -16,9 +17,9 @@ bool require_preserved(const raft::Settings& settings, std::size_t states_max) {
   const std::optional<Walked> plain = walk(WalkModel(settings, {}, full_history), true, states_max);
   if (!plain) return false;
   bool is_compared = false;
-  for (const raft::ReductionChoice& choice : reduction_choices()) {
-    const raft::ReductionChoice reductions = in_force(settings, choice);
-    if (reductions.is_empty()) continue;
+  for (const ReductionNames& choice : reduction_choices()) {
+    const ReductionNames reductions = in_force(settings, choice);
+    if (reductions.empty()) continue;
     is_compared = true;
     const Walked reduced = *walk(WalkModel(settings, reductions, full_history), false);
     CHECK(reduced.lengths == plain->lengths);
@@ -34,7 +35,7 @@ bool require_preserved(const raft::Settings& settings, std::size_t states_max) {
 void require_kept_on_walks(const raft::Settings& settings, std::mt19937& random, int walks) {
   CAPTURE(raft::differences_from_default(settings));
   const auto choices = reduction_choices();
-  const raft::ReductionChoice reductions = in_force(settings, choices[random() % choices.size()]);
+  const ReductionNames reductions = in_force(settings, choices[random() % choices.size()]);
   const WalkModel model(settings, reductions, full_history);
   std::vector<int> names;
   for (int i = 0; i <= settings.servers; ++i) names.push_back(i);
@@ -44,7 +45,7 @@ void require_kept_on_walks(const raft::Settings& settings, std::mt19937& random,
       const bool is_kept = is_kept_at(model, state);
       REQUIRE_MESSAGE(is_kept, model.describe(state));
       const WalkWords here = model.representative(state);
-      if (reductions.symmetry) {
+      if (has_reduction(reductions, "symmetry")) {
         std::shuffle(names.begin() + 1, names.end(), random);
         const WalkWords other = model.pack(renamed(model.unpack(state), names, settings));
         const bool is_same = model.representative(other) == here;
@@ -104,8 +105,8 @@ TEST_CASE("preservation: classes are kept around an environment, on random walks
 
 TEST_CASE("preservation: remove-peer switches every reduction off, and the verdict says why") {
   const raft::Settings settings = settings_of("mitigations.max_removals=1");
-  const raft::ReductionPlan plan = raft::plan_reductions(settings, raft::every_reduction, {});
-  CHECK(plan.in_force.is_empty());
+  const ReductionPlan plan = raft::plan_reductions(settings, raft::every_reduction, {});
+  CHECK(plan.in_force.empty());
   REQUIRE(plan.switched_off.size() == 3);
   CHECK(plan.switched_off[0].reason == "remove-peer makes servers' quorums differ");
 }

@@ -4,6 +4,7 @@
 // Without rumur the counts are still held to what it found (`docs/mitigations.md` publishes them).
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/oracle/rumur_twin.h"
 
 namespace scrutineer::test {

@@ -7,6 +7,7 @@
 
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 namespace {
@@ -57,7 +58,7 @@ TEST_CASE("specification: every row of the table of mitigations") {
     const raft::Settings settings = settings_of(row.settings);
     const auto properties = raft::choose_properties(std::vector<std::string>{row.property});
     const auto plan = raft::plan_check(settings, properties, raft::every_reduction);
-    for (const raft::ReductionChoice& reductions : {raft::ReductionChoice{}, plan.in_force}) {
+    for (const ReductionNames& reductions : {ReductionNames{}, plan.in_force}) {
       for (const unsigned threads : {1U, 2U, 8U}) {
         CheckOptions options;
         options.search.threads = threads;

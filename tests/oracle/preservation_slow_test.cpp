@@ -12,10 +12,10 @@
 namespace scrutineer::test {
 namespace {
 
-std::string name_of(const raft::ReductionChoice& choice) {
+std::string name_of(const ReductionNames& choice) {
   std::string name;
-  for (const raft::ReductionText& text : raft::reduction_texts()) {
-    if (choice.has(text.reduction)) name += std::string(text.name) + " ";
+  for (const ReductionText& text : raft::reduction_texts()) {
+    if (has_reduction(choice, text.name)) name += std::string(text.name) + " ";
   }
   return name;
 }
@@ -30,9 +30,9 @@ void require_preserved(const raft::Settings& settings, std::size_t states_max = 
   const std::optional<Walked> plain = walk(WalkModel(settings, {}), true, states_max);
   if (!plain) return;
   std::set<std::string> done;
-  for (const raft::ReductionChoice& choice : reduction_choices()) {
-    const raft::ReductionChoice reductions = in_force(settings, choice);
-    if (reductions.is_empty() || !done.insert(name_of(reductions)).second) continue;
+  for (const ReductionNames& choice : reduction_choices()) {
+    const ReductionNames reductions = in_force(settings, choice);
+    if (reductions.empty() || !done.insert(name_of(reductions)).second) continue;
     CAPTURE(name_of(reductions));
     const Walked reduced = *walk(WalkModel(settings, reductions), false);
     CHECK(reduced.lengths == plain->lengths);
@@ -54,7 +54,7 @@ void require_preserved_everywhere(const std::string& size, std::size_t states_ma
 void require_kept_on_walks(const raft::Settings& settings, std::mt19937& random, int walks) {
   CAPTURE(raft::differences_from_default(settings));
   const auto choices = reduction_choices();
-  const raft::ReductionChoice reductions = in_force(settings, choices[random() % choices.size()]);
+  const ReductionNames reductions = in_force(settings, choices[random() % choices.size()]);
   CAPTURE(name_of(reductions));
   const WalkModel model(settings, reductions);
   for (int k = 0; k < walks; ++k) {

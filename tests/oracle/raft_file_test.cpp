@@ -5,31 +5,32 @@
 
 #include <algorithm>
 
+#include "checks/check.h"
 #include "checks/subject/subject.h"
 #include "cli/files/protocols.h"
 #include "explorer/search/search.h"
-#include "model/kit/readable_model.h"
+#include "model/kit/texts.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
 
 namespace scrutineer::test {
 namespace {
 
-const ProtocolServices& file_called(std::string_view name) {
+const Subject& file_called(std::string_view name) {
   return *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/" + std::string(name));
 }
 
 // The setting of the file that has this key, or that of a guard without `guards.`: a file has rules
 // with more than two choices as settings.
-const Setting* setting_for(const ProtocolServices& file, std::string_view key) {
-  const Setting* const same = find_setting(file.settings(), key);
+const Setting* setting_for(const Subject& file, std::string_view key) {
+  const Setting* const same = find_setting(file.settings, key);
   constexpr std::string_view prefix = "guards.";
   if (same != nullptr || !key.starts_with(prefix)) return same;
-  return find_setting(file.settings(), key.substr(prefix.size()));
+  return find_setting(file.settings, key.substr(prefix.size()));
 }
 
 // The same settings, but as usual where the file has no such setting or choice.
-raft::Settings known_to(const ProtocolServices& file, raft::Settings settings) {
+raft::Settings known_to(const Subject& file, raft::Settings settings) {
   for (const raft::Setting& setting : raft::full_table()) {
     const Setting* const own = setting_for(file, setting.key);
     const bool is_choice = own != nullptr && !own->choices.empty();
@@ -42,15 +43,15 @@ raft::Settings known_to(const ProtocolServices& file, raft::Settings settings) {
   return settings;
 }
 
-Settings settings_for(const ProtocolServices& file, const raft::Settings& settings) {
-  Settings values(file.settings());
+Settings settings_for(const Subject& file, const raft::Settings& settings) {
+  Settings values(file.settings);
   for (const raft::Setting& setting : raft::full_table()) {
     const Setting* const own = setting_for(file, setting.key);
     if (own != nullptr) assign_text(values, own->key, raft::value_text(setting, settings));
   }
   // The built-in protocol has this rule where timeouts tell the truth, and only there.
   constexpr std::string_view silence = "guards.silent_pre_votes";
-  if (find_setting(file.settings(), silence) != nullptr) {
+  if (find_setting(file.settings, silence) != nullptr) {
     const bool is_on = settings.timeouts == raft::Timeouts::suspect;
     assign_text(values, silence, is_on ? "true" : "false");
   }
@@ -60,29 +61,29 @@ Settings settings_for(const ProtocolServices& file, const raft::Settings& settin
 constexpr std::uint64_t states_max = 60'000;
 
 // All that can be reached, and what became of the properties.
-ToldOutcome explored(const ProtocolServices& protocol, const Settings& settings,
-                     const std::vector<std::string>& properties = {"none"}) {
+CheckOutcome explored(const Subject& protocol, const Settings& settings,
+                      const std::vector<std::string>& properties = {"none"}) {
   CheckOptions options;
   options.search.limits.states_max = states_max;
   options.search.continue_after_violation = true;
-  const ProtocolServices& asked = protocol.asking(properties);
+  const Subject& asked = protocol.asking(properties);
   return asked.check(settings, asked.choose(settings, properties), options, {});
 }
 
 // What a check says in the end of each property: that it holds, or falls, or says nothing here.
-std::vector<PropertyVerdict> verdicts(const ProtocolServices& protocol, const Settings& settings) {
+std::vector<PropertyVerdict> verdicts(const Subject& protocol, const Settings& settings) {
   const std::vector<std::string> names = {"election_safety", "leader_has_quorum", "term_monotonic",
                                           "vote_once", "leader_elected"};
   PropertyChoice choice = protocol.choose(settings, names);
-  choice.witnesses = protocol.witnesses_for(choice, settings);
+  choice.witnesses = protocol.witnesses_for(choice);
   CheckOptions options;
   options.search.limits.states_max = states_max;
   options.search.continue_after_violation = true;
-  const ReductionPlan plan = protocol.plan(settings, choice, all_reductions(protocol));
-  ToldOutcome outcome = protocol.check(settings, choice, options, plan.in_force);
-  protocol.weigh(outcome, {settings, choice, plan.in_force, {}});
+  const ReductionPlan plan = protocol.plan(settings, choice, protocol.all_reductions());
+  CheckOutcome outcome = protocol.check(settings, choice, options, plan.in_force);
+  judge_outcome({&protocol, "", "", settings, choice, plan}, {}, outcome);
   std::vector<PropertyVerdict> all;
-  for (const ToldProperty& one : outcome.properties) all.push_back(one.verdict);
+  for (const CheckedProperty& one : outcome.properties) all.push_back(one.verdict);
   return all;
 }
 
@@ -128,26 +129,26 @@ std::vector<Asked> asked_under(const raft::Settings& settings) {
 }
 
 // Steps of the trace that decides the property; 0 if there is none.
-std::size_t length_in(const ToldOutcome& outcome, const std::string& property) {
+std::size_t length_in(const CheckOutcome& outcome, const std::string& property) {
   const auto place = std::find_if(outcome.properties.begin(), outcome.properties.end(),
-                                  [&](const ToldProperty& one) { return one.name == property; });
+                                  [&](const CheckedProperty& one) { return one.name == property; });
   REQUIRE(place != outcome.properties.end());
-  return place->trace == nullptr ? 0 : place->length();
+  return place->trace ? place->length() : 0;
 }
 
 }  // namespace
 
 TEST_CASE("oracle: raft.lua reaches what the built-in protocol reaches, at random") {
-  const ProtocolServices& file = file_called("raft.lua");
-  const ProtocolServices& built_in = *cli::find_protocol("raft");
+  const Subject& file = file_called("raft.lua");
+  const Subject& built_in = *cli::find_protocol("raft");
   unsigned compared = 0;
   std::ptrdiff_t vacuous = 0;
   for (unsigned seed = 1; compared < 100; ++seed) {
     const raft::Settings settings = random_settings(seed);
     CAPTURE(raft::differences_from_default(settings));
-    const ToldOutcome expected = explored(built_in, raft::values_of(settings));
+    const CheckOutcome expected = explored(built_in, raft::values_of(settings));
     if (expected.stop != StopReason::exhausted) continue;
-    const ToldOutcome found = explored(file, settings_for(file, settings));
+    const CheckOutcome found = explored(file, settings_for(file, settings));
     CHECK(found.distinct == expected.distinct);
     CHECK(found.generated == expected.generated);
     CHECK(found.depth == expected.depth);
@@ -162,8 +163,8 @@ TEST_CASE("oracle: raft.lua reaches what the built-in protocol reaches, at rando
 
 TEST_CASE(
     "oracle: raft-full.lua reaches and violates what all of the built-in Raft does, at random") {
-  const ProtocolServices& file = file_called("raft-full.lua");
-  const ProtocolServices& built_in = *cli::find_protocol("raft");
+  const Subject& file = file_called("raft-full.lua");
+  const Subject& built_in = *cli::find_protocol("raft");
   unsigned compared = 0;
   std::size_t violated = 0;
   for (unsigned seed = 1; compared < 100; ++seed) {
@@ -183,11 +184,11 @@ TEST_CASE(
       in_file.push_back(one.in_file);
       built_in_names.push_back(one.built_in);
     }
-    const ToldOutcome found = explored(file, settings_for(file, settings), in_file);
+    const CheckOutcome found = explored(file, settings_for(file, settings), in_file);
     CHECK(found.distinct == expected.distinct);
     CHECK(found.generated == expected.generated);
     CHECK(found.depth == expected.depth);
-    const ToldOutcome told = explored(built_in, raft::values_of(settings), built_in_names);
+    const CheckOutcome told = explored(built_in, raft::values_of(settings), built_in_names);
     for (const Asked& one : questions) {
       CAPTURE(one.in_file);
       CHECK(length_in(found, one.in_file) == length_in(told, one.built_in));
@@ -199,29 +200,29 @@ TEST_CASE(
 }
 
 TEST_CASE("oracle: raft.lua falls where the built-in protocol falls, by the same steps") {
-  const ProtocolServices& file = file_called("raft.lua");
-  const ProtocolServices& built_in = *cli::find_protocol("raft");
+  const Subject& file = file_called("raft.lua");
+  const Subject& built_in = *cli::find_protocol("raft");
   const std::vector<std::string> names = {"election_safety"};
   std::size_t fallen = 0;
   std::size_t alone = 0;
-  for (const Variant& variant : built_in.variants().first(15)) {
+  for (const Variant& variant : std::span(built_in.variants).first(15)) {
     CAPTURE(variant.name);
     const raft::Settings settings = raft::settings_of(variant.settings);
-    const auto found = [&](const ProtocolServices& protocol, const Settings& values) {
+    const auto found = [&](const Subject& protocol, const Settings& values) {
       const PropertyChoice choice = protocol.choose(values, names);
-      const ReductionPlan plan = protocol.plan(values, choice, all_reductions(protocol));
+      const ReductionPlan plan = protocol.plan(values, choice, protocol.all_reductions());
       return protocol.check(values, choice, {}, plan.in_force).properties.front();
     };
-    const ToldProperty expected = found(built_in, variant.settings);
-    const ToldProperty told = found(file, settings_for(file, settings));
-    REQUIRE((told.trace == nullptr) == (expected.trace == nullptr));
-    if (told.trace == nullptr) continue;
+    const CheckedProperty expected = found(built_in, variant.settings);
+    const CheckedProperty told = found(file, settings_for(file, settings));
+    REQUIRE((!told.trace) == (!expected.trace));
+    if (!told.trace) continue;
     ++fallen;
     CHECK(told.length() == expected.length());
     const bool is_alone = expected.shortest && expected.shortest->paths_up_to_naming == "1";
     if (!is_alone) continue;
     ++alone;
-    CHECK(told.trace->actions() == expected.trace->actions());
+    CHECK(actions_of(*told.trace) == actions_of(*expected.trace));
   }
   CHECK(fallen >= 8);
   CHECK(alone >= 1);

@@ -84,7 +84,7 @@ inline bool require_twin_agrees(const Twin& twin, const raft::Settings& settings
   CAPTURE(raft::differences_from_default(settings));
   CheckOptions options;
   options.search.limits.states_max = states_max;
-  const ToldOutcome ours = raft::services().check(raft::values_of(settings), {}, options, {});
+  const CheckOutcome ours = raft::subject().check(raft::values_of(settings), {}, options, {});
   if (ours.stop == StopReason::state_limit) return false;
   const MurphiCounts theirs = run_murphi(twin(settings));
   CHECK(theirs.errors == 0);

@@ -1,4 +1,5 @@
 // Both tables of the specification, row by row, reductions off, with 1, 2 and 8 threads.
+#include "tests/election/variants.h"
 #include "tests/oracle/recorded_counts.h"
 
 namespace scrutineer::test {

@@ -3,6 +3,7 @@
 
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/model/packed_election.h"
 
 namespace scrutineer::raft {

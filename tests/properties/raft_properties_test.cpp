@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/model/packed_election.h"
 
 namespace scrutineer::raft {

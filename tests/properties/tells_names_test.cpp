@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "model/kit/readable_model.h"
 #include "model/kit/renaming.h"
+#include "model/kit/texts.h"
 #include "properties/lua/protocol_file.h"
 #include "properties/lua/questions.h"
 

@@ -12,8 +12,8 @@ namespace scrutineer::test {
 namespace {
 
 Story story_around(const std::string& settings, const std::string& property) {
-  const ReportSubject subject = subject_of("raft", "", settings_of(settings));
-  auto told = told_counterexamples(subject, outcome_of(subject, {property}));
+  const Check subject = subject_of("raft", "", settings_of(settings));
+  auto told = counterexample_stories(subject, outcome_of(subject, {property}).properties);
   REQUIRE(told.size() == 1);
   return std::move(told.front());
 }
@@ -40,7 +40,7 @@ TEST_CASE("environment: lanes are there for what the settings give something to 
   const auto names = [](const std::string& settings) {
     std::vector<std::string> all;
     const Settings values = raft::values_of(settings_of(settings));
-    for (const Lane& lane : raft::services().lanes(values)) all.push_back(lane.name);
+    for (const Lane& lane : raft::subject().lanes(values)) all.push_back(lane.name);
     return all;
   };
   CHECK(names("servers=2") == Names{"n1", "n2"});

@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/explorer/toy_models.h"
 
 namespace scrutineer {

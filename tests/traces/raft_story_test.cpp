@@ -5,9 +5,9 @@
 
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/configurations.h"
+#include "tests/election/variants.h"
 #include "tests/traces/random_path.h"
 
 namespace scrutineer::raft {

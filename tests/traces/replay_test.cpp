@@ -1,5 +1,5 @@
 // What `replay` finds in a trace that is no behaviour. (That it finds every small change is tested
-// for all protocols: `protocol_services_test.cpp`.)
+// for all protocols: `subject_test.cpp`.)
 #include "traces/replay/replay.h"
 
 #include <doctest/doctest.h>

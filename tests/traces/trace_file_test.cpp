@@ -11,12 +11,10 @@
 namespace scrutineer::test {
 namespace {
 
-using served::TraceFile;
-
 void expect_same(const TraceFile& a, const TraceFile& b) {
   CHECK(a.variant == b.variant);
   CHECK(a.description == b.description);
-  CHECK(a.settings.values == b.settings.values);
+  CHECK(a.model->settings == b.model->settings);
   CHECK(a.property == b.property);
   CHECK(a.path.initial == b.path.initial);
   CHECK(a.path.steps == b.path.steps);
@@ -69,15 +67,10 @@ TEST_CASE("trace file: faults, failed links and held messages are read back") {
                            "max_cuts=1 max_crashes=1 cut=links network=at-most-once "
                            "guards.persist_vote=false guards.vote_once_per_term=false max_term=1",
                            "servers=1 max_term=1"}) {
-    const served::Settings settings = raft::settings_to_tell(settings_of(text), no_property);
-    const kit::World initial = settings.machine->initial();
-    TraceFile trace{"examples/own.toml", "", settings, std::string(no_property), {{initial, {}}}};
+    TraceFile trace =
+        raft::subject().first_trace("examples/own.toml", "", raft::values_of(settings_of(text)));
     for (std::size_t k = 0; k < 30; ++k) {
-      std::vector<std::pair<kit::Action, kit::World>> steps;
-      settings.machine->for_each_step(state_after(trace.path, k),
-                                      [&](const kit::Action& action, const kit::World& next) {
-                                        steps.emplace_back(action, next);
-                                      });
+      const auto steps = trace.model->steps(state_after(trace.path, k));
       if (steps.empty()) break;
       trace.path.steps.push_back(steps[(k * 7919 + 5) % steps.size()]);
     }
@@ -88,9 +81,9 @@ TEST_CASE("trace file: faults, failed links and held messages are read back") {
 
 // Recomputed with Python's uuid.uuid5(uuid.NAMESPACE_URL, ...) on the compact text.
 TEST_CASE("trace file: the digest is a UUID of version 5 over the rest") {
-  const served::Settings settings = raft::settings_to_tell({}, no_property);
-  TraceFile trace{"raft", "a \"description\" of \xC3\xA4",     settings,
-                  "none", {{settings.machine->initial(), {}}}, "scrutineer 0.0.0"};
+  TraceFile trace =
+      raft::subject().first_trace("raft", "a \"description\" of \xC3\xA4", raft::values_of({}));
+  trace.program = "scrutineer 0.0.0";
   CHECK(digest_of(trace) == "bde0141e-45ca-5069-8e1b-01c339207ee9");
   trace.description += ".";
   CHECK(digest_of(trace) != "bde0141e-45ca-5069-8e1b-01c339207ee9");
@@ -267,8 +260,8 @@ TEST_CASE("trace file: no change of a single byte crashes the reader or goes uns
 }
 
 TEST_CASE("trace file: the result of a check is read, by property") {
-  const ReportSubject subject = subject_of_variant("split-brain");
-  const ToldOutcome outcome = outcome_of(subject, {});
+  const Check subject = subject_of_variant("split-brain");
+  const CheckOutcome outcome = outcome_of(subject, {});
   const std::string text = report_json(subject, outcome);
   std::size_t count = 0;
   for (const auto& one : outcome.properties) {
@@ -279,15 +272,14 @@ TEST_CASE("trace file: the result of a check is read, by property") {
       continue;
     }
     const TraceFile trace = read_trace_file(text, one.name);
-    expect_same(trace, {subject.variant, "", trace.settings, one.name,
-                        scrutineer::path_of<served::Model>(*one.trace)});
-    CHECK(trace.settings.values == subject.settings);
+    expect_same(trace, {subject.variant, "", trace.model, one.name, *one.trace});
+    CHECK(trace.model->settings == subject.settings);
     ++count;
   }
   CHECK(count == 3);
   CHECK(read_trace_file(text).property == "election_safety");
   // Without a violation it is the witness; without any trace there is nothing to read.
-  const ReportSubject correct = subject_of("raft", "", settings_of("max_term=1"));
+  const Check correct = subject_of("raft", "", settings_of("max_term=1"));
   CHECK(read_trace_file(report_json(correct, outcome_of(correct, {}))).property ==
         "leader_elected");
   CHECK(reason(report_json(correct, outcome_of(correct, {"none"}))) ==

@@ -13,6 +13,7 @@
 
 #include "tests/checks/raft_subjects.h"
 #include "traces/json/place.h"
+#include "traces/replay/replay.h"
 
 namespace scrutineer::test {
 
@@ -108,8 +109,7 @@ inline std::optional<std::size_t> step_of(const std::string& pointer) {
 
 /// Makes every change to the text of a trace and requires that it is rejected; what is within a
 /// step or the initial state, with that step.
-inline MutationCounts expect_changes_rejected(const ProtocolServices& protocol,
-                                              const std::string& text) {
+inline MutationCounts expect_changes_rejected(const Subject& protocol, const std::string& text) {
   MutationCounts counts;
   TraceJson document = TraceJson::parse(text);
   detail::change_each(document, document, "", "", [&](const std::string& pointer) {
@@ -118,7 +118,7 @@ inline MutationCounts expect_changes_rejected(const ProtocolServices& protocol,
     const auto step = detail::step_of(pointer);
     const bool is_whole_step = step && *step > 0 && pointer.find('/', 7) == std::string::npos;
     try {
-      const Replay result = protocol.open(parse_strictly(document.dump()), "")->replay(true);
+      const Replay result = replay(protocol.open(parse_strictly(document.dump()), ""), true);
       if (!result.fault) {
         FAIL_CHECK("not seen: ", pointer);
         return;

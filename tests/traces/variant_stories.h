@@ -9,10 +9,10 @@
 
 #include <doctest/doctest.h>
 
-#include "model/raft/variants.h"
 #include "tests/checks/raft_subjects.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/traces/random_path.h"
 
 namespace scrutineer::test {
@@ -26,8 +26,8 @@ inline const Story& variant_story(std::string_view name) {
   REQUIRE(variant != nullptr);
   for (const char* property : {"election_safety", "single_leader"}) {
     const std::vector<std::string> names = {property};
-    const ReportSubject subject = subject_of_variant(name);
-    auto told = told_counterexamples(subject, outcome_of(subject, names));
+    const Check subject = subject_of_variant(name);
+    auto told = counterexample_stories(subject, outcome_of(subject, names).properties);
     if (told.empty()) continue;
     return stories.emplace(std::string(name), std::move(told.front())).first->second;
   }
@@ -76,9 +76,9 @@ inline const Story& named_story(std::string_view name) {
   if (const auto found = stories.find(name); found != stories.end()) return found->second;
   for (const ChosenStory& one : chosen_stories) {
     if (name != one.name) continue;
-    const ReportSubject subject = subject_of(one.variant, raft::find_variant(one.variant)->sentence,
-                                             settings_of(one.settings));
-    auto told = told_counterexamples(subject, outcome_of(subject, {one.property}));
+    const Check subject = subject_of(one.variant, raft::find_variant(one.variant)->sentence,
+                                     settings_of(one.settings));
+    auto told = counterexample_stories(subject, outcome_of(subject, {one.property}).properties);
     REQUIRE(told.size() == 1);
     return stories.emplace(std::string(name), std::move(told.front())).first->second;
   }

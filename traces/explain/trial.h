@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "explorer/path.h"
-#include "model/kit/readable_model.h"
+#include "model/kit/texts.h"
 #include "properties/property.h"
 
 namespace scrutineer {

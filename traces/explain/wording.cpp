@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace scrutineer {
 
@@ -39,6 +40,96 @@ std::string listed(const std::vector<std::string>& parts, std::string_view last)
 std::string counted(int count, std::string_view noun) {
   if (count == 0) return fmt::format("no {}", noun);
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+namespace {
+
+using Rules = std::vector<BrokenRule>;
+
+std::vector<std::string> texts_of(const Rules& rules, const RulePlaces& places,
+                                  std::string BrokenRule::*text) {
+  std::vector<std::string> texts;
+  for (const std::size_t k : places) texts.push_back(rules[k].*text);
+  return texts;
+}
+
+// "in Raft", if that is where all of these rules are.
+std::string home_of(const Rules& rules, const RulePlaces& places) {
+  const std::string& home = rules[places.front()].home;
+  const bool is_home_of_all = std::all_of(places.begin(), places.end(),
+                                          [&](std::size_t k) { return rules[k].home == home; });
+  return home.empty() || !is_home_of_all ? "" : "in " + home;
+}
+
+std::string rules_text(const Rules& rules, const RulePlaces& places) {
+  const std::string home = home_of(rules, places);
+  return fmt::format("{}{}{}", home, home.empty() ? "" : " ",
+                     listed(texts_of(rules, places, &BrokenRule::rule)));
+}
+
+std::string bystanders_text(const Rules& rules, const Blame& blame) {
+  RulePlaces rest;
+  for (const std::size_t k : blame.innocent) {
+    const RulePlaces& together = blame.together;
+    if (std::find(together.begin(), together.end(), k) == together.end()) rest.push_back(k);
+  }
+  if (rest.empty()) return "";
+  const bool is_one = rest.size() == 1;
+  const std::string home = home_of(rules, rest);
+  return fmt::format(" {} {} not as {} either, but putting {} right does not prevent this.",
+                     listed(texts_of(rules, rest, &BrokenRule::name)), is_one ? "is" : "are",
+                     home.empty() ? (is_one ? "it should be" : "they should be") : home,
+                     is_one ? "that" : "any one of these");
+}
+
+}  // namespace
+
+std::string names_text(const Rules& rules, const RulePlaces& places) {
+  return fmt::format("{}", fmt::join(texts_of(rules, places, &BrokenRule::name), ", "));
+}
+
+std::string repair_text(const Rules& rules, const RulePlaces& repair) {
+  std::vector<std::string> parts;
+  std::vector<std::string> on;
+  for (const std::size_t k : repair) {
+    const BrokenRule& one = rules[k];
+    if (one.right == "on") {
+      on.push_back(one.name);
+    } else {
+      parts.push_back(fmt::format("{} {}", one.name, one.right));
+    }
+  }
+  if (!on.empty()) parts.push_back(listed(on) + " on");
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+std::optional<Sentence> blame_text(const Rules& rules, const Blame& blame, std::size_t differs_at) {
+  if (blame.is_allowed || blame.repair().empty()) return std::nullopt;
+  const RulePlaces& decisive = blame.decisive;
+  std::string text;
+  std::string which = "this";
+  if (decisive.size() == 1) {
+    text = fmt::format("{}: {}.", rules[decisive[0]].state, rules_text(rules, decisive));
+  } else if (!decisive.empty()) {
+    text = fmt::format("{} {}, put right, would have prevented this: {}.",
+                       decisive.size() == 2 ? "Either" : "Any one of",
+                       listed(texts_of(rules, decisive, &BrokenRule::name), "or"),
+                       rules_text(rules, decisive));
+    which = rules[decisive[0]].name;
+  } else {
+    text = fmt::format("{} have to be put right together to prevent this: {}.",
+                       listed(texts_of(rules, blame.together, &BrokenRule::name)),
+                       rules_text(rules, blame.together));
+  }
+  Citations cite;
+  text += fmt::format(" The first step that {} would have changed is {}.", which,
+                      cite.step(differs_at));
+  return cite.sentence(text + bystanders_text(rules, blame));
+}
+
+std::vector<std::string> blamed_keys(const Rules& rules, const Blame& blame) {
+  return texts_of(rules, blame.decisive.empty() ? blame.together : blame.decisive,
+                  &BrokenRule::key);
 }
 
 }  // namespace scrutineer

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "model/kit/actions.h"
 #include "traces/json/fields.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/phrases.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::served {
 namespace {
@@ -30,7 +30,7 @@ void add_members(std::span<const kit::FieldPlace> fields, kit::Value value, Json
 std::size_t read_name(const JsonPlace& place, std::span<const std::string_view> names,
                       const Settings& settings) {
   const std::string_view other =
-      place.is_string() ? settings.services->synonym_of(kit::lower(place.string())) : "";
+      place.is_string() ? settings.rulebook->phrases.synonym_of(kit::lower(place.string())) : "";
   for (std::size_t k = 0; k < names.size() && !other.empty(); ++k) {
     if (kit::lower(names[k]) == other) return k;
   }

@@ -5,10 +5,11 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
-#include "checks/protocols/kit_subject.h"
 #include "model/kit/texts.h"
-#include "traces/text/settings.h"
+#include "traces/kit/rulebook.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::served {
 namespace {
@@ -139,7 +140,35 @@ std::string Phrases::consequence(const Fork& fork, Citations& cite) const {
       missing.empty() ? "Then it is true that"
                       : fmt::format("Then {} {} not possible, and it is true that",
                                     cite.steps(missing), missing.size() == 1 ? "is" : "are");
-  return fmt::format("{} {}.", then, property_named(Model(fork.there), fork.property).sentence);
+  return fmt::format("{} {}.", then,
+                     fork.there.rulebook->property(fork.there, fork.property).sentence);
+}
+
+std::string Phrases::bounds_text(const scrutineer::Settings& values,
+                                 std::optional<int> max_lag) const {
+  const bool has_cuts = values["max_cuts"] > 0;
+  const bool has_queues = kit::bounds_of(values).has_queues();
+  return settings_text(values, [&](const Setting& row, std::string usual) {
+    if (row.key == "max_term" && max_lag) return fmt::format("max_lag {}", *max_lag);
+    const bool is_of_terms = row.key == "terms" || row.key == "max_lag";
+    const bool is_idle = row.key == "max_losses" || (is_of_terms && values.get(row) == 0) ||
+                         (!has_cuts && row.key.starts_with("cut")) ||
+                         (!has_queues && row.key == "max_queue");
+    return is_idle ? std::string() : std::move(usual);
+  });
+}
+
+std::vector<std::string_view> Phrases::shown_properties(const Catalogue& protocol,
+                                                        const scrutineer::Settings&,
+                                                        std::string_view property) const {
+  std::vector<std::string_view> names = protocol.property_names();
+  const auto found = std::find(names.begin(), names.end(), property);
+  if (found != names.end()) std::rotate(names.begin(), found, found + 1);
+  return names;
+}
+
+std::optional<nlohmann::json> Phrases::migrated(const nlohmann::json&) const {
+  return std::nullopt;
 }
 
 }  // namespace scrutineer::served

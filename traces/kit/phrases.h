@@ -10,10 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "traces/explain/broken_rule.h"
 #include "traces/explain/slice.h"
 #include "traces/explain/wording.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::served {
 
@@ -45,7 +44,25 @@ class Phrases {
   Phrases& operator=(const Phrases&) = delete;
   virtual ~Phrases() = default;
 
+  // ---- the whole trace
+
+  /// Returns "servers 3, max_term 2, ...; all guards on". A `max_lag` takes the place of max_term.
+  [[nodiscard]] virtual std::string bounds_text(const scrutineer::Settings& values,
+                                                std::optional<int> max_lag) const;
+  /// Names the properties that a trace of `property` shows at each step, that one first.
+  [[nodiscard]] virtual std::vector<std::string_view> shown_properties(
+      const Catalogue& protocol, const scrutineer::Settings& values,
+      std::string_view property) const;
+  /// Returns a trace file or a result of an earlier release in today's form; nothing if it has that
+  /// form already.
+  [[nodiscard]] virtual std::optional<nlohmann::json> migrated(
+      const nlohmann::json& document) const;
+
   // ---- states and steps
+
+  /// Returns the name that an action or a type of message has under other settings, or "". Both
+  /// names are in lower case.
+  [[nodiscard]] virtual std::string_view synonym_of(std::string_view /*name*/) const { return {}; }
 
   /// A member of a node or a service; "" for one that is not worth telling.
   [[nodiscard]] virtual std::string text_of(const Settings& settings, const kit::FieldPlace& field,

@@ -8,13 +8,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "model/kit/texts.h"
 #include "model/kit/why.h"
 #include "traces/explain/slice.h"
 #include "traces/explain/trial.h"
 #include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::served {
 namespace {
@@ -166,9 +166,9 @@ std::vector<Record> deciding_records(const Trial& trial, const WorldPath& path) 
 // A behaviour with the numbers of its steps in the trace, for sentences on it.
 class Teller {
  public:
-  Teller(const ProtocolServices& services, const Trial& trial, const WorldPath& path,
+  Teller(const Catalogue& protocol, const Trial& trial, const WorldPath& path,
          const std::vector<std::size_t>& numbers)
-      : services_(services),
+      : protocol_(protocol),
         trial_(trial),
         path_(path),
         numbers_(numbers),
@@ -270,7 +270,7 @@ class Teller {
     const kit::Machine& machine = trial_.machine();
     const std::size_t last = path_.steps.size();
     const kit::Action& action = path_.steps[last - 1].first;
-    const bool is_of_file = !services_.place_of_step(machine.kinds().names.at(action.kind)).empty();
+    const bool is_of_file = !protocol_.place_of_step(machine.kinds().names.at(action.kind)).empty();
     const State& before = state_after(path_, last - 1);
     const auto events = machine.events_of(before, action);
     if (!is_of_file || !machine.kinds().is_input(action.kind) || events.size() != 1) return {};
@@ -298,7 +298,7 @@ class Teller {
     const kit::Action& action = path_.steps[k - 1].first;
     std::string text = kit::describe(trial_.machine(), action);
     const std::string place =
-        services_.place_of_step(trial_.machine().kinds().names.at(action.kind));
+        protocol_.place_of_step(trial_.machine().kinds().names.at(action.kind));
     if (!place.empty() && placed_.insert(action.kind).second) text += fmt::format(" ({})", place);
     if (says_when) text += " at " + cite.step(k);
     if (sent_at_[k] == 0) return text;
@@ -306,7 +306,7 @@ class Teller {
     return text + fmt::format(", which n{} sent at {}", from, cite.step(sent_at_[k]));
   }
 
-  const ProtocolServices& services_;
+  const Catalogue& protocol_;
   const Trial& trial_;
   const WorldPath& path_;
   const std::vector<std::size_t>& numbers_;
@@ -319,7 +319,7 @@ class Teller {
 std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& trial,
                                      const WorldPath& path,
                                      const std::vector<std::size_t>& numbers) const {
-  Teller teller(*settings.services, trial, path, numbers);
+  Teller teller(settings.rulebook->catalogue, trial, path, numbers);
   std::vector<Sentence> proof;
   const std::vector<Record> records = deciding_records(trial, path);
   for (const Record& one : records) proof.push_back(teller.sentence_on(one));
@@ -349,7 +349,7 @@ Explained explain(const Settings& settings, std::string_view property, const Pat
   if (path.steps.empty()) return explained;
   Explanation& explanation = explained.explanation;
   const Trial trial = trial_of(settings, property);
-  const Phrases& phrases = settings.services->phrases();
+  const Phrases& phrases = settings.rulebook->phrases;
   Slice slice =
       slice_of(trial, path, [&](const WorldPath& part, const std::vector<std::size_t>& numbers) {
         return phrases.proof(settings, trial, part, numbers);
@@ -369,7 +369,7 @@ Explained explain(const Settings& settings, std::string_view property, const Pat
 
 void add_contrast(const Settings& settings, std::string_view property, const Slice& slice,
                   Explained& explained) {
-  const Phrases& phrases = settings.services->phrases();
+  const Phrases& phrases = settings.rulebook->phrases;
   const scrutineer::Settings right = phrases.right(settings.values);
   std::vector<const Setting*> rows;  // whose rules are broken
   std::vector<BrokenRule> rules;

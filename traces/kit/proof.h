@@ -11,7 +11,7 @@
 
 #include "traces/explain/slice.h"
 #include "traces/explanation.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::served {
 

@@ -1,5 +1,4 @@
 // Traces of a protocol of the kit as stories, and why they are as they are.
-#include "checks/protocols/kit_subject.h"
 #include "traces/kit/phrases.h"
 #include "traces/kit/proof.h"
 
@@ -8,10 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/progress/judges.h"
 #include "model/kit/texts.h"
-#include "traces/replay/trace_file_definitions.h"
 #include "traces/story/moments.h"
+#include "traces/text/amounts.h"
 #include "traces/value.h"
 
 namespace scrutineer::served {
@@ -28,7 +26,7 @@ LaneState lane_state(const Settings& settings, std::span<const FieldPlace> field
   LaneState lane;
   for (const FieldPlace& field : fields) {
     if (!is_shown(field)) continue;
-    lane.fields.push_back(settings.services->phrases().text_of(settings, field, value));
+    lane.fields.push_back(settings.rulebook->phrases.text_of(settings, field, value));
     const bool is_tone = lane.tone.empty() && field.kind == FieldKind::choice && !field.is_quiet;
     if (!is_tone) continue;
     lane.tone = lane.fields.back();
@@ -44,7 +42,7 @@ LaneState lane_state(const Settings& settings, std::span<const FieldPlace> field
 std::vector<std::size_t> services_with_lanes(const Settings& settings) {
   std::vector<std::size_t> places;
   for (std::size_t k = 0; k < settings.rules->services().size(); ++k) {
-    if (settings.services->phrases().has_lane(settings, k)) places.push_back(k);
+    if (settings.rulebook->phrases.has_lane(settings, k)) places.push_back(k);
   }
   return places;
 }
@@ -69,7 +67,7 @@ LaneState lane_state(const Settings& settings, kit::Value node) {
   const kit::Protocol& protocol = *settings.rules;
   const bool is_up = protocol.is_up(node);
   LaneState lane = lane_state(settings, protocol.node_fields(), node,
-                              settings.services->phrases().signs_of(settings, node), is_up);
+                              settings.rulebook->phrases.signs_of(settings, node), is_up);
   lane.is_up = is_up;
   if (!lane.is_up) lane.tone = "down";
   lane.rank = 0;
@@ -125,7 +123,7 @@ std::vector<Variable> variables_of(const Settings& settings) {
   for (const std::string_view sight : protocol.sights()) {
     variables.push_back({std::string(sight), "Bool"});
   }
-  for (auto& one : settings.services->phrases().derived(settings, machine.initial())) {
+  for (auto& one : settings.rulebook->phrases.derived(settings, machine.initial())) {
     variables.push_back(std::move(one.variable));
   }
   return variables;
@@ -179,7 +177,7 @@ std::vector<NamedValue> values_in(const State& state, const Settings& settings) 
   for (std::size_t k = 0; k < protocol.sights().size(); ++k) {
     all.emplace_back(protocol.sights()[k], values::truth(((state.seen >> k) & 1U) != 0));
   }
-  for (auto& one : settings.services->phrases().derived(settings, state)) {
+  for (auto& one : settings.rulebook->phrases.derived(settings, state)) {
     all.emplace_back(std::move(one.variable.name), std::move(one.value));
   }
   return all;
@@ -242,7 +240,7 @@ Moment moment_of(const State* before, const Action* action, const State& state,
     moment.lanes.back().is_changed = before->node[at(i)] != state.node[at(i)];
     moment.lanes.back().lost = lost_entries(settings, before->node[at(i)], state.node[at(i)]);
   }
-  const Phrases& phrases = settings.services->phrases();
+  const Phrases& phrases = settings.rulebook->phrases;
   for (const std::size_t k : services_with_lanes(settings)) {
     const kit::Value value = state.service[k];
     moment.lanes.push_back(lane_state(settings, machine.protocol().services()[k].fields, value,
@@ -262,18 +260,6 @@ Moment moment_of(const State* before, const Action* action, const State& state,
   if (before != nullptr) moment.remarks = phrases.remarks(settings, *before, *action, state);
   moment.variables = values_in(state, settings);
   return moment;
-}
-
-std::vector<Lane> lanes_of(const Settings& settings) {
-  std::vector<Lane> lanes;
-  for (ServerId i = 1; i <= settings.machine->bounds().servers; ++i) {
-    lanes.push_back({fmt::format("n{}", i), shown_names(settings.rules->node_fields())});
-  }
-  for (const std::size_t k : services_with_lanes(settings)) {
-    const kit::ServiceText& service = settings.rules->services()[k];
-    lanes.push_back({std::string(service.name), shown_names(service.fields)});
-  }
-  return lanes;
 }
 
 void explain_losses(Story& story) {
@@ -299,32 +285,88 @@ void close_ranks(const Settings& settings, std::vector<Transit>& transits) {
   }
 }
 
+void tell_sequel(Story& story, const KitTrace& trace) {
+  const Sequel& sequel = *trace.sequel;
+  LivenessQuestion question = question_of(trace);
+  for (const NamedQuestion& one : trace.settings.rulebook->catalogue.questions) {
+    if (sequel.name.substr(0, sequel.name.find(' ')) != one.name) continue;
+    question.called = one.name;
+    question.meaning = one.sentence;
+  }
+  story.property = sequel.name;
+  story.kind = PropertyKind::invariant;
+  story.sentence = question.sentence();
+  story.properties.insert(story.properties.begin(), story.property);
+  story.kinds.insert(story.kinds.begin(), story.kind);
+  for (Moment& moment : story.moments) {
+    const bool is_last = &moment == &story.moments.back();
+    moment.properties.insert(moment.properties.begin(),
+                             is_last ? Standing::violated : Standing::holds);
+  }
+  story.losses = sequel.losses();
+  if (!question.is_of_end()) return;
+  const std::size_t length = story.length();
+  story.loop = {length - sequel.round,
+                sequel.round > 0 ? round_text(sequel, length) : "it may stay so for ever"};
+  story.moments.back().remarks.push_back(story.loop->text);
+  if (sequel.calm_from == 0 || sequel.calm_from == length) return;
+  story.moments[sequel.calm_from].remarks.push_back(
+      sequel.chosen == no_server
+          ? "nothing fails any more from here on"
+          : fmt::format("from here on only the timer of n{} fires", sequel.chosen));
+}
+
 }  // namespace
 
-std::string Services::bounds_text(const scrutineer::Settings& settings) const {
-  const bool has_cuts = settings["max_cuts"] > 0;
-  const bool has_queues = kit::bounds_of(settings).has_queues();
-  return settings_text(settings, [&](const Setting& row) {
-    const bool is_of_terms = row.key == "terms" || row.key == "max_lag";
-    if (row.key == "max_losses" || (is_of_terms && settings.get(row) == 0)) return false;
-    return (has_cuts || !row.key.starts_with("cut")) && (has_queues || row.key != "max_queue");
-  });
+std::vector<Lane> lanes_of(const Settings& settings) {
+  std::vector<Lane> lanes;
+  for (ServerId i = 1; i <= settings.machine->bounds().servers; ++i) {
+    lanes.push_back({fmt::format("n{}", i), shown_names(settings.rules->node_fields())});
+  }
+  for (const std::size_t k : services_with_lanes(settings)) {
+    const kit::ServiceText& service = settings.rules->services()[k];
+    lanes.push_back({std::string(service.name), shown_names(service.fields)});
+  }
+  return lanes;
 }
 
-std::vector<Lane> Services::lanes(const scrutineer::Settings& values) const {
-  return lanes_of(configured(values));
+std::optional<std::pair<int, int>> link_of(const kit::Protocol& rules, kit::Value message) {
+  const kit::Envelope envelope = rules.envelope(message);
+  if (rules.service_of(envelope.type) >= 0) return std::nullopt;
+  return std::pair(envelope.from, envelope.to);
 }
 
-Story tell(const TraceFile& trace) {
+std::vector<std::pair<std::string, State>> losses_after(const kit::Machine& machine, State state,
+                                                        const Sequel& sequel) {
+  std::vector<std::pair<std::string, State>> all;
+  if (sequel.loses_all) {
+    state.messages.clear();
+    all.emplace_back("Lose(all)", state);
+  }
+  for (const auto& link : sequel.lost_links) {
+    std::erase_if(state.messages,
+                  [&](kit::Value one) { return link_of(machine.protocol(), one) == link; });
+    all.emplace_back(fmt::format("Lose(n{}>n{})", link.first, link.second), state);
+  }
+  return all;
+}
+
+LivenessQuestion question_of(const KitTrace& trace) {
+  LivenessQuestion question = liveness_question(trace.sequel->question).value();
+  if (is_question(question.goal)) question.goal = read_question(question.goal).name;
+  return question;
+}
+
+Story tell(const KitTrace& trace) {
   const Settings& settings = trace.settings;
-  const Services& services = *settings.services;
-  const Model model(settings);
-  const std::vector<Property<State>> properties = properties_told(model, trace.property);
-
-  Story story = begin_story(services, trace.variant, trace.description, settings.values);
+  const Rulebook& rulebook = *settings.rulebook;
+  const auto properties = on_worlds(shown_properties(settings, trace.property));
+  Story story =
+      begin_story(rulebook.catalogue.name, trace.variant, trace.description, settings.values);
+  story.bounds = rulebook.phrases.bounds_text(settings.values, std::nullopt);
   story.lanes = lanes_of(settings);  // also of what is there for this property only
   tell_properties(story, properties);
-  Phrases::Signs key = services.phrases().key(settings);
+  Phrases::Signs key = rulebook.phrases.key(settings);
   story.key = std::move(key.text);
   story.brief_key = std::move(key.brief);
   story.variables = variables_of(settings);
@@ -356,18 +398,16 @@ Story tell(const TraceFile& trace) {
   MessageFates fates = std::move(messages).finished();
   close_ranks(settings, fates.transits);
   tell_messages(story, std::move(fates));
-  story.document = [trace] { return trace_file_text(trace); };
   return story;
 }
 
-Story tell_explained(const TraceFile& trace) {
+Story tell_explained(const KitTrace& trace) {
   Story story = tell(trace);
-  if (trace.sequel) explain_sequel(story, trace);
   if (trace.property == no_property) return story;
   Explained explained = explain(trace.settings, trace.property, trace.path);
   story.explanation = std::move(explained.explanation);
   if (!explained.passing) return story;
-  TraceFile passing = trace;
+  KitTrace passing = trace;
   passing.settings = std::move(explained.passing->settings);
   passing.path = std::move(explained.passing->path);
   story.passing.push_back(tell(passing));

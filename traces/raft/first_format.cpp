@@ -7,7 +7,8 @@
 
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
-#include "traces/replay/trace_file_definitions.h"
+#include "traces/json/fields.h"
+#include "traces/replay/trace_file.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -126,11 +127,11 @@ bool has_member(const nlohmann::json& value, const char* key, bool is_around = f
 
 }  // namespace
 
-nlohmann::json in_todays_form(const nlohmann::json& document) {
+std::optional<nlohmann::json> in_todays_form(const nlohmann::json& document) {
   const bool is_around = has_member(document, "environment") ||
                          has_member(document, "property", true) ||
                          has_member(document, "name", true);
-  if (!is_around || has_member(document, "services")) return document;
+  if (!is_around || has_member(document, "services")) return std::nullopt;
   const auto values = read_settings(JsonPlace(document).member("settings"), plain_table());
   try {
     Json json = in_written_order(document);
@@ -140,14 +141,14 @@ nlohmann::json in_todays_form(const nlohmann::json& document) {
         if (one["trace"].is_object())
           renew_path(one["trace"], one.value("name", ""), settings_of(values));
       }
-      return json;
+      return nlohmann::json(json);
     }
     Json digest = json["digest"];
     json.erase("digest");
-    const bool is_unchanged = digest == scrutineer::detail::digest_of_content(json);
+    const bool is_unchanged = digest == digest_of_content(json);
     renew_path(json, json.value("property", ""), settings_of(values));
-    json["digest"] = is_unchanged ? Json(scrutineer::detail::digest_of_content(json)) : digest;
-    return json;
+    json["digest"] = is_unchanged ? Json(digest_of_content(json)) : digest;
+    return nlohmann::json(json);
   } catch (const Json::exception& error) {
     throw NotATrace(fmt::format("a trace of the first release is damaged: {}", error.what()));
   }

@@ -7,10 +7,12 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
+
 namespace scrutineer::raft {
 
-/// Returns a trace file or a result in today's form; any other document as it is. A digest that was
-/// right stays right. Throws NotATrace.
-[[nodiscard]] nlohmann::json in_todays_form(const nlohmann::json& document);
+/// Returns a trace file or a result in today's form; nothing for any other document. A digest that
+/// was right stays right. Throws NotATrace.
+[[nodiscard]] std::optional<nlohmann::json> in_todays_form(const nlohmann::json& document);
 
 }  // namespace scrutineer::raft

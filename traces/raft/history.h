@@ -14,7 +14,7 @@
 
 #include "model/raft/protocols.h"
 #include "traces/explain/wording.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 
 namespace scrutineer::raft {
 

@@ -1,19 +1,22 @@
 #include "traces/raft/phrases.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
+#include "traces/raft/first_format.h"
 #include "traces/raft/history.h"
 #include "traces/raft/proof.h"
 #include "traces/raft/surroundings.h"
 #include "traces/raft/words.h"
-#include "traces/text/settings.h"
+#include "traces/text/amounts.h"
 #include "traces/value.h"
 
 namespace scrutineer::raft {
@@ -43,8 +46,44 @@ std::string_view promise_of(std::string_view property) {
   return "Raft promises at most one leader a term, not one at a time";
 }
 
+// With logs a heartbeat is an append without entries: either name is read everywhere.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 5> names_with_logs = {{
+    {"sendheartbeats", "sendappend"},
+    {"heartbeat", "append"},
+    {"receiveheartbeat", "receiveappend"},
+    {"heartbeatreject", "appendreject"},
+    {"receiveheartbeatreject", "receiveappendreject"},
+}};
+
 class Phrases final : public served::Phrases {
  public:
+  [[nodiscard]] std::string bounds_text(const Values& values,
+                                        std::optional<int> max_lag) const override {
+    return raft::bounds_text(settings_of(values), max_lag);
+  }
+
+  [[nodiscard]] std::vector<std::string_view> shown_properties(
+      const Catalogue& protocol, const Values& values, std::string_view property) const override {
+    std::vector<std::string_view> names = told_beside(settings_of(values), property);
+    const auto own =
+        std::ranges::find(protocol.properties, property, &scrutineer::PropertyText::name);
+    const bool is_missing = names.empty() || names.front() != property;  // a question of the user's
+    if (own != protocol.properties.end() && is_missing) names.insert(names.begin(), own->name);
+    return names;
+  }
+
+  [[nodiscard]] std::optional<nlohmann::json> migrated(
+      const nlohmann::json& document) const override {
+    return in_todays_form(document);
+  }
+
+  [[nodiscard]] std::string_view synonym_of(std::string_view name) const override {
+    for (const auto& [one, other] : names_with_logs) {
+      if (name == one || name == other) return name == one ? other : one;
+    }
+    return {};
+  }
+
   // Without count_voters_once the votes are a counter, which does not say whose they are.
   [[nodiscard]] std::string text_of(const served::Settings& settings, const kit::FieldPlace& field,
                                     kit::Value value) const override {

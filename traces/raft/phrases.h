@@ -11,8 +11,8 @@ namespace scrutineer::raft {
 [[nodiscard]] const served::Phrases& phrases();
 
 // -------------------------------------------------------------------------------------------------
-// What happens at a fork (`served/phrases.h`) where the rules are put right: the first step that
-// goes otherwise, and how the schedule ends.
+// What happens at a fork (`traces/kit/phrases.h`) where the rules are put right: the first step
+// that goes otherwise, and how the schedule ends.
 //
 // The first difference may be small and early (votes forgotten), the leader that is missing in the
 // end comes later: so both are told.

@@ -9,7 +9,7 @@
 #include "model/raft/settings.h"
 #include "traces/explanation.h"
 #include "traces/kit/phrases.h"
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 #include "traces/raft/history.h"
 
 namespace scrutineer::raft {

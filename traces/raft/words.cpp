@@ -133,13 +133,14 @@ std::string parts_text(const Settings& settings) {
 
 }  // namespace
 
-std::string bounds_text(const Settings& settings) {
+std::string bounds_text(const Settings& settings, std::optional<int> max_lag) {
   std::vector<std::string> parts;
   for (const std::string_view key : {"servers", "max_term", "max_crashes", "max_cuts"}) {
     const bool is_lag = key == "max_term" && settings.terms == Terms::relative;
     parts.push_back(is_lag ? fmt::format("any number of terms while no server is {} behind another",
                                          settings.max_term)
                            : fmt::format("{} {}", key, value_text(setting_named(key), settings)));
+    if (key == "max_term" && max_lag) parts.back() = fmt::format("max_lag {}", *max_lag);
   }
   std::string text = fmt::format("{}; network {}", fmt::join(parts, ", "),
                                  value_text(setting_named("network"), settings));

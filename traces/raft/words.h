@@ -1,6 +1,7 @@
 // Raft's servers, settings and rules in words.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,7 +30,8 @@ namespace scrutineer::raft {
 // A configuration of the election model in one line.
 
 /// "servers 3, max_term 2, max_crashes 0, max_cuts 0; network duplicating; ...; guards off: ..."
-[[nodiscard]] std::string bounds_text(const Settings& settings);
+/// A `max_lag` takes the place of max_term.
+[[nodiscard]] std::string bounds_text(const Settings& settings, std::optional<int> max_lag = {});
 
 // -------------------------------------------------------------------------------------------------
 // The rules of Raft that the guards stand for, in words.

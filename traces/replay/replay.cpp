@@ -3,11 +3,111 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "traces/json/fields.h"
+#include "traces/judge.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {
+namespace {
+
+std::optional<ReplayFault> fault_of_initial(const TraceFile& trace) {
+  const TraceState initial = trace.model->initial();
+  if (trace.path.initial == initial) return std::nullopt;
+  ReplayFault fault{ReplayFaultKind::initial_state, 0, {}, {}, {}};
+  fault.differences = trace.model->changes(initial, trace.path.initial);
+  fault.text = "the initial state is another one: " + differences_text(fault.differences);
+  return fault;
+}
+
+// REQUIRES: step `k` begins in a state of the model.
+std::optional<ReplayFault> fault_of_legality(const TraceFile& trace, std::size_t k) {
+  const TraceModel& model = *trace.model;
+  const TraceState& before = state_after(trace.path, k - 1);
+  const auto& [action, after] = trace.path.steps[k - 1];
+  const auto next = successor(model, before, action);
+  if (!next) {
+    ReplayFault fault{ReplayFaultKind::not_enabled, k, {}, {}, {}};
+    const kit::ActionConditions conditions = model.conditions(before, action);
+    for (const kit::Condition& condition : conditions.enabling) {
+      if (!condition.is_met()) fault.unmet.push_back(condition);
+    }
+    fault.text =
+        fmt::format("step {}: {} is not enabled: {}", k, action.text, conditions.refusal());
+    return fault;
+  }
+  if (*next == after) return std::nullopt;
+  ReplayFault fault{ReplayFaultKind::other_state, k, {}, {}, {}};
+  fault.differences = model.changes(*next, after);
+  fault.text = fmt::format("step {}: {} leads to another state: {}", k, action.text,
+                           differences_text(fault.differences));
+  return fault;
+}
+
+std::optional<ReplayFault> contradiction_at(std::span<const Contradiction> all,
+                                            std::optional<std::size_t> step) {
+  const auto found = std::ranges::find(all, step, &Contradiction::step);
+  if (found == all.end()) return std::nullopt;
+  const std::string prefix = step ? fmt::format("step {}: ", *step) : "";
+  return ReplayFault{ReplayFaultKind::contradiction, step, prefix + found->text, {}, {}};
+}
+
+std::optional<ReplayFault> fault_of_end(const TraceFile& trace) {
+  std::optional<std::string> fault;
+  if (trace.sequel) fault = trace.model->fault_of_sequel(trace);
+  if (trace.property != no_property) {
+    fault = fault_of_claim(trace.model->property(trace.property), trace.path);
+  }
+  if (!fault) return std::nullopt;
+  return ReplayFault{
+      ReplayFaultKind::claim, std::nullopt, "every step is legal, but " + *fault, {}, {}};
+}
+
+std::optional<ReplayFault> first_fault(const TraceFile& trace,
+                                       std::span<const Contradiction> contradictions) {
+  if (auto fault = fault_of_initial(trace)) return fault;
+  for (std::size_t k = 1; k <= trace.length(); ++k) {
+    if (auto fault = fault_of_legality(trace, k)) return fault;
+    if (auto fault = contradiction_at(contradictions, k)) return fault;
+  }
+  if (auto fault = fault_of_end(trace)) return fault;
+  return contradiction_at(contradictions, std::nullopt);
+}
+
+}  // namespace
+
+std::optional<TraceState> successor(const TraceModel& model, const TraceState& state,
+                                    const TraceAction& action) {
+  for (auto& [enabled, next] : model.steps(state)) {
+    if (enabled == action) return std::move(next);
+  }
+  return std::nullopt;
+}
+
+Trace replayed(const TraceModel& model, std::string_view property,
+               const std::vector<std::string>& actions) {
+  Trace trace = path_with<AnyModel>(model, actions);
+  if (property == no_property) return trace;
+  const auto fault = fault_of_claim(model.property(property), trace);
+  if (!fault) return trace;
+  throw TraceRejected(fmt::format("the trace of {} ({} steps) does not replay: {}", property,
+                                  actions.size(), *fault));
+}
+
+Replay replay(const TraceFile& trace, bool heeds_contradictions) {
+  Replay result;
+  result.steps = trace.length();
+  result.property = trace.property;
+  result.sequel = trace.sequel;
+  for (const PropertyText& text : trace.model->protocol.properties) {
+    if (text.name == result.property) result.kind = text.kind;
+  }
+  const std::span all(trace.contradictions);
+  result.fault = first_fault(trace, heeds_contradictions ? all : all.first(0));
+  return result;
+}
 
 std::string_view replay_fault_kind_name(ReplayFaultKind kind) {
   switch (kind) {

@@ -14,6 +14,7 @@
 #include "model/kit/condition.h"
 #include "model/kit/texts.h"
 #include "properties/property.h"
+#include "traces/replay/trace_model.h"
 #include "traces/story/sequel.h"
 
 namespace scrutineer {
@@ -44,6 +45,11 @@ struct Replay {
   std::optional<Sequel> sequel;
   std::optional<ReplayFault> fault;  // none: it replays
 };
+
+/// Looks at the initial state, then at each step (the model first, then what the file says of the
+/// step), then at the claim, then at the digest. Without `heeds_contradictions` only the steps and
+/// the claim count.
+[[nodiscard]] Replay replay(const TraceFile& trace, bool heeds_contradictions);
 
 /// "replays: 6 steps, election_safety is violated at the last one", or the fault's text.
 [[nodiscard]] std::string replay_text(const Replay& replay);

@@ -7,21 +7,16 @@
 // JSON without white space and with the members in the order of the schema. It is against slips,
 // not against forgery: whoever changes a file can write a new digest too. Boost.Uuid makes it;
 // Boost's bare SHA-1 is a detail of that library whose interface has changed.
-//
-// The functions are templates over the readable model, defined in `trace_file_definitions.h` for
-// the files that instantiate them: `checks/protocols/kit_subject.cpp`, for one.
 #pragma once
 
-#include <cstddef>
-#include <optional>
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "explorer/path.h"
-#include "traces/story/sequel.h"
+#include "traces/replay/trace_model.h"
 
 namespace scrutineer {
 
@@ -29,52 +24,26 @@ namespace scrutineer {
 /// has its members: 2 if it has a sequel.
 inline constexpr int trace_file_version = 2;
 
-/// The property of a trace that claims nothing: a behaviour and no more.
-inline constexpr std::string_view no_property = "none";
+/// Returns the file's text: one JSON object, indented, with a newline at its end.
+[[nodiscard]] std::string trace_file_text(const TraceFile& trace);
 
-/// A trace and what it is a trace of.
-template <class Model>
-struct TraceFileOf {
-  std::string variant;      // a variant's name or a settings file's
-  std::string description;  // may be empty
-  typename Model::Settings settings;
-  std::string property;  // that the end of the path decides; or "none"
-  Path<Model> path;
-  std::string program = {};           // that wrote it, "scrutineer 0.1.0"; empty for this one
-  std::string model = {};             // where the protocol file was then; empty for where it is
-  std::optional<Sequel> sequel = {};  // then it has no property
-};
+/// Returns the members `initial` and `steps`, which results have too.
+[[nodiscard]] nlohmann::ordered_json path_json(const TraceModel& model, const Trace& path);
 
-/// A place where a file that can be read does not agree with itself.
-struct Contradiction {
-  std::optional<std::size_t> step;  // 1-based; none for the whole file
-  std::string text;                 // with the JSON pointer, as in NotATrace
-};
+/// Returns the digest of a trace, or of the members of its file without `digest`.
+[[nodiscard]] std::string digest_of(const TraceFile& trace);
+[[nodiscard]] std::string digest_of_content(nlohmann::ordered_json content);
 
-/// A trace and its contradictions in the order of the file, those of the whole last.
-template <class Model>
-struct TraceReadingOf {
-  TraceFileOf<Model> trace;
-  std::vector<Contradiction> contradictions;
-};
+using ModelMaker =
+    std::function<std::shared_ptr<const TraceModel>(const Settings&, std::string_view property)>;
 
-/// The file's text: one JSON object, indented, ending with a newline.
-template <class Model>
-[[nodiscard]] std::string trace_file_text(const TraceFileOf<Model>& trace);
-
-/// The digest of that text, "6d9f1c0e-...".
-template <class Model>
-[[nodiscard]] std::string digest_of(const TraceFileOf<Model>& trace);
-
-/// Reads such a document; every member is looked at, unknown ones are refused. Whether the steps
-/// are legal is for `replay` to say, not for this. Texts of actions and the digest may contradict
-/// the rest: a changed action is better told as the step that is not legal than as a text that does
-/// not fit. The result of `check --json` is read as well: the trace of `property`, or without one
-/// of the first property that is violated, or else that has a trace. With a trace file `property`
-/// may only be its own. `like`: any settings of the protocol. Throws NotATrace.
-template <class Model>
-[[nodiscard]] TraceReadingOf<Model> read_trace(const nlohmann::json& document,
-                                               std::string_view property,
-                                               const typename Model::Settings& like);
+/// Reads a trace file strictly: an unknown member is an error. Whether the steps are legal is left
+/// to `replay`. Texts of actions and the digest may contradict the rest, because a changed action
+/// is better reported as an illegal step than as a text that does not fit.
+///
+/// It also reads a result of `check --json`, and takes the trace of `property`. Without a name it
+/// takes the first violated property, or else the first with a trace. Throws NotATrace.
+[[nodiscard]] TraceFile read_trace(const nlohmann::json& document, std::string_view property,
+                                   const Catalogue& protocol, const ModelMaker& make_model);
 
 }  // namespace scrutineer

@@ -12,16 +12,14 @@
 
 namespace scrutineer {
 
-Story begin_story(const ProtocolServices& protocol, std::string_view variant,
-                  std::string_view description, const Settings& settings) {
+Story begin_story(std::string_view protocol, std::string_view variant, std::string_view description,
+                  const Settings& settings) {
   Story story;
   story.program = fmt::format("scrutineer {}", version);
-  story.model = protocol.name();
+  story.model = protocol;
   story.variant = printable(variant);
   story.description = printable(description);
-  story.bounds = protocol.bounds_text(settings);
   story.settings = setting_values(settings);
-  story.lanes = protocol.lanes(settings);
   return story;
 }
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checks/subject/subject.h"
 #include "model/kit/machine.h"
+#include "model/settings.h"
 #include "properties/property.h"
 #include "traces/story/story.h"
 
@@ -17,8 +17,8 @@ namespace scrutineer {
 // -------------------------------------------------------------------------------------------------
 // What a story says before its moments.
 
-/// A story of this protocol under these settings: its names, bounds and lanes.
-[[nodiscard]] Story begin_story(const ProtocolServices& protocol, std::string_view variant,
+/// Returns a story with its names and settings; the caller adds bounds and lanes.
+[[nodiscard]] Story begin_story(std::string_view protocol, std::string_view variant,
                                 std::string_view description, const Settings& settings);
 
 /// The properties whose standings it will tell; the first is the one that the trace decides.

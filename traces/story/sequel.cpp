@@ -21,7 +21,7 @@ std::string round_text(const Sequel& sequel, std::size_t length) {
 std::string claim_text(const Sequel& sequel, std::size_t length) {
   std::string what = sequel.losses() > 0 ? "a loss after the last one is a trap"
                                          : "the last one leads into a trap";
-  if (future_question(sequel.question)->is_of_end()) {
+  if (liveness_question(sequel.question)->is_of_end()) {
     what = sequel.round > 0 ? round_text(sequel, length) : "nothing more has to happen";
   }
   return fmt::format("{}, so {} is violated", what, sequel.name);
@@ -29,7 +29,7 @@ std::string claim_text(const Sequel& sequel, std::size_t length) {
 
 nlohmann::ordered_json sequel_json(const Sequel& sequel, std::size_t length) {
   nlohmann::ordered_json json = {{"question", sequel.question}, {"name", sequel.name}};
-  if (!future_question(sequel.question)->is_of_end()) {
+  if (!liveness_question(sequel.question)->is_of_end()) {
     json["lost"] = sequel.lost_links;
     if (sequel.loses_all) json["lost"] = "all";
     return json;
@@ -47,7 +47,7 @@ Sequel read_sequel(const JsonPlace& place, std::size_t length, int servers) {
   static constexpr std::array<std::string_view, 7> of_loop = {
       "question", "name", "calm_from", "loop_from", "terms_later", "chosen", "shortest"};
   Sequel sequel{place.member("question").string(), place.member("name").string()};
-  const auto question = future_question(sequel.question);
+  const auto question = liveness_question(sequel.question);
   if (!question || question->goal.empty()) {
     place.member("question").reject("a question about progress, as 'always possible: GOAL'");
   }

@@ -1,8 +1,10 @@
 #include "traces/text/amounts.h"
 
 #include <array>
+#include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace scrutineer {
 
@@ -28,6 +30,34 @@ std::string steps_text(std::size_t steps, std::size_t losses) {
   const std::string text = count_text(steps, "step", "steps");
   if (losses == 0) return text;
   return text + (losses == 1 ? " and a loss" : fmt::format(" and {} losses", losses));
+}
+
+std::string settings_text(const Settings& settings,
+                          const std::function<std::string(const Setting&, std::string)>& reword) {
+  std::vector<std::string> numbers;
+  std::vector<std::string> choices;
+  std::vector<std::string_view> off;
+  bool has_guards = false;
+  for (const Setting& row : settings.table()) {
+    if (row.key.starts_with(guard_prefix)) {
+      has_guards = true;
+      if (settings.get(row) != row.usual) off.push_back(row.key.substr(guard_prefix.size()));
+    } else {
+      std::string text = fmt::format("{} {}", row.key, value_text(row, settings));
+      if (reword) text = reword(row, std::move(text));
+      auto& list = row.type == SettingType::integer ? numbers : choices;
+      if (!text.empty()) list.push_back(std::move(text));
+    }
+  }
+  std::vector<std::string> parts;
+  if (!numbers.empty()) parts.push_back(fmt::format("{}", fmt::join(numbers, ", ")));
+  if (!choices.empty()) parts.push_back(fmt::format("{}", fmt::join(choices, ", ")));
+  if (!off.empty()) {
+    parts.push_back(fmt::format("guards off: {}", fmt::join(off, ", ")));
+  } else if (has_guards) {
+    parts.emplace_back("all guards on");
+  }
+  return fmt::format("{}", fmt::join(parts, "; "));
 }
 
 }  // namespace scrutineer

@@ -26,7 +26,7 @@ class Searched {
     check_.tables = layout_.tables;
     // (Whoever removed peers is no longer like the others.)
     if (settings.mitigations.max_removals > 0) return;
-    check_.orbits = std::make_shared<const Reducer>(layout_, ReductionChoice{.symmetry = true});
+    check_.orbits = std::make_shared<const Reducer>(layout_, ReductionNames{"symmetry"});
   }
   Searched(const Settings& settings, const PropertyChoice& properties)
       : Searched(settings, history_for(properties.names)) {
@@ -50,8 +50,8 @@ class Searched {
     check_.within = {std::move(all)};
   }
 
-  void reduce(const ReductionChoice& choice) {
-    if (choice.is_empty() && layout_.settings.terms == Terms::bounded) return;
+  void reduce(const ReductionNames& choice) {
+    if (choice.empty() && layout_.settings.terms == Terms::bounded) return;
     check_.reductions.own = std::make_shared<const Reducer>(layout_, choice);
   }
 
@@ -71,7 +71,7 @@ class Searched {
 // terms than the one before it. So what it finds is told by a search up to max_term.
 Outcome<kit::ReadableModel> search_relative(Settings settings, const PropertyChoice& properties,
                                             CheckOptions options,
-                                            const ReductionChoice& reductions) {
+                                            const ReductionNames& reductions) {
   Searched searched(with_old_term(settings), properties);
   searched.reduce(reductions);
   options.has_traces = false;
@@ -106,7 +106,7 @@ Settings with_old_term(Settings settings) {
   return settings;
 }
 
-StopReason visit_relative(const Settings& settings, const ReductionChoice& reductions,
+StopReason visit_relative(const Settings& settings, const ReductionNames& reductions,
                           const CheckOptions& options,
                           const std::function<bool(const kit::Cluster&)>& visit) {
   require_comparable_terms(settings);
@@ -147,16 +147,11 @@ void require_narrow(const Settings& settings) {
   (void)packed_words(settings, kit::state_words_max, {is_active, is_active, is_active});
 }
 
-ReductionPlan plan_check(const Settings& settings, const PropertyChoice& properties,
-                         const ReductionChoice& choice) {
-  return plan_reductions(settings, choice, needs_of(properties));
-}
-
 Outcome<kit::ReadableModel> search(const Settings& settings, const PropertyChoice& properties,
-                                   const CheckOptions& options, const ReductionChoice& reductions,
+                                   const CheckOptions& options, const ReductionNames& reductions,
                                    const std::vector<Property<kit::Cluster>>& questions) {
   require_available(properties, settings);
-  const ReductionPlan plan = plan_check(settings, properties, reductions);
+  const ReductionPlan plan = plan_reductions(settings, reductions, needs_of(properties));
   if (plan.in_force != reductions) {
     const SwitchedOff& off = plan.switched_off.front();
     throw std::invalid_argument("no reduction " + off.name + " here: " + off.reason);
@@ -166,7 +161,9 @@ Outcome<kit::ReadableModel> search(const Settings& settings, const PropertyChoic
     return search_relative(settings, properties, options, reductions);
   }
   Searched searched(settings, properties);
-  if (!questions.empty()) searched.ask(questions, properties.witnesses.size(), reductions.symmetry);
+  if (!questions.empty()) {
+    searched.ask(questions, properties.witnesses.size(), has_reduction(reductions, "symmetry"));
+  }
   searched.reduce(reductions);
   return run(searched.check(), options);
 }

@@ -7,29 +7,25 @@
 
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
-#include "model/kit/readable_model.h"
+#include "model/kit/texts.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/settings.h"
 #include "properties/raft/property_list.h"
 
 namespace scrutineer::raft {
 
-/// The reductions among those chosen that a check of these properties can have.
-[[nodiscard]] ReductionPlan plan_check(const Settings& settings, const PropertyChoice& properties,
-                                       const ReductionChoice& choice);
-
 /// Searches, with exactly these reductions. The traces have the history that the properties read.
 /// Throws TooWide if the settings need a wider state than any search supports, and
-/// std::invalid_argument for reductions that `plan_check` does not allow, and UnavailableProperty
-/// for a property that says nothing here, before anything is searched; TraceRejected and
-/// PackedOverflow on a fault of this program. REQUIRES of these settings: !is_full(settings).
-/// With relative terms the counts are those of the search that has them, and traces come from one
-/// up to max_term. What only later terms decide is undecided (StopReason::max_term).
-/// `questions` are the user's, and come before the witnesses; they may throw TellsServersApart.
-/// REQUIRES: no questions with relative terms.
+/// std::invalid_argument for reductions that `plan_reductions` does not allow, and
+/// UnavailableProperty for a property that says nothing here, before anything is searched;
+/// TraceRejected and PackedOverflow on a fault of this program. REQUIRES of these settings:
+/// !is_full(settings). With relative terms the counts are those of the search that has them, and
+/// traces come from one up to max_term. What only later terms decide is undecided
+/// (StopReason::max_term). `questions` are the user's, and come before the witnesses; they may
+/// throw TellsServersApart. REQUIRES: no questions with relative terms.
 [[nodiscard]] Outcome<kit::ReadableModel> search(
     const Settings& settings, const PropertyChoice& properties, const CheckOptions& options,
-    const ReductionChoice& reductions = {},
+    const ReductionNames& reductions = {},
     const std::vector<Property<kit::Cluster>>& questions = {});
 
 /// Throws TooWide if no search supports such states, whichever properties are asked.
@@ -42,7 +38,7 @@ void require_narrow(const Settings& settings);
 /// Calls `visit`, from any thread, with each cluster of that search, at least once and up to what
 /// its reductions merge, and does not go on from those of which it returns false. Returns why the
 /// search ended.
-[[nodiscard]] StopReason visit_relative(const Settings& settings, const ReductionChoice& reductions,
+[[nodiscard]] StopReason visit_relative(const Settings& settings, const ReductionNames& reductions,
                                         const CheckOptions& options,
                                         const std::function<bool(const kit::Cluster&)>& visit);
 

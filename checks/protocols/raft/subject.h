@@ -1,4 +1,4 @@
-// Raft's elections, with what stands around them, as the program has them.
+// The built-in Raft: a protocol of the kit that brings its own words and representatives.
 #pragma once
 
 #include <string_view>
@@ -10,7 +10,7 @@ namespace scrutineer::raft {
 inline constexpr std::string_view protocol_name = "raft";
 
 /// Immutable; any thread.
-[[nodiscard]] const ProtocolServices& services();
+[[nodiscard]] const Subject& subject();
 
 // -------------------------------------------------------------------------------------------------
 // What `--help` shows of each command, with Raft and its variants.

@@ -94,7 +94,7 @@ std::string comparisons_text(const RunResult& result) {
 
 std::string search_text(const RunResult& result) {
   if (!result.outcome) return "";
-  const ToldOutcome& outcome = *result.outcome;
+  const CheckOutcome& outcome = *result.outcome;
   std::string text = fmt::format(
       "<h2>The search</h2>\n<p>{} states, {} transitions, depth {}; {:.2f} s{}.</p>\n<table>\n"
       "<tr><th>action</th><th>taken</th></tr>\n",

@@ -15,11 +15,10 @@ using Json = nlohmann::ordered_json;
 // what was in force depends on the machine and on the deadline.
 Json outcome_json(const SuiteRun& run, const RunResult& result) {
   if (!result.outcome) return {};
-  ReportSubject subject{
-      run.protocol, run.variant, run.description, run.settings, run.budget, result.reductions, 0};
+
   std::vector<const Story*> told;
   for (const Bug& bug : result.bugs) told.push_back(&bug.story);
-  Json json = Json::parse(report_json(subject, *result.outcome, told));
+  Json json = Json::parse(report_json(run.check(result.reductions), *result.outcome, told));
   json.erase("seconds");
   json.erase("memory_bytes");
   return json;

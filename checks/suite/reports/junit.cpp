@@ -1,5 +1,4 @@
-// JUnit XML, in the dialect that Jenkins published as a schema (junit-10.xsd) and that the others
-// read: one test suite per run, one test case per thing that was expected of it.
+// JUnit XML: one test suite per run, one test case per thing that was expected of it.
 //
 // One cause is one failure. What else goes wrong with it (the verdict, a property whose violation
 // is a part of the same counterexample) is skipped, and says which case has the failure: a number
@@ -12,7 +11,7 @@
 #include <fmt/format.h>
 
 #include "checks/suite/reports/suite_report.h"
-#include "traces/text/escaping.h"
+#include "traces/text/junit.h"
 
 namespace scrutineer {
 namespace {
@@ -23,14 +22,6 @@ struct Case {
   std::string message;
   std::string body;
   std::string told_by;  // the case that has the failure for the same cause; empty for none
-};
-
-// Not decided is skipped, but a failure in a strict gate: dashboards show skipped cases in green.
-struct Tally {
-  std::size_t tests = 0;
-  std::size_t failures = 0;
-  std::size_t errors = 0;
-  std::size_t skipped = 0;
 };
 
 const Bug* find_bug(const RunResult& result, const std::string& property) {
@@ -97,6 +88,7 @@ std::vector<Case> cases_of(const SuiteRun& run, const RunResult& result, bool is
   return cases;
 }
 
+// Not decided is skipped, but a failure in a strict gate: dashboards show skipped cases in green.
 // The element that tells the status of a case; empty where there is nothing to tell. A limit is one
 // cause, and the verdict tells of it.
 std::string_view element_of(const Case& one, const RunResult& result, bool is_strict) {
@@ -110,88 +102,37 @@ std::string_view element_of(const Case& one, const RunResult& result, bool is_st
   return one.message.empty() ? "" : "system-out";
 }
 
-std::string case_text(const Case& one, std::string_view element, const SuiteRun& run,
-                      double seconds) {
-  std::string text = fmt::format("    <testcase classname=\"{}\" name=\"{}\" time=\"{:.3f}\"",
-                                 markup_text(run.name), markup_text(one.name), seconds);
-  if (element.empty()) return text + "/>\n";
-  std::string message = one.message;
-  if (!one.told_by.empty()) message += fmt::format("; the failure is that of {}", one.told_by);
-  message = markup_text(message);
-  const std::string body = markup_text(one.body);
-  if (element == "system-out") {
-    text += fmt::format(">\n      <system-out>{}{}{}</system-out>\n", message,
-                        body.empty() ? "" : "\n", body);
-  } else {
-    text += fmt::format(">\n      <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n", element,
-                        status_name(one.status), message, body);
-  }
-  return text + "    </testcase>\n";
-}
-
-void count(std::string_view element, Tally& tally) {
-  ++tally.tests;
-  if (element == "error") ++tally.errors;
-  if (element == "failure") ++tally.failures;
-  if (element == "skipped") ++tally.skipped;
-}
-
-std::string properties_text(const SuiteRun& run, const RunResult& result) {
-  std::string text = "    <properties>\n";
-  const auto add = [&](std::string_view name, std::string_view value) {
-    text += fmt::format("      <property name=\"{}\" value=\"{}\"/>\n", name, markup_text(value));
-  };
-  add("variant", run.variant);
-  for (const Setting& setting : run.settings.table()) {
-    add(setting.key, value_text(setting, run.settings));
-  }
-  add("found", found_line(result));
-  if (result.outcome) {
-    add("distinct", fmt::format("{}", result.outcome->distinct));
-    add("generated", fmt::format("{}", result.outcome->generated));
-    add("depth", fmt::format("{}", result.outcome->depth));
-  }
-  for (const Bug& bug : result.bugs) add("fingerprint", bug.fingerprint);
-  return text + "    </properties>\n";
-}
-
-std::string tally_text(const Tally& tally, double seconds) {
-  return fmt::format("tests=\"{}\" failures=\"{}\" errors=\"{}\" time=\"{:.3f}\"", tally.tests,
-                     tally.failures, tally.errors, seconds);
-}
-
-std::string run_text(const SuiteReport& report, const SuiteRun& run, const RunResult& result,
-                     Tally& all) {
-  Tally tally;
+JunitSuite suite_of(const SuiteReport& report, const SuiteRun& run, const RunResult& result) {
   const bool was_searched = result.outcome && !result.is_cached;
-  const double seconds = was_searched ? result.outcome->seconds : 0;
-  std::string cases;
-  for (const Case& one : cases_of(run, result, report.is_strict)) {
-    const std::string_view element = element_of(one, result, report.is_strict);
-    cases += case_text(one, element, run, tally.tests == 0 ? seconds : 0);
-    count(element, tally);
+  JunitSuite suite{run.name, was_searched ? result.outcome->seconds : 0, report.begin};
+  auto& properties = suite.properties;
+  properties.emplace_back("variant", run.variant);
+  for (const Setting& setting : run.settings.table()) {
+    properties.emplace_back(setting.key, value_text(setting, run.settings));
   }
-  all.tests += tally.tests;
-  all.failures += tally.failures;
-  all.errors += tally.errors;
-  const std::string timestamp =
-      report.begin.empty() ? "" : fmt::format(" timestamp=\"{}\"", report.begin);
-  return fmt::format("  <testsuite name=\"{}\" skipped=\"{}\" {}{}>\n{}{}  </testsuite>\n",
-                     markup_text(run.name), tally.skipped, tally_text(tally, seconds), timestamp,
-                     properties_text(run, result), cases);
+  properties.emplace_back("found", found_line(result));
+  if (result.outcome) {
+    properties.emplace_back("distinct", std::to_string(result.outcome->distinct));
+    properties.emplace_back("generated", std::to_string(result.outcome->generated));
+    properties.emplace_back("depth", std::to_string(result.outcome->depth));
+  }
+  for (const Bug& bug : result.bugs) properties.emplace_back("fingerprint", bug.fingerprint);
+  for (const Case& one : cases_of(run, result, report.is_strict)) {
+    const std::string cause = one.told_by.empty() ? "" : "; the failure is that of " + one.told_by;
+    suite.cases.push_back({one.name, element_of(one, result, report.is_strict),
+                           status_name(one.status), one.message + cause, one.body});
+  }
+  return suite;
 }
 
 }  // namespace
 
 std::string suite_junit(const SuiteReport& report) {
-  Tally all;
-  std::string suites;
+  std::vector<JunitSuite> suites;
   for (std::size_t k = 0; k < report.results.size(); ++k) {
-    suites += run_text(report, report.suite.runs[k], report.results[k], all);
+    suites.push_back(suite_of(report, report.suite.runs[k], report.results[k]));
   }
-  return fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"{}\" {}>\n{}</testsuites>\n",
-      markup_text(report.suite.file), tally_text(all, report.seconds), suites);
+  return junit_document(report.suite.file, report.seconds, suites);
 }
 
 }  // namespace scrutineer

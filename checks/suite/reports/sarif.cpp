@@ -31,7 +31,7 @@ Json text_json(const std::string& text) { return {{"text", sarif_text(text)}}; }
 std::vector<PropertyText> properties_in(const Suite& suite) {
   std::vector<PropertyText> all;
   for (const SuiteRun& run : suite.runs) {
-    for (const PropertyText& text : run.protocol->properties()) {
+    for (const PropertyText& text : run.protocol->properties) {
       const bool is_known = std::any_of(all.begin(), all.end(), [&](const PropertyText& other) {
         return other.name == text.name;
       });

@@ -49,7 +49,7 @@ SourcePlace place_of(const SuiteReport& report, const SuiteRun& run, const Bug& 
   for (const std::string& one : declared) {
     const std::size_t line = run.protocol->line_of(one);
     if (line == 0) continue;
-    return {repository_path(report.repository, std::string(run.protocol->reference())), line};
+    return {repository_path(report.repository, std::string(run.protocol->reference)), line};
   }
   return place_of(report, run);
 }
@@ -58,7 +58,7 @@ SourcePlace place_of(const SuiteReport& report, const SuiteRun& run, const Momen
                      const SourcePlace& otherwise) {
   const std::size_t line = run.protocol->line_of("step " + step.action_kind);
   if (line == 0) return otherwise;
-  return {repository_path(report.repository, std::string(run.protocol->reference())), line};
+  return {repository_path(report.repository, std::string(run.protocol->reference)), line};
 }
 
 std::string uri_of(const std::string& path) {

@@ -14,7 +14,7 @@
 namespace scrutineer {
 namespace {
 
-using One = ToldProperty;
+using One = CheckedProperty;
 
 std::string verdict_text(const One& one) {
   std::string text(verdict_name(one.verdict));

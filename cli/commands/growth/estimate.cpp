@@ -34,28 +34,26 @@ struct Lowered {
 };
 
 // Servers and terms, and whatever was raised for this check.
-std::vector<Lowered> lowered_bounds(const ReportSubject& subject,
-                                    const PropertyChoice& properties) {
+std::vector<Lowered> lowered_bounds(const Check& check) {
   std::vector<Lowered> all;
-  const GrowingSearch::Rows usual = usual_bounds(subject.settings.table());
-  for (const Setting& row : subject.settings.table()) {
-    const int value = subject.settings.get(row);
+  const GrowingSearch::Rows usual = usual_bounds(check.settings.table());
+  for (const Setting& row : check.settings.table()) {
+    const int value = check.settings.get(row);
     const bool is_usual = std::find(usual.begin(), usual.end(), &row) != usual.end();
-    const bool is_bound = row.type == SettingType::integer && is_in_use(row, subject.settings);
+    const bool is_bound = row.type == SettingType::integer && is_in_use(row, check.settings);
     if (!is_bound || !(is_usual || value > row.usual)) continue;
-    Settings settings = subject.settings;
+    Settings settings = check.settings;
     int least = least_of(row);
     for (; least < value; ++least) {
       settings.set(row, least);
-      if (is_supported(*subject.protocol, properties, settings)) break;
+      if (is_supported(*check.protocol, check.properties, settings)) break;
     }
     if (least < value) all.push_back({&row, least});
   }
   return all;
 }
 
-Estimate estimated(const ReportSubject& subject, const PropertyChoice& properties,
-                   const std::vector<Lowered>& lowered, CheckOptions options) {
+Estimate estimated(const Check& check, const std::vector<Lowered>& lowered, CheckOptions options) {
   constexpr std::chrono::milliseconds time_max = std::chrono::seconds(10);
   const auto time = std::min(options.search.limits.time_max.value_or(time_max), time_max);
   GrowingSearch::Rows rows;
@@ -63,9 +61,9 @@ Estimate estimated(const ReportSubject& subject, const PropertyChoice& propertie
   for (const auto& [row, least] : lowered) {
     rows.push_back(row);
     first.push_back(least);
-    last.push_back(subject.settings.get(*row));
+    last.push_back(check.settings.get(*row));
   }
-  GrowingSearch growing(subject, properties, subject.reductions.in_force, rows, first, last);
+  GrowingSearch growing(check, check.reductions.in_force, rows, first, last);
   Estimate estimate;
   options.search.limits.time_max = time / 2;
   const auto itself = growing.search(last, options);
@@ -160,13 +158,12 @@ std::string estimate_text(const Estimate& estimate, const Limits& limits, bool i
   return text + limits_text(cost, limits);
 }
 
-std::string estimate_json(const ReportSubject& subject, const Estimate& estimate,
-                          const Limits& limits) {
+std::string estimate_json(const Check& check, const Estimate& estimate, const Limits& limits) {
   using Json = nlohmann::ordered_json;
   const Json json = {
       {"schema", "scrutineer-estimate"},
       {"version", 1},
-      {"variant", subject.variant},
+      {"variant", check.variant},
       {"is_exact", estimate.is_exact},
       {"expected", estimate.cost ? expected_json(*estimate.cost) : Json()},
       {"ranks", estimate.cost ? Json(ranks_for(estimate.cost->bytes, limits)) : Json()},
@@ -186,31 +183,30 @@ void require_estimable(const CheckArguments& arguments, const PropertyChoice& pr
   for (const auto& [option, is_given] : others) {
     if (is_given) throw UsageError(fmt::format("--estimate and {} cannot go together", option));
   }
-  if (!properties.futures.empty()) {
+  if (!properties.liveness.empty()) {
     throw UsageError("--estimate is for searches for violations, not for what can follow");
   }
 }
 
-int print_estimate(const CheckArguments& arguments, const ReportSubject& subject,
-                   const PropertyChoice& properties, CheckOptions options, const Streams& streams) {
+int print_estimate(const CheckArguments& arguments, const Check& check, CheckOptions options,
+                   const Streams& streams) {
   const Limits limits = options.search.limits;
   options.search.limits.states_max.reset();
   // From a trace on there are no smaller bounds: the trace has those of its settings.
-  const auto lowered =
-      arguments.start.empty() ? lowered_bounds(subject, properties) : std::vector<Lowered>{};
+  const auto lowered = arguments.start.empty() ? lowered_bounds(check) : std::vector<Lowered>{};
   ProgressLine progress(streams.err, streams.is_err_terminal);
   if (!arguments.is_quiet &&
       arguments.progress.value_or(ProgressForm::text) == ProgressForm::text) {
     options.search.progress_interval = progress.interval();
     options.search.on_progress = [&](const Progress& one) { progress.show(one, "estimate"); };
   }
-  const Estimate estimate = estimated(subject, properties, lowered, std::move(options));
+  const Estimate estimate = estimated(check, lowered, std::move(options));
   progress.clear();
   (arguments.json == "-" ? streams.err : streams.out)
-      << subject.variant << ": " << subject.description << "\n\n"
+      << check.variant << ": " << check.description << "\n\n"
       << estimate_text(estimate, limits, arguments.continue_after_violation) << std::flush;
   if (!arguments.json.empty())
-    write_text(arguments.json, estimate_json(subject, estimate, limits), streams);
+    write_text(arguments.json, estimate_json(check, estimate, limits), streams);
   return estimate.cost ? exit_holds : exit_incomplete;
 }
 

@@ -17,7 +17,7 @@ void require_estimable(const CheckArguments& arguments, const PropertyChoice& pr
 
 /// `options`: those of the check, with its limits. Returns the exit status: incomplete if it is too
 /// early to say.
-int print_estimate(const CheckArguments& arguments, const ReportSubject& subject,
-                   const PropertyChoice& properties, CheckOptions options, const Streams& streams);
+int print_estimate(const CheckArguments& arguments, const Check& check, CheckOptions options,
+                   const Streams& streams);
 
 }  // namespace scrutineer::cli

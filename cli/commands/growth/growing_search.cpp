@@ -14,10 +14,9 @@
 
 namespace scrutineer::cli {
 
-GrowingSearch::GrowingSearch(const ReportSubject& subject, const PropertyChoice& properties,
-                             ReductionNames reductions, Rows rows, Bounds first, Bounds last)
-    : subject_(subject),
-      properties_(properties),
+GrowingSearch::GrowingSearch(const Check& check, ReductionNames reductions, Rows rows, Bounds first,
+                             Bounds last)
+    : check_(check),
       reductions_(std::move(reductions)),
       rows_(std::move(rows)),
       first_(std::move(first)),
@@ -32,13 +31,13 @@ void GrowingSearch::open_next(const Bounds& bounds) {
   }
 }
 
-std::optional<ToldOutcome> GrowingSearch::search(const Bounds& bounds,
-                                                 const CheckOptions& options) {
+std::optional<CheckOutcome> GrowingSearch::search(const Bounds& bounds,
+                                                  const CheckOptions& options) {
   open_.erase(bounds);
-  Settings settings = subject_.settings;
+  Settings settings = check_.settings;
   for (std::size_t a = 0; a < bounds.size(); ++a) settings.set(*rows_[a], bounds[a]);
-  const ProtocolServices& protocol = *subject_.protocol;
-  if (!is_supported(protocol, properties_, settings)) {
+  const Subject& protocol = *check_.protocol;
+  if (!is_supported(protocol, check_.properties, settings)) {
     // A least bound may be too low for the other settings, as a single term is for relative terms.
     // Then the search begins one higher. Any other bound that is refused is too high: an end.
     bool is_small = false;
@@ -49,8 +48,10 @@ std::optional<ToldOutcome> GrowingSearch::search(const Bounds& bounds,
     }
     return std::nullopt;
   }
-  ReductionPlan plan = protocol.plan(settings, properties_, reductions_);
-  ToldOutcome outcome = planned_check(protocol, settings, properties_, options, plan);
+  Check smaller = check_;
+  smaller.settings = settings;
+  plan_reductions(smaller, reductions_);
+  CheckOutcome outcome = run_searches(smaller, options);
   const SearchCost cost{static_cast<double>(outcome.distinct), outcome.seconds,
                         static_cast<double>(outcome.search_bytes)};
   if (!has_ended(outcome)) {
@@ -108,7 +109,7 @@ std::vector<std::pair<GrowingSearch::Bounds, ExpectedCost>> GrowingSearch::fores
   return all;
 }
 
-bool is_supported(const ProtocolServices& protocol, const PropertyChoice& properties,
+bool is_supported(const Subject& protocol, const PropertyChoice& properties,
                   const Settings& settings) {
   try {
     protocol.require_supported(settings);
@@ -121,7 +122,7 @@ bool is_supported(const ProtocolServices& protocol, const PropertyChoice& proper
   return true;
 }
 
-bool has_ended(const ToldOutcome& outcome) {
+bool has_ended(const CheckOutcome& outcome) {
   return !is_limit(outcome.stop) || outcome.stop == StopReason::constraint;
 }
 

@@ -25,11 +25,11 @@ class GrowingSearch {
 
   /// The settings of `rows` are raised from `first` to `last`; the others are the subject's, which
   /// must outlive this. `reductions`: those to search with, where they are sound.
-  GrowingSearch(const ReportSubject& subject, const PropertyChoice& properties,
-                ReductionNames reductions, Rows rows, Bounds first, Bounds last);
+  GrowingSearch(const Check& check, ReductionNames reductions, Rows rows, Bounds first,
+                Bounds last);
 
   /// Searches the bounds. Nothing if no search supports them.
-  std::optional<ToldOutcome> search(const Bounds& bounds, const CheckOptions& options);
+  std::optional<CheckOutcome> search(const Bounds& bounds, const CheckOptions& options);
 
   /// The cheapest bounds that were not searched, but all of whose lower neighbours were; nothing if
   /// none is known to fit into so many seconds, and none is worth a try.
@@ -45,8 +45,7 @@ class GrowingSearch {
   void open_next(const Bounds& bounds);
   [[nodiscard]] std::optional<double> states_below(const Bounds& bounds) const;
 
-  const ReportSubject& subject_;
-  const PropertyChoice& properties_;
+  const Check& check_;
   ReductionNames reductions_;
   Rows rows_;
   Bounds first_, last_;
@@ -56,11 +55,11 @@ class GrowingSearch {
 };
 
 /// Whether a search supports these settings, and the properties say something under them.
-[[nodiscard]] bool is_supported(const ProtocolServices& protocol, const PropertyChoice& properties,
+[[nodiscard]] bool is_supported(const Subject& protocol, const PropertyChoice& properties,
                                 const Settings& settings);
 
 /// Whether no limit ended it. One within a constraint has come to its end too.
-[[nodiscard]] bool has_ended(const ToldOutcome& outcome);
+[[nodiscard]] bool has_ended(const CheckOutcome& outcome);
 
 /// "servers 3, max_term 2". REQUIRES: no more bounds than rows.
 [[nodiscard]] std::string bounds_text(const GrowingSearch::Rows& rows,

@@ -1,9 +1,9 @@
 // An election with what stands around it: a lock service, a store, an operator and a monitor.
 //
-// One handler for each action of Mitigations.tla, under its name, each part in a file of its own:
-//   lock_service.cpp   Acquire, ReceiveLease, Tick
-//   store.cpp          RegisterToken, SendWrite, ReceiveWrite
-//   operator.cpp       RemovePeer, Repair, and the monitor's alert
+// One handler for each action of Mitigations.tla, under its name:
+//   the lock service   Acquire, ReceiveLease, Tick
+//   the store          RegisterToken, SendWrite, ReceiveWrite
+//   the operator       RemovePeer, Repair, and the monitor's alert
 // The election itself is `model/raft/raft.h` as it is: it takes its turns on its part of a server,
 // and knows nothing of the rest.
 //

@@ -87,7 +87,7 @@ class DeadParts {
 // Facts: messages in flight that amount to the same are one.
 //
 // Idea. What a message can still do is less than what it says. Of the requests and heartbeats that
-// have become probes (see `dead_parts.h`) all that is left is "j may tell i its term"; of a denial
+// have become probes (see above) all that is left is "j may tell i its term"; of a denial
 // or a refused heartbeat, "i may hear of term t"; of a vote for a candidate, one vote. Two states
 // that differ in which of the equivalent messages are in flight, or in how often, have the same
 // behaviours, so one of them stands for both:

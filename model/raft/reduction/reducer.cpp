@@ -7,11 +7,12 @@
 
 namespace scrutineer::raft {
 
-Reducer::Reducer(const PackedLayout& layout, const ReductionChoice& choice)
+Reducer::Reducer(const PackedLayout& layout, const ReductionNames& in_force)
     : codec_(layout), premises_(layout.settings), writer_(codec_, premises_) {
-  if (choice.dead_parts || choice.facts) dead_parts_.emplace(codec_, premises_);
-  if (choice.facts) facts_.emplace(codec_, premises_);
-  if (choice.symmetry) symmetry_.emplace(writer_, premises_);
+  const bool has_facts = has_reduction(in_force, "facts");
+  if (has_facts || has_reduction(in_force, "dead-parts")) dead_parts_.emplace(codec_, premises_);
+  if (has_facts) facts_.emplace(codec_, premises_);
+  if (has_reduction(in_force, "symmetry")) symmetry_.emplace(writer_, premises_);
   if (!layout.is_alone()) around_.emplace(layout);
   for (std::size_t k = 0; k < unchanged_order_.size(); ++k) {
     unchanged_order_[k] = static_cast<std::uint8_t>(k);

@@ -2,9 +2,9 @@
 //
 //   dead parts  ->  facts  ->  relative terms, where they are asked for  ->  symmetry
 //
-// What stands around the election goes with it (`surroundings.h`).
+// What stands around the election goes with it (`symmetry.h`).
 //
-// Each is in a file of its own, with an essay on top; `docs/reductions.md` proves them. The first
+// Each has an essay above its code; `docs/reductions.md` proves them. The first
 // works on the words of a state; the others on its `NormalForm`, which is then written as a state.
 #pragma once
 
@@ -23,8 +23,8 @@ namespace scrutineer::raft {
 /// Immutable; any thread. `layout` must outlive it.
 class Reducer final : public kit::Representatives {
  public:
-  /// REQUIRES: `choice` is sound under the settings of the layout (see plan_reductions).
-  Reducer(const PackedLayout& layout, const ReductionChoice& choice);
+  /// REQUIRES: these reductions are sound under the settings of the layout (see plan_reductions).
+  Reducer(const PackedLayout& layout, const ReductionNames& in_force);
 
   /// REQUIRES: bits beyond the layout's are zero.
   ServerOrder represent(StateWords words) const override;

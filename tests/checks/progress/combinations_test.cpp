@@ -14,10 +14,10 @@
 namespace scrutineer::test {
 namespace {
 
-const FutureQuestion way_to_leader{FutureKind::possible, "leader_followed"};
+const LivenessQuestion way_to_leader{LivenessKind::possible, "leader_followed"};
 
 // A candidate needs one answer. `odd_input` may make a node odd; `odd_rule` says what it does then.
-Future foreseen_of_odd(const std::string& odd_input, const std::string& odd_rule) {
+LivenessResult foreseen_of_odd(const std::string& odd_input, const std::string& odd_rule) {
   static const TemporaryFolder folder;
   static int count = 0;
   constexpr const char* rules = R"(
@@ -47,20 +47,20 @@ function receive.Yes(me, m)
 end
 reachable("leader", "some node leads", function(a) return a.role == "leader" end)
 )";
-  const ProtocolServices& file = *cli::find_protocol(
+  const Subject& file = *cli::find_protocol(
       folder.write(std::to_string(++count) + ".lua",
                    fmt::format(fmt::runtime(rules), odd_input, odd_rule, odd_rule, odd_rule)));
   return foreseen(file, settings_with(file, {"servers=2", "max_lag=1"}),
-                  {FutureKind::possible, "leader"});
+                  {LivenessKind::possible, "leader"});
 }
 
 }  // namespace
 
 TEST_CASE("combinations: no election without pre-vote has a trap, in any number of terms" *
           doctest::test_suite("unsanitized")) {
-  const ProtocolServices& raft = *cli::find_protocol("raft");
+  const Subject& raft = *cli::find_protocol("raft");
   int acquitted = 0;
-  for (const Variant& variant : raft.variants()) {
+  for (const Variant& variant : raft.variants) {
     Settings settings = variant.settings;
     if (settings["max_entries"] > 0 || settings["pre_vote"] != 0) continue;
     if (variant.name == "remove-peers" || settings["max_transfers"] > 0) continue;
@@ -75,7 +75,7 @@ TEST_CASE("combinations: no election without pre-vote has a trap, in any number 
         CHECK_THROWS_AS((void)foreseen(raft, settings, way_to_leader), SettingError);
         continue;
       }
-      const Future found = foreseen(raft, settings, way_to_leader);
+      const LivenessResult found = foreseen(raft, settings, way_to_leader);
       CHECK(found.verdict == Verdict::holds);
       CHECK(found.combinations > 0);
       CHECK(found.span == 3);
@@ -87,17 +87,17 @@ TEST_CASE("combinations: no election without pre-vote has a trap, in any number 
 
 TEST_CASE("combinations: each is counted once, and has its way by the plain rules" *
           doctest::test_suite("unsanitized")) {
-  const auto& raft = dynamic_cast<const served::Services&>(*cli::find_protocol("raft"));
+  const auto& raft = dynamic_cast<const served::KitSubject&>(*cli::find_protocol("raft"));
   for (const char* change : {"guards.wait_for_quorum=true", "guards.clear_votes=false",
                              "guards.recheck_before_leading=false", "pre_vote=true"}) {
     CAPTURE(change);
     const Settings values = settings_with(raft, {"servers=2", "max_lag=1", change});
-    const Future found = foreseen(raft, values, way_to_leader);
-    const served::Settings plain = raft.configured(found.settings);
+    const LivenessResult found = foreseen(raft, values, way_to_leader);
+    const served::Settings plain = raft.rulebook().configured(found.settings);
     kit::Bounds bounds = plain.machine->bounds();
     bounds.has_relative_terms = true;
     const kit::Tables tables(kit::Machine(plain.rules, bounds));
-    FutureQuestion soon = way_to_leader;
+    LivenessQuestion soon = way_to_leader;
     soon.steps_max = found.steps_at_most;
     std::uint64_t count = 0;
     kit::World state;
@@ -121,11 +121,12 @@ TEST_CASE("combinations: they keep the verdict of the search, with each guard of
           doctest::test_suite("unsanitized")) {
   std::map<Verdict, int> seen;
   int combined = 0;
-  const auto compare = [&](const ProtocolServices& protocol, const std::string& goal,
+  const auto compare = [&](const Subject& protocol, const std::string& goal,
                            const std::vector<std::string>& changes) {
     const Settings values = settings_with(protocol, changes);
-    const Future reduced = foreseen(protocol, values, {FutureKind::possible, goal});
-    const Future plain = foreseen(protocol, values, {FutureKind::possible, goal}, ReductionNames{});
+    const LivenessResult reduced = foreseen(protocol, values, {LivenessKind::possible, goal});
+    const LivenessResult plain =
+        foreseen(protocol, values, {LivenessKind::possible, goal}, ReductionNames{});
     CHECK(plain.combinations == 0);
     CHECK(reduced.verdict == plain.verdict);
     CHECK(reduced.steps_at_most >= plain.steps_at_most);
@@ -141,9 +142,9 @@ TEST_CASE("combinations: they keep the verdict of the search, with each guard of
             {"servers=2", "max_lag=1", crashes, "max_cuts=1", guard});
   }
   for (const std::string name : {"pre-vote", "known-leader", "etcd-8243"}) {
-    const ProtocolServices& file =
+    const Subject& file =
         *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/" + name + ".lua");
-    for (const Setting& row : file.settings()) {
+    for (const Setting& row : file.settings) {
       if (!row.key.starts_with("guards.")) continue;
       if (row.key == "guards.refuse_old_terms") continue;  // then terms cannot be relative
       CAPTURE(row.key);
@@ -158,14 +159,14 @@ TEST_CASE("combinations: a way does not count for a node that cannot take its pa
   CHECK(foreseen_of_odd("me.odd = true", "is as others").combinations > 0);
   for (const char* rule : {"is mute", "takes no answer", "does not lead"}) {
     CAPTURE(rule);
-    const Future found = foreseen_of_odd("me.odd = true", rule);
+    const LivenessResult found = foreseen_of_odd("me.odd = true", rule);
     CHECK(found.verdict != Verdict::holds);
     CHECK(found.combinations == 0);
   }
 }
 
 TEST_CASE("combinations: one that has no way and is out of reach leaves it to the search") {
-  const Future found = foreseen_of_odd("needs(false)", "is mute");
+  const LivenessResult found = foreseen_of_odd("needs(false)", "is mute");
   CHECK(found.combinations == 0);
   CHECK(found.verdict == Verdict::holds);
 }

@@ -1,5 +1,5 @@
 // What elections rest on where chance does not decide whose timer fires: see
-// `explorer/graph/components.h`.
+// `explorer/graph/step_graph.h`.
 #include <doctest/doctest.h>
 
 #include <functional>
@@ -65,8 +65,8 @@ std::set<std::size_t> unwanted(const PlainGraph& graph,
 
 TEST_CASE("fairness: small elections have as many bad beginnings as a fixed point finds" *
           doctest::test_suite("unsanitized")) {
-  const ProtocolServices& raft = raft::services();
-  const auto& services = dynamic_cast<const served::Services&>(raft);
+  const Subject& raft = raft::subject();
+  const auto& services = dynamic_cast<const served::KitSubject&>(raft);
   int with_bad_ones = 0;
   using Changes = std::vector<std::string>;
   for (const Changes& changes :
@@ -79,7 +79,7 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
     CAPTURE(all);
     const Settings values = settings_with(raft, changes);
     const served::Settings configured =
-        services.configured(served::for_loops(values, {FutureKind::settles, ""}));
+        services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
     const kit::Orderly rules(*configured.machine, kit::max_term_of(values));
     PlainGraph troubled;
     troubled.add(rules.plain(configured.machine->initial(), kit::Weather::troubled));
@@ -92,13 +92,15 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
     }
     calm.follow(rules, kit::Weather::calm);
     for (const std::string goal : {"leader_followed", "n1_gives_way"}) {
-      const auto has_goal = services.cluster_property(configured, goal).holds;
-      for (const FutureKind kind : {FutureKind::settles, FutureKind::recurs}) {
+      const auto has_goal = services.rulebook().property(configured, goal).holds;
+      for (const LivenessKind kind : {LivenessKind::settles, LivenessKind::recurs}) {
         CAPTURE(goal);
         CAPTURE(kind);
         const auto bad = unwanted(
             calm,
-            [&](std::size_t k) { return kind == FutureKind::settles || !has_goal(calm.states[k]); },
+            [&](std::size_t k) {
+              return kind == LivenessKind::settles || !has_goal(calm.states[k]);
+            },
             [&](const PlainGraph::Step& one) {
               return one.begins_term || !has_goal(calm.states[one.from]);
             });
@@ -107,7 +109,7 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
           return std::any_of(after.begin(), after.end(),
                              [&](std::size_t k) { return bad.count(k) == 1; });
         });
-        const Future found =
+        const LivenessResult found =
             foreseen(raft, values, {kind, goal, 0, Fairness::named("fast,timers,heartbeats")});
         CHECK(static_cast<long>(found.failing) == expected);
         CHECK((foreseen(raft, values, {kind, goal}).failing == 0 || found.failing > 0));

@@ -29,7 +29,7 @@ class AnyOrder {
   [[nodiscard]] std::size_t size() const { return states_.size(); }
 
   /// From how many states, and with how many chosen servers, a fair way has what is unwanted.
-  [[nodiscard]] std::uint64_t failing(const FutureQuestion& question,
+  [[nodiscard]] std::uint64_t failing(const LivenessQuestion& question,
                                       const Property<kit::Cluster>& goal) const {
     std::uint64_t count = 0;
     const bool is_alone = question.assumes(Assumption::alone);
@@ -113,7 +113,7 @@ class AnyOrder {
     return edge.action && machine_.kinds().names[edge.action->kind] == name;
   }
 
-  [[nodiscard]] std::vector<Edge> calm_edges(const FutureQuestion& question,
+  [[nodiscard]] std::vector<Edge> calm_edges(const LivenessQuestion& question,
                                              ServerId chosen) const {
     std::vector<bool> is_busy(size());
     for (const Edge& one : edges_) {
@@ -152,7 +152,7 @@ class AnyOrder {
 
   // Of each state, whether it is on a fair loop with what is unwanted.
   [[nodiscard]] std::vector<bool> on_fair_loops(const std::vector<Edge>& calm,
-                                                const FutureQuestion& question,
+                                                const LivenessQuestion& question,
                                                 const std::vector<bool>& has_goal) const {
     using Demands = std::bitset<128>;  // the first one is for what is unwanted
     std::map<kit::Action, std::size_t> numbers;
@@ -160,7 +160,7 @@ class AnyOrder {
     Demands aging;
     boost::adjacency_list<> inside(size());
     const auto is_inside = [&](const Edge& one) {
-      return one.to != beyond && (question.kind == FutureKind::settles || !has_goal[one.from]);
+      return one.to != beyond && (question.kind == LivenessKind::settles || !has_goal[one.from]);
     };
     for (const Edge& one : calm) {
       if (is_inside(one) && one.to != one.from) boost::add_edge(one.from, one.to, inside);
@@ -196,28 +196,28 @@ class AnyOrder {
   std::vector<Edge> edges_;
 };
 
-std::vector<FutureQuestion> loop_questions(bool has_suspicion) {
-  std::vector<FutureQuestion> all;
+std::vector<LivenessQuestion> loop_questions(bool has_suspicion) {
+  std::vector<LivenessQuestion> all;
   for (const char* assumed : {"nothing", "delivery,timers,heartbeats", "delivery,alone",
                               "delivery,quiet", "delivery,heartbeats,quiet", "timers,alone"}) {
-    const FutureKind kind = has_suspicion ? FutureKind::settles : FutureKind::recurs;
+    const LivenessKind kind = has_suspicion ? LivenessKind::settles : LivenessKind::recurs;
     all.push_back({kind, "leader_followed", 0, Fairness::named(assumed)});
   }
   for (const char* assumed : {"delivery", "delivery,heartbeats"}) {
-    all.push_back({FutureKind::recurs, "n1_gives_way", 0, Fairness::named(assumed)});
+    all.push_back({LivenessKind::recurs, "n1_gives_way", 0, Fairness::named(assumed)});
   }
   return all;
 }
 
 // Without reductions; but where dead messages make more states of a loop than `states_max`, without
 // these. `unreduced` counts the others.
-Future least_reduced(const Settings& values, const FutureQuestion& question,
-                     std::uint64_t states_max, int& unreduced) {
+LivenessResult least_reduced(const Settings& values, const LivenessQuestion& question,
+                             std::uint64_t states_max, int& unreduced) {
   CheckOptions options;
   if (question.is_of_end()) options.search.limits.states_max = states_max;
-  Future plain = foreseen(raft::services(), values, question, ReductionNames{}, options);
+  LivenessResult plain = foreseen(raft::subject(), values, question, ReductionNames{}, options);
   if (plain.stop == StopReason::state_limit) {
-    return foreseen(raft::services(), values, question, ReductionNames{"dead-parts"});
+    return foreseen(raft::subject(), values, question, ReductionNames{"dead-parts"});
   }
   ++unreduced;
   return plain;
@@ -227,29 +227,29 @@ Future least_reduced(const Settings& values, const FutureQuestion& question,
 int compare_reductions(const std::vector<std::string>& bounds, std::uint64_t states_max,
                        std::map<Verdict, int>& seen) {
   int unreduced = 0;
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   for (const std::string& guard : each_guard_off(raft)) {
     std::vector<std::string> changes = bounds;
     changes.push_back(guard);
     const Settings values = settings_with(raft, changes);
-    std::vector<FutureQuestion> questions = loop_questions(values["timeouts"] == 1);
-    questions.push_back({FutureKind::possible, "leader_followed"});
-    questions.push_back({FutureKind::unrepaired, "leader_followed"});
-    questions.push_back({FutureKind::possible, "leader_followed", 2});
+    std::vector<LivenessQuestion> questions = loop_questions(values["timeouts"] == 1);
+    questions.push_back({LivenessKind::possible, "leader_followed"});
+    questions.push_back({LivenessKind::unrepaired, "leader_followed"});
+    questions.push_back({LivenessKind::possible, "leader_followed", 2});
     const bool may_go_back = guard == "guards.check_heartbeat_term=false" ||
                              (guard == "guards.persist_term=false" && values["max_crashes"] > 0);
-    for (const FutureQuestion& question : questions) {
+    for (const LivenessQuestion& question : questions) {
       CAPTURE(fmt::format("{} {}: {}", guard, bounds.back(), question.name()));
       // Who is chosen has a term more, and that many states.
       const Settings asked =
           question.assumes(Assumption::alone) ? kit::with_last_term(values, 1) : values;
       if (may_go_back && question.is_of_end()) continue;  // refused
-      const Future reduced = foreseen(raft, asked, question);
-      const Future plain = least_reduced(asked, question, states_max, unreduced);
+      const LivenessResult reduced = foreseen(raft, asked, question);
+      const LivenessResult plain = least_reduced(asked, question, states_max, unreduced);
       CHECK(reduced.verdict == plain.verdict);
       ++seen[plain.verdict];
       if (!question.is_of_end() && reduced.trace && plain.trace) {
-        CHECK(reduced.trace->length() == plain.trace->length());
+        CHECK(reduced.trace->steps.size() == plain.trace->steps.size());
       }
     }
   }
@@ -260,7 +260,7 @@ int compare_reductions(const std::vector<std::string>& bounds, std::uint64_t sta
 
 TEST_CASE("any order: small elections have as many bad beginnings as a plain graph" *
           doctest::test_suite("unsanitized")) {
-  const auto& raft = dynamic_cast<const served::Services&>(raft::services());
+  const auto& raft = dynamic_cast<const served::KitSubject&>(raft::subject());
   std::map<bool, int> seen;
   using Changes = std::vector<std::string>;
   for (Changes changes :
@@ -271,13 +271,13 @@ TEST_CASE("any order: small elections have as many bad beginnings as a plain gra
     CAPTURE(changes.empty() ? std::string() : changes.back());
     changes.emplace_back("servers=2");
     const Settings values = settings_with(raft, changes);
-    const served::Settings plain = raft.configured(kit::with_last_term(values, 7));
+    const served::Settings plain = raft.rulebook().configured(kit::with_last_term(values, 7));
     const AnyOrder graph(plain);
     CHECK(graph.size() > 500);
-    for (const FutureQuestion& question : loop_questions(values["timeouts"] == 1)) {
+    for (const LivenessQuestion& question : loop_questions(values["timeouts"] == 1)) {
       CAPTURE(question.name());
       const std::uint64_t expected =
-          graph.failing(question, raft.cluster_property(plain, question.goal));
+          graph.failing(question, raft.rulebook().property(plain, question.goal));
       const Settings asked =
           kit::with_last_term(values, question.assumes(Assumption::alone) ? 1 : 2);
       CHECK(foreseen(raft, asked, question, ReductionNames{}).failing == expected);
@@ -303,16 +303,17 @@ TEST_CASE("any order: reductions keep every verdict about progress, with each gu
 // Without facts and symmetry many broken guards make more states than any test has time for.
 TEST_CASE("preservation (long): loops of three servers, where dead-parts alone makes them fit" *
           doctest::skip()) {
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   CheckOptions options;
   options.search.limits.states_max = 200'000;
   int compared = 0;
   for (const std::string& guard : each_guard_off(raft)) {
     if (guard == "guards.check_heartbeat_term=false") continue;  // refused
     const Settings values = settings_with(raft, {"max_term=2", guard});
-    for (const FutureQuestion& question : loop_questions(false)) {
+    for (const LivenessQuestion& question : loop_questions(false)) {
       CAPTURE(fmt::format("{}: {}", guard, question.name()));
-      const Future plain = foreseen(raft, values, question, ReductionNames{"dead-parts"}, options);
+      const LivenessResult plain =
+          foreseen(raft, values, question, ReductionNames{"dead-parts"}, options);
       if (plain.stop == StopReason::state_limit) continue;
       CHECK(foreseen(raft, values, question).verdict == plain.verdict);
       ++compared;
@@ -322,24 +323,24 @@ TEST_CASE("preservation (long): loops of three servers, where dead-parts alone m
 }
 
 TEST_CASE("any order: candidates duel unless one is left alone, and has the patience") {
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   const auto answer = [&](const char* assumed, unsigned threads = 0) {
     CheckOptions options;
     options.search.threads = threads;
-    return foreseen(raft, Settings(raft.settings()),
-                    {FutureKind::recurs, "leader_followed", 0, Fairness::named(assumed)},
+    return foreseen(raft, Settings(raft.settings),
+                    {LivenessKind::recurs, "leader_followed", 0, Fairness::named(assumed)},
                     std::nullopt, options);
   };
-  const auto round_of = [](const Future& found) {
-    const auto& all = found.trace->actions();
+  const auto round_of = [](const LivenessResult& found) {
+    const auto& all = actions_of(*found.trace);
     return std::multiset(all.end() - static_cast<std::ptrdiff_t>(found.sequel.round), all.end());
   };
-  const Future duel = answer("delivery,timers,heartbeats", 1);
+  const LivenessResult duel = answer("delivery,timers,heartbeats", 1);
   REQUIRE(duel.trace);
   CHECK(round_of(duel) == std::multiset<std::string>{"Timeout(n1)", "Timeout(n2)", "Timeout(n3)"});
   CHECK(duel.sequel.terms_later == 1);
-  CHECK(answer("delivery,timers,heartbeats", 8).trace->actions() == duel.trace->actions());
-  const Future hasty = answer("delivery,alone");
+  CHECK(actions_of(*answer("delivery,timers,heartbeats", 8).trace) == actions_of(*duel.trace));
+  const LivenessResult hasty = answer("delivery,alone");
   REQUIRE(hasty.trace);
   CHECK(round_of(hasty).count(fmt::format("Timeout(n{})", hasty.sequel.chosen)) == 1);
   CHECK(hasty.sequel.terms_later == 1);

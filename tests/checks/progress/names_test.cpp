@@ -1,4 +1,4 @@
-// The names that Raft has for questions about what follows: see `progress_questions.h`.
+// The names that Raft has for questions about what follows: see `property_list.h`.
 #include <doctest/doctest.h>
 
 #include "tests/run_program.h"

@@ -13,7 +13,7 @@
 #include "checks/subject/options.h"
 #include "checks/subject/subject.h"
 #include "model/kit/orderly.h"
-#include "traces/text/settings.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::test {
 
@@ -25,9 +25,8 @@ inline Texts with(Texts words, const Texts& more) {
 }
 
 /// The settings of a protocol with changes such as "max_cuts=1".
-inline Settings settings_with(const ProtocolServices& protocol,
-                              const std::vector<std::string>& changes) {
-  Settings values(protocol.settings());
+inline Settings settings_with(const Subject& protocol, const std::vector<std::string>& changes) {
+  Settings values(protocol.settings);
   for (const std::string& text : changes) {
     assign_text(values, text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
   }
@@ -35,9 +34,9 @@ inline Settings settings_with(const ProtocolServices& protocol,
 }
 
 /// Each guard of the election off, and none.
-inline std::vector<std::string> each_guard_off(const ProtocolServices& raft) {
+inline std::vector<std::string> each_guard_off(const Subject& raft) {
   std::vector<std::string> all = {"guards.wait_for_quorum=true"};
-  for (const Setting& row : raft.settings()) {
+  for (const Setting& row : raft.settings) {
     if (row.key.starts_with("guards.") && row.type == SettingType::boolean) {
       all.push_back(std::string(row.key) + "=false");
     }
@@ -47,15 +46,15 @@ inline std::vector<std::string> each_guard_off(const ProtocolServices& raft) {
 }
 
 /// The answer to a question, with those of the reductions that keep it; by default all.
-inline Future foreseen(const ProtocolServices& protocol, const Settings& values,
-                       const FutureQuestion& question,
-                       const std::optional<ReductionNames>& names = std::nullopt,
-                       const CheckOptions& options = {}) {
+inline LivenessResult foreseen(const Subject& protocol, const Settings& values,
+                               const LivenessQuestion& question,
+                               const std::optional<ReductionNames>& names = std::nullopt,
+                               const CheckOptions& options = {}) {
   PropertyChoice choice;
-  choice.futures = {question};
+  choice.liveness = {question};
   const ReductionPlan plan =
-      protocol.plan(values, choice, names.value_or(all_reductions(protocol)));
-  return protocol.foresee(values, question, options, plan.in_force);
+      protocol.plan(values, choice, names.value_or(protocol.all_reductions()));
+  return protocol.check_liveness(values, question, options, plan.in_force);
 }
 
 struct PlainGraph {

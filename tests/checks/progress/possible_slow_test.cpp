@@ -14,17 +14,17 @@ namespace scrutineer::test {
 
 TEST_CASE("possible (slow): no two halves refuse each other where the term is told, nor of 3 or 5" *
           doctest::test_suite("unsanitized")) {
-  const ProtocolServices& file =
+  const Subject& file =
       *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/openraft-1796.lua");
   for (const auto& [servers, tells_term] :
        {std::pair("4", "true"), {"3", "false"}, {"5", "false"}}) {
     const auto& servers_here = servers;  // clang 14 captures no structured binding
     CAPTURE(servers_here);
-    Settings settings(file.settings());
+    Settings settings(file.settings);
     assign_text(settings, "servers", servers);
     if (settings["servers"] == 3) assign_text(settings, "max_term", "3");
     assign_text(settings, "guards.tell_the_term", tells_term);
-    CHECK(foreseen(file, settings, {FutureKind::possible, "leader"}).verdict == Verdict::holds);
+    CHECK(foreseen(file, settings, {LivenessKind::possible, "leader"}).verdict == Verdict::holds);
   }
 }
 
@@ -37,8 +37,8 @@ TEST_CASE(
     start.actions.push_back(line);
   }
   REQUIRE(start.actions.size() == 20);
-  const ProtocolServices& raft = cli::find_protocol("raft")->starting(start);
-  Settings settings(raft.settings());
+  const Subject& raft = cli::find_protocol("raft")->starting(start);
+  Settings settings(raft.settings);
   for (const auto& [key, value] : {std::pair("servers", "4"),
                                    {"max_term", "3"},
                                    {"max_entries", "1"},
@@ -47,13 +47,13 @@ TEST_CASE(
                                    {"pre_vote", "true"}}) {
     assign_text(settings, key, value);
   }
-  const FutureQuestion question{FutureKind::possible, "leader_followed"};
+  const LivenessQuestion question{LivenessKind::possible, "leader_followed"};
   CHECK(foreseen(raft, settings, question).failing == 0);
   assign_text(settings, "guards.pre_vote_tells_term", "false");
   assign_text(settings, "max_losses", "0");  // the partition has lost enough
-  const Future found = foreseen(raft, settings, question);
+  const LivenessResult found = foreseen(raft, settings, question);
   REQUIRE(found.verdict == Verdict::violated);
-  CHECK(found.trace->length() == 20);
+  CHECK(found.trace->steps.size() == 20);
 
   // Without that loss a request tells the later term to the one that has the entry.
   std::vector<std::string> way = start.actions;
@@ -65,7 +65,8 @@ TEST_CASE(
       way.push_back(fmt::format("Receive{}(t3 n{}>n2 granted)", kind, other));
     }
   }
-  const served::Settings plain = dynamic_cast<const served::Services&>(raft).configured(settings);
+  const served::Settings plain =
+      dynamic_cast<const served::KitSubject&>(raft).rulebook().configured(settings);
   CHECK(served::goal_of(plain, question)
             .holds(served::end_of(served::path_after(served::Model(plain), way))));
 }

@@ -79,8 +79,8 @@ Nearest traps_in(const Machine& machine, const Property<kit::Cluster>& goal,
 const std::string protocol_files = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
 
 // The file's own settings, with those of "servers=2 max_cuts=1" on top.
-Settings settings_in(const ProtocolServices& file, const std::string& text) {
-  Settings settings(file.settings());
+Settings settings_in(const Subject& file, const std::string& text) {
+  Settings settings(file.settings);
   std::istringstream words(text);
   for (std::string word; words >> word;) {
     assign_text(settings, word.substr(0, word.find('=')), word.substr(word.find('=') + 1));
@@ -91,16 +91,17 @@ Settings settings_in(const ProtocolServices& file, const std::string& text) {
 // A protocol file under some settings, and what it has to reach.
 struct GoalOfFile {
   GoalOfFile(const std::string& file, const std::string& settings)
-      : services(dynamic_cast<const served::Services&>(*cli::find_protocol(protocol_files + file))),
+      : services(
+            dynamic_cast<const served::KitSubject&>(*cli::find_protocol(protocol_files + file))),
         values(settings_in(services, settings)),
-        configured(services.configured(values)) {
-    for (auto& one : services.clusters(served::extent_of(configured))) {
+        configured(services.rulebook().configured(values)) {
+    for (auto& one : services.rulebook().properties(configured)) {
       if (one.kind == PropertyKind::reachable && goal.name.empty()) goal = one;
     }
     REQUIRE(!goal.name.empty());
   }
 
-  const served::Services& services;
+  const served::KitSubject& services;
   Settings values;
   served::Settings configured;
   Property<kit::Cluster> goal;
@@ -108,11 +109,11 @@ struct GoalOfFile {
 
 // Steps to the nearest state from which no leader can come about; 0 if there is none.
 std::size_t nearest_trap(const std::string& name, const std::string& settings) {
-  const ProtocolServices& file = *cli::find_protocol(protocol_files + name);
-  const Future found =
-      foreseen(file, settings_in(file, settings), {FutureKind::possible, "leader"});
+  const Subject& file = *cli::find_protocol(protocol_files + name);
+  const LivenessResult found =
+      foreseen(file, settings_in(file, settings), {LivenessKind::possible, "leader"});
   REQUIRE(found.stop == StopReason::exhausted);
-  return found.trace == nullptr ? 0 : found.trace->length();
+  return !found.trace ? 0 : found.trace->steps.size();
 }
 
 }  // namespace
@@ -131,10 +132,10 @@ TEST_CASE("possible: traps are those that a plain search finds, as near") {
     CAPTURE(file_here);
     const GoalOfFile asked(file, settings);
     const Nearest expected = traps_in(*asked.configured.machine, asked.goal);
-    const Future found =
-        foreseen(asked.services, asked.values, {FutureKind::possible, asked.goal.name});
+    const LivenessResult found =
+        foreseen(asked.services, asked.values, {LivenessKind::possible, asked.goal.name});
     CHECK(found.verdict == (expected.traps > 0 ? Verdict::violated : Verdict::holds));
-    CHECK((found.trace == nullptr ? 0 : found.trace->length()) == expected.length);
+    CHECK((!found.trace ? 0 : found.trace->steps.size()) == expected.length);
     with_traps += expected.traps > 0 ? 1 : 0;
   }
   CHECK(with_traps >= 2);
@@ -154,14 +155,14 @@ TEST_CASE("possible: each kind of loss, and none, has the traps that a plain sea
           const GoalOfFile asked(file, settings);
           const Nearest expected =
               traps_in(*asked.configured.machine, asked.goal, SIZE_MAX, may_lose, true);
-          const Future found =
-              foreseen(asked.services, asked.values, {FutureKind::possible, asked.goal.name});
+          const LivenessResult found =
+              foreseen(asked.services, asked.values, {LivenessKind::possible, asked.goal.name});
           if (found.at_bound > 0) {  // a queue was full, which the plain search takes for a rule
             CHECK(network.starts_with("fifo"));
             continue;
           }
           CHECK(found.verdict == (expected.traps > 0 ? Verdict::violated : Verdict::holds));
-          CHECK((found.trace == nullptr ? 0 : found.trace->length()) == expected.length);
+          CHECK((!found.trace ? 0 : found.trace->steps.size()) == expected.length);
           CHECK(found.sequel.losses() <= (may_lose ? 1 : 0));
           with_traps[expected.traps > 0] += 1;
         }
@@ -174,20 +175,20 @@ TEST_CASE("possible: each kind of loss, and none, has the traps that a plain sea
 
 TEST_CASE(
     "possible: a server that never learns the term blocks two of three, until the third is back") {
-  const ProtocolServices& file = *cli::find_protocol(protocol_files + "etcd-8243.lua");
-  const auto answer = [&](FutureKind kind, const std::string& guards) {
+  const Subject& file = *cli::find_protocol(protocol_files + "etcd-8243.lua");
+  const auto answer = [&](LivenessKind kind, const std::string& guards) {
     return foreseen(file, settings_in(file, "max_crashes=1 " + guards), {kind, "leader"});
   };
   const std::string as_it_was = "guards.answer_in_asked_term=false guards.refuse_old_terms=false";
-  CHECK(answer(FutureKind::unrepaired, as_it_was).verdict == Verdict::violated);
-  CHECK(answer(FutureKind::possible, as_it_was).verdict == Verdict::holds);
-  CHECK(answer(FutureKind::unrepaired, "").verdict == Verdict::holds);
+  CHECK(answer(LivenessKind::unrepaired, as_it_was).verdict == Verdict::violated);
+  CHECK(answer(LivenessKind::possible, as_it_was).verdict == Verdict::holds);
+  CHECK(answer(LivenessKind::unrepaired, "").verdict == Verdict::holds);
 }
 
 TEST_CASE("possible: who ignores later terms makes no trap, for whoever is furthest can stand") {
-  const ProtocolServices& raft = *cli::find_protocol("raft");
+  const Subject& raft = *cli::find_protocol("raft");
   const Settings values = settings_in(raft, "guards.step_down_on_higher_term=false max_lag=2");
-  const Future found = foreseen(raft, values, {FutureKind::possible, "leader_followed"});
+  const LivenessResult found = foreseen(raft, values, {LivenessKind::possible, "leader_followed"});
   CHECK(found.verdict == Verdict::holds);
   CHECK(found.steps_at_most == 3);  // a timeout, a request and a vote: no refusal has a part in it
 }
@@ -228,10 +229,10 @@ TEST_CASE("possible: where the way may take so many steps, longer ones are found
     for (const std::uint32_t steps_max : {1U, 2U, 3U, 4U, 5U, 7U, 9U}) {
       CAPTURE(steps_max);
       const Nearest expected = traps_in(*asked.configured.machine, asked.goal, steps_max);
-      const Future found = foreseen(asked.services, asked.values,
-                                    {FutureKind::possible, asked.goal.name, steps_max});
+      const LivenessResult found = foreseen(asked.services, asked.values,
+                                            {LivenessKind::possible, asked.goal.name, steps_max});
       CHECK(found.verdict == (expected.traps > 0 ? Verdict::violated : Verdict::holds));
-      CHECK((found.trace == nullptr ? 0 : found.trace->length()) == expected.length);
+      CHECK((!found.trace ? 0 : found.trace->steps.size()) == expected.length);
       ++(expected.traps > 0 ? too_long : short_enough);
     }
   }
@@ -240,19 +241,19 @@ TEST_CASE("possible: where the way may take so many steps, longer ones are found
 }
 
 TEST_CASE("possible: a bound on the steps has a name, and is told") {
-  const auto question = future_question("possible without repairs within 12 steps: leader");
+  const auto question = liveness_question("possible without repairs within 12 steps: leader");
   REQUIRE(question);
-  CHECK(question->kind == FutureKind::unrepaired);
+  CHECK(question->kind == LivenessKind::unrepaired);
   CHECK(question->steps_max == 12);
   CHECK(question->goal == "leader");
   CHECK(question->name() == "possible without repairs within 12 steps: leader");
-  CHECK(future_question("always possible within 1 step")->steps_max == 1);
+  CHECK(liveness_question("always possible within 1 step")->steps_max == 1);
   for (const char* wrong : {"always possible within 0 steps", "always possible within 5",
                             "settles "
                             "within 5 steps",
                             "always possible within 5 stepsies"}) {
     CAPTURE(wrong);
-    CHECK_FALSE(future_question(wrong));
+    CHECK_FALSE(liveness_question(wrong));
   }
   const std::vector<std::string> small = {"possible",   "raft", "--servers", "2",
                                           "--max-term", "1",    "--within"};
@@ -270,13 +271,13 @@ TEST_CASE("possible: a bound on the steps has a name, and is told") {
 }
 
 TEST_CASE("possible: correct Raft has always a way to a leader, and so has each broken election") {
-  const ProtocolServices& raft = *cli::find_protocol("raft");
-  for (const Variant& variant : raft.variants().first(15)) {
+  const Subject& raft = *cli::find_protocol("raft");
+  for (const Variant& variant : std::span(raft.variants).first(15)) {
     CAPTURE(variant.name);
     Settings settings = variant.settings;
     assign_text(settings, "servers", "2");
-    const FutureQuestion question{FutureKind::possible, "leader_followed"};
-    const Future found = foreseen(raft, settings, question);
+    const LivenessQuestion question{LivenessKind::possible, "leader_followed"};
+    const LivenessResult found = foreseen(raft, settings, question);
     CHECK(found.verdict == Verdict::holds);
     CHECK(found.failing == 0);
     assign_text(settings, "terms", "relative");

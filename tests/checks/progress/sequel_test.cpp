@@ -21,9 +21,9 @@ const Texts lost_questions = {"possible", SCRUTINEER_SOURCE_DIR "/examples/proto
 // Why two servers that take these steps, and the last of them for ever, are no counterexample.
 std::string objection(const Texts& stem, const Texts& round, const std::string& assumed,
                       int terms_later, int chosen = 0) {
-  const auto& raft = dynamic_cast<const served::Services&>(raft::services());
+  const auto& raft = dynamic_cast<const served::KitSubject&>(raft::subject());
   const served::Settings settings =
-      raft.configured(settings_with(raft, {"servers=2", "max_term=7", "max_cuts=1"}));
+      raft.rulebook().configured(settings_with(raft, {"servers=2", "max_term=7", "max_cuts=1"}));
   Sequel sequel;
   sequel.calm_from = stem.size();
   sequel.round = round.size();
@@ -31,7 +31,7 @@ std::string objection(const Texts& stem, const Texts& round, const std::string& 
   sequel.chosen = chosen;
   const auto found = served::objection_to_loop(
       settings, served::path_after(served::Model(settings), with(stem, round)),
-      {FutureKind::recurs, "leader_followed", 0, Fairness::named(assumed)}, sequel);
+      {LivenessKind::recurs, "leader_followed", 0, Fairness::named(assumed)}, sequel);
   return found ? found->text : "";
 }
 

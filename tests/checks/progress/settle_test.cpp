@@ -103,8 +103,8 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
   const std::string alone =
       "reaches: a.role == 'leader' and count(others, function(b) return b.role == 'leader' end) == "
       "0";
-  const ProtocolServices& raft = raft::services().asking(std::vector<std::string>{alone});
-  const auto& services = dynamic_cast<const served::Services&>(raft);
+  const Subject& raft = raft::subject().asking(std::vector<std::string>{alone});
+  const auto& services = dynamic_cast<const served::KitSubject&>(raft);
   std::map<Verdict, int> seen;
   using Changes = std::vector<std::string>;
   for (const Changes& changes :
@@ -115,15 +115,15 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
                             {"max_cuts=1", "cut=links", "sticky_votes=true"}}) {
     const Settings values = settings_with(raft, changes);
     const served::Settings configured =
-        services.configured(served::for_loops(values, {FutureKind::settles, ""}));
+        services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
     for (const std::string& name : {std::string(goal), alone, std::string("n1_gives_way")}) {
-      for (const FutureKind kind : {FutureKind::settles, FutureKind::recurs}) {
+      for (const LivenessKind kind : {LivenessKind::settles, LivenessKind::recurs}) {
         const std::string all = fmt::format("{}: {}", fmt::join(changes, " "), name);
         CAPTURE(all);
         CAPTURE(kind);
         const Verdict expected =
-            plain_answer(configured, services.cluster_property(configured, name),
-                         kit::max_term_of(values), kind == FutureKind::recurs);
+            plain_answer(configured, services.rulebook().property(configured, name),
+                         kit::max_term_of(values), kind == LivenessKind::recurs);
         CHECK(foreseen(raft, values, {kind, name}).verdict == expected);
         ++seen[expected];
       }
@@ -134,15 +134,15 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
 }
 
 TEST_CASE("settle: n1 stands for every server that may be a stale leader") {
-  const ProtocolServices& raft = raft::services();
-  const auto& services = dynamic_cast<const served::Services&>(raft);
+  const Subject& raft = raft::subject();
+  const auto& services = dynamic_cast<const served::KitSubject&>(raft);
   for (const bool is_heeded : {true, false}) {
     const std::string guard = "guards.step_down_on_higher_term=";
     const Settings values =
         settings_with(raft, {"max_cuts=2", "cut=links", guard + (is_heeded ? "true" : "false")});
     const served::Settings configured =
-        services.configured(served::for_loops(values, {FutureKind::settles, ""}));
-    const Property<kit::Cluster> of_n1 = services.cluster_property(configured, "n1_gives_way");
+        services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
+    const Property<kit::Cluster> of_n1 = services.rulebook().property(configured, "n1_gives_way");
     for (std::uint8_t i = 1; i <= 3; ++i) {
       Property<kit::Cluster> of_i = of_n1;
       of_i.holds = [&](const kit::Cluster& cluster) {
@@ -160,12 +160,12 @@ TEST_CASE("settle: n1 stands for every server that may be a stale leader") {
 
 TEST_CASE("settle: what is left out of a state does not matter for what follows") {
   const std::string files = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
-  const ProtocolServices& raft = raft::services();
-  const ProtocolServices& raft_file = *cli::find_protocol(files + "raft.lua");
-  const ProtocolServices& bully = *cli::find_protocol(files + "bully.lua");
+  const Subject& raft = raft::subject();
+  const Subject& raft_file = *cli::find_protocol(files + "raft.lua");
+  const Subject& bully = *cli::find_protocol(files + "bully.lua");
   using Changes = std::vector<std::string>;
   struct Row {
-    const ProtocolServices* protocol;
+    const Subject* protocol;
     Changes changes;
   };
   for (const Row& row : std::vector<Row>{
@@ -175,15 +175,15 @@ TEST_CASE("settle: what is left out of a state does not matter for what follows"
            {&raft, {"max_cuts=2", "cut=links", "network=fifo", "max_transfers=1"}},
            {&raft_file, {"max_cuts=1", "max_crashes=1"}},
            {&bully, {"max_cuts=1", "max_crashes=1"}}}) {
-    const ProtocolServices* const protocol = row.protocol;
+    const Subject* const protocol = row.protocol;
     const Changes& changes = row.changes;
-    CAPTURE(protocol->name());
+    CAPTURE(protocol->name);
     Changes all = {"timeouts=suspect", "max_term=7"};
-    if (find_setting(protocol->settings(), "max_term") == nullptr) all.pop_back();
+    if (find_setting(protocol->settings, "max_term") == nullptr) all.pop_back();
     all.insert(all.end(), changes.begin(), changes.end());
     if (changes.back() != "network=fifo") all.emplace_back("network=at-most-once");
-    const auto& services = dynamic_cast<const served::Services&>(*protocol);
-    const auto configured = services.configured(settings_with(*protocol, all));
+    const auto& services = dynamic_cast<const served::KitSubject&>(*protocol);
+    const auto configured = services.rulebook().configured(settings_with(*protocol, all));
     const Orderly rules(*configured.machine, 7);
     constexpr std::size_t states_max = 1500;
     CHECK(compared_states(rules, configured.machine->initial(), Weather::troubled, 3, states_max) >
@@ -202,11 +202,11 @@ TEST_CASE("settle: what is left out of a state does not matter for what follows"
 }
 
 TEST_CASE("settle: what ends Raft's elections under a partial partition, and what does not") {
-  const ProtocolServices& raft = *cli::find_protocol("raft");
+  const Subject& raft = *cli::find_protocol("raft");
   const auto verdict = [&](std::vector<std::string> changes, const char* assumed = "chance") {
     for (const char* own : {"cut=links", "max_cuts=2", "max_term=3"}) changes.emplace_back(own);
     return foreseen(raft, settings_with(raft, changes),
-                    {FutureKind::settles, goal, 0, Fairness::named(assumed)})
+                    {LivenessKind::settles, goal, 0, Fairness::named(assumed)})
         .verdict;
   };
   CHECK(verdict({}, "chance,mutual") == Verdict::violated);
@@ -220,19 +220,20 @@ TEST_CASE("settle: what ends Raft's elections under a partial partition, and wha
 }
 
 TEST_CASE("settle: the loop of a trace closes, some terms later, with nothing failing in it") {
-  const ProtocolServices& raft = *cli::find_protocol("raft");
-  const Future found = foreseen(raft, settings_with(raft, {"cut=links", "max_cuts=2"}),
-                                {FutureKind::settles, goal, 0, Fairness::named("chance,mutual")});
-  REQUIRE(found.trace != nullptr);
+  const Subject& raft = *cli::find_protocol("raft");
+  const LivenessResult found =
+      foreseen(raft, settings_with(raft, {"cut=links", "max_cuts=2"}),
+               {LivenessKind::settles, goal, 0, Fairness::named("chance,mutual")});
+  REQUIRE(found.trace.has_value());
   CHECK(found.sequel.terms_later > 0);
   REQUIRE(found.sequel.round > 0);
-  const std::vector<std::string>& actions = found.trace->actions();
+  const std::vector<std::string>& actions = actions_of(*found.trace);
   for (std::size_t k = found.sequel.calm_from; k < actions.size(); ++k) {
     CHECK(actions[k].find("Cut") == std::string::npos);
   }
   // Once more around, as the report claims: the same actions are possible again, in later terms.
-  const auto& full = dynamic_cast<const served::Services&>(raft::services());
-  const auto configured = full.configured(found.settings);
+  const auto& full = dynamic_cast<const served::KitSubject&>(raft::subject());
+  const auto configured = full.rulebook().configured(found.settings);
   const Orderly rules(*configured.machine, 7);
   World world = configured.machine->initial();
   std::vector<World> states = {world};

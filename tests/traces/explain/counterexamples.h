@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 
 namespace scrutineer::test {
 

@@ -6,6 +6,7 @@
 
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/traces/explain/walks.h"
 
 namespace scrutineer::test {

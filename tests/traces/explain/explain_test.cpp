@@ -7,7 +7,7 @@
 #include <regex>
 #include <sstream>
 
-#include "model/raft/variants.h"
+#include "tests/election/variants.h"
 #include "tests/traces/explain/citations.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
@@ -18,15 +18,15 @@
 namespace scrutineer::test {
 namespace {
 
-struct Subject {
+struct ExplainedRun {
   raft::Settings settings;
   std::string property;
   RaftPath path;
 };
 
 // The counterexamples and witnesses of all variants, and many found by random walks.
-std::vector<Subject> subjects() {
-  std::vector<Subject> all;
+std::vector<ExplainedRun> subjects() {
+  std::vector<ExplainedRun> all;
   for (const raft::Variant& variant : raft::variants()) {
     for (const auto& names : {std::vector<std::string>{}, {"single_leader"}}) {
       for (auto& one : counterexamples(variant.settings, names)) {
@@ -147,7 +147,7 @@ bool holds_throughout(const Trial& trial, const WorldPath& path) {
   return true;
 }
 
-void check_contrast(const Subject& subject, const Explanation& explanation) {
+void check_contrast(const ExplainedRun& subject, const Explanation& explanation) {
   const Contrast& contrast = *explanation.contrast;
   CAPTURE(contrast.guard);
   raft::Settings repaired = subject.settings;
@@ -192,7 +192,7 @@ void check_contrast(const Subject& subject, const Explanation& explanation) {
 TEST_CASE("explain: every sentence cites steps of the trace, and what it says of them is so" *
           doctest::test_suite("unsanitized")) {
   std::size_t claims = 0;
-  for (const Subject& subject : subjects()) {
+  for (const ExplainedRun& subject : subjects()) {
     const auto explanation = raft::explain(subject.settings, subject.property, subject.path);
     const std::string settings = raft::differences_from_default(subject.settings);
     CAPTURE(subject.property);
@@ -216,7 +216,7 @@ TEST_CASE("explain: a guard that is named is off, and the trace fails with it pu
           doctest::test_suite("unsanitized")) {
   std::size_t contrasts = 0;
   std::size_t joint = 0;
-  for (const Subject& subject : subjects()) {
+  for (const ExplainedRun& subject : subjects()) {
     const auto explanation = raft::explain(subject.settings, subject.property, subject.path);
     const std::string settings = raft::differences_from_default(subject.settings);
     CAPTURE(subject.property);

@@ -15,9 +15,10 @@
 #include <sstream>
 
 #include "checks/protocols/raft/subject.h"
-#include "model/raft/variants.h"
+#include "checks/report/text.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "tests/run_program.h"
 #include "tests/sanitized.h"
 #include "tests/traces/explain/counterexamples.h"
@@ -62,23 +63,23 @@ std::string text_of(const raft::Settings& settings, const Counterexample& one) {
 
 // Of a variant of all of Raft: what ended the search, or else all that fell.
 std::string prose_of_full(const raft::Variant& variant) {
-  const ProtocolServices& raft = raft::services();
+  const Subject& raft = raft::subject();
   const Settings settings = raft::values_of(variant.settings);
   const PropertyChoice properties = raft.choose(settings, {});
-  const ReductionPlan plan = raft.plan(settings, properties, all_reductions(raft));
-  const ToldOutcome outcome = raft.check(settings, properties, {}, plan.in_force);
-  const auto fell = [](const ToldProperty& one) {
+  const ReductionPlan plan = raft.plan(settings, properties, raft.all_reductions());
+  const CheckOutcome outcome = raft.check(settings, properties, {}, plan.in_force);
+  const auto fell = [](const CheckedProperty& one) {
     return one.verdict == PropertyVerdict::violated;
   };
   const bool has_ended =
       std::any_of(outcome.properties.begin(), outcome.properties.end(),
-                  [&](const ToldProperty& one) { return fell(one) && one.stops_search; });
+                  [&](const CheckedProperty& one) { return fell(one) && one.stops_search; });
   std::string text;
-  for (const ToldProperty& one : outcome.properties) {
+  for (const CheckedProperty& one : outcome.properties) {
     if (!fell(one) || (has_ended && !one.stops_search)) continue;
-    const Story story =
-        raft.tell({std::string(variant.name), "", settings, one.name}, *one.trace, one.shortest);
-    text += (text.empty() ? "" : "\n") + text_of(one.name, one.trace->actions(), story.explanation);
+    const Story story = story_of({&raft, std::string(variant.name), "", settings}, one);
+    text +=
+        (text.empty() ? "" : "\n") + text_of(one.name, actions_of(*one.trace), story.explanation);
   }
   return text;
 }

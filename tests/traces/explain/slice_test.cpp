@@ -11,8 +11,8 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "examples/ring/ring.h"
-#include "model/raft/variants.h"
 #include "tests/checks/guild.h"
+#include "tests/election/variants.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
 #include "traces/explain/causes.h"
@@ -110,17 +110,18 @@ std::vector<Case> cases() {
           {fmt::format("{} {}", variant.name, one.property), std::move(trial), std::move(path)});
     }
   }
-  static const served::Services guild(serve<Guild>());
-  static const served::Services ring(serve<ring::Ring>());
-  for (const served::Services* protocol : {&guild, &ring}) {
-    for (const Variant& variant : protocol->variants()) {
-      const served::Settings settings = protocol->configured(variant.settings);
-      const PropertyChoice choice = choose_properties(protocol->properties(), {});
-      for (const ToldProperty& one : protocol->check(variant.settings, choice, {}, {}).properties) {
+  static const served::KitSubject guild(serve<Guild>());
+  static const served::KitSubject ring(serve<ring::Ring>());
+  for (const served::KitSubject* protocol : {&guild, &ring}) {
+    for (const Variant& variant : protocol->variants) {
+      const served::Settings settings = protocol->rulebook().configured(variant.settings);
+      const PropertyChoice choice = choose_properties(protocol->properties, {});
+      for (const CheckedProperty& one :
+           protocol->check(variant.settings, choice, {}, {}).properties) {
         if (!one.trace || one.length() > 12) continue;
         all.push_back({fmt::format("{} {}", variant.name, one.name),
                        std::make_shared<const Trial>(served::trial_of(settings, one.name)),
-                       scrutineer::path_of<served::Model>(*one.trace)});
+                       served::kit_path(*one.trace)});
       }
     }
   }

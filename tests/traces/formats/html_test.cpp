@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
 #include "tests/election/checks.h"
+#include "tests/election/variants.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer {

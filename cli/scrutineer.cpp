@@ -1,4 +1,4 @@
-#include "cli/own_protocol.h"
+#include "cli/scrutineer.h"
 
 #include <filesystem>
 #include <iostream>
@@ -14,11 +14,10 @@ namespace scrutineer {
 
 namespace {
 
-template <class Services, class Description>
-int run_with(int argc, char** argv, Description description) {
+int run_with(int argc, char** argv, const std::function<std::unique_ptr<const Subject>()>& make) {
   try {
-    static const Services only(std::move(description));
-    cli::offer(only, std::filesystem::path(argc > 0 ? argv[0] : "").filename().string());
+    static const std::unique_ptr<const Subject> only = make();
+    cli::offer(*only, std::filesystem::path(argc > 0 ? argv[0] : "").filename().string());
   } catch (const std::exception& error) {  // of the author's functions
     std::cerr << "scrutineer: the protocol is not complete: " << error.what() << std::endl;
     return exit_internal_error;
@@ -29,10 +28,11 @@ int run_with(int argc, char** argv, Description description) {
 }  // namespace
 
 int run(int argc, char** argv, ServedProtocol protocol) {
-  return run_with<served::Services>(argc, argv, std::move(protocol));
+  return run_with(argc, argv,
+                  [&] { return std::make_unique<served::KitSubject>(std::move(protocol)); });
 }
 int run(int argc, char** argv, OwnDescription model) {
-  return run_with<own::Services>(argc, argv, std::move(model));
+  return run_with(argc, argv, [&] { return own::make_subject(std::move(model)); });
 }
 
 }  // namespace scrutineer

@@ -1,4 +1,4 @@
-#include "checks/subject/liveness.h"
+#include "checks/subject/subject.h"
 
 #include <algorithm>
 #include <array>
@@ -8,14 +8,43 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/subject/subject.h"
+#include "checks/subject/liveness.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {
+
+TraceFile Subject::open(const nlohmann::json& document, std::string_view property) const {
+  return read_trace(document, property, *this, [this](const Settings& values, std::string_view of) {
+    return model(values, of);
+  });
+}
+
+TraceFile Subject::first_trace(std::string variant, std::string description,
+                               const Settings& values) const {
+  TraceFile trace{
+      std::move(variant), std::move(description), model(values), std::string(no_property), {}};
+  trace.path = replayed(*trace.model, no_property, start_);
+  return trace;
+}
+
+TraceFile trace_file_of(const Check& check, const CheckedProperty& one, const Trace& trace) {
+  if (!one.liveness) {
+    return {check.variant, check.description, check.protocol->model(check.settings, one.name),
+            one.name, trace};
+  }
+  // Such a trace has settings of its own, and its last state alone decides nothing.
+  return {check.variant,
+          check.description,
+          check.protocol->model(one.liveness->settings),
+          std::string(no_property),
+          trace,
+          one.liveness->sequel};
+}
+
 namespace {
 
-PropertyVerdict verdict_of(const Future& future) {
+PropertyVerdict verdict_of(const LivenessResult& future) {
   if (future.verdict == Verdict::incomplete) return PropertyVerdict::undecided;
   if (future.is_vacuous) return PropertyVerdict::vacuous;
   return future.verdict == Verdict::holds ? PropertyVerdict::holds : PropertyVerdict::violated;
@@ -23,12 +52,12 @@ PropertyVerdict verdict_of(const Future& future) {
 
 }  // namespace
 
-std::string open_text(const ToldOutcome& outcome) {
+std::string open_text(const CheckOutcome& outcome) {
   std::vector<std::string_view> undecided;
-  for (const ToldProperty& one : outcome.properties) {
+  for (const CheckedProperty& one : outcome.properties) {
     if (one.verdict == PropertyVerdict::undecided) undecided.push_back(one.name);
-    if (!one.future || one.future->open_reason.empty()) continue;
-    const Future& future = *one.future;
+    if (!one.liveness || one.liveness->open_reason.empty()) continue;
+    const LivenessResult& future = *one.liveness;
     if (future.failing > 0 || future.at_bound == 0) return future.open_reason;
     return fmt::format("{} within the bounds, {} situation{} undecided: {}",
                        future.question.is_of_end() ? "no loop" : "possible",
@@ -39,7 +68,7 @@ std::string open_text(const ToldOutcome& outcome) {
                      fmt::join(undecided, ", "));
 }
 
-void add_answer(ToldOutcome& outcome, std::shared_ptr<const Future> answer) {
+void add_answer(CheckOutcome& outcome, std::shared_ptr<const LivenessResult> answer) {
   if (!outcome.before_answers) outcome.before_answers.emplace(outcome.verdict, outcome.stop);
   constexpr std::array worst_first = {Verdict::violated, Verdict::incomplete,
                                       Verdict::expectation_not_met, Verdict::holds};
@@ -48,34 +77,24 @@ void add_answer(ToldOutcome& outcome, std::shared_ptr<const Future> answer) {
   // A limit that a user has set says more than a bound that was met.
   const bool is_told = is_limit(outcome.stop) && outcome.stop != StopReason::max_term;
   if (is_limit(answer->stop) && !is_told) outcome.stop = answer->stop;
-  ToldProperty& one = outcome.properties.emplace_back();
+  CheckedProperty& one = outcome.properties.emplace_back();
   one.name = answer->question.name();
   one.sentence = answer->question.sentence();
   one.verdict = verdict_of(*answer);
   one.trace = answer->trace;
-  one.future = std::move(answer);
+  one.liveness = std::move(answer);
 }
 
-std::vector<std::shared_ptr<const Future>> take_answers(ToldOutcome& outcome) {
-  std::vector<std::shared_ptr<const Future>> answers;
-  for (const ToldProperty& one : outcome.properties) {
-    if (one.future) answers.push_back(one.future);
+std::vector<std::shared_ptr<const LivenessResult>> take_answers(CheckOutcome& outcome) {
+  std::vector<std::shared_ptr<const LivenessResult>> answers;
+  for (const CheckedProperty& one : outcome.properties) {
+    if (one.liveness) answers.push_back(one.liveness);
   }
   outcome.properties.resize(outcome.properties.size() - answers.size());
   if (const auto before = std::exchange(outcome.before_answers, std::nullopt)) {
     std::tie(outcome.verdict, outcome.stop) = *before;
   }
   return answers;
-}
-
-Story told(const ProtocolServices& protocol, TraceSubject subject, const ToldProperty& one,
-           const Trace& trace, const std::optional<ShortestCount>& shortest) {
-  if (one.future) {
-    subject.settings = one.future->settings;
-    subject.property = no_property;  // which the end of the trace alone does not decide
-    subject.sequel = one.future->sequel;
-  }
-  return protocol.tell(subject, trace, shortest);
 }
 
 }  // namespace scrutineer

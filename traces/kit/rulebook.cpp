@@ -1,20 +1,24 @@
-#include "traces/kit/terms.h"
+#include "traces/kit/rulebook.h"
 
 #include <algorithm>
+#include <numeric>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/protocols/kit_subject.h"
-#include "checks/safety/kit_check.h"
 #include "model/kit/actions.h"
+#include "model/kit/renaming.h"
 #include "model/packed/tables.h"
+#include "model/reduction/symmetry.h"
 #include "model/user_text.h"
+#include "traces/judge.h"
 #include "traces/kit/phrases.h"
-#include "traces/replay/replay_definitions.h"
 
 namespace scrutineer::served {
 namespace {
+
+const Phrases plain_phrases{};
 
 using Tokens = std::vector<std::string>;
 
@@ -125,21 +129,93 @@ std::vector<std::string> typed_essence(std::string_view words, const Settings& s
   const kit::ActionKinds& kinds = settings.machine->kinds();
   std::vector<std::string> tokens = essence_of(words, kinds);
   if (tokens.empty() || is_named(kinds, tokens.front())) return tokens;
-  const std::string_view other = settings.services->synonym_of(tokens.front());
+  const std::string_view other = settings.rulebook->phrases.synonym_of(tokens.front());
   if (!other.empty()) tokens.front() = other;
   return tokens;
 }
 
 }  // namespace
 
-const ProtocolServices& services_of(const Settings& settings) { return *settings.services; }
+Rulebook::Rulebook(const Catalogue& listed, ServedProtocol protocol, const Phrases* words)
+    : catalogue(listed),
+      described(std::move(protocol)),
+      phrases(words != nullptr ? *words : plain_phrases) {
+  for (const Setting& guard : catalogue.settings.last(described.guards.size())) {
+    guard_keys_.push_back(guard.key);
+  }
+}
+
+std::shared_ptr<const kit::Protocol> Rulebook::rules_within(
+    const kit::Extent& extent, const scrutineer::Settings& values) const {
+  kit::GuardList guards{guard_keys_, 0};
+  for (std::size_t g = 0; g < guard_keys_.size(); ++g) {
+    guards.off |= (values[guard_keys_[g]] == 0 ? 1U : 0U) << g;
+  }
+  for (const Setting& own : described.settings) guards.settings.push_back(values[own.key]);
+  return described.protocol(extent, guards);
+}
+
+Settings Rulebook::configured(const scrutineer::Settings& values,
+                              std::vector<std::string_view> asked, unsigned parts) const {
+  const kit::Bounds bounds = kit::bounds_of(values);
+  std::shared_ptr<const kit::Protocol> rules =
+      described.rules ? described.rules(values, asked, parts)
+                      : rules_within({bounds.servers, kit::max_term_of(values)}, values);
+  auto machine = std::make_shared<const kit::Machine>(rules, bounds);
+  return {this, values, std::move(asked), std::move(rules), std::move(machine)};
+}
+
+Settings Rulebook::for_traces(const scrutineer::Settings& values, std::string_view property) const {
+  return configured(values, phrases.shown_properties(catalogue, values, property));
+}
+
+std::vector<Property<kit::Cluster>> Rulebook::properties(const Settings& settings) const {
+  return described.properties(extent_of(settings));
+}
+
+Property<kit::Cluster> Rulebook::property(const Settings& settings, std::string_view name) const {
+  PropertyChoice choice;
+  choice.names = {name};
+  if (std::ranges::count(catalogue.premises, name, &Catalogue::Premise::name) > 0) {
+    choice.witnesses = {name};
+  }
+  auto found = chosen(choice, settings);
+  if (found.empty()) throw UnknownProperty(fmt::format("no property {} here", name));
+  return std::move(found.front());
+}
+
+std::vector<Property<kit::Cluster>> Rulebook::chosen(const PropertyChoice& choice,
+                                                     const Settings& settings) const {
+  std::vector<Property<kit::Cluster>> all = properties(settings);
+  if (described.witnesses && !choice.witnesses.empty()) {
+    for (auto& one : described.witnesses(settings.values, extent_of(settings))) {
+      all.push_back(std::move(one));
+    }
+  }
+  return chosen_among(std::move(all), choice);
+}
+
+std::vector<Property<kit::Cluster>> Rulebook::constraints(const Settings& settings) const {
+  if (!described.within) return {};
+  return described.within(extent_of(settings));
+}
+
+Trace trace_of(const Settings& settings, const Behaviour<State, Action>& path) {
+  Trace trace{{{path.initial}, {}}};
+  for (const auto& [action, state] : path.steps) {
+    trace.steps.emplace_back(TraceAction{describe(action, settings), action}, TraceState{state});
+  }
+  return trace;
+}
+
+Path<Model> kit_path(const Trace& trace) {
+  Path<Model> path{{trace.initial.world, {}}};
+  for (const auto& [action, state] : trace.steps) path.steps.emplace_back(action.step, state.world);
+  return path;
+}
 
 Settings with_values(const Settings& like, const scrutineer::Settings& values) {
-  return like.services->configured(values, like.asked, extent_of(like).parts);
-}
-Settings with_values(const Settings& like, const scrutineer::Settings& values,
-                     std::string_view property) {
-  return like.services->configured(values, like.services->told_beside(values, property));
+  return like.rulebook->configured(values, like.asked, extent_of(like).parts);
 }
 
 kit::Extent extent_of(const Settings& settings) { return settings.rules->extent(); }
@@ -166,7 +242,7 @@ std::string lines_of(const State& state, const Settings& settings) {
     text += fmt::format("  {}\n", kit::describe(machine.protocol(), i, state.node[at(i)]));
   }
   for (std::size_t k = 0; k < machine.protocol().services().size(); ++k) {
-    if (!settings.services->phrases().has_lane(settings, k)) continue;
+    if (!settings.rulebook->phrases.has_lane(settings, k)) continue;
     const kit::ServiceText& service = machine.protocol().services()[k];
     text += fmt::format("  {}\n", kit::describe(service.name, service.fields, state.service[k]));
   }
@@ -262,49 +338,75 @@ std::vector<std::string> forms_of_actions(const Settings& settings) {
   return forms;
 }
 
-std::unique_ptr<const Model> model_for(const Settings& settings, const Path<Model>&,
-                                       std::string_view) {
-  return model_for_questions(settings);
-}
-std::unique_ptr<const Model> model_for_questions(const Settings& settings) {
-  return std::make_unique<const Model>(settings);
-}
-
-// In the order in which they are told.
-std::vector<Property<State>> properties_told(const Model& model, std::string_view property) {
-  const Settings& settings = model.settings();
-  std::vector<Property<State>> told;
-  const auto all = on_worlds(settings.services->clusters(extent_of(settings)));
-  for (const std::string_view name : settings.services->told_beside(settings.values, property)) {
-    const auto found =
-        std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
-    if (found != all.end()) told.push_back(*found);
+std::vector<Property<kit::Cluster>> shown_properties(const Settings& settings,
+                                                     std::string_view property) {
+  const Rulebook& rulebook = *settings.rulebook;
+  const auto all = rulebook.properties(settings);
+  std::vector<Property<kit::Cluster>> shown;
+  for (const std::string_view name :
+       rulebook.phrases.shown_properties(rulebook.catalogue, settings.values, property)) {
+    const auto found = std::ranges::find(all, name, &Property<kit::Cluster>::name);
+    if (found != all.end()) shown.push_back(*found);
   }
-  return told;
-}
-
-Property<State> property_named(const Model& model, std::string_view name) {
-  const Settings& settings = model.settings();
-  auto all = settings.services->clusters(extent_of(settings));
-  std::erase_if(all, [&](const auto& one) { return one.name != name; });
-  if (all.empty()) throw UnknownProperty(fmt::format("no property {} here", name));
-  return on_worlds(all).front();
+  return shown;
 }
 
 Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
-  const auto trace = replayed_trace(model, std::vector<Property<State>>{}, no_property, actions);
-  return path_of<Model>(*trace);
-}
-
-std::vector<PropertyOutcome<Model>> of_model(
-    std::vector<PropertyOutcome<kit::ReadableModel>> properties) {
-  return retold<Model>(std::move(properties),
-                       [](Path<kit::ReadableModel> path) { return Path<Model>{std::move(path)}; });
+  return path_with<Model>(model, actions);
 }
 
 Trial trial_of(const Settings& settings, std::string_view property) {
   return {kit::ReadableModel(kit::Machine(*settings.machine)),
-          property_named(Model(settings), property)};
+          on_worlds({settings.rulebook->property(settings, property)}).front()};
+}
+
+// -------------------------------------------------------------------------------------------------
+// The needed steps of a trace as text, the same for all traces that differ in nothing but the names
+// of servers: the least text under any names.
+
+namespace {
+
+// "ReceiveVote t1 n2>n1 granted". Links are listed, not grouped: the text of a group would name
+// servers that have nothing to do with the slice.
+std::string step_text(const kit::Machine& machine, const Action& action) {
+  if (!machine.kinds().is_of_links(action.kind)) {
+    std::string text = kit::describe(machine, action);
+    text.back() = '\n';
+    text[text.find('(')] = ' ';
+    return text;
+  }
+  std::string text = machine.kinds().names[action.kind];
+  for (const auto& [from, to] : kit::all_links(machine.bounds().servers)) {
+    if (action.links.contains(from, to)) text += fmt::format(" n{}/n{}", from, to);
+  }
+  return text + "\n";
+}
+
+std::string slice_text(const kit::Machine& machine, const std::vector<Action>& steps,
+                       const kit::NewNames& to) {
+  std::string text;
+  for (const Action& step : steps) text += step_text(machine, renamed(machine, step, to));
+  return text;
+}
+
+}  // namespace
+
+std::string canonical_slice(const kit::Machine& machine, const Path<Model>& path,
+                            const std::vector<bool>& is_needed) {
+  std::vector<Action> steps;
+  for (std::size_t k = 0; k < path.steps.size(); ++k) {
+    if (is_needed.empty() || is_needed[k]) steps.push_back(path.steps[k].first);
+  }
+  kit::NewNames names{};
+  std::iota(names.begin(), names.end(), std::uint8_t{0});
+  std::string least = slice_text(machine, steps, names);
+  const kit::Symmetry symmetry(kit::tables_of(machine));
+  if (!symmetry.obstacle().empty()) return least;
+  const auto end = names.begin() + machine.bounds().servers + 1;
+  while (std::next_permutation(names.begin() + 1, end)) {
+    least = std::min(least, slice_text(machine, steps, names));
+  }
+  return least;
 }
 
 }  // namespace scrutineer::served

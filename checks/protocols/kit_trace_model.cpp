@@ -1,0 +1,161 @@
+// A protocol of the kit behind the interface for traces. `traces/kit/` does the work; outlooks and
+// sequels need searches, so this file is above both.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/progress/judges.h"
+#include "checks/protocols/kit_subject.h"
+#include "checks/safety/kit_check.h"
+#include "checks/safety/kit_properties.h"
+#include "checks/safety/outlook.h"
+#include "properties/lua/questions.h"
+#include "traces/json/fields.h"
+#include "traces/replay/trace_file.h"
+
+namespace scrutineer::served {
+namespace {
+
+class KitTraceModel final : public TraceModel {
+ public:
+  KitTraceModel(served::Settings here, std::string_view property)
+      : TraceModel(here.rulebook->catalogue, here.values),
+        here_(std::move(here)),
+        property_(property) {}
+
+  [[nodiscard]] State initial() const override { return {here_.machine->initial()}; }
+
+  [[nodiscard]] std::vector<Step> steps(const State& state) const override {
+    std::vector<Step> all;
+    here_.machine->for_each_step(state.world, [&](const kit::Action& action, kit::World next) {
+      all.emplace_back(named(action), State{std::move(next)});
+    });
+    return all;
+  }
+
+  [[nodiscard]] kit::ActionConditions conditions(const State& state,
+                                                 const Action& action) const override {
+    return kit::conditions_of(*here_.machine, state.world, action.step);
+  }
+
+  [[nodiscard]] std::vector<Property<State>> properties() const override {
+    return on_states(shown_properties(here_, property_));
+  }
+
+  [[nodiscard]] Property<State> property(std::string_view name) const override {
+    return on_states({here_.rulebook->property(here_, name)}).front();
+  }
+
+  [[nodiscard]] std::string lines(const State& state) const override {
+    return lines_of(state.world, here_);
+  }
+
+  [[nodiscard]] std::vector<kit::Change> changes(const State& before,
+                                                 const State& after) const override {
+    return changes_between(before.world, after.world, here_);
+  }
+
+  [[nodiscard]] Action parse_action(std::string_view words) const override {
+    return named(action_of_words(words, here_));
+  }
+
+  [[nodiscard]] bool begins_with_action(std::string_view words) const override {
+    return names_action(words, here_);
+  }
+
+  [[nodiscard]] std::string example_action() const override {
+    return forms_of_actions(here_).front();
+  }
+
+  [[nodiscard]] Json state_json(const State& state) const override {
+    return served::state_json(state.world, here_);
+  }
+
+  [[nodiscard]] Json action_json(const Action& action) const override {
+    return served::action_json(action.step, here_);
+  }
+
+  [[nodiscard]] State read_state(const JsonPlace& place) const override {
+    return {served::read_state(place, here_)};
+  }
+
+  [[nodiscard]] Action read_action(const JsonPlace& place) const override {
+    return named(served::read_action(place, here_));
+  }
+
+  [[nodiscard]] Story story(const TraceFile& trace) const override {
+    const KitTrace own = kit_trace(trace);
+    Story story = tell_explained(own);
+    if (trace.sequel) explain_sequel(story, own);
+    story.document = [trace] { return trace_file_text(trace); };
+    return story;
+  }
+
+  [[nodiscard]] std::string canonical_slice(const Trace& path,
+                                            const std::vector<bool>& is_needed) const override {
+    return served::canonical_slice(*here_.machine, kit_path(path), is_needed);
+  }
+
+  [[nodiscard]] std::vector<Outlook> outlook(const TraceFile& trace,
+                                             std::uint64_t states_max) const override {
+    const std::vector asked = {here_.rulebook->property(here_, trace.property)};
+    const auto tables = kit::tables_of(*here_.machine);
+    const ReductionPlan plan = plan_reductions(*here_.machine, asked, protocol.all_reductions());
+    const kit::Reductions reductions = find_reductions(tables, plan.in_force);
+    const PackedSpace space(tables, reductions);
+    std::vector<PackedSpace::State> moments = {space.pack(trace.path.initial.world)};
+    for (const auto& step : trace.path.steps) moments.push_back(space.pack(step.second.world));
+    constexpr std::size_t count = std::tuple_size_v<PackedSpace::State>;
+    return outlook_of(space, on_packed<count>(tables, reductions.symmetry, asked).at(0), moments,
+                      states_max);
+  }
+
+  [[nodiscard]] std::vector<std::vector<Reading>> evaluate(
+      std::span<const std::string> expressions,
+      const std::vector<std::string>& actions) const override {
+    const Model plain(here_.rulebook->configured(settings));  // no history for any property
+    const auto read = reader_of(here_.rulebook->described, expressions, plain.settings().rules);
+    const Path<Model> path = path_after(plain, actions);
+    std::vector<std::vector<Reading>> all;
+    for (std::size_t k = 0; k <= actions.size(); ++k) all.push_back(read(state_after(path, k)));
+    return all;
+  }
+
+  void require_question(const TraceFile& trace, const JsonPlace& place) const override {
+    if (is_answerable(kit_trace(trace))) return;
+    place.member("question").reject("the question that has this name, about a reachable property");
+  }
+
+  [[nodiscard]] std::optional<std::string> fault_of_sequel(const TraceFile& trace) const override {
+    const std::optional<Objection> objection = objection_to(kit_trace(trace));
+    if (!objection) return std::nullopt;
+    return fmt::format("it does not violate {}: {}", trace.sequel->name, objection->text);
+  }
+
+ private:
+  [[nodiscard]] Action named(const kit::Action& action) const {
+    return {served::describe(action, here_), action};
+  }
+
+  [[nodiscard]] KitTrace kit_trace(const TraceFile& trace) const {
+    return {trace.variant,  trace.description,    here_,
+            trace.property, kit_path(trace.path), trace.sequel};
+  }
+
+  template <class Seen = kit::Cluster>
+  static std::vector<Property<State>> on_states(const std::vector<Property<Seen>>& all) {
+    return rebound<State>(all, [](const State& state) -> const Seen& { return state.world; });
+  }
+
+  served::Settings here_;
+  std::string property_;
+};
+
+}  // namespace
+
+std::shared_ptr<const TraceModel> trace_model(const Settings& settings, std::string_view property) {
+  return std::make_shared<const KitTraceModel>(settings, property);
+}
+
+}  // namespace scrutineer::served

@@ -1,0 +1,230 @@
+#include "traces/replay/trace_file.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <boost/uuid/name_generator_sha1.hpp>
+#include <boost/uuid/uuid_io.hpp>
+
+#include "model/user_text.h"
+#include "model/version.h"
+#include "properties/lua/question_text.h"
+#include "traces/json/fields.h"
+#include "traces/text/decoding.h"
+
+namespace scrutineer {
+namespace {
+
+constexpr std::string_view trace_schema = "scrutineer-trace";
+
+// A file's name may have any bytes; JSON has UTF-8 only.
+std::string dumped(const Json& json, int indent) {
+  return json.dump(indent, ' ', false, Json::error_handler_t::replace);
+}
+
+// Everything but the digest.
+Json content_json(const TraceFile& trace) {
+  const Catalogue& protocol = trace.model->protocol;
+  Json json = Json::object();
+  json["schema"] = trace_schema;
+  json["version"] = trace.sequel ? trace_file_version : 1;
+  json["program"] = trace.program.empty() ? fmt::format("scrutineer {}", version) : trace.program;
+  json["model"] = trace.reference.empty() ? protocol.reference : std::string_view(trace.reference);
+  json["variant"] = trace.variant;
+  json["description"] = trace.description;
+  json["settings"] = settings_json(trace.model->settings);
+  json["property"] = asked_as(protocol.properties, trace.property);
+  if (trace.sequel) json["sequel"] = sequel_json(*trace.sequel, trace.length());
+  json.update(path_json(*trace.model, trace.path));
+  return json;
+}
+
+// ---- reading
+
+// A question that has a name is there with all of its text.
+std::string_view read_property(const JsonPlace& place, const Catalogue& protocol) {
+  auto names = protocol.property_names();
+  names.push_back(no_property);
+  std::vector<std::string> texts;
+  for (const std::string_view name : names) texts.push_back(asked_as(protocol.properties, name));
+  const std::vector<std::string_view> accepted(texts.begin(), texts.end());
+  return names.at(place.choice(accepted));
+}
+
+std::string read_variant(const JsonPlace& place, const Catalogue& protocol) {
+  std::string name = place.string();
+  const std::vector<std::string_view> names = protocol.variant_names();
+  if (std::find(names.begin(), names.end(), name) != names.end()) return name;
+  if (has_ending(name, ".toml") || !protocol_file_in(name).empty() ||
+      name.find('/') != std::string::npos)
+    return name;
+  place.reject(fmt::format("{}, or a settings file *.toml{}", fmt::join(names, ", "),
+                           did_you_mean(name, names)));
+}
+
+void require_model(const JsonPlace& place, const Catalogue& protocol) {
+  const std::string accepted = fmt::format("'{}'", protocol.reference);
+  // A file may be in another folder than where the trace was made.
+  const auto name_of = [](std::string_view path) { return path.substr(path.rfind('/') + 1); };
+  if (name_of(place.string(accepted)) != name_of(protocol.reference)) place.reject(accepted);
+}
+
+// Reads the members `initial` and `steps`.
+void read_path(const JsonPlace& place, TraceFile& trace) {
+  const TraceModel& model = *trace.model;
+  // The place of a step is for people, and only a protocol file has places.
+  static constexpr std::array<std::string_view, 3> members = {"action", "state", "place"};
+  const bool has_places = model.protocol.reference != model.protocol.name;
+  trace.path.initial = model.read_state(place.member("initial"));
+  const JsonPlace steps = place.member("steps");
+  const std::size_t size = steps.size("an array of steps");
+  for (std::size_t k = 0; k < size; ++k) {
+    const JsonPlace step = steps.element(k);
+    step.allow_members(std::span(members).first(has_places ? 3 : 2));
+    const TraceAction action = model.read_action(step.member("action"));
+    const std::string given = step.member("action").member("text").string();
+    trace.path.steps.emplace_back(action, model.read_state(step.member("state")));
+    if (given == action.text) continue;
+    trace.contradictions.push_back(
+        {k + 1, fmt::format("/steps/{}/action/text is {}; accepted: '{}', as its other members say",
+                            k, quoted_briefly(given), action.text)});
+  }
+}
+
+// REQUIRES: the path was read.
+void add_sequel(const JsonPlace& place, TraceFile& trace) {
+  if (place.is_missing() || place.is_null()) return;
+  const Settings& settings = trace.model->settings;
+  if (trace.property != no_property) place.reject("none beside a property");
+  const bool has_servers = find_setting(settings.table(), "servers") != nullptr;
+  trace.sequel = read_sequel(place, trace.length(), has_servers ? settings["servers"] : 0);
+  trace.model->require_question(trace, place);
+}
+
+TraceFile read_own_file(const JsonPlace& top, std::string_view property, const Catalogue& protocol,
+                        const ModelMaker& make_model) {
+  static constexpr std::array<std::string_view, 12> members = {
+      "schema",   "version",  "program", "model",   "variant", "description",
+      "settings", "property", "sequel",  "initial", "steps",   "digest"};
+  top.allow_members(members);
+  const int its_version = top.member("sequel").is_missing() ? 1 : trace_file_version;
+  (void)top.member("version").integer(its_version, its_version);
+  TraceFile trace;
+  trace.program = top.member("program").string();
+  if (!trace.program.starts_with("scrutineer ")) {
+    top.member("program").reject("'scrutineer' and its version");
+  }
+  require_model(top.member("model"), protocol);
+  trace.reference = top.member("model").string();
+  trace.variant = read_variant(top.member("variant"), protocol);
+  trace.description = top.member("description").string();
+  trace.property = read_property(top.member("property"), protocol);
+  trace.model =
+      make_model(read_settings(top.member("settings"), protocol.settings), trace.property);
+  if (!property.empty() && property != trace.property) {
+    top.member("property").reject(fmt::format("'{}', which was asked for", property));
+  }
+  read_path(top, trace);
+  add_sequel(top.member("sequel"), trace);
+  const std::string given = top.member("digest").string("the digest, a string");
+  const std::string digest = digest_of(trace);
+  if (given != digest) {
+    trace.contradictions.push_back(
+        {std::nullopt, fmt::format("/digest is {}; accepted: '{}': the file was changed after it "
+                                   "was written, or an earlier version wrote it",
+                                   quoted_briefly(given), digest)});
+  }
+  return trace;
+}
+
+// The property of a report: by name, or the first that is violated, or the first with a trace.
+std::size_t choose_property(const JsonPlace& properties, std::string_view name) {
+  const std::size_t size = properties.size("an array of properties");
+  std::optional<std::size_t> witness;
+  std::vector<std::string> with_trace;
+  for (std::size_t k = 0; k < size; ++k) {
+    const JsonPlace one = properties.element(k);
+    const JsonPlace trace = one.member("trace");
+    if (trace.is_missing() || trace.is_null()) continue;
+    with_trace.push_back(one.member("name").string());
+    if (!name.empty() && with_trace.back() == name) return k;
+    if (name.empty() && one.member("verdict").string() == "violated") return k;
+    if (!witness) witness = k;
+  }
+  if (name.empty() && witness) return *witness;
+  throw NotATrace(fmt::format("{} has no trace{}; accepted: {}", properties.pointer(),
+                              name.empty() ? "" : fmt::format(" of '{}'", name),
+                              with_trace.empty() ? "the result of a check that has found one"
+                                                 : fmt::format("{}", fmt::join(with_trace, ", "))));
+}
+
+TraceFile read_result(const JsonPlace& top, std::string_view property, const Catalogue& protocol,
+                      const ModelMaker& make_model) {
+  TraceFile trace;
+  trace.program = "scrutineer " + top.member("version").string();
+  require_model(top.member("model"), protocol);
+  trace.variant = read_variant(top.member("variant"), protocol);
+  const JsonPlace properties = top.member("properties");
+  const JsonPlace one = properties.element(choose_property(properties, property));
+  // The trace of a question about liveness has settings of its own, and decides no property.
+  const JsonPlace future = one.member("future");
+  const JsonPlace values = (future.is_missing() ? top : future).member("settings");
+  const auto names = protocol.property_names();
+  trace.property = future.is_missing() ? names.at(one.member("name").choice(names)) : no_property;
+  trace.model = make_model(read_settings(values, protocol.settings), trace.property);
+  static constexpr std::array<std::string_view, 2> members = {"initial", "steps"};
+  one.member("trace").allow_members(members);
+  read_path(one.member("trace"), trace);
+  if (!future.is_missing()) add_sequel(future.member("sequel"), trace);
+  return trace;
+}
+
+}  // namespace
+
+Json path_json(const TraceModel& model, const Trace& path) {
+  Json json = {{"initial", model.state_json(path.initial)}, {"steps", Json::array()}};
+  for (const auto& [action, state] : path.steps) {
+    Json step = {{"action", model.action_json(action)}};
+    const std::string place =
+        model.protocol.place_of_step(step["action"]["name"].get<std::string>());
+    if (!place.empty()) step["place"] = place;
+    step["state"] = model.state_json(state);
+    json["steps"].push_back(std::move(step));
+  }
+  return json;
+}
+
+// The places of steps do not count: a protocol file may get another line above a rule, and its
+// traces stay the same.
+std::string digest_of_content(Json content) {
+  for (Json& step : content["steps"]) step.erase("place");
+  const boost::uuids::name_generator_sha1 generate(boost::uuids::ns::url());
+  return boost::uuids::to_string(generate(dumped(content, -1)));
+}
+
+std::string digest_of(const TraceFile& trace) { return digest_of_content(content_json(trace)); }
+
+std::string trace_file_text(const TraceFile& trace) {
+  Json json = content_json(trace);
+  json["digest"] = digest_of_content(json);
+  return dumped(json, 2) + "\n";
+}
+
+TraceFile read_trace(const nlohmann::json& document, std::string_view property,
+                     const Catalogue& protocol, const ModelMaker& make_model) {
+  const JsonPlace top(document);
+  const JsonPlace schema = top.member("schema");
+  const std::string accepted = fmt::format("'{}', or 1 in a result of check --json", trace_schema);
+  if (schema.is_string()) {
+    if (schema.string() != trace_schema) schema.reject(accepted);
+    return read_own_file(top, property, protocol, make_model);
+  }
+  if (schema.is_missing() || !document["schema"].is_number_integer()) schema.reject(accepted);
+  (void)schema.integer(1, 1);
+  return read_result(top, property, protocol, make_model);
+}
+
+}  // namespace scrutineer
