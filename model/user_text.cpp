@@ -50,7 +50,7 @@ std::pair<std::size_t, std::size_t> distance_to(std::string_view name, std::stri
   return part < whole ? std::pair(part, last.size()) : std::pair(whole, name.size());
 }
 
-// Words of elections that this model has nothing of: docs/known-limitations.md has the reasons.
+// Words of elections that this model has nothing of: docs/verdicts.md has the reasons.
 bool is_not_modelled(std::string_view given) {
   static constexpr std::array<std::string_view, 9> parts = {
       "membership", "liveness", "fairness",  "snapshot",      "learner",
@@ -66,7 +66,7 @@ bool is_not_modelled(std::string_view given) {
 std::string did_you_mean(std::string_view given, std::span<const std::string_view> accepted) {
   constexpr std::size_t length_max = 100;  // of what can be a slip
   if (given.size() > length_max) return {};
-  if (is_not_modelled(given)) return ", which is not modelled (see docs/known-limitations.md)";
+  if (is_not_modelled(given)) return ", which is not modelled (see docs/verdicts.md)";
   std::string_view best;
   std::pair<std::size_t, std::size_t> best_distance;
   for (const std::string_view name : accepted) {

@@ -152,7 +152,7 @@ example_exits 1 --broken
 example_said '^verdict: violated$'
 example_said '^  consistency  *violated at depth 3:'
 example_said '^   3  RMRcvCommitMsg(r2)  *aborted committed working;'
-documents_show docs/your-own-model.md consistency
+documents_show docs/cpp-api.md consistency
 checked "--broken: a counterexample of 3 steps, exit status 1"
 
 example_exits 2 3 --max-states 287
@@ -190,7 +190,7 @@ example_exits 0 check
 example_said '^HOLDS: one_leader; witnessed: some_leader$'
 example_exits 1 check ring-without-pass-on-greater-only --servers 2
 sed -n '/^one_leader is violated/,/^There /p' "$output" >"$scratch/trace"
-sed -n '/^one_leader is violated/,/^There /p' "$source_dir/docs/your-own-election.md" \
+sed -n '/^one_leader is violated/,/^There /p' "$source_dir/docs/cpp-api.md" \
   >"$scratch/shown"
 cmp -s "$scratch/trace" "$scratch/shown" || fail "the document shows another counterexample"
 checked "ring: holds, and without its guard it does not, as the document shows"

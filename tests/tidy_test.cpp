@@ -252,8 +252,8 @@ TEST_CASE("tidy: the include rule reads includes as the preprocessor does") {
         "model/a.h:2: cli/b.h" + fault);
   CHECK(found(check_includes, "model/a.h", " # include <cli/b.h>") ==
         "model/a.h:1: cli/b.h" + fault);
-  CHECK(found(check_includes, "model/x/a.h", "#include \"../../cli/b.h\"") ==
-        "model/x/a.h:1: cli/b.h" + fault);
+  CHECK(found(check_includes, "model/kit/a.h", "#include \"../../cli/b.h\"") ==
+        "model/kit/a.h:1: cli/b.h: model/kit/ may not include from cli/\n");
   CHECK(found(check_includes, "model/a.h", "#include \"b.h\"\n#include <vector>\n") == "");
   CHECK(found(check_includes, "model/a.h", "// #include \"cli/b.h\"\n#include\n") == "");
   CHECK(found(check_includes, "model/a.h", "s = R\"(\n#include \"cli/b.h\"\n)\";") == "");

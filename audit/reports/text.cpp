@@ -320,7 +320,7 @@ std::string nothing_read_text(const Logs& logs) {
   for (const LogFormat& format : logs.formats) names.push_back(format.name);
   return fmt::format(
       "{}: no line speaks of an election in a known format; accepted: {}, or --log-format with a "
-      "mapping file (docs/log-format.md)",
+      "mapping file (docs/audit.md)",
       logs.files.front().path, fmt::join(names, ", "));
 }
 

@@ -16,7 +16,7 @@
 // beginning, shows how far the search is. Until levels shrink, this is rough: often it is wrong by
 // a factor of two.
 //
-// `docs/long-jobs.md` has the measured accuracy; `growth_test.cpp` repeats the measurement.
+// `growth_test.cpp` holds the accuracy to recorded searches.
 //
 // Rejected: a curve fitted to the first levels (its end depends on noise in its beginning); how far
 // a smaller search was when its levels grew as fast (better than the levels alone, but not by

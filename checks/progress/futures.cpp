@@ -174,7 +174,7 @@ std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path, std
   return step;
 }
 
-// `docs/reductions.md` has the reason for each line.
+// `docs/soundness.md` has the reason for each line.
 ReductionPlan plan_liveness(const Settings& settings, const LivenessQuestion& question,
                             const ReductionNames& names) {
   ReductionPlan plan;

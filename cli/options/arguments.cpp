@@ -39,7 +39,7 @@ Examples:
   scrutineer check my.toml --json result.json --time-limit 10m
   scrutineer check --checkpoint job    and after any end: scrutineer resume job
 
-On several machines: mpirun -n 8 scrutineer check ...; see docs/clusters.md
+On several machines: mpirun -n 8 scrutineer check ...; see docs/large-searches.md
 
 Exit status: 0 holds, 1 violated, 2 incomplete, 3 expectation not met; others: scrutineer help)";
 

@@ -74,7 +74,7 @@ class DeadMessages {
 // the other networks there are no facts: where a message is delivered once, two do more than one.
 // Where terms are relative, a message also has to be covered once all terms are lowered, and by one
 // of its sender that is no younger: loops are asked whether each message arrives in the end.
-// `docs/reductions.md` has the proofs.
+// `docs/soundness.md` has the proofs.
 //
 // Rejected: rules that an author writes down (Raft's election has such, which know even more: see
 // model/raft/reduction/messages.h); comparing local states too, which takes the tables to a second

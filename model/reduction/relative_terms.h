@@ -7,7 +7,7 @@
 // protocol file that compares a term with a number is refused like any other.
 //
 // What became history is forgotten, so this is for questions that do not read it.
-// `docs/reductions.md` has the proof. Rejected: keeping old messages apart; a network that
+// `docs/soundness.md` has the proof. Rejected: keeping old messages apart; a network that
 // duplicates would then never be in the same state twice.
 #pragma once
 

@@ -137,7 +137,7 @@ void expect_same_shortcuts(const Packed& model, const kit::Reductions& reduction
   });
 }
 
-// Condition 3 of docs/reductions.md, on the first states that are found: a state and its
+// Condition 3 of docs/soundness.md, on the first states that are found: a state and its
 // representative lead to the same representatives. Returns how many states had another one.
 std::size_t expect_same_steps(const kit::ReadableModel& readable, const ReductionNames& names) {
   constexpr std::size_t states_max = 3000;

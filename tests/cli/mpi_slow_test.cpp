@@ -135,7 +135,7 @@ TEST_CASE("mpi: the commands and scripts of the documents end as they say") {
   const TemporaryFolder folder;
   unsigned count = 0;
   for (const auto& command :
-       console_commands(read_file(SCRUTINEER_SOURCE_DIR "/docs/clusters.md"))) {
+       console_commands(read_file(SCRUTINEER_SOURCE_DIR "/docs/large-searches.md"))) {
     if (!command.text.starts_with("mpirun ")) continue;
     CHECK_MESSAGE(run_with_mpi(folder, command.text).exit_status == command.exit_status,
                   command.text);

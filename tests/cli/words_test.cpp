@@ -16,7 +16,7 @@ ProgramResult refused(const std::string& line) {
   return result;
 }
 
-const std::string limitations = "docs/known-limitations.md";
+const std::string limitations = "docs/verdicts.md";
 
 }  // namespace
 

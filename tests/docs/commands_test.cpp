@@ -134,7 +134,7 @@ TEST_CASE("docs: every suite of the examples passes a strict gate" *
   for (const char* folder : {"suites", "protocols"}) {
     for (const auto& entry : fs::directory_iterator(root / "examples" / folder)) {
       const std::string file = entry.path().string();
-      if (entry.path().filename() == "museum.toml") continue;  // docs/museum.md runs it so
+      if (entry.path().filename() == "museum.toml") continue;  // docs/case-studies.md runs it so
       const auto result = run_inside({"suite", file, "--strict", "--no-cache", "--quiet"});
       CHECK_MESSAGE(result.exit_status == 0, file << "\n" << result.out << result.err);
       ++count;
@@ -177,7 +177,7 @@ TEST_CASE("docs: the command of the workflow for GitHub Actions passes on a good
 }
 
 TEST_CASE("docs: the counterexample that a page explains is what the program prints") {
-  const std::string page = read_file((root / "docs" / "reading-a-counterexample.md").string());
+  const std::string page = read_file((root / "docs" / "tutorial.md").string());
   const std::size_t fence = page.find("```text\n");
   REQUIRE(fence != std::string::npos);
   const std::size_t begin = fence + 8;

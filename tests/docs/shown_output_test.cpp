@@ -56,7 +56,9 @@ TEST_CASE("docs: what a page shows below a command is what it prints") {
   const fs::path root = SCRUTINEER_SOURCE_DIR;
   const fs::path program_folder = fs::path(SCRUTINEER_PROGRAM).parent_path();
   const std::vector<std::pair<const char*, std::size_t>> pages = {
-      {"docs/replay.md", 9}, {"docs/formats.md", 1}, {"docs/holds.md", 1}, {"docs/audit.md", 5}};
+      {"docs/traces.md", 9},  {"docs/verdicts.md", 2}, {"docs/audit.md", 8},
+      {"docs/raft.md", 2},    {"docs/tutorial.md", 1}, {"docs/protocol-files.md", 1},
+      {"docs/progress.md", 1}};
   for (const auto& [page, compared_min] : pages) {
     const TemporaryFolder folder;
     fs::create_directory_symlink(root / "examples", folder.path() + "/examples");

@@ -119,7 +119,7 @@ struct Story {
   Explanation explanation;
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
-  /// Writes the trace file that `replay` reads back; see docs/json-schema.md. Most forms need none.
+  /// Writes the trace file that `replay` reads back; see docs/json.md. Most forms need none.
   std::function<std::string()> document;
 
   [[nodiscard]] std::size_t length() const { return moments.size() - 1; }

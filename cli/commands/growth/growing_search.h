@@ -77,7 +77,7 @@ class GrowingSearch {
 /// "0.25 s", "12 min".
 [[nodiscard]] std::string time_text(double seconds);
 
-/// What is expected, as `docs/json-schema.md` describes it.
+/// What is expected, as `docs/json.md` describes it.
 [[nodiscard]] nlohmann::ordered_json expected_json(const ExpectedCost& cost);
 
 }  // namespace scrutineer::cli

@@ -27,7 +27,7 @@ namespace scrutineer::raft {
 // news. There is nothing to tell to a server in the last term, nor to one that ignores replies.
 //
 // All rules rest on terms that never fall. `Premises` says which guards break which rule, and
-// `docs/reductions.md` has the proofs.
+// `docs/soundness.md` has the proofs.
 //
 // Rejected: finding dead messages by enumerating what a receiver may become (a table a message,
 // thousands of times slower to build, and it does not see that a candidacy is hopeless).
@@ -102,7 +102,7 @@ class DeadParts {
 // whom each server voted for, hence the name.
 //
 // All of it rests on terms that never fall and on dead parts being gone. `Premises` says which
-// guards break which rule; `docs/reductions.md` has the proofs.
+// guards break which rule; `docs/soundness.md` has the proofs.
 //
 // Rejected: counting probes up to the number of terms they can still tell (delivered at most once,
 // a wasted probe leads to a state that the equivalent one reaches in no single step).

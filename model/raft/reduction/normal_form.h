@@ -97,7 +97,7 @@ class NormalFormWriter {
 // Who led a term that is over for everybody is forgotten. No server can come to lead it any more,
 // so no property of one state, or of one step, falls by it.
 //
-// `docs/reductions.md` has the proof. Rejected: lowering to term 1, where an old message would need
+// `docs/soundness.md` has the proof. Rejected: lowering to term 1, where an old message would need
 // a term of 0, which none has.
 
 using kit::least_relative_term;

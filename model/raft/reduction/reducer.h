@@ -4,8 +4,8 @@
 //
 // What stands around the election goes with it (`symmetry.h`).
 //
-// Each has an essay above its code; `docs/reductions.md` proves them. The first
-// works on the words of a state; the others on its `NormalForm`, which is then written as a state.
+// Each has an essay above its code; `docs/soundness.md` proves them. The first works on the words
+// of a state; the others on its `NormalForm`, which is then written as a state.
 #pragma once
 
 #include <array>

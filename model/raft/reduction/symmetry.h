@@ -74,7 +74,7 @@ class Symmetry {
 // It sees of the election who is up, who leads, in which term, and who was elected: visible
 // variables, which dead parts and facts leave alone. So they are sound around it as well. Symmetry
 // renumbers it too: all that it has to do with servers are belongings of single ones (a lease, the
-// lock, writes on their way), which join their colours. (`docs/reductions.md` has the proof. What
+// lock, writes on their way), which join their colours. (`docs/soundness.md` has the proof. What
 // `remove-peer` does is not covered: it switches all of them off.)
 //
 // What a server has itself (its lease) is a part of its local state, and in `ServerPart`.
