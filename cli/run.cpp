@@ -9,15 +9,12 @@
 #include <iostream>
 #include <new>
 #include <sstream>
-#include <variant>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "checks/safety/kit_properties.h"
 #include "checks/subject/outcome.h"
-#include "cli/commands/check.h"
-#include "cli/commands/list.h"
 #include "cli/files/protocols.h"
 #include "cli/launch/job.h"
 #include "cli/options/arguments.h"
@@ -33,20 +30,9 @@ namespace {
 
 int carry_out(const std::vector<std::string>& words, const Streams& streams) {
   require_same_check(*streams.ranks, fmt::format("{}", fmt::join(words, "\n")));
-  const Arguments arguments = parse_arguments(words);
-  if (const auto* print = std::get_if<PrintArguments>(&arguments)) {
-    streams.out << print->text;
-    return exit_holds;
-  }
-  if (const auto* list = std::get_if<ListArguments>(&arguments)) {
-    streams.out << list_text(list->what, list->file);
-    return exit_holds;
-  }
-  if (const auto* call = std::get_if<CommandCall>(&arguments)) {
-    if (!call->command->is_for_ranks()) require_one_rank(*streams.ranks, words.front());
-    return call->command->run(streams);
-  }
-  return run_check(std::get<CheckArguments>(arguments), streams);
+  const std::unique_ptr<Command> command = parse_arguments(words);
+  if (!command->is_for_ranks()) require_one_rank(*streams.ranks, words.front());
+  return command->run(streams);
 }
 
 // What was typed, or read, may be of any length; what is accepted stands at the end.

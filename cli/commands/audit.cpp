@@ -1,5 +1,4 @@
-#include "cli/commands/audit.h"
-
+// `scrutineer audit`: what really happened in a cluster, from its logs.
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -14,7 +13,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
 #include "audit/model/run.h"
 #include "audit/model/server.h"
@@ -22,12 +20,13 @@
 #include "audit/reports/report.h"
 #include "audit/reports/run_trace.h"
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/input.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/toml_file.h"
-#include "cli/options/trace_output.h"
+#include "cli/options/view.h"
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
 #include "model/user_text.h"
@@ -37,16 +36,17 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* audit_examples = R"(
-Examples:
-  scrutineer audit n1.log n2.log n3.log.gz
-  journalctl -u etcd -o cat | scrutineer audit -
-
+constexpr CommandHelp audit_help = {.name = "audit",
+                                    .summary = "Say what happened in a cluster, from its logs",
+                                    .examples = R"(
+  {0} audit n1.log n2.log n3.log.gz
+  journalctl -u etcd -o cat | {0} audit -)",
+                                    .ending = R"(
 Exit status:
-  0 legal   1 a property is violated   2 it cannot be checked; with --strict: or a part of it
+  0 legal   1 a property is violated   2 the logs (with --strict: or any property) cannot be checked
   64 usage   65 a log cannot be read, or nothing in it is understood   74 output not written
   130, 143 after SIGINT, SIGTERM; what was read is reported first
-SIGUSR1 prints the report while --follow goes on.)";
+With --follow, SIGUSR1 prints the report and the audit continues.)"};
 
 // What is written beside the report; "-" is standard output.
 struct AuditOutput {
@@ -65,18 +65,18 @@ constexpr std::array<AuditOutput, 7> audit_outputs = {{
      [](const audit::Audit& audit, const audit::AuditView&, bool) {
        return audit::audit_json(audit);
      }},
-    {"--html", "the timeline as a page, to zoom into",
+    {"--html", "write the timeline as a page that you can zoom",
      [](const audit::Audit& audit, const audit::AuditView&, bool) {
        return audit::audit_page(audit);
      }},
-    {"--svg", "the timeline as a picture, at most 150 events", picture<render_svg>},
-    {"--mermaid", "the same as a sequence diagram in Mermaid", picture<render_mermaid>},
-    {"--shiviz", "the same as a log for ShiViz", picture<render_shiviz>},
-    {"--junit", "a test case for each property",
+    {"--svg", "draw the timeline as a picture of at most 150 events", picture<render_svg>},
+    {"--mermaid", "write the timeline as a Mermaid sequence diagram", picture<render_mermaid>},
+    {"--shiviz", "write the timeline as a log for ShiViz", picture<render_shiviz>},
+    {"--junit", "write JUnit XML with one test case per property",
      [](const audit::Audit& audit, const audit::AuditView&, bool is_strict) {
        return audit::audit_junit(audit, is_strict);
      }},
-    {"--sarif", "violated properties at the lines that show them",
+    {"--sarif", "write SARIF: each violation at the log lines that show it",
      [](const audit::Audit& audit, const audit::AuditView&, bool) {
        return audit::audit_sarif(audit);
      }},
@@ -84,39 +84,22 @@ constexpr std::array<AuditOutput, 7> audit_outputs = {{
 
 class AuditCommand : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command =
-        program.add_subcommand("audit", "Say what happened in a cluster, from its logs");
-    command
-        ->add_option("LOG", logs_,
-                     "logs, one or more for each server: text or JSON, plain, gzip or zstd; - for "
-                     "standard input")
-        ->required();
-    command->add_option("--node-from", node_from_,
-                        "for logs of several servers: the first group of this regular expression "
-                        "is the server's name, in each line");
-    command->add_option("--log-format", format_,
-                        "only this format, or that of a mapping file *.toml; default: found by "
-                        "the lines");
-    command->add_option(
-        "--variant", variant_,
-        "hold the lines against this variant of the model (see 'list variants'), or a file: "
-        "settings *.toml, or a protocol *.lua that 'init' began; default: the correct one");
-    command->add_option("--from", from_, "the timeline begins here: 04:27:13, or with a date");
-    command->add_option("--to", to_, "the timeline ends here");
-    command->add_flag("--follow", is_followed_,
-                      "read on as the logs grow, and say at once when the answer changes");
-    command->add_flag("--strict", is_strict_,
-                      "exit status 2 if the logs leave any property unchecked");
+  AuditCommand() : Command(audit_help) {
+    add(option::logs, &logs_);
+    add(option::node_from, &node_from_);
+    add(option::log_format, &format_);
+    add(option::variant, &variant_);
+    add(option::from_time, &from_);
+    add(option::to_time, &to_);
+    add(option::follow, &is_followed_);
+    add(option::strict, &is_strict_, "exit with status 2 if the logs leave any property unchecked");
     for (std::size_t k = 0; k < audit_outputs.size(); ++k) {
-      command->add_option(audit_outputs[k].option, files_[k], audit_outputs[k].sentence);
+      add(option::report_file, &files_[k], audit_outputs[k].sentence).name =
+          audit_outputs[k].option;
     }
-    command->add_option(
-        "--trace", trace_,
-        "write a run of the model that explains the logs to a file, for 'replay'; it "
-        "ends where they are illegal, and has the last 7 terms before that");
-    command->footer(audit_examples);
-    return command;
+    add(option::trace, &trace_,
+        "write a run of the model that explains the logs to a file, for 'replay'; the run ends "
+        "where the logs become illegal, and covers the last 7 terms before that");
   }
 
   int run(const Streams& streams) override {
@@ -155,7 +138,7 @@ class AuditCommand : public Command {
     for (const std::string& log : logs_) {
       std::error_code error;
       if (std::filesystem::equivalent(log, file, error)) {
-        throw UsageError(fmt::format("'{}' is a log and an output", file));
+        throw UsageError(fmt::format("'{}' is both a log and an output", file));
       }
     }
     require_writable(file);
@@ -195,7 +178,7 @@ class AuditCommand : public Command {
   // Those of a protocol file.
   [[nodiscard]] audit::ModelRules own_rules(const Subject& protocol,
                                             const Settings& settings) const {
-    if (!trace_.empty()) throw UsageError("--trace has no steps of a protocol file");
+    if (!trace_.empty()) throw UsageError("--trace does not work with a protocol file");
     audit::ModelRules rules{std::string(protocol.reference), {}, rules_of_file(protocol, settings)};
     audit::require_known_names(rules);
     return rules;
@@ -299,7 +282,7 @@ class AuditCommand : public Command {
                                     const SignalWatch& signals) const {
     using Clock = std::chrono::steady_clock;
     if (std::find(logs_.begin(), logs_.end(), "-") != logs_.end()) {
-      throw UsageError("--follow goes on with files; accepted: names of files, not -");
+      throw UsageError("--follow cannot read standard input; accepted: names of files, not -");
     }
     const std::unique_ptr<audit::LogReader> reader = make_reader();
     require_different_logs();
@@ -339,8 +322,8 @@ class AuditCommand : public Command {
     if (!audit.order.empty()) return;
     if (!node_from_.empty() && !audit.cluster.strays.empty()) {
       throw UsageError(fmt::format(
-          "--node-from is '{}', and finds no name in any line about elections, the first of which "
-          "is {}; accepted: an expression whose first group is the server's name in each line",
+          "--node-from is '{}', but it finds no name in any line about elections (the first line "
+          "is {}); accepted: an expression whose first group is the server's name in each line",
           node_from_, audit.text_of(audit.cluster.strays.front().place)));
     }
     throw ConfigurationError(audit::nothing_read_text(audit.logs));

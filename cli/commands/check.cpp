@@ -1,3 +1,5 @@
+// `scrutineer check`. `CheckCommand::run` and `carry_out_check`, at the end of this file, take the
+// five steps of `checks/check.h`. The functions before them give each step its options and outputs.
 #include "cli/commands/check.h"
 
 #include <algorithm>
@@ -12,16 +14,15 @@
 #include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/subject/outcome.h"
-#include "cli/commands/growth/estimate.h"
+#include "cli/commands/commands.h"
 #include "cli/files/checkpoint_folder.h"
 #include "cli/files/output.h"
 #include "cli/files/settings_file.h"
 #include "cli/launch/job.h"
 #include "cli/options/target.h"
-#include "cli/options/trace_output.h"
+#include "cli/options/view.h"
 #include "cli/system/errors.h"
-#include "cli/system/memory.h"
-#include "cli/system/program_identity.h"
+#include "cli/system/running_program.h"
 #include "cli/system/streams.h"
 #include "cli/terminal/progress_report.h"
 #include "explorer/store/level_log.h"
@@ -33,7 +34,55 @@
 namespace scrutineer::cli {
 namespace {
 
-void take_reductions(const CheckArguments& arguments, Check& check) {
+constexpr CommandHelp check_help = {
+    .name = "check",
+    .summary = "Check a variant, a settings file or a protocol file",
+    .examples = R"(
+  {0} check --continue --trace found.json
+  {0} check my.toml --json result.json --time-limit 10m
+  {0} check --checkpoint job    to continue it later: {0} resume job)",
+    .ending = R"(
+On several machines: mpirun -n 8 {0} check ...; see docs/large-searches.md
+
+Exit status: 0 holds, 1 violated, 2 incomplete, 3 expectation not met; others: {0} help)"};
+
+class SafetyCommand final : public CheckCommand {
+ public:
+  SafetyCommand() : CheckCommand(check_help) {
+    add_property_options(*this, arguments.properties);
+    add_start_options(*this, arguments.target);
+    add(option::dry_run, &arguments.is_dry_run);
+    add(option::estimate, &arguments.is_estimate);
+    add(option::keep_going, &arguments.continue_after_violation);
+    add(option::another, &arguments.others_max);
+    add_search_options(*this, arguments, SearchKind::safety);
+  }
+};
+
+// ---- 1. Settings
+
+ProgressForm progress_form(const CheckArguments& arguments) {
+  return arguments.progress.value_or(arguments.is_quiet ? ProgressForm::none : ProgressForm::text);
+}
+
+Check check_of_arguments(const CheckArguments& arguments, const Streams& streams) {
+  if (arguments.target.start == "-") require_one_rank(*streams.ranks, "--start -");
+  Check check = [&] {
+    const NoteOfWait note(progress_form(arguments) == ProgressForm::text &&
+                          streams.ranks->is_first());
+    return check_of_target(arguments.target, streams);
+  }();
+  check.limits = arguments.limits;
+  check.others_max = arguments.others_max;
+  check.allowed.merge(allowed_words(arguments.allowed));
+  take_properties(arguments.properties, check);
+  check.shown = shown_expressions(arguments.view.shown, check);
+  return check;
+}
+
+// ---- 2. Plan
+
+void plan_asked_reductions(const CheckArguments& arguments, Check& check) {
   if (arguments.is_without_reduction) return;
   const ReductionNames all = check.protocol->all_reductions();
   ReductionNames asked = all;
@@ -50,6 +99,81 @@ void take_reductions(const CheckArguments& arguments, Check& check) {
   }
 }
 
+// A result in the checkpoint folder could overwrite the checkpoint.
+void require_outside(const std::filesystem::path& folder, std::string_view option,
+                     const std::filesystem::path& file) {
+  const auto inside = file.lexically_relative(folder);
+  if (inside.empty() || *inside.begin() == "..") return;
+  throw UsageError(
+      fmt::format("{} is '{}', in the folder of the checkpoint; accepted: a file elsewhere", option,
+                  file.string()));
+}
+
+void require_separate_files(const CheckArguments& arguments) {
+  NamedFiles files;
+  const std::string& target = arguments.target.name;
+  if (is_file_name(target)) files.emplace_back("the settings file", target);
+  for (const auto& [name, file] : arguments.files()) {
+    if (!file.empty() && file != "-") files.emplace_back(name, file);
+  }
+  if (!arguments.view.output.empty()) files.emplace_back("--output", arguments.view.output);
+  if (!arguments.checkpoint.empty()) {
+    for (const auto& [option, file] : files) {
+      require_outside(place_of(arguments.checkpoint), option, place_of(file));
+    }
+  }
+  require_different_files(files);
+}
+
+void require_searchable(const CheckArguments& arguments, const Check& check) {
+  if (!arguments.target.start.empty() && !arguments.checkpoint.empty()) {
+    throw UsageError("--start and --checkpoint cannot go together");
+  }
+  if (!check.protocol->constraint.empty() && !arguments.checkpoint.empty()) {
+    throw UsageError("--within and --checkpoint cannot go together");
+  }
+  require_start_for_at(arguments.target);
+}
+
+// A protocol file may have a function for crashes, which other settings leave alone. (Where there
+// is no room for a crash, nothing is wrong with the file.)
+void try_crash(const Check& check) {
+  Settings settings = check.settings;
+  const Setting* const crashes = find_setting(settings.table(), "max_crashes");
+  if (crashes == nullptr || settings.get(*crashes) > 0) return;
+  settings.set(*crashes, 1);
+  try {
+    check.protocol->require_supported(settings);
+  } catch (const SettingError& error) {
+    const std::string reason = error.what();
+    if (reason.starts_with(check.protocol->reference)) throw ConfigurationError(reason);
+  }
+}
+
+// Making the subject has already run the protocol's other functions.
+int finish_dry_run(const Check& check, const Streams& streams) {
+  try_crash(check);
+  streams.out << fmt::format("{} can be checked\n  within {}\n", check.variant,
+                             check.protocol->bounds_text(check.settings));
+  return exit_holds;
+}
+
+// ---- 3. Search
+
+SavedCheck saved_check(const CheckArguments& arguments, const Check& check) {
+  return {identity_with(*check.protocol), check, arguments.continue_after_violation,
+          arguments.checkpoint_interval};
+}
+
+void require_same_on_all_ranks(const CheckArguments& arguments, const Check& check, Ranks& ranks) {
+  if (ranks.is_alone()) return;
+  const std::string& start = arguments.target.start;
+  std::string identity = saved_check_json(saved_check(arguments, check));
+  identity += check.protocol->constraint;
+  if (!start.empty()) identity += read_whole_file(start, ~std::uint32_t{0});
+  require_same_check(ranks, identity);
+}
+
 CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals, Ranks& ranks) {
   CheckOptions options;
   options.search.limits = arguments.limits;
@@ -64,16 +188,12 @@ CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& sign
   options.seeks_actions = arguments.seeks_actions;
   options.search.stop_requested = &signals.stop_requested();
   options.search.threads = arguments.threads;
-  options.search.uses_sleep_sets = arguments.uses_sleep_sets;
+  options.search.uses_sleep_sets = !arguments.is_without_sleep_sets;
   options.search.level_folder = arguments.level_folder;
   options.search.spills = !arguments.level_folder.empty();
   options.search.ranks = &ranks;
   share_machine(options.search);
   return options;
-}
-
-ProgressForm progress_form(const CheckArguments& arguments) {
-  return arguments.progress.value_or(arguments.is_quiet ? ProgressForm::none : ProgressForm::text);
 }
 
 CheckOutcome search(const CheckArguments& arguments, Check& check, CheckOptions options,
@@ -102,6 +222,8 @@ CheckOutcome search(const CheckArguments& arguments, Check& check, CheckOptions 
   }
 }
 
+// ---- 5. Report
+
 void write_graph(const std::string& path, const ReachedGraph& graph, const Streams& streams) {
   std::ostringstream text;
   graph_format_for(path)->write(text, graph);
@@ -122,16 +244,6 @@ void finish_graph(const std::string& path, const CheckOutcome& outcome, const Si
   }
 }
 
-void require_one_on_output(const CheckArguments& arguments) {
-  std::vector<std::string_view> options;
-  if (arguments.json == "-") options.push_back("--json");
-  if (arguments.trace == "-") options.push_back("--trace");
-  if (is_view_printed(arguments.view)) options.push_back("--format");
-  if (options.size() < 2) return;
-  throw UsageError(
-      fmt::format("{} and {} cannot both go to standard output", options[0], options[1]));
-}
-
 std::string report(const CheckArguments& arguments, const Check& check, const CheckOutcome& outcome,
                    const Terminal& terminal) {
   const RenderOptions view =
@@ -144,57 +256,30 @@ std::string report(const CheckArguments& arguments, const Check& check, const Ch
     return fitted(report_text(check, outcome, {}, view), columns, view.use_color);
   }
   std::vector<std::string> sought;  // who asks for a state wants the way there
-  for (const std::string& text : arguments.properties) {
+  for (const std::string& text : arguments.properties.names()) {
     if (is_sought(text)) sought.push_back(read_question(text).name);
   }
   return fitted(render_report(check, outcome, view, sought), columns, view.use_color);
 }
 
-// A result in the place of a checkpoint's file would be the end of it.
-void require_outside(const std::filesystem::path& folder, std::string_view option,
-                     const std::filesystem::path& file) {
-  const auto inside = file.lexically_relative(folder);
-  if (inside.empty() || *inside.begin() == "..") return;
-  throw UsageError(
-      fmt::format("{} is '{}', in the folder of the checkpoint; accepted: a file elsewhere", option,
-                  file.string()));
-}
-
-void require_separate_files(const CheckArguments& arguments) {
-  std::vector<std::pair<std::string, std::string>> files;
-  if (is_file_name(arguments.target)) files.emplace_back("the settings file", arguments.target);
-  const bool has_json_file = !arguments.json.empty() && arguments.json != "-";
-  if (has_json_file) files.emplace_back("--json", arguments.json);
-  const bool has_trace_file = !arguments.trace.empty() && arguments.trace != "-";
-  if (has_trace_file) files.emplace_back("--trace", arguments.trace);
-  if (!arguments.graph.empty()) files.emplace_back("--graph", arguments.graph);
-  if (!arguments.view.output.empty()) files.emplace_back("--output", arguments.view.output);
-  if (!arguments.checkpoint.empty()) {
-    for (const auto& [option, file] : files) {
-      require_outside(place_of(arguments.checkpoint), option, place_of(file));
-    }
+void write_results(const CheckArguments& arguments, const Check& check, const CheckOutcome& outcome,
+                   const CheckpointFolder* folder, const Streams& streams) {
+  // With something for programs on standard output, the report for people goes beside it.
+  const bool is_beside =
+      arguments.json == "-" || arguments.trace == "-" || is_view_printed(arguments.view);
+  (is_beside ? streams.err : streams.out)
+      << report(arguments, check, outcome,
+                is_beside ? file_beside(streams.out_terminal) : streams.out_terminal)
+      << (folder ? folder->report(arguments.is_quiet, arguments.level_folder) : "") << std::flush;
+  if (!arguments.json.empty()) {
+    write_text(arguments.json, report_json(check, outcome), streams);
   }
-  require_different_files(files);
+  write_traces(arguments.trace, arguments.view, check,
+               traced_property(outcome.properties, check.properties.companions_stop), streams);
 }
 
-// A protocol file may have a function for crashes, which other settings leave alone. (Where there
-// is no room for a crash, nothing is wrong with the file.)
-void try_crash(const Check& check) {
-  Settings settings = check.settings;
-  const Setting* const crashes = find_setting(settings.table(), "max_crashes");
-  if (crashes == nullptr || settings.get(*crashes) > 0) return;
-  settings.set(*crashes, 1);
-  try {
-    check.protocol->require_supported(settings);
-  } catch (const SettingError& error) {
-    const std::string reason = error.what();
-    if (reason.starts_with(check.protocol->reference)) throw ConfigurationError(reason);
-  }
-}
-
-SavedCheck saved_check(const CheckArguments& arguments, const Check& check) {
-  return {identity_with(*check.protocol), check, arguments.continue_after_violation,
-          arguments.checkpoint_interval};
+int status_after(int signal, int status) {
+  return signal != 0 ? exit_signal_base + signal : status;
 }
 
 }  // namespace
@@ -206,19 +291,13 @@ void require_places(const CheckArguments& arguments, const Check& check, const S
     if (!arguments.graph.empty()) throw UsageError(name + " does not go with --graph");
     if (!arguments.checkpoint.empty() && check.properties.asked().size() > 1) {
       throw UsageError(name +
-                       " has a search of its own, and a checkpoint is of one search; "
+                       " needs its own search, and a checkpoint holds only one search; "
                        "accepted with --checkpoint: that property alone");
     }
   }
   if (!arguments.graph.empty()) require_one_rank(*streams.ranks, "--graph");
   if (streams.ranks->is_first()) require_separate_files(arguments);
-  require_one_on_output(arguments);
-  (void)chosen_format(arguments.view);
-  (void)render_options(arguments.view, streams.out_terminal, check.protocol->lanes(check.settings));
-  for (const std::string& file :
-       {arguments.json, arguments.trace, arguments.graph, arguments.view.output}) {
-    if (!file.empty() && file != "-" && streams.ranks->is_first()) require_writable(file);
-  }
+  require_usable_outputs(arguments.files(), arguments.view, check, streams);
   if (arguments.level_folder.empty()) return;
   require_writable_folder(arguments.level_folder);
   LevelFile trial(arguments.level_folder);
@@ -227,49 +306,39 @@ void require_places(const CheckArguments& arguments, const Check& check, const S
                              printable(arguments.level_folder), trial.failure());
 }
 
-int run_check(const CheckArguments& arguments, const Streams& streams) {
-  std::optional<NoteOfWait> note(
-      std::in_place, progress_form(arguments) == ProgressForm::text && streams.ranks->is_first());
-  if (arguments.start == "-") require_one_rank(*streams.ranks, "--start -");
-  Check check = arguments.start.empty()
-                    ? check_of_target(arguments.target, arguments.settings)
-                    : check_from(arguments.start, arguments.at, arguments.settings, streams);
-  note.reset();
-  check.limits = arguments.limits;
-  check.others_max = arguments.others_max;
-  check.allowed.merge(allowed_words(arguments.allowed));
-  take_properties(arguments.properties, check);
-  check.shown = shown_expressions(arguments.view.shown, check);
-  take_reductions(arguments, check);
-  require_places(arguments, check, streams);
-  if (arguments.is_estimate) require_one_rank(*streams.ranks, "--estimate");
-  if (arguments.is_estimate) require_estimable(arguments, check.properties);
-  if (arguments.is_dry_run) {  // what the protocol does was tried when its subject was made
-    try_crash(check);
-    streams.out << fmt::format("{} can be checked\n  within {}\n", check.variant,
-                               check.protocol->bounds_text(check.settings));
-    return exit_holds;
-  }
+std::unique_ptr<Command> make_check_command() { return std::make_unique<SafetyCommand>(); }
 
-  if (!arguments.start.empty() && !arguments.checkpoint.empty()) {
-    throw UsageError("--start and --checkpoint cannot go together");
+void CheckCommand::prepare() {
+  take_search_options(*this, arguments);
+  if (arguments.target.name.empty()) throw UsageError("the name of the variant is empty");
+}
+
+int CheckCommand::run(const Streams& streams) {
+  Ranks& ranks = *streams.ranks;
+
+  // 1. Settings
+  Check check = check_of_arguments(arguments, streams);
+
+  // 2. Plan, and refuse what would fail later
+  plan_asked_reductions(arguments, check);
+  require_places(arguments, check, streams);
+  if (arguments.is_estimate) {
+    require_one_rank(ranks, "--estimate");
+    require_estimable(arguments, check.properties);
   }
-  if (!check.protocol->constraint.empty() && !arguments.checkpoint.empty()) {
-    throw UsageError("--within and --checkpoint cannot go together");
-  }
-  if (arguments.start.empty() && !arguments.at.empty()) {
-    throw UsageError("--at goes with --start");
-  }
+  if (arguments.is_dry_run) return finish_dry_run(check, streams);
+  require_searchable(arguments, check);
+
   const SignalWatch signals(true);
   if (arguments.is_estimate) {
     const int status =
-        print_estimate(arguments, check, options_of(arguments, signals, *streams.ranks), streams);
-    return signals.signal_number() != 0 ? exit_signal_base + signals.signal_number() : status;
+        print_estimate(arguments, check, options_of(arguments, signals, ranks), streams);
+    return status_after(signals.signal_number(), status);
   }
   std::optional<Checkpoint> checkpoint;
   if (!arguments.checkpoint.empty()) {
     checkpoint.emplace(
-        begin_checkpoint(arguments.checkpoint, saved_check(arguments, check), *streams.ranks));
+        begin_checkpoint(arguments.checkpoint, saved_check(arguments, check), ranks));
   }
   return carry_out_check(arguments, std::move(check), checkpoint ? &*checkpoint : nullptr, signals,
                          streams);
@@ -278,41 +347,28 @@ int run_check(const CheckArguments& arguments, const Streams& streams) {
 int carry_out_check(const CheckArguments& arguments, Check check, Checkpoint* checkpoint,
                     const SignalWatch& signals, const Streams& streams) {
   Ranks& ranks = *streams.ranks;
-  if (!ranks.is_alone()) {
-    std::string identity = saved_check_json(saved_check(arguments, check));
-    identity += check.protocol->constraint;
-    if (!arguments.start.empty()) identity += read_whole_file(arguments.start, ~std::uint32_t{0});
-    require_same_check(ranks, identity);
-  }
+  require_same_on_all_ranks(arguments, check, ranks);
+  std::optional<CheckpointFolder> kept;
+  CheckpointFolder* const folder = checkpoint != nullptr ? &kept.emplace(*checkpoint) : nullptr;
+
+  // 3. Search, on all ranks
   add_premises(check);
-  std::optional<CheckpointFolder> folder;
-  if (checkpoint != nullptr) folder.emplace(*checkpoint);
   const CheckOptions options = options_of(arguments, signals, ranks);
-  CheckOutcome outcome =
-      search(arguments, check, options, folder ? &*folder : nullptr, signals, streams);
+  CheckOutcome outcome = search(arguments, check, options, folder, signals, streams);
   const JobUsage usage = usage_of(options.search, outcome, arguments.is_quiet);
   const int signal_to_any = ranks.any(signals.signal_number());
   if (!ranks.is_first()) return exit_holds;
-  judge_outcome(check, options, outcome);
-  check.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
 
-  // With something for programs on standard output, the report for people goes beside it.
-  const bool is_beside =
-      arguments.json == "-" || arguments.trace == "-" || is_view_printed(arguments.view);
-  (is_beside ? streams.err : streams.out)
-      << report(arguments, check, outcome,
-                is_beside ? file_beside(streams.out_terminal) : streams.out_terminal)
-      << (folder ? folder->report(arguments.is_quiet, arguments.level_folder) : "") << std::flush;
-  if (!arguments.json.empty()) {
-    write_text(arguments.json, report_json(check, outcome), streams);
-  }
-  write_traces({arguments.trace, arguments.view}, check,
-               traced_property(outcome.properties, check.properties.companions_stop), streams);
+  // 4. Judge
+  judge_outcome(check, options, outcome);
+
+  // 5. Report
+  check.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
+  write_results(arguments, check, outcome, folder, streams);
   streams.err << usage.notes;
   if (!arguments.graph.empty()) finish_graph(arguments.graph, outcome, signals, streams);
-
-  const int signal = signal_to_any != 0 ? signal_to_any : signals.signal_number();
-  return signal != 0 ? exit_signal_base + signal : exit_status_of(outcome.verdict);
+  return status_after(signal_to_any != 0 ? signal_to_any : signals.signal_number(),
+                      exit_status_of(outcome.verdict));
 }
 
 }  // namespace scrutineer::cli

@@ -1,15 +1,14 @@
-#include "cli/commands/completion.h"
-
+// `scrutineer completion`: scripts that teach bash, zsh and fish the commands and options.
 #include <ostream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/protocols.h"
-#include "cli/options/command_tree.h"
-#include "cli/options/kinds.h"
+#include "cli/options/arguments.h"
+#include "cli/options/table.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -36,14 +35,6 @@ std::vector<std::string> with_values(const OptionText& option) {
     for (const std::string& value : setting.values) words.push_back(setting.key + "=" + value);
   }
   return words;
-}
-
-std::vector<std::string> names_of(const std::vector<CommandText>& tree) {
-  std::vector<std::string> names;
-  for (const CommandText& command : tree) {
-    if (!command.name.empty()) names.push_back(command.name);
-  }
-  return names;
 }
 
 // ---- bash
@@ -109,8 +100,8 @@ std::string bash_script(const std::vector<CommandText>& tree) {
       "  return 0\n}}\n"
       "complete -o filenames -F _{3} {3}\n",
       bash_settings(),
-      in_quotes(fmt::format("{} --help --version", fmt::join(names_of(tree), " "))), cases,
-      program_name());
+      in_quotes(fmt::format("{} --help --version", fmt::join(option::command_choices(), " "))),
+      cases, program_name());
 }
 
 // ---- zsh
@@ -190,20 +181,21 @@ std::string fish_script(const std::vector<CommandText>& tree) {
   return text;
 }
 
+std::string completion_script(const std::string& shell) {
+  const std::vector<CommandText> tree = command_tree();
+  if (shell == "zsh") return zsh_script(tree);
+  return shell == "fish" ? fish_script(tree) : bash_script(tree);
+}
+
+constexpr CommandHelp completion_help = {
+    .name = "completion", .summary = "Print a completion script for a shell", .examples = R"(
+  {0} completion bash > ~/.local/share/bash-completion/completions/{0}
+  {0} completion fish > ~/.config/fish/completions/{0}.fish)"};
+
 class CompletionCommand : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command =
-        program.add_subcommand("completion", "Print a completion script for a shell");
-    command->add_option("SHELL", shell_, "bash, zsh or fish")
-        ->required()
-        ->check(CLI::IsMember({"bash", "zsh", "fish"}));
-    command->footer(
-        "\nExamples:\n"
-        "  scrutineer completion bash > ~/.local/share/bash-completion/completions/scrutineer\n"
-        "  scrutineer completion fish > ~/.config/fish/completions/scrutineer.fish");
-    return command;
-  }
+  CompletionCommand() : Command(completion_help) { add(option::shell, &shell_); }
+
   int run(const Streams& streams) override {
     streams.out << completion_script(shell_);
     return exit_holds;
@@ -216,11 +208,5 @@ class CompletionCommand : public Command {
 }  // namespace
 
 std::unique_ptr<Command> make_completion_command() { return std::make_unique<CompletionCommand>(); }
-
-std::string completion_script(const std::string& shell) {
-  const std::vector<CommandText> tree = command_tree();
-  if (shell == "zsh") return zsh_script(tree);
-  return shell == "fish" ? fish_script(tree) : bash_script(tree);
-}
 
 }  // namespace scrutineer::cli

@@ -1,5 +1,4 @@
-#include "cli/commands/grow.h"
-
+// `scrutineer grow`: how far a check can go in a given time, bound by bound.
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -7,21 +6,18 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
 #include "checks/forecast/growth.h"
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/commands/growth/growing_search.h"
 #include "cli/files/output.h"
-#include "cli/files/protocols.h"
-#include "cli/options/properties.h"
 #include "cli/options/quantities.h"
-#include "cli/options/search.h"
 #include "cli/options/target.h"
-#include "cli/options/trace_output.h"
+#include "cli/options/view.h"
 #include "cli/system/errors.h"
-#include "cli/system/memory.h"
+#include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "cli/terminal/progress_report.h"
 #include "model/user_text.h"
@@ -31,15 +27,16 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* grow_examples = R"(
-Runs the check with growing bounds, the cheapest next, until the time is spent. What comes next is
-foreseen from what was measured.
-
-Examples:
-  scrutineer grow --time-limit 10m --plot growth.svg
-
-Exit status: 0 all that was searched holds, 1 something is violated, 2 no search came to its end;
-others: scrutineer help)";
+constexpr CommandHelp grow_help = {.name = "grow",
+                                   .summary = "See how far a check can go, bound by bound",
+                                   .notes = R"(
+Runs the check with growing bounds, the cheapest first, until the time is spent. Then it predicts
+the cost of the next bounds from what it measured.)",
+                                   .examples = R"(
+  {0} grow --time-limit 10m --plot growth.svg)",
+                                   .ending = R"(
+Exit status: 0 every search holds, 1 a property is violated, 2 no search finished;
+others: {0} help)"};
 
 using Bounds = GrowingSearch::Bounds;
 
@@ -64,40 +61,30 @@ std::string verdict_text(const CheckOutcome& outcome) {
 
 class GrowCommand final : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command =
-        program.add_subcommand("grow", "See how far a check can go, bound by bound");
-    command
-        ->add_option("TARGET", target_,
-                     "name of a variant, a settings file *.toml, or a protocol file *.lua")
-        ->capture_default_str();
-    command->add_option("--by", keys_, "the bounds to raise; default: servers,max_term")
-        ->delimiter(',');
-    command
-        ->add_option("--set", settings_,
-                     "a setting (see 'list settings'), or where a bound begins; repeatable")
-        ->take_all()
-        ->allow_extra_args(false);
-    declare_properties(*command, properties_);
-    command->add_option("--time-limit", time_limit_,
-                        "for all searches together: 30s, 10m, 1h; default: 1m");
-    command->add_option("--max-memory", max_memory_,
-                        "of each search: 512M, 4G; default: 90% of the machine's");
-    command->add_option("--threads", threads_, "worker threads; default: one a processor");
-    command->add_option("--json", json_,
-                        "write the result as JSON to a file, or with - to standard output");
-    command->add_option("--plot", plot_, "draw the states over the last of the bounds: FILE.svg");
-    command->footer(grow_examples);
-    return command;
+  GrowCommand() : Command(grow_help) {
+    add(option::target, &target_.name);
+    add(option::by, &keys_);
+    add(option::set, &target_.assignments,
+        "change a setting (see 'list settings'), or give a bound its first value; repeatable");
+    add_property_options(*this, properties_);
+    add(option::time_limit, &budget_,
+        "the time for all searches together: 30s, 10m, 1h; default: 1m");
+    add(option::max_memory, &options_.search.limits.memory_bytes_max,
+        "the memory for each search: 512M, 4G; default: 90% of the machine's");
+    add(option::threads, &options_.search.threads);
+    add(option::json, &json_);
+    add(option::plot, &plot_);
   }
 
   [[nodiscard]] bool is_search() const override { return true; }
 
+  void prepare() override {}  // `run` reports a fault in the target before one in a value
+
   int run(const Streams& streams) override {
-    check_ = check_of_target(target_, typed_settings("", "", settings_));
-    take_properties(properties_.names(), check_);
+    check_ = check_of_target(target_, streams);
+    take_properties(properties_, check_);
     if (!check_.properties.liveness.empty())
-      throw UsageError("grow searches for violations, not for what can follow");
+      throw UsageError("grow cannot check a liveness question");
     take_options();
     const SignalWatch signals;
     options_.search.stop_requested = &signals.stop_requested();
@@ -128,7 +115,7 @@ class GrowCommand final : public Command {
     for (const std::string& key : keys_) {
       const bool is_known = std::find(numbers.begin(), numbers.end(), key) != numbers.end();
       if (!is_known || std::count(keys_.begin(), keys_.end(), key) > 1) {
-        throw UsageError(fmt::format("--by has '{}'{}; accepted: each once, of {}", key,
+        throw UsageError(fmt::format("--by has '{}'{}; accepted: {}, each at most once", key,
                                      did_you_mean(key, numbers), fmt::join(numbers, ", ")));
       }
       rows_.push_back(find_setting(check_.settings.table(), key));
@@ -136,12 +123,10 @@ class GrowCommand final : public Command {
     if (rows_.empty()) {
       throw UsageError(fmt::format("--by is needed here; accepted: {}", fmt::join(numbers, ", ")));
     }
-    if (!time_limit_.empty()) budget_ = parse_duration("--time-limit", time_limit_);
+    parse_values();
     options_.search.level_folder = default_level_folder();
-    if (!threads_.empty()) options_.search.threads = parse_threads("--threads", threads_);
-    options_.search.limits.memory_bytes_max = max_memory_.empty()
-                                                  ? default_memory_limit(options_.search.threads)
-                                                  : parse_size("--max-memory", max_memory_);
+    auto& memory = options_.search.limits.memory_bytes_max;
+    if (!memory) memory = default_memory_limit(options_.search.threads);
     // A violation is no reason to know less of the size.
     options_.search.continue_after_violation = true;
     for (const auto& [option, file] : {std::pair("--json", json_), {"--plot", plot_}}) {
@@ -161,7 +146,7 @@ class GrowCommand final : public Command {
     Bounds first;
     for (const Setting* const row : rows_) {
       const std::string typed = std::string(row->key) + "=";
-      const bool is_typed = std::any_of(settings_.begin(), settings_.end(),
+      const bool is_typed = std::any_of(target_.assignments.begin(), target_.assignments.end(),
                                         [&](const auto& word) { return word.starts_with(typed); });
       first.push_back(is_typed ? check_.settings.get(*row) : least_of(*row));
     }
@@ -300,10 +285,10 @@ class GrowCommand final : public Command {
     return is_any_complete ? exit_holds : exit_incomplete;
   }
 
-  std::string target_ = default_target();
-  std::vector<std::string> keys_, settings_;
+  Target target_;
+  std::vector<std::string> keys_;
   PropertyWords properties_;
-  std::string time_limit_, max_memory_, threads_, json_, plot_;
+  std::string json_, plot_;
 
   Check check_;
   GrowingSearch::Rows rows_;  // of `keys_`

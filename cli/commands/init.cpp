@@ -1,13 +1,12 @@
-#include "cli/commands/init.h"
-
+// `scrutineer init`: prints a protocol file to start from.
 #include <string>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/commands/templates.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
@@ -15,38 +14,35 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* init_examples = R"(
-Examples:
-  scrutineer init > my-election.lua
-  scrutineer check my-election.lua)";
+constexpr CommandHelp init_help = {
+    .name = "init", .summary = "Print a protocol file to start from", .examples = R"(
+  {0} init > my-election.lua
+  {0} check my-election.lua)"};
 
 class InitCommand final : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command = program.add_subcommand("init", "Print a protocol file to begin with");
-    std::vector<std::string_view> names;
-    for (const Template& one : templates()) names.push_back(one.name);
-    command->add_option(
-        "NAME", name_,
-        fmt::format("{}; default: new, a small election with comments", fmt::join(names, ", ")));
-    command->footer(init_examples);
-    return command;
+  InitCommand() : Command(init_help) {
+    add(option::template_name, &name_,
+        fmt::format("{}; {}", fmt::join(names(), ", "), option::template_name.help));
   }
 
   int run(const Streams& streams) override {
-    std::vector<std::string_view> names;
     for (const Template& one : templates()) {
-      if (one.name == name_) {
-        streams.out << one.text;
-        return exit_holds;
-      }
-      names.push_back(one.name);
+      if (one.name != name_) continue;
+      streams.out << one.text;
+      return exit_holds;
     }
     throw UsageError(fmt::format("unknown protocol file '{}'{}; accepted: {}", name_,
-                                 did_you_mean(name_, names), fmt::join(names, ", ")));
+                                 did_you_mean(name_, names()), fmt::join(names(), ", ")));
   }
 
  private:
+  static std::vector<std::string_view> names() {
+    std::vector<std::string_view> all;
+    for (const Template& one : templates()) all.push_back(one.name);
+    return all;
+  }
+
   std::string name_ = "new";
 };
 

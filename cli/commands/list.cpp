@@ -1,5 +1,4 @@
-#include "cli/commands/list.h"
-
+// `scrutineer list`: the variants, settings, properties and formats that a user can choose.
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -8,6 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
 #include "model/lua/prelude.h"
@@ -92,24 +93,26 @@ void add_source(std::string& text, std::string_view source) {
 }
 
 std::string list_properties() {
-  return of_each("properties", " (* without --property)", [](const Subject& protocol) {
-    std::string text;
-    for (const PropertyText& property : protocol.properties) {
-      text += fmt::format("{} {:<18} {}: {}\n", property.is_default ? " *" : "  ", property.name,
+  return of_each(
+      "properties", " (* marks the defaults of --property)", [](const Subject& protocol) {
+        std::string text;
+        for (const PropertyText& property : protocol.properties) {
+          text +=
+              fmt::format("{} {:<18} {}: {}\n", property.is_default ? " *" : "  ", property.name,
                           property_kind_name(property.kind), printable(property.sentence));
-      add_source(text, property.source);
-    }
-    for (const NamedQuestion& one : protocol.questions) {
-      text += fmt::format("   {:<18} question: {}\n  {:<20} asks: {}\n", one.name,
-                          printable(one.sentence), "", one.asks);
-      add_source(text, one.source);
-    }
-    return text;
-  });
+          add_source(text, property.source);
+        }
+        for (const NamedQuestion& one : protocol.questions) {
+          text += fmt::format("   {:<18} question: {}\n  {:<20} asks: {}\n", one.name,
+                              printable(one.sentence), "", one.asks);
+          add_source(text, one.source);
+        }
+        return text;
+      });
 }
 
 std::string list_reductions() {
-  return of_each("reductions", " (all that are sound, without --reduction)",
+  return of_each("reductions", " (the default of --reduction is all that are sound)",
                  [](const Subject& protocol) {
                    std::string text;
                    for (const ReductionText& reduction : protocol.reductions) {
@@ -127,7 +130,37 @@ std::string list_formats() {
   return text;
 }
 
+constexpr CommandHelp list_help = {
+    .name = "list",
+    .summary = "List the variants, settings, properties and other choices",
+    .examples = R"(
+  {0} list variants
+  {0} list settings      what --set and a settings file take
+  {0} list settings my-election.lua
+  {0} list functions     what a protocol file may use)"};
+
+class ListCommand final : public Command {
+ public:
+  ListCommand() : Command(list_help) {
+    add(option::topic, &what_);
+    add(option::protocol, &protocol_);
+  }
+
+  [[nodiscard]] bool is_for_ranks() const override { return true; }
+
+  int run(const Streams& streams) override {
+    streams.out << list_text(what_, protocol_);
+    return exit_holds;
+  }
+
+ private:
+  std::string what_;
+  std::string protocol_;
+};
+
 }  // namespace
+
+std::unique_ptr<Command> make_list_command() { return std::make_unique<ListCommand>(); }
 
 std::string list_text(const std::string& what, const std::string& file) {
   if (what == "functions") return std::string(script::functions());

@@ -1,11 +1,10 @@
-#include "cli/commands/replay.h"
-
+// `scrutineer replay`: validates a trace against the model.
 #include <ostream>
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
@@ -14,24 +13,22 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* replay_examples = R"(
-Examples:
-  scrutineer replay found.json
-
+constexpr CommandHelp replay_help = {.name = "replay",
+                                     .summary = "Validate a trace against the model",
+                                     .examples = R"(
+  {0} replay found.json)",
+                                     .ending = R"(
 Exit status:
-  0 it is a behaviour of the model, and its end decides the property
-  1 it is not; the first step that is wrong is told, with the guard that forbids it
-  65 it is no trace file, or does not agree with itself)";
+  0 the trace is a behaviour of the model, and its last state decides the property
+  1 it is not; the first wrong step is shown, with the guard that forbids it
+  65 the file is not a trace, or contradicts itself)"};
 
 class ReplayCommand : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command = program.add_subcommand("replay", "Validate a trace against the model");
-    add_trace_argument(*command, trace_);
-    add_trace_property(*command, property_);
-    command->add_flag("--json", is_json_, "the answer as JSON");
-    command->footer(replay_examples);
-    return command;
+  ReplayCommand() : Command(replay_help) {
+    add(option::trace_file, &trace_);
+    add(option::property_of_trace, &property_);
+    add(option::json_answer, &is_json_);
   }
 
   int run(const Streams& streams) override {

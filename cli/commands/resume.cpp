@@ -1,12 +1,11 @@
-#include "cli/commands/resume.h"
-
+// `scrutineer resume`: continues a check from its checkpoint.
 #include <algorithm>
 #include <ostream>
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include "cli/commands/check.h"
+#include "cli/commands/commands.h"
 #include "cli/files/checkpoint_folder.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
@@ -17,37 +16,37 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* remarks = R"(
-What is searched stands in the folder and cannot be changed. Limits and --checkpoint-every are
-those of the check unless they are given; a limit of 'none' lifts one. Where results go is not
-kept: --json and the like have to be given again. A search that was complete ends again with the
-same result. If this program cannot use the stored states, it says so and searches again.)";
+constexpr CommandHelp resume_help = {
+    .name = "resume", .summary = "Continue a check from its checkpoint folder", .notes = R"(
+The folder fixes what is searched. The limits and --checkpoint-every stay as in the original check
+unless you give them again; 'none' lifts a limit. Outputs are not stored: give --json and the like
+again. A search that was complete ends again with the same result. If this program cannot use the
+stored states, it says so and searches again.)"};
 
 SavedCheck check_of(const Checkpoint& checkpoint) {
   try {
     SavedCheck saved = saved_check_of(checkpoint.subject(), find_protocol);
     if (!has_changed_file(saved)) return saved;
-    throw std::runtime_error(fmt::format("{} has changed since", saved.check.protocol->reference));
+    throw std::runtime_error(
+        fmt::format("{} has changed since the check began", saved.check.protocol->reference));
   } catch (const std::exception& error) {
     throw ConfigurationError(
-        fmt::format("{}/checkpoint.json is of no check that can be resumed: {}",
+        fmt::format("{}/checkpoint.json does not describe a check that can be resumed: {}",
                     checkpoint.folder(), error.what()));
   }
 }
 
 class ResumeCommand final : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command = program.add_subcommand(
-        "resume", "Go on with a check that was given a folder for its checkpoints");
-    command->add_option("FOLDER", arguments_.checkpoint, "as given to check --checkpoint")
-        ->required();
-    declare_search_options(*command, arguments_, words_);
-    command->footer(remarks);
-    return command;
+  ResumeCommand() : Command(resume_help) {
+    add(option::checkpoint_folder, &arguments_.checkpoint);
+    add_search_options(*this, arguments_, SearchKind::resumed);
   }
 
   [[nodiscard]] bool is_for_ranks() const override { return true; }
+  [[nodiscard]] bool is_search() const override { return true; }
+
+  void prepare() override {}  // `run` reads the stored limits first; typed values replace them
 
   int run(const Streams& streams) override {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
@@ -56,17 +55,17 @@ class ResumeCommand final : public Command {
     std::string obstacle = bring_up_to_date(saved);
     if (checkpoint.is_obsolete()) obstacle = "they have format 1";
     checkpoint.set_subject(saved_check_json(saved));
-    arguments_.target = saved.check.variant;
+    arguments_.target.name = saved.check.variant;
     arguments_.limits = saved.check.limits;
     arguments_.others_max = saved.check.others_max;
     arguments_.checkpoint_interval = saved.checkpoint_interval;
     arguments_.continue_after_violation = saved.continue_after_violation;
-    take_search_options(arguments_, words_, true);
+    take_search_options(*this, arguments_);
     saved.check.limits = arguments_.limits;
     saved.check.allowed.merge(allowed_words(arguments_.allowed));
     if (!arguments_.graph.empty() && !saved.check.reductions.in_force.empty()) {
       throw UsageError(
-          "--graph draws the states as they are, and this check is up to reductions; check with "
+          "--graph draws the states as they are, but this check uses reductions; check with "
           "--no-reduction or --graph to draw it");
     }
     saved.check.shown =
@@ -97,7 +96,6 @@ class ResumeCommand final : public Command {
 
  private:
   CheckArguments arguments_;
-  SearchWords words_;
 };
 
 }  // namespace

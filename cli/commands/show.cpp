@@ -1,15 +1,13 @@
-#include "cli/commands/show.h"
-
+// `scrutineer show`: prints a trace file in any of the formats.
 #include <filesystem>
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include "checks/report/text.h"
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/output.h"
 #include "cli/files/trace_source.h"
-#include "cli/options/trace_output.h"
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
 #include "traces/replay/replay.h"
@@ -18,31 +16,24 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* show_examples = R"(
-Examples:
-  scrutineer show found.json --full
-  scrutineer show found.json --output found.html
-  scrutineer list formats)";
+constexpr CommandHelp show_help = {
+    .name = "show", .summary = "Show a trace in any of the formats", .examples = R"(
+  {0} show found.json --full
+  {0} show found.json --output found.html
+  {0} list formats)"};
 
 class ShowCommand : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command = program.add_subcommand("show", "Tell a trace in any of the formats");
-    add_trace_argument(*command, trace_);
-    add_trace_property(*command, property_);
-    command->add_flag("--outlook", wants_outlook_,
-                      "how near the violation was at each step; a search from each of them");
-    add_view_options(*command, view_);
-    command->footer(show_examples);
-    return command;
+  ShowCommand() : Command(show_help) {
+    add(option::trace_file, &trace_);
+    add(option::property_of_trace, &property_);
+    add(option::outlook, &wants_outlook_);
+    add_view_options(*this, view_);
   }
 
   int run(const Streams& streams) override {
     const TraceFormat& format = chosen_format(view_);
-    if (view_.output.starts_with("--")) {
-      throw UsageError(fmt::format("--output is '{}'; accepted: a name that does not begin with --",
-                                   view_.output));
-    }
+    refuse_option_as_file("--output", view_.output);
     const TraceFile trace = read_trace(trace_, property_, streams);
     require_legal(trace);
     const bool is_file = !view_.output.empty() && view_.output != "-";
@@ -66,7 +57,7 @@ class ShowCommand : public Command {
   static void add_outlook(Story& story, const TraceFile& trace) {
     constexpr std::uint64_t states_max = 2'000'000;  // some seconds
     if (trace.property == no_property) {
-      throw UsageError("--outlook needs a trace that decides a property; this one is a behaviour");
+      throw UsageError("--outlook needs a trace that decides a property; this one decides none");
     }
     story.explanation.outlook = trace.model->outlook(trace, states_max);
   }

@@ -1,22 +1,16 @@
-#include "cli/commands/simulate.h"
-
-#include <charconv>
+// `scrutineer simulate`: random walks, where a search would be too large.
 #include <filesystem>
 #include <ostream>
 #include <random>
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include "checks/report/text.h"
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/output.h"
-#include "cli/files/protocols.h"
-#include "cli/options/properties.h"
 #include "cli/options/quantities.h"
-#include "cli/options/search.h"
 #include "cli/options/target.h"
-#include "cli/options/trace_output.h"
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
@@ -27,28 +21,17 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* simulate_examples = R"(
-Examples:
-  scrutineer simulate --walks 2000 --seed 1 --trace found.json
-
+constexpr CommandHelp simulate_help = {
+    .name = "simulate",
+    .summary = "Take random walks through a model that is too large to check",
+    .examples = R"(
+  {0} simulate --walks 2000 --seed 1 --trace found.json)",
+    .ending = R"(
 Exit status:
   1 violated; the trace is shortened, but not known to be a shortest one
   2 incomplete: no walk met a violation, which proves nothing; never 0
   64 usage   65 bad configuration   70 internal error   74 output not written
-  130, 143 after SIGINT, SIGTERM; the report is written first)";
-
-constexpr std::uint64_t depth_max = 1'000'000;  // a path that long still fits into memory
-
-// A 32-bit number is random enough for a seed, and short enough to be typed again.
-std::uint64_t seed_of(const std::string& word) {
-  if (word.empty()) return std::random_device{}();
-  std::uint64_t seed = 0;
-  const char* const end = word.data() + word.size();
-  const auto [stop, error] = std::from_chars(word.data(), end, seed);
-  if (error == std::errc() && stop == end) return seed;
-  throw UsageError(
-      fmt::format("--seed is '{}'; accepted: an integer from 0 to {}", word, UINT64_MAX));
-}
+  130, 143 after SIGINT, SIGTERM; the report is written first)"};
 
 std::string progress_text(const SimulationProgress& progress, std::uint64_t walks_max) {
   return fmt::format("{:.1f} s  {} of {} walks  {} steps", progress.elapsed.count(),
@@ -57,95 +40,60 @@ std::string progress_text(const SimulationProgress& progress, std::uint64_t walk
 
 class SimulateCommand : public Command {
  public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command = program.add_subcommand(
-        "simulate", "Walk at random through what is too large to be checked");
-    declare_subject(*command);
-    command->add_flag("--continue", options_.continue_after_violation,
-                      "go on after a violation, for one of each property");
-    command->add_option("--seed", seed_,
-                        "an integer; the same seed walks the same walks; default: "
-                        "a random one, which the report names");
-    command->add_option("--walks", walks_, "how many walks, at most; default: 10000");
-    command->add_option("--depth", depth_, "steps of a walk, at most; default: 1000");
-    command->add_option("--threads", threads_, "worker threads; default: one a processor");
-    command->add_option("--time-limit", time_limit_, "walk no longer than: 30s, 10m, 1h");
-    command->add_option("--trace", trace_,
-                        "write the trace of the first violated property to a file, for 'replay', "
-                        "or with - to standard output");
-    command->add_flag("--quiet", is_quiet_, "no progress, and of the report the verdict only");
-    add_view_options(*command, view_);
-    command->footer(simulate_examples);
-    return command;
+  SimulateCommand() : Command(simulate_help) {
+    add_target_options(*this, target_);
+    add_property_options(*this, properties_);
+    add_start_options(*this, target_, "start each walk with this trace file, under its settings");
+    add(option::keep_going, &options_.continue_after_violation,
+        "continue after a violation, to find a counterexample for each property");
+    add(option::seed, &options_.seed);
+    add(option::walks, &options_.walks_max);
+    add(option::depth, &options_.depth_max);
+    add(option::threads, &options_.threads);
+    add(option::time_limit, &options_.time_max);
+    add(option::trace, &trace_);
+    add(option::quiet, &is_quiet_);
+    add_view_options(*this, view_);
   }
 
   [[nodiscard]] bool is_search() const override { return true; }
 
+  void prepare() override {}  // `run` reports a fault in the target before one in a value
+
   int run(const Streams& streams) override {
-    const TypedSettings settings = typed_settings(servers_, max_term_, settings_);
-    if (start_.empty() && !at_.empty()) throw UsageError("--at goes with --start");
-    Check check = start_.empty() ? check_of_target(target_, settings)
-                                 : check_from(start_, at_, settings, streams);
-    take_properties(properties_.names(), check);
+    require_start_for_at(target_);
+    Check check = check_of_target(target_, streams);
+    take_properties(properties_, check);
     const PropertyChoice& properties = check.properties;
     if (!properties.liveness.empty()) {
       throw UsageError(
-          fmt::format("random walks say nothing of '{}'; accepted: check, or another --property",
+          fmt::format("random walks cannot decide '{}'; accepted: check, or another --property",
                       properties.liveness.front().name()));
     }
     check.shown = shown_expressions(view_.shown, check);
-    take_options();
-    require_outputs(check, streams);
+    parse_values();
+    // A 32-bit number is random enough for a seed, and short enough to be typed again.
+    if (!was_typed(option::seed)) options_.seed = std::random_device{}();
+    require_separate_outputs();
+    require_usable_outputs({{"--trace", trace_}}, view_, check, streams);
 
     const SignalWatch signals;
     options_.stop_requested = &signals.stop_requested();
     const WalkOutcome outcome = walk(check, streams);
     write_report(check, outcome, streams);
-    write_traces({trace_, view_}, check,
+    write_traces(trace_, view_, check,
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(outcome.verdict);
   }
 
  private:
-  void declare_subject(CLI::App& command) {
-    command
-        .add_option(
-            "TARGET", target_,
-            "name of a variant (see 'list variants'), a settings file *.toml, or a protocol "
-            "file *.lua")
-        ->capture_default_str();
-    command.add_option("--servers", servers_, "number of servers; as --set servers=N");
-    command.add_option("--max-term", max_term_, "highest term; as --set max_term=T");
-    command.add_option("--set", settings_, "a setting (see 'list settings'); repeatable")
-        ->take_all()
-        ->allow_extra_args(false);
-    declare_properties(command, properties_);
-    command
-        .add_option("--start", start_, "a trace file: each walk begins with it, under its settings")
-        ->excludes(command.get_option("TARGET"));
-    command.add_option("--at", at_, "with --start: begin after this step, 0 for the initial state");
-  }
-
-  void take_options() {
-    options_.seed = seed_of(seed_);
-    if (!walks_.empty()) options_.walks_max = parse_count("--walks", walks_);
-    if (!depth_.empty()) options_.depth_max = parse_count_up_to(depth_max, "--depth", depth_);
-    if (!threads_.empty()) options_.threads = parse_threads("--threads", threads_);
-    if (!time_limit_.empty()) options_.time_max = parse_duration("--time-limit", time_limit_);
-  }
-
-  // Looks at everything that could fail after the walks.
-  void require_outputs(const Check& check, const Streams& streams) const {
-    (void)chosen_format(view_);
-    (void)render_options(view_, streams.out_terminal, check.protocol->lanes(check.settings));
-    if (trace_ == "-" && is_view_printed(view_)) {
-      throw UsageError("--trace and --format cannot both go to standard output");
-    }
+  // Stricter than `require_different_files`: it also refuses hard links and a shared device.
+  void require_separate_outputs() const {
     for (const auto& [option, file] : {std::pair("--trace", trace_), {"--output", view_.output}}) {
       refuse_option_as_file(option, file);
       std::error_code error;
-      if (std::filesystem::equivalent(target_, file, error)) {
+      if (std::filesystem::equivalent(target_.name, file, error)) {
         throw UsageError(
             fmt::format("the settings file and {} are the same file, '{}'", option, file));
       }
@@ -153,9 +101,6 @@ class SimulateCommand : public Command {
     const bool has_both = !trace_.empty() && trace_ != "-" && !view_.output.empty();
     if (has_both && place_of(trace_) == place_of(view_.output)) {
       throw UsageError(fmt::format("--trace and --output are the same file, '{}'", trace_));
-    }
-    for (const std::string& file : {trace_, view_.output}) {
-      if (!file.empty() && file != "-") require_writable(file);
     }
   }
 
@@ -187,12 +132,8 @@ class SimulateCommand : public Command {
     out << fitted(text, terminal.is_terminal ? view.columns : 0, view.use_color) << std::flush;
   }
 
-  std::string target_ = default_target();
-  std::string servers_, max_term_;
-  std::vector<std::string> settings_;
-  std::string start_, at_;
+  Target target_;
   PropertyWords properties_;
-  std::string seed_, walks_, depth_, threads_, time_limit_;
   std::string trace_;
   bool is_quiet_ = false;
   ViewOptions view_;

@@ -11,7 +11,7 @@
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
-#include "cli/system/program_identity.h"
+#include "cli/system/running_program.h"
 #include "explorer/base/durable_file.h"
 #include "model/packed/tables.h"
 #include "model/user_text.h"
@@ -49,7 +49,7 @@ std::string resume_text(const std::string& folder) {
     difference = scrutineer::difference(stored, saved);
     if (difference.empty() && has_changed_file(stored)) difference = "the protocol file differs";
   } catch (const std::exception& error) {
-    difference = fmt::format("this program understands nothing: {}", error.what());
+    difference = fmt::format("this program cannot read it: {}", error.what());
   }
   if (difference.empty()) {
     throw ConfigurationError(
@@ -57,8 +57,8 @@ std::string resume_text(const std::string& folder) {
                     "choose another folder",
                     folder, states_text(there), resume_text(folder)));
   }
-  throw ConfigurationError(fmt::format("{} holds another check, of which {}; choose another folder",
-                                       folder, difference));
+  throw ConfigurationError(
+      fmt::format("{} holds another check: {}; choose another folder", folder, difference));
 }
 
 }  // namespace
@@ -92,14 +92,14 @@ std::string CheckpointFolder::report(bool is_quiet, const std::string& spill_fol
                        states_text(checkpoint_), resume_text(folder),
                        spill_folder.empty() ? "" : " --spill " + shell_word(spill_folder));
   } else if (!is_quiet) {
-    text = fmt::format("checkpoint  {} is of a search that is complete; it may be removed\n",
+    text = fmt::format("checkpoint  {} holds a complete search; it may be removed\n",
                        printable(folder));
   }
   if (failures_ > 0) {
-    text += fmt::format("            {} could not be written{}: {}\n",
-                        failures_ == 1 ? "one" : fmt::format("{} of them", failures_),
-                        checkpoint_.failure().empty() ? "" : ", the last one among them",
-                        last_failure_);
+    text +=
+        fmt::format("            {} could not be written{}: {}\n",
+                    failures_ == 1 ? "one" : fmt::format("{} of them", failures_),
+                    checkpoint_.failure().empty() ? "" : ", including the last one", last_failure_);
   }
   return text;
 }
@@ -210,8 +210,10 @@ std::string bring_up_to_date(SavedCheck& stored) {
     }
   }
   if (!is_compiled_by_user(protocol))
-    return tables.empty() || tables == stored.tables ? "" : "the model has other tables";
-  return !tables.empty() && tables == stored.tables ? "" : "another build may have other rules";
+    return tables.empty() || tables == stored.tables ? "" : "the tables of the model have changed";
+  return !tables.empty() && tables == stored.tables
+             ? ""
+             : "they come from another build, whose rules may differ";
 }
 
 }  // namespace scrutineer::cli

@@ -116,11 +116,12 @@ fs::path place_of(const std::string& path) {
 
 void refuse_option_as_file(std::string_view option, const std::string& value) {
   if (!value.starts_with("--")) return;
-  throw UsageError(fmt::format("{} is '{}'; accepted: a name that does not begin with --, as ./{}",
-                               option, value, value));
+  throw UsageError(
+      fmt::format("{} is '{}'; accepted: a name that does not begin with --, such as ./{}", option,
+                  value, value));
 }
 
-void require_different_files(const std::vector<std::pair<std::string, std::string>>& files) {
+void require_different_files(const NamedFiles& files) {
   for (std::size_t a = 0; a < files.size(); ++a) {
     for (std::size_t b = a + 1; b < files.size(); ++b) {
       if (is_special(files[a].second) || place_of(files[a].second) != place_of(files[b].second)) {

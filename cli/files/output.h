@@ -38,8 +38,11 @@ void replace_file(const std::string& path, const std::string& text);
 /// Throws UsageError for an option in the place of a file: a value that was forgotten.
 void refuse_option_as_file(std::string_view option, const std::string& value);
 
-/// Throws UsageError if two of these are one file: one that is read, or written twice, would be
-/// lost. A device takes several. Each with what it is, "--json".
-void require_different_files(const std::vector<std::pair<std::string, std::string>>& files);
+/// Each file with the name that messages give it, such as {"--json", "result.json"}.
+using NamedFiles = std::vector<std::pair<std::string, std::string>>;
+
+/// Throws UsageError if two of these are the same file, because one would overwrite the other.
+/// Several outputs may share a device.
+void require_different_files(const NamedFiles& files);
 
 }  // namespace scrutineer::cli

@@ -10,7 +10,7 @@
 #include "checks/suite/baseline.h"
 #include "cli/files/output.h"
 #include "cli/system/errors.h"
-#include "cli/system/program_identity.h"
+#include "cli/system/running_program.h"
 #include "explorer/base/durable_file.h"
 #include "model/user_text.h"
 
@@ -20,7 +20,7 @@ ResultCache::ResultCache(std::string folder, std::ostream& warnings)
     : folder_(std::move(folder)), warnings_(warnings), program_(program_identity()) {
   if (folder_.empty() || !program_.empty()) return;
   warnings_ << "scrutineer: results are not cached: this program has no build ID, so it cannot "
-               "know its own\n";
+               "recognise its own results\n";
   folder_.clear();
 }
 

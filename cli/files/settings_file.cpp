@@ -50,9 +50,10 @@ void require_no_slip_of_table(SettingTable table, const std::string& path, const
   const std::vector<std::string_view> tables = tables_in(table);
   const bool is_table = std::find(tables.begin(), tables.end(), key) != tables.end();
   if (is_table) {
-    reject_node(path, node,
-                fmt::format("'{}' is {}; accepted: a table, as [{}] with a line for each key", key,
-                            toml_type_name(node), key));
+    reject_node(
+        path, node,
+        fmt::format("'{}' is {}; accepted: a table, written as [{}] with a line for each key", key,
+                    toml_type_name(node), key));
   }
   const std::string hint = did_you_mean(key, tables);
   if (!node.is_table() || hint.empty() || find_setting(table, key) != nullptr) return;
@@ -60,8 +61,8 @@ void require_no_slip_of_table(SettingTable table, const std::string& path, const
     return setting.key.starts_with(tables.front());
   });
   reject_node(path, node,
-              fmt::format("unknown key '{}'{}; accepted: tables [{}], with keys as {}", key, hint,
-                          fmt::join(tables, "], ["), first->key));
+              fmt::format("unknown key '{}'{}; accepted: tables [{}], with keys such as {}", key,
+                          hint, fmt::join(tables, "], ["), first->key));
 }
 
 SettingTable table_of(const FileSettings& file) { return file.settings.table(); }
@@ -166,7 +167,7 @@ FoundVariant base_variant(const std::string& path, const toml::table& table) {
   const FoundVariant found = find_variant(name, is_of_file ? named : nullptr);
   if (named != nullptr && found.protocol != named) {
     reject_node(path, *table.get("variant"),
-                fmt::format("variant '{}' is one of {}, not of {}", name, found.protocol->name,
+                fmt::format("variant '{}' belongs to {}, not to {}", name, found.protocol->name,
                             named->name));
   }
   return found;
@@ -208,9 +209,10 @@ void require_name(const std::string& path, const std::string& name, const toml::
   const bool is_taken =
       std::find(taken_names.begin(), taken_names.end(), name) != taken_names.end();
   if (is_name && !name.empty() && !is_taken) return;
-  reject_node(path, node,
-              fmt::format("a question is called '{}'; accepted: small letters, digits and _, {}",
-                          name, is_taken ? "and no key of 'expect'" : "as close_terms"));
+  reject_node(
+      path, node,
+      fmt::format("a question is called '{}'; accepted: lowercase letters, digits and _, {}", name,
+                  is_taken ? "but not a key of 'expect'" : "such as close_terms"));
 }
 
 // In one line, without what ends an expression there.

@@ -129,7 +129,7 @@ class Scan {
     if (static_cast<unsigned char>(c) >= 0x80) {
       const std::string_view rest = text_.substr(at_ - 1);
       return fault(
-          fmt::format("a character beyond ASCII, '{}', stands outside of quotes; accepted: plain "
+          fmt::format("a non-ASCII character, '{}', is outside quotes; accepted: plain "
                       "quotes and spaces",
                       rest.substr(0, utf8_length(rest))));
     }
@@ -141,7 +141,7 @@ class Scan {
     }
     if (c == ' ' || c == '\t' || c == '\r') return std::nullopt;
     if (static_cast<unsigned char>(c) < 0x20) {
-      return fault("a control character stands outside of quotes; accepted: text");
+      return fault("a control character is outside quotes; accepted: text");
     }
     if (c == '.' && ++parts_ > key_parts_max) {
       return fault(fmt::format("a key has more than {} parts; accepted: fewer", key_parts_max));
@@ -175,9 +175,10 @@ class Scan {
 
   std::optional<TomlFault> take_string(char quote) {
     if (at_ > 0 && is_word(text_[at_ - 1])) {
-      return fault("a quote stands within a word; accepted: quotes around the whole of it");
+      return fault("a word has a quote inside it; accepted: quotes around the whole word");
     }
-    const TomlFault endless = fault("a string has no end; accepted: a quote as at its beginning");
+    const TomlFault endless =
+        fault("a string is not closed; accepted: the same quote at both ends");
     const bool is_long = text_.substr(at_, 3) == std::string(3, quote);
     const std::size_t width = is_long ? 3 : 1;
     for (at_ += width; at_ < text_.size(); ++at_) {

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
 #include "cli/files/input.h"
 #include "cli/files/protocols.h"
@@ -68,18 +67,6 @@ std::vector<std::string> properties_in(const nlohmann::json& document) {
 }
 
 }  // namespace
-
-void add_trace_argument(CLI::App& command, std::string& trace) {
-  command
-      .add_option("TRACE", trace,
-                  "a trace file, or the result of check --json; - for standard input")
-      ->required();
-}
-
-void add_trace_property(CLI::App& command, std::string& property) {
-  command.add_option("--property", property,
-                     "which trace of a result; default: the first property that is violated");
-}
 
 bool is_trace_name(const std::string& target) {
   if (has_ending(target, ".toml") || is_protocol_file(target)) return false;

@@ -11,7 +11,7 @@
 
 #include "cli/options/arguments.h"
 #include "cli/system/errors.h"
-#include "cli/system/memory.h"
+#include "cli/system/running_program.h"
 #include "explorer/base/workers.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
@@ -68,9 +68,7 @@ std::optional<Launch> launch() {
 
 bool asks_for_search(const std::vector<std::string>& words) {
   try {
-    const Arguments arguments = parse_arguments(words);
-    const auto* call = std::get_if<CommandCall>(&arguments);
-    return call ? call->command->is_search() : std::holds_alternative<CheckArguments>(arguments);
+    return parse_arguments(words)->is_search();
   } catch (const std::runtime_error&) {
     return false;  // the run will report the mistake
   }
@@ -85,10 +83,10 @@ void require_same_check(Ranks& ranks, const std::string& check) {
   const std::vector<std::string> checks = ranks.gather(check);
   for (std::size_t r = 1; r < checks.size(); ++r) {
     if (checks[r] == checks.front()) continue;
-    throw ConfigurationError(
-        fmt::format("{} has another check than rank 0; accepted: the same program, arguments and "
-                    "files on all ranks",
-                    ranks.name_of(r)));
+    throw ConfigurationError(fmt::format(
+        "{} has a different check from rank 0; accepted: the same program, arguments and "
+        "files on all ranks",
+        ranks.name_of(r)));
   }
 }
 

@@ -1,219 +1,268 @@
 #include "cli/options/arguments.h"
-#include "cli/files/protocols.h"
-#include "cli/options/quantities.h"
+
+#include <algorithm>
+#include <string_view>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "cli/options/command.h"
-#include "cli/options/kinds.h"
-#include "cli/options/properties.h"
-#include "cli/options/search.h"
-#include "cli/options/target.h"
-#include "cli/options/usage_fault.h"
+#include "checks/subject/outcome.h"
+#include "cli/files/protocols.h"
 #include "cli/system/errors.h"
+#include "model/user_text.h"
 #include "model/version.h"
 
 namespace scrutineer::cli {
 namespace {
 
-constexpr const char* about =
-    "Scrutineer watches every possible election: it checks a model of the rules exhaustively,\n"
-    "over all interleavings of messages, timeouts, crashes and partitions.";
-
-constexpr const char* examples = R"(
-Examples:
-  scrutineer check --trace found.json
-  scrutineer list variants
-  scrutineer help check    the options of a command
-
+constexpr CommandHelp program_help = {
+    .name = "",
+    .summary =
+        "Scrutineer watches every possible election: it checks a model of the rules exhaustively,\n"
+        "over all interleavings of messages, timeouts, crashes and partitions.",
+    .examples = R"(
+  {0} check --trace found.json
+  {0} list variants
+  {0} help check    the options of a command)",
+    .ending = R"(
 Exit status:
   0 holds   1 violated   2 incomplete (a limit)   3 expectation not met
   64 usage   65 bad configuration   70 internal error   74 output not written
-  130, 143 after SIGINT, SIGTERM; the report is written first, unless a second signal follows
-  after a second)";
+  130, 143 after SIGINT, SIGTERM; the report is written first, unless another signal arrives
+  a second or more later)"};
 
-constexpr const char* check_examples = R"(
-Examples:
-  scrutineer check --continue --trace found.json
-  scrutineer check my.toml --json result.json --time-limit 10m
-  scrutineer check --checkpoint job    and after any end: scrutineer resume job
+constexpr const char* help_flag_text = "Print this help message and exit";
+constexpr const char* version_flag_text = "Display program version information and exit";
 
-On several machines: mpirun -n 8 scrutineer check ...; see docs/large-searches.md
+// What --help and --version do.
+class PrintCommand final : public Command {
+ public:
+  explicit PrintCommand(std::string text) : Command(program_help), text_(std::move(text)) {}
 
-Exit status: 0 holds, 1 violated, 2 incomplete, 3 expectation not met; others: scrutineer help)";
+  [[nodiscard]] bool is_for_ranks() const override { return true; }
 
-constexpr const char* list_examples = R"(
-Examples:
-  scrutineer list variants
-  scrutineer list settings      what --set and a settings file take
-  scrutineer list settings my-election.lua
-  scrutineer list functions     what a protocol file may use)";
+  int run(const Streams& streams) override {
+    streams.out << text_;
+    return exit_holds;
+  }
 
-// The words of the options as they come, to be looked at after parsing.
-struct RawCheck {
-  std::vector<std::string> settings;
-  std::string servers, max_term, another;
-  PropertyWords properties;
-  SearchWords search;
+ private:
+  std::string text_;
 };
 
-void add_check(CLI::App& app, CheckArguments& check, RawCheck& raw) {
-  CLI::App* command = app.add_subcommand("check", "Check a variant, or a file of settings");
-  command
-      ->add_option("TARGET", check.target,
-                   "name of a variant (see 'list variants'), a settings file *.toml, or a protocol "
-                   "file *.lua (see 'init')")
-      ->capture_default_str();
-  command->add_option("--servers", raw.servers, "number of servers; as --set servers=N");
-  command->add_option("--max-term", raw.max_term, "highest term; as --set max_term=T");
-  command->add_option("--set", raw.settings, "a setting (see 'list settings'); repeatable")
-      ->take_all()
-      ->allow_extra_args(false);  // one value each, so that TARGET may follow
-  declare_properties(*command, raw.properties);
-  command
-      ->add_option("--start", check.start,
-                   "a trace file: search from its end on, with its settings; traces are told whole")
-      ->excludes(command->get_option("TARGET"));
-  command->add_option("--at", check.at,
-                      "with --start: begin after this step, 0 for the initial state");
-  command->add_flag("--dry-run", check.is_dry_run,
-                    "run every function of a protocol on each local state, and search nothing");
-  command->add_flag("--estimate", check.is_estimate,
-                    "predict the states, memory and time of this check, within ten seconds");
-  command->add_flag("--continue", check.continue_after_violation,
-                    "go on after a violation, for the shortest one of each property");
-  command->add_option("--another", raw.another,
-                      "so many further shortest counterexamples, up to 9, that take other steps");
-  declare_new_search(*command, check, raw.search);
-  declare_search_options(*command, check, raw.search);
-  command->footer(check_examples);
+// ---- Declaring the commands to CLI11, which no other file includes
+
+std::string version_line() { return fmt::format("scrutineer {}", version); }
+
+CLI::Option* add_variable(CLI::App& app, const BoundOption& bound) {
+  if (const auto* const flag = std::get_if<bool*>(&bound.variable)) {
+    return app.add_flag(bound.name, **flag, bound.help);
+  }
+  if (const auto* const text = std::get_if<std::string*>(&bound.variable)) {
+    return app.add_option(bound.name, **text, bound.help);
+  }
+  CLI::Option* const list =
+      app.add_option(bound.name, *std::get<std::vector<std::string>*>(bound.variable), bound.help);
+  if (bound.is_positional()) return list;
+  if (bound.row.rules.splits_at_commas) return list->delimiter(',');
+  return list->take_all()->allow_extra_args(false);  // one value each, so that TARGET may follow
 }
 
-CheckArguments take_check(CheckArguments check, const RawCheck& raw) {
-  check.settings = typed_settings(raw.servers, raw.max_term, raw.settings);
-  check.properties = raw.properties.names();
-  if (!raw.another.empty()) {
-    check.others_max = parse_count_up_to(9, "--another", raw.another);
-  }
-  take_new_search(check, raw.search);
-  if (check.target.empty()) throw UsageError("the name of the variant is empty");
-  return check;
+void declare_option(CLI::App& app, const BoundOption& bound) {
+  const Option& row = bound.row;
+  CLI::Option* const declared = add_variable(app, bound);
+  declared->type_name(bound.is_positional() ? "" : row.value);
+  if (!bound.is_positional()) declared->group(row.group);
+  if (row.rules.is_required) declared->required();
+  if (row.rules.shows_default) declared->capture_default_str();
+  if (row.rules.takes_only_choices) declared->check(CLI::IsMember(row.choices()));
+  if (row.rules.excludes != nullptr) declared->excludes(app.get_option(row.rules.excludes));
 }
 
-// With the examples of the protocol where it has any, and under the name of this program.
-void suit_footer(CLI::App& command, std::string_view name) {
-  constexpr std::string_view heading = "\nExamples:";
-  std::string text = command.get_footer();
-  if (const std::string_view own = default_examples(name); !own.empty()) {
-    const std::size_t begin = text.find(heading) + heading.size();
-    text.replace(begin, text.find("\n\n", begin) - begin, own);
+void declare_commands(CLI::App& app, const Commands& commands) {
+  app.set_help_flag("-h,--help", help_flag_text);
+  app.set_version_flag("--version", version_line(), version_flag_text);
+  app.require_subcommand(1);
+  for (const auto& command : commands) {
+    CLI::App* const declared = app.add_subcommand(command->help().name, command->help().summary);
+    for (const BoundOption& bound : command->bound_options()) declare_option(*declared, bound);
   }
-  constexpr std::string_view usual = "scrutineer";
-  for (std::size_t at = text.find(usual); at != std::string::npos;) {
-    text.replace(at, usual.size(), program_name());
-    at = text.find(usual, at + program_name().size());
-  }
-  command.footer(text);
 }
 
-// Everything that there is to parse, and where its values go.
-struct Program {
-  /// `has_all`: else it has `check` alone. Small checks are many, and the options of all commands
-  /// take a tenth of their time.
-  explicit Program(bool has_all = true)
-      : commands(has_all ? all_commands() : std::vector<std::unique_ptr<Command>>{}) {
-    check.target = default_target();
-    app.set_version_flag("--version", fmt::format("scrutineer {}", version));
-    app.footer(examples);
-    app.require_subcommand(1);
-    add_check(app, check, raw);
-    CLI::App* list_command = app.add_subcommand("list", "List what there is to choose from");
-    list_command
-        ->add_option("WHAT", list.what,
-                     "models, variants, settings, properties, reductions, formats, or functions "
-                     "(of protocol files)")
-        ->check(CLI::IsMember({"models", "variants", "settings", "properties", "reductions",
-                               "formats", "functions"}));
-    list_command->add_option(
-        "PROTOCOL", list.file,
-        "a built-in one, or a protocol file *.lua; default: all that are built in");
-    list_command->footer(list_examples);
-    for (const auto& command : commands) declared.push_back(command->declare(app));
-    app.add_subcommand("help", "Print this help, or that of a command")
-        ->footer("\nExample:\n  scrutineer help check")
-        ->add_option("COMMAND", help_topic, "the command; default: the program");
-    suit_footer(app, "");
-    for (CLI::App* command : app.get_subcommands({})) {
-      label_options(*command);
-      suit_footer(*command, command->get_name());
-    }
-    if (protocol_names().size() == 1) suit_the_only_protocol();
-  }
-  Program(const Program&) = delete;
-  Program& operator=(const Program&) = delete;
+// ---- Help
 
-  // Not every protocol has terms.
-  void suit_the_only_protocol() {
-    const bool has_terms = find_setting(protocols().front()->settings, "max_term") != nullptr;
-    for (CLI::App* command : app.get_subcommands({})) {
-      CLI::Option* const max_term = command->get_option_no_throw("--max-term");
-      if (!has_terms && max_term != nullptr) command->remove_option(max_term);
-    }
-  }
-
-  CLI::App app{about, program_name()};
-  CheckArguments check;
-  RawCheck raw;
-  ListArguments list;
-  std::string help_topic;
-  std::vector<std::unique_ptr<Command>> commands;
-  std::vector<CLI::App*> declared;  // by command
-};
-
-// The help of a command, or of the program where `name` is empty.
-PrintArguments help_of(const CLI::App& app, const std::string& name) {
-  if (name.empty()) return {Program().app.help()};  // one that has parsed tells its command's
-  for (const CLI::App* command : app.get_subcommands({})) {
-    if (command->get_name() == name) return {command->help(program_name())};
-  }
-  throw UsageError(unknown_command(app, name));
+std::string footer_of(const CommandHelp& help) {
+  const auto named = [](const char* text) {
+    return fmt::format(fmt::runtime(text), program_name());
+  };
+  std::string examples(default_examples(help.name));
+  if (examples.empty()) examples = named(help.examples);
+  std::vector<std::string> parts = {help.notes + (help.more_notes ? help.more_notes() : ""),
+                                    examples.empty() ? "" : "\nExamples:" + examples,
+                                    named(help.ending)};
+  std::erase(parts, "");
+  return fmt::format("{}", fmt::join(parts, "\n"));
 }
 
-Arguments parsed(const std::vector<std::string>& words, bool has_all) {
-  Program program(has_all);
-  CLI::App& app = program.app;
+OptionText option_text(const BoundOption& bound) {
+  const std::string value = bound.row.value;
+  return {.name = bound.name.substr(0, bound.name.find(',')),
+          .sentence = bound.help,
+          .takes_value = !std::holds_alternative<bool*>(bound.variable),
+          .value = value,
+          .is_positional = bound.is_positional(),
+          .words = bound.row.choices ? bound.row.choices() : Choices(),
+          .is_file = value == "FILE" || value == "FOLDER"};
+}
+
+CommandText command_text(const CommandHelp& help) {
+  return {help.name, help.summary, footer_of(help), {{"--help", help_flag_text}}};
+}
+
+// ---- Errors, in our own words
+
+// CLI11's messages may have several lines; ours have one.
+std::string one_line(std::string text) {
+  const std::size_t newline = text.find('\n');
+  if (newline != std::string::npos) text.resize(newline);
+  return text;
+}
+
+std::vector<std::string> positionals_of(const CLI::App& command, bool only_missing) {
+  std::vector<std::string> names;
+  for (const CLI::Option* option : command.get_options()) {
+    if (!option->get_positional()) continue;
+    if (only_missing && (!option->get_required() || option->count() > 0)) continue;
+    names.push_back(option->get_single_name());
+  }
+  return names;
+}
+
+// Blames an option among the leftover words first, because its value may be left over too.
+std::string unexpected(const CLI::App& command, const std::vector<std::string>& left) {
+  const auto option = std::find_if(left.begin(), left.end(),
+                                   [](const auto& word) { return word.starts_with('-'); });
+  const std::string name = command.get_name();
+  if (option == left.end()) {
+    const std::vector<std::string> taken = positionals_of(command, false);
+    return fmt::format("unexpected word '{}'; accepted: {} {} [OPTION ...]", left.front(), name,
+                       fmt::join(taken, " "));
+  }
+  const std::string given = option->substr(0, option->find('='));
+  std::vector<std::string> names;
+  for (const CLI::Option* known : command.get_options()) {
+    for (const std::string& one : known->get_lnames()) names.push_back("--" + one);
+  }
+  const std::vector<std::string_view> accepted(names.begin(), names.end());
+  const std::string hint = did_you_mean(given, accepted);
+  if (!hint.empty()) return fmt::format("unknown option '{}' of {}{}", given, name, hint);
+  return fmt::format("unknown option '{}' of {}; accepted: {}", given, name,
+                     fmt::join(names, ", "));
+}
+
+std::string unknown_command(const std::string& word) {
+  const std::vector<std::string> names = option::command_choices();
+  const std::vector<std::string_view> accepted(names.begin(), names.end());
+  return fmt::format("unknown {} '{}'{}; accepted: {}",
+                     word.starts_with('-') ? "option" : "command", word,
+                     did_you_mean(word, accepted), fmt::join(names, ", "));
+}
+
+// Describes the error in one line. `app` has parsed `words` up to `error`.
+std::string usage_fault(const CLI::App& app, const std::vector<std::string>& words,
+                        const CLI::ParseError& error) {
+  const std::vector<CLI::App*> chosen = app.get_subcommands();
+  if (words.empty()) {
+    return fmt::format("a subcommand is required; accepted: {}",
+                       fmt::join(option::command_choices(), ", "));
+  }
+  if (chosen.empty()) return unknown_command(words.front());
+  const CLI::App& command = *chosen.front();
+  const std::vector<std::string> left = command.remaining();
+  if (!left.empty()) return unexpected(command, left);
+  if (const auto before = app.remaining(); !before.empty()) {
+    return unknown_command(before.front());
+  }
+  const std::vector<std::string> missing = positionals_of(command, true);
+  const bool is_missing = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
+  if (!is_missing || missing.empty()) return one_line(error.what());
+  return fmt::format("missing: {}; accepted: {} {} [OPTION ...]", fmt::join(missing, ", "),
+                     command.get_name(), fmt::join(positionals_of(command, false), " "));
+}
+
+// An unset variable in a script leaves an empty value, which must not mean the default. Repeatable
+// options report an empty value themselves.
+void refuse_empty_values(const CLI::App& command) {
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_positional() || option->get_expected_max() > 1) continue;
+    const std::vector<std::string>& values = option->results();
+    if (std::find(values.begin(), values.end(), "") == values.end()) continue;
+    throw UsageError(fmt::format("{} is ''; accepted: a value", option->get_name()));
+  }
+}
+
+// ---- Parsing
+
+// Returns null for an error if `only_first`: its message may have to name the other commands.
+std::unique_ptr<Command> parse_words(const std::vector<std::string>& words, bool only_first) {
+  Commands commands = all_commands();
+  if (only_first) {
+    std::erase_if(commands, [&](const auto& one) { return one->help().name != words.front(); });
+    if (commands.empty()) return nullptr;
+  }
+  CLI::App app(program_help.summary, program_name());
+  declare_commands(app, commands);
   try {
     // CLI11 takes its words last first.
     app.parse(std::vector<std::string>(words.rbegin(), words.rend()));
   } catch (const CLI::CallForHelp&) {
-    for (const CLI::App* command : app.get_subcommands()) {
-      return PrintArguments{command->help(program_name())};
-    }
-    return PrintArguments{app.help()};
+    const std::vector<CLI::App*> chosen = app.get_subcommands();
+    return std::make_unique<PrintCommand>(help_text(chosen.empty() ? "" : chosen[0]->get_name()));
   } catch (const CLI::CallForVersion&) {
-    return PrintArguments{fmt::format("scrutineer {}\n", version)};
+    return std::make_unique<PrintCommand>(version_line() + "\n");
   } catch (const CLI::ParseError& error) {
-    if (!has_all) return parsed(words, true);  // what is wrong is told by all commands
+    if (only_first) return nullptr;
     throw UsageError(usage_fault(app, words, error));
   }
-  if (app.got_subcommand("help")) return help_of(app, program.help_topic);
-  if (app.got_subcommand("list")) return program.list;
-  for (std::size_t k = 0; k < program.commands.size(); ++k) {
-    if (!program.declared[k]->parsed()) continue;
-    refuse_empty_values(*program.declared[k]);
-    return CommandCall{std::move(program.commands[k])};
-  }
-  refuse_empty_values(*app.get_subcommand("check"));
-  return take_check(std::move(program.check), program.raw);
+  const CLI::App& chosen = *app.get_subcommands().front();
+  refuse_empty_values(chosen);
+  return std::move(*std::ranges::find_if(
+      commands, [&](const auto& one) { return one->help().name == chosen.get_name(); }));
 }
 
 }  // namespace
 
-Arguments parse_arguments(const std::vector<std::string>& words) {
-  return parsed(words, words.empty() || words.front() != "check");
+std::unique_ptr<Command> parse_arguments(const std::vector<std::string>& words) {
+  // Declaring all commands would take a tenth of the time of a small check.
+  std::unique_ptr<Command> command = words.empty() ? nullptr : parse_words(words, true);
+  if (!command) command = parse_words(words, false);
+  command->prepare();
+  return command;
 }
 
-void describe_program(const std::function<void(const CLI::App&)>& look) { look(Program().app); }
+std::string help_text(const std::string& name) {
+  const Commands commands = all_commands();
+  CLI::App app(program_help.summary, program_name());
+  declare_commands(app, commands);
+  if (name.empty()) return app.footer(footer_of(program_help))->help();
+  for (const auto& command : commands) {
+    if (command->help().name != name) continue;
+    return app.get_subcommand(name)->footer(footer_of(command->help()))->help(program_name());
+  }
+  throw UsageError(unknown_command(name));
+}
+
+std::vector<CommandText> command_tree() {
+  std::vector<CommandText> tree = {command_text(program_help)};
+  tree.back().options.push_back({"--version", version_flag_text});
+  for (const auto& command : all_commands()) {
+    tree.push_back(command_text(command->help()));
+    for (const BoundOption& bound : command->bound_options()) {
+      tree.back().options.push_back(option_text(bound));
+    }
+  }
+  return tree;
+}
 
 }  // namespace scrutineer::cli

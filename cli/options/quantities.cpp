@@ -1,6 +1,7 @@
 #include "cli/options/quantities.h"
 
 #include <algorithm>
+#include <charconv>
 #include <initializer_list>
 #include <optional>
 #include <string_view>
@@ -75,11 +76,34 @@ std::optional<std::uint64_t> count_in(const std::string& text) {
   return static_cast<std::uint64_t>(count->floor());
 }
 
+std::optional<std::uint64_t> integer_in(const std::string& text) {
+  std::uint64_t value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stop, error] = std::from_chars(text.data(), end, value);
+  if (error != std::errc() || stop != end) return std::nullopt;
+  return value;
+}
+
 }  // namespace
+
+std::uint64_t parse_integer(const std::string& option, const std::string& text, std::uint64_t least,
+                            std::uint64_t most) {
+  const auto value = integer_in(text);
+  if (value && *value >= least && *value <= most) return *value;
+  refuse(option, text, fmt::format("an integer from {} to {}", least, most));
+}
+
+std::size_t parse_step(const std::string& option, const std::string& text, const std::string& trace,
+                       std::size_t last) {
+  if (text.empty()) return last;
+  const auto step = integer_in(text);
+  if (step && *step <= last) return *step;
+  refuse(option, text, fmt::format("a step of {}, 0 to {}", trace, last));
+}
 
 std::uint64_t parse_count(const std::string& option, const std::string& text) {
   if (const auto count = count_in(text)) return *count;
-  refuse(option, text, "a whole number of at least 1, as 1000, 20k, 5M or 2G");
+  refuse(option, text, "a whole number of at least 1, such as 1000, 20k, 5M or 2G");
 }
 
 std::uint64_t parse_count_up_to(std::uint64_t most, const std::string& option,
@@ -107,7 +131,7 @@ std::uint64_t parse_size(const std::string& option, const std::string& text) {
                                   {"TiB", k * k * k * k}});
   const bool is_size = bytes && (bytes->is_whole() || !bytes->has_bare_unit);
   if (!is_size || bytes->floor() < 1 || bytes->floor() > greatest) {
-    refuse(option, text, "a size of at least one byte, as 1048576, 512M or 4G");
+    refuse(option, text, "a size of at least one byte, such as 1048576, 512M or 4G");
   }
   return static_cast<std::uint64_t>(bytes->floor());
 }
@@ -118,7 +142,7 @@ std::chrono::milliseconds parse_duration(const std::string& option, const std::s
   const auto ms =
       parse(text, {{"", 1'000}, {"ms", 1}, {"s", 1'000}, {"m", 60'000}, {"h", 3'600'000}});
   if (!ms || ms->floor() < 1 || ms->floor() > longest) {
-    refuse(option, text, "a duration of at least 1ms, as 30s, 500ms, 10m or 1.5h");
+    refuse(option, text, "a duration of at least 1ms, such as 30s, 500ms, 10m or 1.5h");
   }
   return std::chrono::milliseconds(static_cast<std::int64_t>(ms->floor()));
 }

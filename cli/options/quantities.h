@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -14,6 +15,15 @@ namespace scrutineer::cli {
 /// The same with a greatest value, which the text of the UsageError names.
 [[nodiscard]] std::uint64_t parse_count_up_to(std::uint64_t most, const std::string& option,
                                               const std::string& text);
+
+/// Parses plain digits, without a unit, as an integer from `least` to `most`. Throws UsageError.
+[[nodiscard]] std::uint64_t parse_integer(const std::string& option, const std::string& text,
+                                          std::uint64_t least, std::uint64_t most);
+
+/// Parses the number of a step of `trace`, which has `last` steps. An empty text means the last
+/// step. Throws UsageError.
+[[nodiscard]] std::size_t parse_step(const std::string& option, const std::string& text,
+                                     const std::string& trace, std::size_t last);
 
 /// "1048576", "512K", "512M", "4G", "1T", also with "iB" or "B": bytes (powers of 1024), at least
 /// 1. Throws UsageError.

@@ -1,43 +1,64 @@
-// The options that `check` and `resume` share: how much is searched, how fast, and where the
-// results go.
+// The options that `check`, `possible`, `settle` and `resume` share: limits, resources and outputs.
 #pragma once
 
+#include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "cli/options/arguments.h"
-
-namespace CLI {
-class App;
-}
+#include "cli/options/command.h"
+#include "cli/options/target.h"
+#include "cli/options/view.h"
+#include "explorer/options.h"
 
 namespace scrutineer::cli {
 
-/// The number of threads of a search, or of a suite's runs at a time: 1 to 1024. Throws UsageError
-/// with `option` in its text.
-[[nodiscard]] unsigned parse_threads(const std::string& option, const std::string& text);
+/// An empty name of a file or folder means none.
+struct CheckArguments {
+  Target target;
+  PropertyWords properties;
+  bool is_dry_run = false;   // look for everything that could be wrong, but do not search
+  bool is_estimate = false;  // say what the search would cost
+  bool continue_after_violation = false;
+  std::size_t others_max = 0;  // further counterexamples of each property
+  bool is_without_reduction = false;
+  std::vector<std::string> reductions;  // names; empty for all, unless the member above is set
+  bool is_without_sleep_sets = false;
+  unsigned threads = 0;  // 0: all processors
+  Limits limits;
+  /// The work before the search counts towards the time limit.
+  std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
+  std::string json;   // "-" for standard output
+  std::string trace;  // "-" for standard output
+  std::string graph;
+  std::uint64_t graph_states_max = 10000;
+  std::string level_folder;  // of --spill
+  std::string checkpoint;
+  std::chrono::milliseconds checkpoint_interval = std::chrono::minutes(10);
+  std::optional<ProgressForm> progress;  // default: text, or none if quiet
+  bool is_quiet = false;
+  std::vector<std::string> allowed;  // the remarks that the user accepts, as typed
+  bool seeks_actions = false;        // look for actions that a reduced search did not take
+  ViewOptions view;
 
-/// The words as they come, to be looked at after parsing.
-struct SearchWords {
-  std::string threads, max_states, max_memory, time_limit, graph_states, checkpoint_every, progress;
-  std::vector<std::string> allowed, reductions;
+  /// Returns the outputs other than --output.
+  [[nodiscard]] NamedFiles files() const {
+    return {{"--json", json}, {"--trace", trace}, {"--graph", graph}};
+  }
 };
 
-/// Adds the options; they write into `arguments` and `words`, which must outlive the parsing.
-void declare_search_options(CLI::App& command, CheckArguments& arguments, SearchWords& words);
+enum class SearchKind {
+  safety,    // `check`
+  liveness,  // `possible` and `settle`: no graph, sleep sets or search for unused actions
+  resumed,   // `resume`: the reductions are fixed, and "none" lifts a limit
+};
 
-/// Takes over what was typed. A limit that is not given stays as it is; `may_lift_limits`: "none"
-/// takes it away. Throws UsageError.
-void take_search_options(CheckArguments& arguments, const SearchWords& words, bool may_lift_limits);
+/// Adds the options for reductions, limits, resources and outputs.
+void add_search_options(Command& command, CheckArguments& arguments, SearchKind kind);
 
-/// Those that only a search from its beginning has: reductions, and the folder for checkpoints. The
-/// second function takes over all that was typed. Throws UsageError.
-void declare_new_search(CLI::App& command, CheckArguments& check, SearchWords& words);
-void take_new_search(CheckArguments& check, const SearchWords& words);
-
-/// Throws UsageError for an option given an empty value, which is what an unset variable of a
-/// script leaves: it must not mean the default. Options that take a list have words of their own
-/// for it.
-void refuse_empty_values(const CLI::App& command);
+/// Parses the values of the command, and refuses the options that do not go together. A limit that
+/// the user did not type keeps its value. Throws UsageError.
+void take_search_options(Command& command, CheckArguments& arguments);
 
 }  // namespace scrutineer::cli

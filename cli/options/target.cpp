@@ -1,13 +1,11 @@
 #include "cli/options/target.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
-#include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
@@ -57,53 +55,14 @@ std::string with_goal_of_file(LivenessQuestion question, const Check& check) {
   }
   if (goals.size() > 1) {
     throw UsageError(
-        fmt::format("{} asks whether {} can come about; accepted: one of them, with --property",
+        fmt::format("{} names several goals: {}; accepted: one of them, with --property",
                     check.variant, fmt::join(property_names_in(goals), ", ")));
   }
   if (!goals.empty()) question.goal = goals.front();
   return question.name();
 }
 
-}  // namespace
-
-// A key given twice is a slip, not an order of precedence.
-TypedSettings typed_settings(const std::string& servers, const std::string& max_term,
-                             const std::vector<std::string>& words) {
-  TypedSettings settings;
-  if (!servers.empty()) settings.emplace_back("servers", servers);
-  if (!max_term.empty()) settings.emplace_back("max_term", max_term);
-  for (const std::string& word : words) {
-    const std::size_t equals = word.find('=');
-    if (equals == std::string::npos || equals == 0) {
-      throw UsageError(fmt::format("--set is '{}'; accepted: KEY=VALUE", word));
-    }
-    settings.emplace_back(word.substr(0, equals), word.substr(equals + 1));
-  }
-  for (auto one = settings.begin(); one != settings.end(); ++one) {
-    const auto again = std::find_if(one + 1, settings.end(),
-                                    [&](const auto& other) { return other.first == one->first; });
-    if (again == settings.end()) continue;
-    throw UsageError(
-        fmt::format("{} is given twice, as {} and {}", one->first, one->second, again->second));
-  }
-  return settings;
-}
-
-std::string description_of(const Variant& variant, const Settings& settings, bool is_named) {
-  const std::string changes = differences(settings, variant.settings);
-  if (is_named && has_guards_of(variant, settings)) {
-    return changes.empty() ? std::string(variant.sentence)
-                           : fmt::format("{}; with {}", variant.sentence, changes);
-  }
-  return fmt::format("variant {}{}{}", variant.name, changes.empty() ? "" : " with ", changes);
-}
-
-bool is_file_name(const std::string& target) {
-  return has_ending(target, ".toml") || is_protocol_file(target) ||
-         target.find('/') != std::string::npos;
-}
-
-Check check_of_target(const std::string& target, const TypedSettings& settings) {
+Check check_by_name(const std::string& target, const TypedSettings& settings) {
   Check check;
   check.variant = target;
   const bool is_file = is_file_name(target) && !is_protocol_file(target);
@@ -139,18 +98,10 @@ Check check_of_target(const std::string& target, const TypedSettings& settings) 
   return check;
 }
 
-Check check_from(const std::string& trace, const std::string& at, const TypedSettings& settings,
-                 const Streams& streams) {
+Check check_from_trace(const std::string& trace, const std::string& at,
+                       const TypedSettings& settings, const Streams& streams) {
   const TraceFile from = read_trace(trace, "", streams);
-  const std::size_t last = from.length();
-  std::size_t step = last;
-  if (!at.empty()) {
-    const auto [end, error] = std::from_chars(at.data(), at.data() + at.size(), step);
-    if (error != std::errc() || end != at.data() + at.size() || step > last) {
-      throw UsageError(
-          fmt::format("--at is '{}'; accepted: a step of {}, 0 to {}", at, trace, last));
-    }
-  }
+  const std::size_t step = parse_step("--at", at, shown_name(trace), from.length());
   if (replay(from, false).fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
   StartPoint start{fmt::format("step {} of {}", step, trace), actions_of(from.path)};
   start.actions.resize(step);
@@ -169,7 +120,7 @@ Check check_from(const std::string& trace, const std::string& at, const TypedSet
     throw ConfigurationError(error.what());
   } catch (const TraceRejected& error) {
     throw ConfigurationError(
-        fmt::format("{} is no behaviour under these settings: {}", trace, error.what()));
+        fmt::format("{} is not a valid behaviour under these settings: {}", trace, error.what()));
   }
   check.description = fmt::format("from step {} of {} on", step, trace);
   // Where nobody names a property, the question that the trace answers is asked on.
@@ -178,8 +129,86 @@ Check check_from(const std::string& trace, const std::string& at, const TypedSet
   return check;
 }
 
-void take_properties(const std::vector<std::string>& typed, Check& check) {
-  std::vector<std::string> names = with_questions(typed, check.questions);
+}  // namespace
+
+void add_target_options(Command& command, Target& target, const std::string& help) {
+  // A program for the user's own protocol offers --max-term only if that protocol has terms.
+  const bool has_terms = protocol_names().size() > 1 ||
+                         find_setting(protocols().front()->settings, "max_term") != nullptr;
+  command.add(option::target, &target.name, help);
+  command.add(option::servers, &target.servers);
+  if (has_terms) command.add(option::max_term, &target.max_term);
+  command.add(option::set, &target.assignments);
+}
+
+void add_start_options(Command& command, Target& target, const std::string& help) {
+  command.add(option::start, &target.start, help);
+  command.add(option::at, &target.at);
+}
+
+void require_start_for_at(const Target& target) {
+  if (target.start.empty() && !target.at.empty()) throw UsageError("--at goes with --start");
+}
+
+// A key given twice is a slip, not an order of precedence.
+TypedSettings Target::settings() const {
+  TypedSettings all;
+  if (!servers.empty()) all.emplace_back("servers", servers);
+  if (!max_term.empty()) all.emplace_back("max_term", max_term);
+  for (const std::string& word : assignments) {
+    const std::size_t equals = word.find('=');
+    if (equals == std::string::npos || equals == 0) {
+      throw UsageError(fmt::format("--set is '{}'; accepted: KEY=VALUE", word));
+    }
+    all.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+  }
+  for (auto one = all.begin(); one != all.end(); ++one) {
+    const auto again = std::find_if(one + 1, all.end(),
+                                    [&](const auto& other) { return other.first == one->first; });
+    if (again == all.end()) continue;
+    throw UsageError(
+        fmt::format("{} is given twice, as {} and {}", one->first, one->second, again->second));
+  }
+  return all;
+}
+
+std::string description_of(const Variant& variant, const Settings& settings, bool is_named) {
+  const std::string changes = differences(settings, variant.settings);
+  if (is_named && has_guards_of(variant, settings)) {
+    return changes.empty() ? std::string(variant.sentence)
+                           : fmt::format("{}; with {}", variant.sentence, changes);
+  }
+  return fmt::format("variant {}{}{}", variant.name, changes.empty() ? "" : " with ", changes);
+}
+
+bool is_file_name(const std::string& target) {
+  return has_ending(target, ".toml") || is_protocol_file(target) ||
+         target.find('/') != std::string::npos;
+}
+
+Check check_of_target(const Target& target, const Streams& streams) {
+  const TypedSettings settings = target.settings();
+  return target.start.empty() ? check_by_name(target.name, settings)
+                              : check_from_trace(target.start, target.at, settings, streams);
+}
+
+std::vector<std::string> PropertyWords::names() const {
+  std::vector<std::string> all = named;
+  for (const std::string& question : holds) all.push_back("holds: " + question);
+  for (const std::string& question : reaches) all.push_back("reaches: " + question);
+  for (const std::string& question : within) all.push_back("within: " + question);
+  return all;
+}
+
+void add_property_options(Command& command, PropertyWords& words) {
+  command.add(option::property, &words.named);
+  command.add(option::holds, &words.holds);
+  command.add(option::reaches, &words.reaches);
+  command.add(option::within, &words.within);
+}
+
+void take_properties(const PropertyWords& typed, Check& check) {
+  std::vector<std::string> names = with_questions(typed.names(), check.questions);
   const bool are_named = !std::all_of(names.begin(), names.end(), is_constraint);
   for (const std::string& text : check.properties_in_file) {
     if (!are_named || is_constraint(text)) names.push_back(text);

@@ -1,25 +1,49 @@
-// What a command is about: the words for a variant or a file, and settings on top of it.
+// The options that say what a command checks, and how they become a Check.
 #pragma once
 
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "checks/report/text.h"
 #include "checks/subject/subject.h"
+#include "cli/files/protocols.h"
+#include "cli/options/command.h"
 #include "cli/system/streams.h"
 
 namespace scrutineer::cli {
 
-/// A key and its value as they were typed, in order.
+/// Keys and values as the user typed them, in order.
 using TypedSettings = std::vector<std::pair<std::string, std::string>>;
 
-/// What --servers, --max-term and --set say together; an empty word was not given. Throws
-/// UsageError for a word that is no KEY=VALUE, or a key given twice.
-[[nodiscard]] TypedSettings typed_settings(const std::string& servers, const std::string& max_term,
-                                           const std::vector<std::string>& words);
+/// TARGET with the options that change it. An empty text means that the option was not given.
+struct Target {
+  std::string name = default_target();  // a variant, a settings file or a protocol file
+  std::string servers;
+  std::string max_term;
+  std::vector<std::string> assignments;  // of --set
+  std::string start;                     // a trace to start from, instead of `name`
+  std::string at;                        // the step of that trace; empty for the last
 
-/// Whether TARGET names a file of settings, not a variant.
+  /// Combines --servers, --max-term and --set. Throws UsageError for a word that is not KEY=VALUE,
+  /// and for a key that is given twice.
+  [[nodiscard]] TypedSettings settings() const;
+};
+
+/// Adds TARGET, --servers, --max-term and --set. `help` replaces the text of TARGET.
+void add_target_options(Command& command, Target& target, const std::string& help = {});
+
+/// Adds --start and --at. `help` replaces the text of --start.
+void add_start_options(Command& command, Target& target, const std::string& help = {});
+
+/// Throws UsageError for --at without --start.
+void require_start_for_at(const Target& target);
+
+/// Returns the protocol and settings to check; it sets no properties, limits or reductions. Throws
+/// UsageError for an unknown variant, and ConfigurationError for a bad setting or file, or for a
+/// trace that does not replay under the settings.
+[[nodiscard]] Check check_of_target(const Target& target, const Streams& streams);
+
+/// Whether TARGET names a file, not a variant.
 [[nodiscard]] bool is_file_name(const std::string& target);
 
 /// What a report says first of `settings`, which began as `variant`: the variant's sentence, where
@@ -28,21 +52,22 @@ using TypedSettings = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] std::string description_of(const Variant& variant, const Settings& settings,
                                          bool is_named);
 
-/// The subject of a check of `target` (a variant's name, a settings file *.toml, or a protocol file
-/// *.lua) with `settings` on top of it. Limits and reductions are left as they are. Throws
-/// UsageError for an unknown variant, ConfigurationError for a setting or a file that cannot be
-/// taken.
-[[nodiscard]] Check check_of_target(const std::string& target, const TypedSettings& settings);
+/// The properties that a command asks for: by name, or as expressions.
+struct PropertyWords {
+  std::vector<std::string> named;
+  std::vector<std::string> holds;
+  std::vector<std::string> reaches;
+  std::vector<std::string> within;
 
-/// The subject of a check that begins with a trace: its protocol and settings, with `settings` on
-/// top of them, from the state after step `at` on (empty: the last). Throws as the above, and
-/// ConfigurationError for a trace that does not replay under them.
-[[nodiscard]] Check check_from(const std::string& trace, const std::string& at,
-                               const TypedSettings& settings, const Streams& streams);
+  /// Returns them all in the form that `choose_properties` takes.
+  [[nodiscard]] std::vector<std::string> names() const;
+};
 
-/// Calls `choose_properties` with the names that were typed, or else with those of the settings
-/// file. Throws UsageError for an unknown property, and ConfigurationError for one that cannot be
-/// asked.
-void take_properties(const std::vector<std::string>& names, Check& check);
+/// Adds --property, --holds, --reaches and --within.
+void add_property_options(Command& command, PropertyWords& words);
+
+/// Chooses the properties that the user typed, or else those in the settings file. Throws
+/// UsageError for an unknown property, and ConfigurationError for one that cannot be asked.
+void take_properties(const PropertyWords& typed, Check& check);
 
 }  // namespace scrutineer::cli

@@ -1,14 +1,12 @@
 #include "cli/options/view.h"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
+#include <ostream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
-#include "checks/subject/subject.h"
 #include "cli/files/settings_file.h"
 #include "cli/system/errors.h"
 #include "model/kit/condition.h"
@@ -21,16 +19,6 @@ constexpr std::size_t columns_min = 40;
 constexpr std::size_t columns_max = 1000;
 constexpr std::size_t steps_max = 1'000'000;
 
-std::size_t number(std::string_view option, const std::string& text, std::size_t min,
-                   std::size_t max) {
-  std::size_t value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, value);
-  if (error == std::errc() && stop == end && value >= min && value <= max) return value;
-  throw UsageError(
-      fmt::format("{} is '{}'; accepted: an integer from {} to {}", option, text, min, max));
-}
-
 std::size_t lane_named(const std::string& name, const ViewOptions& view,
                        const std::vector<Lane>& lanes) {
   std::vector<std::string> names;
@@ -38,7 +26,7 @@ std::size_t lane_named(const std::string& name, const ViewOptions& view,
   for (const Lane& lane : lanes) names.push_back(lane.name);
   const auto found = std::find(names.begin(), names.end(), name);
   if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
-  throw UsageError(fmt::format("--server is '{}'; accepted: names of {}, separated by commas",
+  throw UsageError(fmt::format("--server is '{}'; accepted: any of {}, separated by commas",
                                view.servers, fmt::join(names, ", ")));
 }
 
@@ -65,30 +53,24 @@ const TraceFormat& format_of_output(const ViewOptions& view) {
                   view.output, fmt::join(endings, ", ")));
 }
 
+void report_no_trace(const std::string& file, const Streams& streams) {
+  streams.err << fmt::format("scrutineer: {} was not written: no property is violated\n",
+                             file == "-" ? "the trace" : file);
+}
+
 }  // namespace
 
-void add_view_options(CLI::App& command, ViewOptions& view) {
-  command
-      .add_option("--show", view.shown,
-                  "an expression over nodes a, b and c, as 'a.term': what it is at each step "
-                  "where that changes; repeatable")
-      ->take_all()
-      ->allow_extra_args(false);
-  command.add_option("--format", view.format,
-                     "how the trace is written (see 'list formats'); default: by the ending of "
-                     "--output, else text");
-  command.add_option("--output", view.output,
-                     "write the trace to a file; default: to standard output");
-  command.add_flag("--full", view.is_full,
-                   "text: all servers, messages in flight and properties at every step");
-  command.add_option("--server", view.servers, "text: only these columns, as n1,n2");
-  command.add_option("--from", view.from, "text: the first step shown; 0 is the initial state");
-  command.add_option("--to", view.to, "text: the last step shown");
-  command.add_option("--color", view.color,
-                     "text: auto (on a terminal, unless NO_COLOR is set), always or never");
-  command.add_option("--columns", view.columns,
-                     "text: how wide; default: the terminal's width, elsewhere 100");
-  command.add_flag("--ascii", view.is_ascii, "text: no glyphs beyond ASCII, whatever the locale");
+void add_view_options(Command& command, ViewOptions& view) {
+  command.add(option::show, &view.shown);
+  command.add(option::format, &view.format);
+  command.add(option::output, &view.output);
+  command.add(option::full, &view.is_full);
+  command.add(option::server, &view.servers);
+  command.add(option::from, &view.from);
+  command.add(option::to, &view.to);
+  command.add(option::color, &view.color);
+  command.add(option::columns, &view.columns);
+  command.add(option::ascii, &view.is_ascii);
 }
 
 const TraceFormat& chosen_format(const ViewOptions& view) {
@@ -135,10 +117,10 @@ RenderOptions render_options(const ViewOptions& view, const Terminal& terminal,
   options.use_color = use_color(view, terminal);
   options.columns = terminal.columns;
   if (!view.columns.empty()) {
-    options.columns = number("--columns", view.columns, columns_min, columns_max);
+    options.columns = parse_integer("--columns", view.columns, columns_min, columns_max);
   }
-  if (!view.from.empty()) options.from = number("--from", view.from, 0, steps_max);
-  if (!view.to.empty()) options.to = number("--to", view.to, 0, steps_max);
+  if (!view.from.empty()) options.from = parse_integer("--from", view.from, 0, steps_max);
+  if (!view.to.empty()) options.to = parse_integer("--to", view.to, 0, steps_max);
   if (options.to && *options.to < options.from) {
     throw UsageError(fmt::format("--from is {} and --to is {}; accepted: --from at most --to",
                                  view.from, view.to));
@@ -150,6 +132,66 @@ RenderOptions render_options(const ViewOptions& view, const Terminal& terminal,
     options.lanes.insert(lane_named(view.servers.substr(begin, comma - begin), view, lanes));
   }
   return options;
+}
+
+void require_usable_outputs(NamedFiles files, const ViewOptions& view, const Check& check,
+                            const Streams& streams) {
+  std::vector<std::string> printed;
+  for (const auto& [name, file] : files) {
+    if (file == "-") printed.push_back(name);
+  }
+  if (is_view_printed(view)) printed.emplace_back("--format");
+  if (printed.size() > 1) {
+    throw UsageError(
+        fmt::format("{} and {} cannot both go to standard output", printed[0], printed[1]));
+  }
+  (void)chosen_format(view);
+  (void)render_options(view, streams.out_terminal, check.protocol->lanes(check.settings));
+  files.emplace_back("--output", view.output);
+  for (const auto& [name, file] : files) {
+    if (!file.empty() && file != "-" && streams.ranks->is_first()) require_writable(file);
+  }
+}
+
+const CheckedProperty* traced_property(const std::vector<CheckedProperty>& properties,
+                                       bool is_named) {
+  const CheckedProperty* violated = nullptr;
+  const CheckedProperty* witnessed = nullptr;
+  for (const auto& one : properties) {
+    const bool is_violated = one.verdict == PropertyVerdict::violated;
+    if (is_violated && (violated == nullptr || (!violated->stops_search && one.stops_search))) {
+      violated = &one;
+    }
+    if (one.trace && !is_violated && witnessed == nullptr) witnessed = &one;
+  }
+  if (violated != nullptr) return violated;
+  return is_named ? witnessed : nullptr;
+}
+
+void write_text(const std::string& file, const std::string& text, const Streams& streams) {
+  if (file == "-") {
+    streams.out << text << std::flush;
+  } else {
+    write_file(file, text);
+  }
+}
+
+void write_traces(const std::string& file, const ViewOptions& view, const Check& check,
+                  const CheckedProperty* traced, const Streams& streams) {
+  if (file.empty() && !is_viewed(view)) return;
+  const std::string view_file = view.output.empty() ? "-" : view.output;
+  if (traced == nullptr) {
+    if (!file.empty()) report_no_trace(file, streams);
+    if (is_viewed(view)) report_no_trace(view_file, streams);
+    return;
+  }
+  const Story story = story_of(check, *traced);
+  if (!file.empty()) write_text(file, story.document(), streams);
+  if (!is_viewed(view)) return;
+  const Terminal& terminal = streams.out_terminal;
+  const RenderOptions options =
+      render_options(view, view_file == "-" ? terminal : file_beside(terminal), story.lanes);
+  write_text(view_file, chosen_format(view).render(story, options), streams);
 }
 
 }  // namespace scrutineer::cli

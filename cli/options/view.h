@@ -1,22 +1,17 @@
-// How a trace is to be shown: the options that `check` and `show` have in common.
+// How a trace is shown and where it goes: the options that `check`, `simulate` and `show` share.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include "checks/report/text.h"
+#include "checks/subject/subject.h"
+#include "cli/files/output.h"
+#include "cli/options/command.h"
 #include "cli/system/streams.h"
 #include "model/settings.h"
 #include "traces/formats/format_list.h"
 #include "traces/story/story.h"
-
-namespace CLI {
-class App;
-}
-
-namespace scrutineer {
-class Subject;
-}
 
 namespace scrutineer::cli {
 
@@ -35,7 +30,7 @@ struct ViewOptions {
 };
 
 /// Adds --show, --format, --output, --full, --server, --from, --to, --color, --columns and --ascii.
-void add_view_options(CLI::App& command, ViewOptions& view);
+void add_view_options(Command& command, ViewOptions& view);
 
 /// The format that was asked for, or that of the ending of --output, or `text`. Throws UsageError.
 [[nodiscard]] const TraceFormat& chosen_format(const ViewOptions& view);
@@ -59,5 +54,24 @@ void add_view_options(CLI::App& command, ViewOptions& view);
 /// UsageError for a word that cannot be taken.
 [[nodiscard]] RenderOptions render_options(const ViewOptions& view, const Terminal& terminal,
                                            const std::vector<Lane>& lanes);
+
+/// Tries everything about the outputs that could fail after a search. `files` are the outputs other
+/// than --output; a name may be empty or "-". Throws UsageError and OutputError.
+void require_usable_outputs(NamedFiles files, const ViewOptions& view, const Check& check,
+                            const Streams& streams);
+
+/// The property whose trace is meant: the first that is violated, of those that end a search if
+/// there is one; else, where properties were asked for by name, the first with a witness. Null for
+/// none.
+[[nodiscard]] const CheckedProperty* traced_property(const std::vector<CheckedProperty>& properties,
+                                                     bool is_named);
+
+/// To a file, or to standard output for "-". Throws OutputError.
+void write_text(const std::string& file, const std::string& text, const Streams& streams);
+
+/// Writes the trace of this property to `file` (if not empty) and in the form that `view` asks for.
+/// For null it says that there is no trace. Throws OutputError.
+void write_traces(const std::string& file, const ViewOptions& view, const Check& check,
+                  const CheckedProperty* traced, const Streams& streams);
 
 }  // namespace scrutineer::cli

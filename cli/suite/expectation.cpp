@@ -92,8 +92,8 @@ void take_property(SuiteRun& run, const std::string& path, const std::string& na
     std::vector<std::string_view> accepted = {"verdict", "distinct", "generated", "depth", "where"};
     accepted.insert(accepted.end(), checked.begin(), checked.end());
     reject_node(path, node,
-                fmt::format("unknown key '{}' in expect{}; accepted: {} (the properties of the run "
-                            "among them)",
+                fmt::format("unknown key '{}' in expect{}; accepted: {} (these include the "
+                            "run's properties)",
                             name, did_you_mean(name, accepted), fmt::join(accepted, ", ")));
   }
   PropertyExpectation expectation = property_expectation(*run.protocol, path, name, node);
@@ -167,7 +167,7 @@ bool is_true_of(const std::string& path, const toml::table& expect, const SuiteC
       std::vector<std::string> keys;
       for (const auto& [one, text] : cell.coordinates) keys.push_back(one);
       reject_node(path, value,
-                  fmt::format("'{}' is no list of this run; accepted: {}", key,
+                  fmt::format("'{}' is not a list in this run; accepted: {}", key,
                               keys.empty() ? "nothing, it has no list"
                                            : fmt::format("{}", fmt::join(keys, ", "))));
     }
@@ -193,7 +193,7 @@ void require_wheres_met(const std::string& path, const toml::node& expect,
     });
     if (!is_met) {
       reject_node(path, *table->get("where"),
-                  "where is true of no run; accepted: values of the "
+                  "'where' matches no run; accepted: values of the "
                   "lists above");
     }
   }

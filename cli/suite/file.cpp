@@ -63,7 +63,7 @@ class SuiteReader {
     }
     for (const toml::node& node : *runs->as_array()) {
       const toml::table* const run = node.as_table();
-      if (run == nullptr) reject_type(node, "run", "a table, as [[run]]");
+      if (run == nullptr) reject_type(node, "run", "a table, written as [[run]]");
       add_runs(suite, *run);
     }
     require_all_asked();

@@ -87,7 +87,7 @@ std::vector<Choice> variant_choices(const std::string& path, const toml::node& n
     if (of == nullptr) of = found.protocol;
     if (found.protocol != of) {
       reject_node(path, *element,
-                  fmt::format("variant '{}' is one of {}; accepted in this list: variants of {}",
+                  fmt::format("variant '{}' belongs to {}; accepted in this list: variants of {}",
                               name, found.protocol->name, of->name));
     }
     add(*found.protocol, *found.variant);

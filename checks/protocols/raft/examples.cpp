@@ -14,20 +14,20 @@ constexpr Examples all_examples[] = {
   scrutineer check split-brain                      the incident: two leaders in 2 steps
   scrutineer check write-up-fix --trace fix.json
   scrutineer replay fix.json                        is this a behaviour of the model?
-  scrutineer show fix.json --format mermaid         tell it in another form
+  scrutineer show fix.json --format mermaid         show it in another format
   scrutineer why-not fix.json --step 2 Timeout n1   which conditions of an action hold there
   scrutineer explore split-brain                    step through the model
   scrutineer list variants
   scrutineer help check                             the options of a command)"},
     {"check", R"(
-  scrutineer check write-up-fix --max-term 3        the proposed fix, with one term more
+  scrutineer check write-up-fix --max-term 3        the proposed fix, with one more term
   scrutineer check raft --property single_leader    what correct Raft does not promise
   scrutineer check raft --holds 'a.role ~= "leader" or b.role ~= "leader"'
   scrutineer check raft --set max_crashes=1 --set network=at-most-once
   scrutineer check my.toml --json result.json --time-limit 10m
   scrutineer check my-election.lua                  rules of your own: scrutineer help init
   scrutineer check raft --servers 5 --max-term 4 --estimate    how long would it take?
-  scrutineer check raft --servers 5 --checkpoint job    and after any end: scrutineer resume job)"},
+  scrutineer check raft --servers 5 --checkpoint job    to continue: scrutineer resume job)"},
     {"explore", R"(
   scrutineer explore raft --servers 2
   scrutineer check write-up-fix --trace fix.json --quiet
@@ -38,23 +38,23 @@ constexpr Examples all_examples[] = {
   scrutineer possible raft                          is there always a way to a leader?
   scrutineer possible raft --set max_crashes=1 --set max_cuts=1 --max-term 3
   scrutineer possible raft --set max_crashes=1 --no-repairs
-  scrutineer possible raft --within 10              and is the way there never longer?
+  scrutineer possible raft --within 10              is a leader always within 10 steps?
   scrutineer possible my-election.lua --reaches 'a.leads and a.up')"},
     {"settle", R"(
   scrutineer settle raft --set max_crashes=1
   scrutineer settle raft --set cut=links --set max_cuts=2    two links fail for good
   scrutineer settle raft --set cut=links --set max_cuts=2 --set pre_vote=true
-  scrutineer settle raft --set cut=links --set max_cuts=2 --again    is there ever one again?
+  scrutineer settle raft --set cut=links --set max_cuts=2 --again    is a leader ever elected again?
   scrutineer settle raft --fairness fast,timers,heartbeats   and without luck?
   scrutineer settle raft --again --fairness delivery,timers  messages take any time: a duel
-  scrutineer settle raft --again --fairness delivery,quiet   what ends it)"},
+  scrutineer settle raft --again --fairness delivery,quiet   what ends the duel)"},
     {"grow", R"(
   scrutineer grow raft                                servers and terms, for a minute
   scrutineer grow raft --by servers,max_term,max_crashes --time-limit 10m
   scrutineer grow raft --set max_entries=1 --plot growth.svg)"},
     {"init", R"(
-  scrutineer init > my-election.lua            a page to begin with
-  scrutineer init raft > my-raft.lua           change what your code does otherwise
+  scrutineer init > my-election.lua            a short file to start from
+  scrutineer init raft > my-raft.lua           then edit it to match your code
   scrutineer check my-election.lua)"},
     {"replay", R"(
   scrutineer check write-up-fix --trace fix.json --quiet

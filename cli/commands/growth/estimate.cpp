@@ -1,5 +1,7 @@
-#include "cli/commands/growth/estimate.h"
-
+// `scrutineer check --estimate`: what a check would take, instead of the check.
+//
+// The search itself runs for five seconds, and searches with smaller bounds for up to five more. If
+// it comes to its end meanwhile, the numbers are exact. They say nothing about the properties.
 #include <algorithm>
 #include <cmath>
 #include <ostream>
@@ -8,9 +10,10 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/subject/outcome.h"
+#include "cli/commands/check.h"
 #include "cli/commands/growth/growing_search.h"
 #include "cli/files/output.h"
-#include "cli/options/trace_output.h"
+#include "cli/options/view.h"
 #include "cli/system/errors.h"
 #include "cli/terminal/progress_report.h"
 #include "traces/text/amounts.h"
@@ -127,7 +130,7 @@ std::string limits_text(const ExpectedCost& cost, const Limits& limits) {
 }
 
 std::string estimate_text(const Estimate& estimate, const Limits& limits, bool is_continued) {
-  const std::string seen = fmt::format("{} states of it, and {} smaller searches",
+  const std::string seen = fmt::format("{} states of this search, and {} smaller searches",
                                        count_text(estimate.seen), estimate.smaller_count);
   if (!estimate.cost) {
     return fmt::format("It is too early to say how many states there are. Seen: {}.\n", seen);
@@ -143,7 +146,7 @@ std::string estimate_text(const Estimate& estimate, const Limits& limits, bool i
   if (limits.memory_bytes_max && ranks_for(cost.bytes * cost.doubt_of_bytes, limits) > 1) {
     const auto ranks_text = [&](double bytes) { return count_text(ranks_for(bytes, limits)); };
     text += row_text("ranks", cost.bytes, cost.doubt_of_bytes, ranks_text);
-    text += fmt::format("\nEach rank with {}. The time is that of this machine alone.",
+    text += fmt::format("\nEach rank has {}. The time is for this machine alone.",
                         size_text(*limits.memory_bytes_max));
   }
   text += "\n";
@@ -184,7 +187,7 @@ void require_estimable(const CheckArguments& arguments, const PropertyChoice& pr
     if (is_given) throw UsageError(fmt::format("--estimate and {} cannot go together", option));
   }
   if (!properties.liveness.empty()) {
-    throw UsageError("--estimate is for searches for violations, not for what can follow");
+    throw UsageError("--estimate cannot predict the cost of a liveness question");
   }
 }
 
@@ -193,7 +196,8 @@ int print_estimate(const CheckArguments& arguments, const Check& check, CheckOpt
   const Limits limits = options.search.limits;
   options.search.limits.states_max.reset();
   // From a trace on there are no smaller bounds: the trace has those of its settings.
-  const auto lowered = arguments.start.empty() ? lowered_bounds(check) : std::vector<Lowered>{};
+  const auto lowered =
+      arguments.target.start.empty() ? lowered_bounds(check) : std::vector<Lowered>{};
   ProgressLine progress(streams.err, streams.is_err_terminal);
   if (!arguments.is_quiet &&
       arguments.progress.value_or(ProgressForm::text) == ProgressForm::text) {

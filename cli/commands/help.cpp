@@ -1,15 +1,14 @@
-#include "cli/commands/manual.h"
-
+// `scrutineer manual` and `scrutineer help`: the program describes itself.
 #include <cctype>
 #include <ostream>
 #include <sstream>
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include "checks/subject/outcome.h"
+#include "cli/commands/commands.h"
 #include "cli/files/protocols.h"
-#include "cli/options/command_tree.h"
+#include "cli/options/arguments.h"
 #include "model/version.h"
 
 namespace scrutineer::cli {
@@ -56,23 +55,7 @@ std::string footer_block(const std::string& footer) {
   return text.empty() ? "" : ".PP\n.nf\n" + text + ".fi\n";
 }
 
-class ManualCommand : public Command {
- public:
-  CLI::App* declare(CLI::App& program) override {
-    CLI::App* command = program.add_subcommand("manual", "Print the manual page, for man");
-    command->footer("\nExample:\n  scrutineer manual > scrutineer.1 && man ./scrutineer.1");
-    return command;
-  }
-  int run(const Streams& streams) override {
-    streams.out << manual_page();
-    return exit_holds;
-  }
-};
-
-}  // namespace
-
-std::unique_ptr<Command> make_manual_command() { return std::make_unique<ManualCommand>(); }
-
+// The page is in the language of man(7).
 std::string manual_page() {
   const std::vector<CommandText> tree = command_tree();
   const std::string program = roff(program_name());
@@ -100,5 +83,44 @@ std::string manual_page() {
   }
   return text + ".SH EXAMPLES AND EXIT STATUS\n" + footer_block(tree.front().footer);
 }
+
+constexpr CommandHelp manual_help = {
+    .name = "manual", .summary = "Print the manual page, for man", .examples = R"(
+  {0} manual > {0}.1 && man ./{0}.1)"};
+
+class ManualCommand : public Command {
+ public:
+  ManualCommand() : Command(manual_help) {}
+
+  int run(const Streams& streams) override {
+    streams.out << manual_page();
+    return exit_holds;
+  }
+};
+
+constexpr CommandHelp help_help = {
+    .name = "help", .summary = "Print this help, or the help of a command", .examples = R"(
+  {0} help check)"};
+
+class HelpCommand final : public Command {
+ public:
+  HelpCommand() : Command(help_help) { add(option::command_name, &name_); }
+
+  [[nodiscard]] bool is_for_ranks() const override { return true; }
+
+  int run(const Streams& streams) override {
+    streams.out << help_text(name_);
+    return exit_holds;
+  }
+
+ private:
+  std::string name_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_manual_command() { return std::make_unique<ManualCommand>(); }
+
+std::unique_ptr<Command> make_help_command() { return std::make_unique<HelpCommand>(); }
 
 }  // namespace scrutineer::cli

@@ -1,0 +1,13 @@
+#include "cli/commands/commands.h"
+
+namespace scrutineer::cli {
+
+Commands all_commands() {
+  Commands commands;
+#define SCRUTINEER_ADD_COMMAND(name) commands.push_back(make_##name##_command());
+  SCRUTINEER_COMMANDS(SCRUTINEER_ADD_COMMAND)
+#undef SCRUTINEER_ADD_COMMAND
+  return commands;
+}
+
+}  // namespace scrutineer::cli
