@@ -32,7 +32,7 @@ void require_different(const ServedProtocol& protocol, std::vector<std::string_v
     if (line == protocol.lines.end()) continue;
     if (last.empty() || line->second > protocol.lines.at(last)) last = line->first;
   }
-  reject(protocol, last, fmt::format("two of its {} are '{}'", what, *twice));
+  reject(protocol, last, fmt::format("two of its {} are named '{}'", what, *twice));
 }
 
 // The table has the bounds of the kit, then the protocol's own settings, then its guards.
@@ -157,7 +157,8 @@ PropertyChoice Catalogue::choose(const Settings& values, std::span<const std::st
   }
   if (known.empty() && names.empty() && needs_property) {
     throw UnknownProperty(fmt::format(
-        "nothing is asked: {} has no property; accepted: one, or a question", reference));
+        "there is nothing to check: {} has no property; accepted: a property, or a question",
+        reference));
   }
   return choose_properties(known, names, questions);
 }
@@ -195,7 +196,7 @@ ReductionNames Catalogue::choose_reductions(std::span<const std::string> names) 
   std::vector<std::string_view> wanted;
   for (const std::string& typed : names) {
     if (typed == "none")
-      throw UnknownReduction("reduction 'none' cannot go with another reduction");
+      throw UnknownReduction("reduction 'none' cannot be combined with another reduction");
     const auto found = std::ranges::find(reductions, typed, &ReductionText::name);
     if (found == reductions.end()) {
       throw UnknownReduction(fmt::format("unknown reduction '{}'{}; accepted: {}", typed,

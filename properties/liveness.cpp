@@ -144,15 +144,16 @@ Fairness Fairness::named(std::string_view names) {
   }
   if (all.has(chance) && (all.has(timers) || all.has(heartbeats))) {
     throw UnknownFairness(
-        "chance lets everything happen that stays possible; accepted with it: restart, mutual");
+        "with chance, everything that stays possible happens in the end; accepted with it: "
+        "restart, mutual");
   }
   if (all.has(quiet) && !all.has(delivery)) {
-    throw UnknownFairness(
-        "quiet waits for messages, which then have to arrive; accepted: with delivery");
+    throw UnknownFairness("quiet waits for messages, so they must arrive; accepted: with delivery");
   }
   if (all.has(fast) && all.has(alone)) {
     throw UnknownFairness(
-        "alone and quiet are about messages that take any time; accepted: without fast and chance");
+        "alone and quiet apply only to messages with arbitrary delays; accepted: without fast and "
+        "chance");
   }
   return all;
 }

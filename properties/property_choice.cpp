@@ -34,15 +34,14 @@ LivenessQuestion with_goal(std::span<const PropertyText> known, Questions questi
   }
   if (goals.empty()) {
     throw UnknownProperty(
-        "the protocol has no reachable property; accepted: a question of your "
-        "own about what some state has");
+        "the protocol has no reachable property; accepted: a question of your own about some "
+        "reachable state");
   }
   if (question.goal.empty()) question.goal = goals.front();
   if (std::find(goals.begin(), goals.end(), question.goal) != goals.end()) return question;
   for (const NamedQuestion& one : questions) goals.push_back(one.name);
   throw UnknownProperty(
-      fmt::format("'{}' is no reachable property, so it cannot come about{}; "
-                  "accepted: {}",
+      fmt::format("'{}' is not a reachable property, so it cannot be a goal{}; accepted: {}",
                   question.goal, did_you_mean(question.goal, goals), fmt::join(goals, ", ")));
 }
 
@@ -73,7 +72,7 @@ std::optional<LivenessQuestion> question_of(std::span<const PropertyText> known,
   const LivenessKind usual = named->is_of_end() ? LivenessKind::settles : LivenessKind::possible;
   if (typed->kind != usual && typed->kind != named->kind) {
     throw UnknownProperty(fmt::format(
-        "'{}' is a question of its own; accepted: its name alone, not '{}'", typed->goal, name));
+        "'{}' is already a question; accepted: its name alone, not '{}'", typed->goal, name));
   }
   const bool says_fairness = name.substr(0, name.find(": ")).find(" if ") != name.npos;
   if (says_fairness) named->fairness = typed->fairness;
@@ -109,7 +108,8 @@ PropertyChoice choose_properties(std::span<const PropertyText> known,
       }
       continue;
     }
-    if (name == "none") throw UnknownProperty("property 'none' cannot go with another property");
+    if (name == "none")
+      throw UnknownProperty("property 'none' cannot be combined with another property");
     require_known(known, questions, name);
   }
   for (const PropertyText& text : known) {

@@ -294,7 +294,8 @@ class ClusterFinder {
       fact.peer = static_cast<Name>(known_[fact.peer]);
       if (owners_[k] == 0) {
         cluster_.strays.push_back(fact);
-        logs_.leave_out(fact, "its server is unknown, or not that of the other lines",
+        logs_.leave_out(fact,
+                        "its server is unknown, or differs from the server of the other lines",
                         fact.kind != FactKind::members);
         continue;
       }

@@ -45,7 +45,7 @@ class Confusion {
   std::string find() const {
     if (logs_.groups.size() > 1) {
       return fmt::format(
-          "these are lines of {} Raft groups, {} and {} among them; accepted: one at a time",
+          "the lines come from {} Raft groups, including {} and {}; accepted: one at a time",
           logs_.groups.size(), logs_.names.text_of(*logs_.groups.begin()),
           logs_.names.text_of(*logs_.groups.rbegin()));
     }
@@ -63,8 +63,8 @@ class Confusion {
     const auto& nodes = cluster_.nodes;
     if (nodes.size() <= believed_servers_max) return "";
     return fmt::format(
-        "{} names of servers were found, {}, {} and {} among them; accepted: up to {}; --node-from "
-        "says where the name is in a line",
+        "{} server names were found, including {}, {} and {}; accepted: up to {}; --node-from says "
+        "where the name is in a line",
         nodes.size(), nodes[0].name, nodes[1].name, nodes[2].name, believed_servers_max);
   }
 
@@ -82,7 +82,7 @@ class Confusion {
       const auto [known, is_new] = writers.try_emplace(who_.node_of_file(own.file), id, own.own);
       if (known->second.first == id) continue;
       return fmt::format(
-          "{} has lines of {} and {}, and they do not say whose they are; accepted: "
+          "{} has lines of {} and {}, and the lines do not say which server wrote them; accepted: "
           "--node-from, or a file for each server",
           stem_of(logs_.files[own.file].path), logs_.names.text_of(known->second.second),
           logs_.names.text_of(own.own));
@@ -97,8 +97,8 @@ class Confusion {
         nodes, [](const ClusterNode& node) { return node.has_log || !node.is_member; });
     if (stranger == nodes.end() || !is_one_too_many) return "";
     return fmt::format(
-        "{0} does not say whose log it is, and each member has another one; parts of one log "
-        "need one name, as {0}.log.1 and {0}.log",
+        "{0} does not say whose log it is, and every member already has a log; parts of one log "
+        "need one name, like {0}.log.1 and {0}.log",
         stranger->name);
   }
 
@@ -119,8 +119,8 @@ class Confusion {
         if (first == 0) first = member;
         if (groups.of(member) == groups.of(first)) continue;
         return fmt::format(
-            "the lines of {} are those of two clusters: one has {}, another one {}, and no list of "
-            "members has both; accepted: the lines of one at a time",
+            "the lines of {} come from two clusters: one has {}, the other has {}, and no list of "
+            "members has both; accepted: one cluster at a time",
             node.name, logs_.names.text_of(first), logs_.names.text_of(member));
       }
     }

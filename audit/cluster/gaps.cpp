@@ -30,9 +30,10 @@ LogGaps::LogGaps(const Cluster& cluster) : cluster_(cluster) {
 std::optional<Misfit> LogGaps::before(const Fact& fact, std::int64_t term,
                                       const Place& last) const {
   if (!is_explained(fact, term)) return std::nullopt;
-  return Misfit{fmt::format("lines of {} are missing: its term was {}, and is {} without a word",
-                            cluster_.node(fact.node).name, term, fact.term),
-                {fact.place, last}};
+  return Misfit{
+      fmt::format("lines of {} are missing: its term changed from {} to {}, and no line says why",
+                  cluster_.node(fact.node).name, term, fact.term),
+      {fact.place, last}};
 }
 
 bool LogGaps::is_explained(const Fact& fact, std::int64_t term) const {

@@ -134,7 +134,7 @@ class HistoryWriter {
     const std::int64_t term = std::exchange(state.stands_for, fact.term);
     if (term == unknown || fact.term == term) return;
     state.campaign = state.stands_for = std::max(term, fact.term);
-    break_rule(fact, fmt::format("speaks of term {}, but stands for term {}", fact.term, term),
+    break_rule(fact, fmt::format("mentions term {}, but stands for term {}", fact.term, term),
                state.last_place);
   }
 

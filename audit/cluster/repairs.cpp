@@ -51,7 +51,7 @@ void distrust_chosen_lines(const Logs& logs, ClusterNode& node) {
     constexpr int asked = 2;  // a single one can be false
     if (count(kind) < asked || count(needed) > 0) continue;
     node.distrust = fmt::format(
-        "the log of {} has {} lines of the kind '{}' and none of the kind '{}', so that others are "
+        "the log of {} has {} lines of the kind '{}' and none of the kind '{}', so other lines are "
         "missing too",
         node.name, count(kind), fact_name(kind), fact_name(needed));
   }
@@ -68,8 +68,7 @@ void order_sorted_lines(const Logs& logs, ClusterNode& node) {
       node.files, [&](std::uint32_t file) { return logs.files[file].is_sorted; });
   if (!is_wrong_by_order && !is_sorted) return;
   node.distrust = fmt::format(
-      "the lines of {} are sorted, and what happened at the same time has lost its order",
-      node.name);
+      "the lines of {} are sorted, so events with the same time have lost their order", node.name);
   std::stable_sort(facts.begin(), facts.end(), [](const Fact& a, const Fact& b) {
     return std::tuple(a.time, a.term, rank_of(a.kind)) <
            std::tuple(b.time, b.term, rank_of(b.kind));

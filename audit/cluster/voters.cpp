@@ -162,7 +162,7 @@ void find_uncounted_votes(const Cluster& cluster, History& history, Win& win) {
   if (win.votes() >= win.quorum || win.votes() + win.uncounted_voters.size() < win.quorum) return;
   const Name voter = win.uncounted_voters.front();
   history.missing_lines.push_back(
-      {fmt::format("{} leads in term {} without a line that it counted the vote of {}",
+      {fmt::format("{} leads in term {} but no line says that it counted the vote of {}",
                    cluster.node(win.node).name, win.term, cluster.node(voter).name),
        {win.place, history.votes.at({voter, win.term}).front().place}});
 }

@@ -190,7 +190,7 @@ class FileServers final : public ModelServers {
     }
     for (auto one = notes.decisions.rbegin(); one != notes.decisions.rend(); ++one) {
       if (one->is_taken() || !is_message) continue;
-      return fmt::format("{} of {} says no: {}", one->name, file_,
+      return fmt::format("{} of {} refuses: {}", one->name, file_,
                          terms.with_real_terms(one->conditions.front().text));
     }
     return "";
@@ -240,7 +240,8 @@ void require_known_names(const ModelRules& rules) {
       refuse(fmt::format("{} has no member '{}'", whose, one.name));
     }
     if (field->kind != one.kind) {
-      refuse(fmt::format("the member '{}' of {} is no {}", one.name, whose, one.kind_name));
+      refuse(fmt::format("the member '{}' of {} is not of the kind {}", one.name, whose,
+                         one.kind_name));
     }
   }
   for (const std::string_view role : needed_roles) {
@@ -251,15 +252,16 @@ void require_known_names(const ModelRules& rules) {
   }
   for (const FieldPlace& field : file->node_fields()) {
     if (field.kind != FieldKind::entries) continue;
-    refuse(fmt::format("no line tells the entries of the member '{}' of a node", field.name));
+    refuse(
+        fmt::format("log lines do not give the entries of the member '{}' of a node", field.name));
   }
   for (const FieldPlace& field : file->message_fields().subspan(1)) {
     for (const NeededMember& one : needed_members) {
       const bool is_envelope = field.types == 0;
       if (one.message.empty() || is_envelope || is_needed(one.message, field.name)) continue;
       if (!field.is_of(place_among(types, one.message))) continue;
-      refuse(
-          fmt::format("no line tells the member '{}' of the message {}", field.name, one.message));
+      refuse(fmt::format("log lines do not give the member '{}' of the message {}", field.name,
+                         one.message));
     }
   }
 }

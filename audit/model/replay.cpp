@@ -100,7 +100,7 @@ class RunReplay {
     if (!would_log_it || asks) return;
     node.is_blamed_for_pre_vote = true;
     refuse(node, fmt::format("stands for term {}", fact_->term),
-           "nowhere in its log it asks first whether it would win (pre_vote)");
+           "its log never shows it asking for pre-votes first (pre_vote)");
   }
 
   // Behind missing lines the server is what the next one says, and nothing before them counts.
@@ -211,7 +211,7 @@ class RunReplay {
     if (node.step(lost, is_it)) return;
     if (fact.term == node.term && node.step(heartbeat, is_it)) return;
     refuse(node, fmt::format("follows in term {}", fact.term),
-           fmt::format("its term is {}, and no message of another one came", node.term));
+           fmt::format("its term is {}, and no message of another term arrived", node.term));
     node.believe(raft::Role::follower, fact.term);
   }
 
@@ -227,7 +227,7 @@ class RunReplay {
       if (stands()) return;
       std::string why = node.refusal(timeout, "stands");
       if (why.empty())
-        why = fmt::format("its term is {}, and it stands for the next one", node.term);
+        why = fmt::format("its term is {}, so it can only stand for the next term", node.term);
       refuse(node, fmt::format("stands for term {}", fact.term), why);
     }
     node.believe(raft::Role::follower, fact.term - 1);
@@ -254,7 +254,7 @@ class RunReplay {
       count_silent_votes(node);
       // It would have logged each of them.
       if (is_exact && (leads() || has_quorum()))
-        note_gap(node, "not every vote that it won with is there");
+        note_gap(node, "some of the votes that it won with are not logged");
     }
     if (is_its_term && leads()) return void(++node.steps);
     if (is_its_term && is_candidate && has_quorum()) {
@@ -263,7 +263,7 @@ class RunReplay {
     }
     const bool has_own_vote = counted_.contains({fact.node, fact.node, fact.term});
     if (is_its_term && is_candidate && !has_own_vote && is_exact) {
-      note_gap(node, "no line has its vote for itself");
+      note_gap(node, "no line shows its vote for itself");
       return node.believe(raft::Role::leader, fact.term, own());
     }
     if (is_its_term && is_candidate) short_of_votes_.push_back(result_.unexplained.size());
@@ -348,7 +348,7 @@ class RunReplay {
     }
     const int voted = node.servers.front().voted_for;
     if (voted == no_server && counted_.contains({fact_->node, fact_->peer, node.term})) {
-      note_gap(node, fmt::format("no line has its vote for {}", name(whom)));
+      note_gap(node, fmt::format("no line shows its vote for {}", name(whom)));
       return node.believe(raft::Role::follower, node.term, whom);
     }
     refuse(node, fmt::format("has voted for {} in term {}", name(whom), node.term),

@@ -80,8 +80,8 @@ ModelRun find_filled_run(const Logs& logs, const Cluster& cluster, const ModelRu
   add(filled.unexplained);
   if (premature != nullptr) {
     run.unexplained.push_back(
-        {fmt::format("{} knows of {} what can only come later", cluster.node(premature->node).name,
-                     cluster.node(premature->peer).name),
+        {fmt::format("{} knows something about {} that can only happen later",
+                     cluster.node(premature->node).name, cluster.node(premature->peer).name),
          {premature->place}});
   }
   return run;

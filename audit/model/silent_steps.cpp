@@ -78,7 +78,7 @@ class ServerFiller {
       if (sender == 0) sender = needs_.sender(term, me_);
       if (sender == 0) {
         filled_.unexplained.push_back(
-            {fmt::format("{} comes into term {}, and by the logs nobody else had it",
+            {fmt::format("{} enters term {}, but the logs show no other server in that term",
                          cluster_.node(me_).name, term),
              {line_->place}});
       }
@@ -266,7 +266,7 @@ void NeededSteps::read(Name node) {
   };
   const auto stand = [&](const Fact& fact) {
     if (fact.term == unknown) {
-      misfits_.push_back({fmt::format("no line tells the term of a {} line of {}",
+      misfits_.push_back({fmt::format("no line gives the term of a {} line of {}",
                                       fact_name(fact.kind), cluster_.node(node).name),
                           {fact.place}});
     } else if (fact.term != stood) {

@@ -196,7 +196,7 @@ std::string_view fault_in(const MessageReader::Message& message, const LineRule&
   };
   if (!ends_text(message.line)) return {};  // JSON has shown where its message ends
   if (is_unfinished && rule.kind && std::ranges::any_of(values, ends_text)) {
-    return "the log ends without a line end, perhaps within a number or name";
+    return "the log ends without a newline, perhaps in the middle of a number or name";
   }
   const std::string_view rest = text.substr(text.find(rule.text) + rule.text.size());
   const bool is_again =

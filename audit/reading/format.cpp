@@ -92,7 +92,7 @@ class FormatReader {
     const toml::node* const node = table.get(key);
     if (node == nullptr) reject(table, fmt::format("{} is missing; accepted: a string", key));
     if (!node->is_string() || node->as_string()->get().empty()) {
-      reject(*node, fmt::format("{} is not a text; accepted: a string", key));
+      reject(*node, fmt::format("{} is not a string; accepted: a string", key));
     }
     return node->as_string()->get();
   }
@@ -113,7 +113,8 @@ class FormatReader {
     auto pattern = std::make_shared<const RE2>(text, options);
     if (!pattern->ok()) reject(node, fmt::format("{}: {}", key, pattern->error()));
     if (pattern->NumberOfCapturingGroups() >= groups_max) {
-      reject(node, fmt::format("{} has more than {} groups; (?:...) is none", key, groups_max - 1));
+      reject(node, fmt::format("{} has more than {} groups; (?:...) does not count as a group", key,
+                               groups_max - 1));
     }
     for (const auto& [name, number] : pattern->NamedCapturingGroups()) {
       if (std::find(groups.begin(), groups.end(), name) != groups.end()) continue;

@@ -37,7 +37,8 @@ class Unpacker {
     load();
     is_packed_ = is_packed({block_.data(), end_});
     if (const char* const program = other_unpacker({block_.data(), end_})) {
-      damage_ = fmt::format("it is not packed by gzip or zstd; unpack it with '{}'", program);
+      damage_ =
+          fmt::format("its compression is neither gzip nor zstd; unpack it with '{}'", program);
     }
     if (!is_packed_) return;
     constexpr int gzip_only = 16;
@@ -79,7 +80,7 @@ class Unpacker {
     in_.read(block_.data(), static_cast<std::streamsize>(block_.size()));
     begin_ = 0;
     end_ = static_cast<std::size_t>(in_.gcount());
-    if (in_.bad()) damage_ = "it cannot be read further";
+    if (in_.bad()) damage_ = "the rest of it cannot be read";
   }
 
   // Garbage after the last member counts as damage of the format that came before it.

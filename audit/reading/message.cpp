@@ -209,7 +209,7 @@ MessageReader::Message MessageReader::read(std::string_view line) {
     add_members(text_, "", object, 0);
     return {text_, stamp.time == no_time ? first_stamp(line) : stamp, json.line};
   }
-  return {.fault = "8 wrappings or more around one message"};
+  return {.fault = "a message that is wrapped 8 times or more"};
 }
 
 std::string_view value_of(std::string_view message, std::string_view key, bool is_list) {

@@ -90,12 +90,12 @@ void LogReader::read_on(std::uint32_t file, std::istream& in, const std::atomic<
   log().is_sorted = readings_[file].sorting.is_sorted();
   log().width = std::max(log().width, lines.width());
   log().is_newest_first = log().is_newest_first || order.is_newest_first();
-  log().damage = is_stopped ? "its rest was not read: a signal came first" : all.damage();
+  log().damage = is_stopped ? "a signal interrupted the reading before the end" : all.damage();
   if (log().damage.empty() && reading.records && reading.records->is_unfinished()) {
     log().damage = "its JSON ends too early";
   }
   if (order.is_newest_first() && order.is_too_long()) {
-    log().damage = "it begins with its newest line, and is too long to be turned around here";
+    log().damage = "it begins with its newest line, and is too long to be reversed here";
   }
 }
 
@@ -163,7 +163,7 @@ void LogReader::count_unknown(std::string_view line) {
     if (!is_whole && hints && RE2::PartialMatch(plain, *hints)) formats |= 1U << k;
   }
   if (formats == 0) return count_other(line);
-  count_unread("words of an election that no format knows", line, formats);
+  count_unread("election wording that no format recognises", line, formats);
 }
 
 // The server that wrote a line: by --node-from, by the message, or by a wrapping; 0 if none says.
@@ -214,7 +214,7 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
     const std::optional<Remembered>& remembered = readings_[file_].remembered;
     if (remembered && remembered->term == unknown) return;
     if (!remembered || remembered->peer != fact.peer) {
-      return count_unread("the line that tells its term is missing", line);
+      return count_unread("the line that gives its term is missing", line);
     }
     if (fact.term == unknown) fact.term = remembered->term;
   }

@@ -44,9 +44,9 @@ class RunWalk {
     for (const Fact* const fact : audit_.order) {
       const std::size_t before = steps_.position();
       if (fact == end_) {
-        return fmt::format("{}: no run has this line", audit_.text_of(fact->place));
+        return fmt::format("{}: no run explains this line", audit_.text_of(fact->place));
       }
-      refusal_ = "the election alone has no such step";
+      refusal_ = "a plain election does not have this step";
       if (take(*fact)) continue;
       steps_.go_to(before);
       return fmt::format("{}: {}", audit_.text_of(fact->place), refusal_);
@@ -203,7 +203,7 @@ class RunWalk {
       if (servers_[other].candidacy == term && vote(me, other, term)) return true;
     }
     refusal_ =
-        fmt::format("no message that the trace can have brings {} into term {} without a vote",
+        fmt::format("the trace has no message that could bring {} into term {} without a vote",
                     name(me), logged(term));
     return false;
   }

@@ -77,13 +77,13 @@ class AuditWriter {
     if (longest == nullptr || !audit_.cluster.confusion.empty()) return;
     const std::string length = duration_text(longest->length);
     add(is_of_one_term
-            ? fmt::format("Two servers led the same term at the same time, for up to {}: what they "
-                          "wrote may contradict itself.",
+            ? fmt::format("Two servers led the same term at the same time, for up to {}: their "
+                          "writes may conflict.",
                           length)
-            : fmt::format("Two servers led at the same time, for up to {}. In different terms the "
-                          "rules allow that; whatever trusts \"I am the leader\" does not survive "
-                          "it.",
-                          length),
+            : fmt::format(
+                  "Two servers led at the same time, for up to {}. Raft allows that in different "
+                  "terms, but it breaks any code that trusts \"I am the leader\".",
+                  length),
         0, 2);
   }
 
@@ -118,7 +118,7 @@ class AuditWriter {
     for (const ClusterNode& node : audit_.cluster.nodes) {
       if (node.clock == ClockBasis::agrees) continue;
       add(fmt::format(
-          "The clock of {} is {} {} those of the others{}.", node.name, duration_text(node.offset),
+          "The clock of {} is {} {} the other clocks{}.", node.name, duration_text(node.offset),
           node.offset < 0 ? "ahead of" : "behind",
           node.clock == ClockBasis::guessed
               ? ", if the logs begin together; its leaderships are not compared with theirs"
@@ -133,7 +133,7 @@ class AuditWriter {
       case Ending::stepped_down: return length + ", then it stepped down";
       case Ending::restart: break;
     }
-    return "until its process ended; when is not logged";
+    return "until its process ended; the time is not logged";
   }
 
   std::string votes_of(const Win& win) const {
@@ -223,7 +223,8 @@ class AuditWriter {
     text_ += "\nLogs\n";
     for (const LogFile& file : audit_.logs.files) {
       if (file.copy_of) {
-        add(fmt::format("{}: all of it is in {} and counts once", audit_.short_path(file),
+        add(fmt::format("{}: all of its lines are also in {} and count once",
+                        audit_.short_path(file),
                         audit_.short_path(audit_.logs.files[*file.copy_of])),
             2, 4);
         write_lines(file.unread, "not understood");
@@ -309,7 +310,7 @@ std::string nothing_read_text(const Logs& logs) {
     if (!file.damage.empty()) return fmt::format("{}: {}", file.path, file.damage);
     for (const auto& [kind, lines] : file.unread) {
       if (lines.formats == 0) continue;
-      return fmt::format("{}:{}: this cannot be read ({}), and no other line speaks of an election",
+      return fmt::format("{}:{}: this cannot be read ({}), and no other line mentions an election",
                          file.path, lines.line, kind);
     }
   }
@@ -319,7 +320,7 @@ std::string nothing_read_text(const Logs& logs) {
   std::vector<std::string> names;
   for (const LogFormat& format : logs.formats) names.push_back(format.name);
   return fmt::format(
-      "{}: no line speaks of an election in a known format; accepted: {}, or --log-format with a "
+      "{}: no line mentions an election in a known format; accepted: {}, or --log-format with a "
       "mapping file (docs/audit.md)",
       logs.files.front().path, fmt::join(names, ", "));
 }

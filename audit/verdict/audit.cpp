@@ -48,7 +48,8 @@ Audit audit_logs(Logs logs, const ModelRules& rules) {
   const std::vector<Place> restore = common_fresh_start(audit.cluster);
   if (!restore.empty() && audit.cluster.confusion.empty()) {
     audit.cluster.confusion =
-        "all servers began anew together in an earlier term, as after a restore from a snapshot (" +
+        "all servers started again together in an earlier term, as after a restore from a snapshot "
+        "(" +
         audit.text_of(restore) + "); audit the lines before and after that separately";
   }
   drop_unsaved_steps(audit.logs, audit.cluster);

@@ -99,7 +99,8 @@ class LogJudge {
     });
     return fmt::format(
         "there is no log of {}{}", fmt::join(absent_, ", "),
-        has_nameless ? " (name the files by the servers' IDs where their lines have none)" : "");
+        has_nameless ? " (if the lines have no server IDs, name each file after its server's ID)"
+                     : "");
   }
 
   // What keeps every property from being satisfied, even for the servers that have logs; empty for
@@ -132,9 +133,9 @@ class LogJudge {
     judgement.standing = is_settled && absent_.empty() ? Standing::satisfied : Standing::unchecked;
     judgement.reason = !why.empty() ? why : !lack.empty() ? lack : rests_on;
     if (absent_.empty()) return;
-    judgement.reason = is_settled
-                           ? fmt::format("{}; the others keep to it: {}", absence(), rests_on)
-                           : fmt::format("{}, and {}", absence(), judgement.reason);
+    judgement.reason =
+        is_settled ? fmt::format("{}; it holds for the other servers: {}", absence(), rests_on)
+                   : fmt::format("{}, and {}", absence(), judgement.reason);
   }
 
   // A server that is in a term before its leader stood for it: somebody else stood, and may have
@@ -147,8 +148,8 @@ class LogJudge {
         if (is_of_term && fact->node == win.node) break;
         if (!is_of_term || fact->node != node) continue;
         return fmt::format(
-            "{} is in term {} before {} stands for it, so that somebody else may have "
-            "led it before the logs began ({}, {})",
+            "{} is in term {} before {} stands for it, so another server may have led it before "
+            "the logs began ({}, {})",
             name(node), win.term, name(win.node), place_text(fact->place), place_text(win.place));
       }
     }
@@ -157,8 +158,8 @@ class LogJudge {
 
   std::string lack_of_wins() const {
     if (!history_.wins.empty()) return "";
-    return history_.leaders.empty() ? "no line tells of a leader"
-                                    : "only followers tell of leaders";
+    return history_.leaders.empty() ? "no line mentions a leader"
+                                    : "only followers mention leaders";
   }
 
   Judgement election_safety() const {
@@ -185,7 +186,7 @@ class LogJudge {
     }
     for (const Win& win : history_.wins) {
       if (win.term > 0 || !lack.empty()) continue;
-      lack = fmt::format("no term is known of the leader {} ({})", name(win.node),
+      lack = fmt::format("the term of the leader {} is unknown ({})", name(win.node),
                          place_text(win.place));
     }
     for (const Win& win : history_.wins) {
@@ -270,8 +271,8 @@ class LogJudge {
     for (const Win& win : history_.wins) {
       const std::size_t votes = win.votes();
       if (votes >= win.quorum && win.leads_early()) {
-        lack = fmt::format("{} led before it was voted for, by the clocks ({})", name(win.node),
-                           place_text(win.place));
+        lack = fmt::format("according to the clocks, {} led before it got its votes ({})",
+                           name(win.node), place_text(win.place));
         continue;
       }
       if (votes >= win.quorum) {
@@ -301,7 +302,8 @@ class LogJudge {
   // No run of the model violates the other properties. Where formats leave out steps, a run that
   // is not found may exist.
   Judgement explained(const std::vector<Judgement>& others) const {
-    Judgement judgement = judgement_on("explained", "some run of the model has all of these lines");
+    Judgement judgement =
+        judgement_on("explained", "some run of the model explains all of these lines");
     const ModelRun& run = audit_.run;
     const auto other = std::find_if(others.begin(), others.end(), [](const Judgement& one) {
       return one.standing == Standing::violated;
@@ -314,7 +316,7 @@ class LogJudge {
       cite(judgement, impossible);
       cite(judgement, run.gaps);
       if (!run.broken_guards.empty()) {
-        judgement.reason += fmt::format("; without {} the model has such a run",
+        judgement.reason += fmt::format("; without {} the model can explain the logs",
                                         fmt::join(run.broken_guards, " and "));
       }
       return judgement;
@@ -338,13 +340,14 @@ class LogJudge {
     judgement.is_beyond_logs = run.is_beyond_logs;
     judgement.reason = lack;
     if (!lack.empty()) return judgement;
-    judgement.reason = fmt::format("a run of {}, in which each line has its place",
-                                   count_text(run.steps, "step", "steps"));
+    judgement.reason =
+        fmt::format("a run of {} explains every line", count_text(run.steps, "step", "steps"));
     if (run.silent_steps != 0) {
-      judgement.reason += fmt::format("; no line tells of {} of them", run.silent_steps);
+      judgement.reason += fmt::format("; the logs do not show {} of its steps", run.silent_steps);
     }
     if (!absent_.empty()) {
-      judgement.reason += fmt::format("; {}, which may have done what it needs", absence());
+      judgement.reason +=
+          fmt::format("; {}, which may have taken the steps that the run needs", absence());
     }
     return judgement;
   }

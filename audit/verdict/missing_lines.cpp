@@ -32,7 +32,7 @@ class CauseSearch {
       const bool is_exact = logs_.formats[fact->format].has_exact_steps;
       if (is_exact && all_.contains(cause) && !past.contains(cause)) {
         misfits.push_back(
-            {fmt::format("{} says of {} what comes later by the other lines",
+            {fmt::format("{} says something about {} that the other lines place later",
                          cluster_.node(fact->node).name, cluster_.node(fact->peer).name),
              {fact->place}});
       }
@@ -113,20 +113,22 @@ class CounterpartSearch {
       }
       if (fact->kind == FactKind::newer_term && highest_.at(fact->peer) < fact->term) {
         misfits.push_back(
-            {fmt::format("{} hears of term {} from {}; by its own log {} never had it", own,
+            {fmt::format("{} hears of term {} from {}; the log of {} never shows that term", own,
                          fact->term, other, other),
              {fact->place}});
       }
       if (fact->kind == FactKind::vote_given && !stood_.contains({fact->peer, fact->term}) &&
           !has_untold_.contains(fact->peer)) {
-        misfits.push_back({fmt::format("{} votes for {} in term {}; by the log of {} it did not "
-                                       "stand for that term",
-                                       own, other, fact->term, other),
-                           {fact->place}});
+        misfits.push_back(
+            {fmt::format(
+                 "{} votes for {} in term {}; the log of {} shows no candidacy for that term", own,
+                 other, fact->term, other),
+             {fact->place}});
       }
     }
     for (const Fact& stray : cluster_.strays) {
-      misfits.push_back({"a line names another node than all others of its log", {stray.place}});
+      misfits.push_back(
+          {"a line names a different node from all other lines of its log", {stray.place}});
     }
     return misfits;
   }
@@ -174,7 +176,7 @@ std::string unseen_in(const Audit& audit, std::uint32_t number) {
   });
   // The newest file of a rotation begins empty.
   if (file.is_empty() && (!is_part || rotation_of(file.path) > 0)) {
-    return audit.short_path(file) + " is empty, so that lines of a server may be missing";
+    return audit.short_path(file) + " is empty, so lines of a server may be missing";
   }
   const bool names_itself = std::ranges::any_of(audit.logs.own_names, [&](const OwnName& own) {
     const Name node = audit.cluster.numbers[own.own];

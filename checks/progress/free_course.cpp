@@ -29,8 +29,8 @@ std::shared_ptr<const kit::Tables> relative_tables(const Settings& settings) {
     // The same advice.
   }
   throw SettingError("",
-                     "there are too many states of nodes, or messages, for a loop in which they "
-                     "take any time; accepted: lower bounds, or the assumption fast");
+                     "there are too many node states or messages to search for a loop with "
+                     "arbitrary delays; accepted: lower bounds, or the assumption fast");
 }
 
 // Whoever is chosen may be as far ahead as can be, and still has to stand for one term more.

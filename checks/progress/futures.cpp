@@ -16,12 +16,12 @@ void require_askable(const Settings& settings, const LivenessQuestion& question,
   const Property<kit::Cluster> goal = goal_of(settings, question);
   if (goal.reads_messages) {
     throw SettingError("",
-                       "what can follow is asked of nodes, whatever is in flight; accepted: a goal "
-                       "without m");
+                       "a question about progress can only read nodes, not messages in flight; "
+                       "accepted: a goal without m");
   }
   const std::string_view history = settings.rules->record_name();
   if (is_relative && std::find(goal.reads.begin(), goal.reads.end(), history) != goal.reads.end()) {
-    throw SettingError("", fmt::format("{} grows for ever, so it says nothing of what comes about "
+    throw SettingError("", fmt::format("{} grows for ever, so it says nothing about what happens "
                                        "in the end; accepted: a goal without it",
                                        history));
   }
@@ -117,9 +117,10 @@ State lowered(const kit::Protocol& rules, State state, ServerSet parts) {
 }
 
 void refuse_named_term() {
-  throw SettingError("",
-                     "the question is about any number of terms, and a rule or the goal names one, "
-                     "or goes back to it; accepted: terms that are compared with each other");
+  throw SettingError(
+      "",
+      "the question is about any number of terms, but a rule or the goal names a fixed term, or "
+      "goes back to one; accepted: terms that are compared with each other");
 }
 
 bool can_tell_links(const kit::Machine& machine) {
@@ -224,7 +225,7 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
   const bool is_lowered = is_relative && !visit;  // by the kit
   const int terms = kit::span_of(values);
   if (is_lowered && !start.empty()) {
-    throw SettingError("terms", "terms is relative; accepted with a trace to start from: bounded");
+    throw SettingError("terms", "terms is relative; accepted when starting from a trace: bounded");
   }
   if (is_lowered) require_span(terms);
   const int span = is_lowered ? terms : terms - kit::least_relative_term + 1;
@@ -279,7 +280,7 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
 LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit) {
   const LivenessQuestion& question = check.question;
   if (check.rulebook.described.within) {
-    throw SettingError("", "what can follow is asked of all states; accepted: no --within");
+    throw SettingError("", "a question about progress covers all states; accepted: no --within");
   }
   LivenessResult found;
   if (!question.is_of_end()) {
@@ -298,8 +299,8 @@ LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit) {
     found = find_unrest({settings, question, check.options, check.reductions, span});
   } else {
     throw SettingError("",
-                       "whether elections settle is asked from the first state on; accepted "
-                       "with a trace to start from: what is always possible");
+                       "whether elections settle can only be checked from the initial state; "
+                       "accepted when starting from a trace: an 'always possible' question");
   }
   LivenessQuestion spelled = question;
   spelled.goal = asked_as(check.subject.properties, question.goal);

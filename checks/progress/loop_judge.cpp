@@ -70,7 +70,7 @@ class LoopJudge {
     return {fmt::format("step {}, {}, {}", k + 1, describe(action(k), settings_), what)};
   }
   [[nodiscard]] Objection waits(const Action& one) const {
-    Objection objection{fmt::format("{} stays possible and never comes, which is not fair",
+    Objection objection{fmt::format("{} stays possible and never happens, which is not fair",
                                     describe(one, settings_))};
     if (machine_.after(state(end_), one)) objection.way = {one};
     return objection;
@@ -120,14 +120,16 @@ class LoopJudge {
 
   Found of_calm() {
     const State& calm = state(sequel_.calm_from);
-    if (!demands_.may_stay_calm(calm)) return Objection{"what has failed may not stay so"};
+    if (!demands_.may_stay_calm(calm))
+      return Objection{"the assumptions do not let these failures last"};
     if (!has_majority(machine_, calm)) return Objection{"no majority is up and connected"};
     if (sequel_.chosen != no_server && !demands_.could_be_elected(calm, sequel_.chosen)) {
       return Objection{fmt::format("n{} could not be elected", sequel_.chosen)};
     }
     for (std::size_t k = sequel_.calm_from; k < end_; ++k) {
       if (machine_.kinds().is_fault(action(k).kind)) return at_step(k, "is a fault or a repair");
-      if (!demands_.allows(action(k), sequel_.chosen)) return at_step(k, "is another's timer");
+      if (!demands_.allows(action(k), sequel_.chosen))
+        return at_step(k, "is the timer of another server");
       const bool is_input = machine_.kinds().is_input(action(k).kind);
       const bool is_patient =
           question_.assumes(Assumption::quiet) && demands_.is_timeout(action(k));
@@ -147,7 +149,7 @@ class LoopJudge {
   }
 
   Found of_closing() {
-    const Objection is_open{"the last state is not like the one where the loop begins"};
+    const Objection is_open{"the last state does not match the state where the loop begins"};
     const int by = sequel_.terms_later;
     if (by != terms_between(settings_, state(begin_), state(end_))) return is_open;
     if (is_fast_) return plain(begin_) == plain(end_) ? Found() : is_open;
@@ -174,7 +176,7 @@ class LoopJudge {
       for (std::size_t k = begin_; k < end_; ++k) {
         const bool is_delivery = machine_.kinds().is_delivery(action(k).kind);
         if (is_delivery && !flying.contains(aged(action(k).message, 0))) {
-          return at_step(k, "has a message that is not there in a later round");
+          return at_step(k, "delivers a message that is not in flight in a later round");
         }
         for (const kit::Value one : sent_by(k)) flying.insert(aged(one, 0));
       }

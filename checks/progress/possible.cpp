@@ -234,7 +234,7 @@ class TrapSearch {
         return;
       }
     }
-    throw TraceRejected("what was taken for a trap has a way to the goal");
+    throw TraceRejected("the supposed trap has a path to the goal");
   }
 
   Settings settings_;

@@ -58,9 +58,9 @@ class SequelProof {
     if (sequel_.losses() > 0) {
       const bool would_help =
           calm_future(settings_, state(last_), question_, tried_states_max).way.has_value();
-      say(fmt::format("{} is in flight after step {} is lost{}.",
-                      sequel_.loses_all ? "All that" : "Some of what", last_,
-                      would_help ? "; it could still have helped" : ""),
+      say(fmt::format("{} in flight after step {} are lost{}.",
+                      sequel_.loses_all ? "All messages" : "Some messages", last_,
+                      would_help ? "; they could still have helped" : ""),
           {last_ + 1});
     }
     const std::string following =
@@ -70,7 +70,8 @@ class SequelProof {
                           count_text(future.states), question_.bound_text());
     say(fmt::format("If nothing fails any more{}, {}; {} is true in none{}.",
                     question_.kind == LivenessKind::possible ? "" : " or is repaired", following,
-                    question_.goal, future.is_whole ? "" : " of those that were judged again"),
+                    question_.goal,
+                    future.is_whole ? "" : " of the states that were checked again"),
         {last_ + sequel_.losses()});
     // What keeps everybody from acting now may pass; what does so in the end does not.
     if (question_.steps_max > 0) return;
@@ -122,22 +123,22 @@ class SequelProof {
       std::string text = round_text(sequel_, last_);
       text[0] = 'S';
       if (question_.assumes(Assumption::fast) && !has_rest()) {
-        text += ". Something is always in flight, so that no timer's turn comes.";
+        text += ". Some message is always in flight, so no timer gets its turn.";
       } else if (!is_chance) {
-        text += sequel_.is_shortest
-                    ? ". No shorter round from there meets all that is assumed."
-                    : ". It meets all that is assumed; a shorter round may do so too.";
+        text += sequel_.is_shortest ? ". No shorter round from there meets all assumptions."
+                                    : ". It meets all assumptions; a shorter round may do so too.";
       } else if (question_.kind == LivenessKind::settles) {
-        text += ". Whatever else happens, it comes to no end.";
+        text += ". Whatever else happens, the elections never end.";
       } else {
-        text += fmt::format(". Whatever else happens, {} is not true again.", question_.goal);
+        text +=
+            fmt::format(". Whatever else happens, {} never becomes true again.", question_.goal);
       }
       say(std::move(text), {begin_ + 1, last_});
     }
-    if (!is_chance) say(fmt::format("This is assumed: {}.", question_.fairness.sentences()));
+    if (!is_chance) say(fmt::format("Assumptions: {}.", question_.fairness.sentences()));
     const bool has_copies = machine_.bounds().network == kit::Network::duplicating;
     if (question_.assumes(Assumption::delivery) && has_copies && !state(last_).messages.empty()) {
-      say("Every other message can arrive as well, again and again, and changes nothing of this.");
+      say("Every other message can arrive as well, again and again, without changing this.");
     }
   }
 
@@ -204,7 +205,7 @@ class SequelProof {
     }
     const std::string instead =
         after < last_ ? fmt::format("{} comes first", describe(action(after + 1), settings_))
-                      : "nothing that is assumed makes that happen";
+                      : "no assumption makes that happen";
     say(fmt::format("{}{} would be true if {} were followed by {}. But {}.", waiting,
                     question_.goal, after == 0 ? "the first state" : fmt::format("step {}", after),
                     fmt::join(texts, ", "), instead),
@@ -257,7 +258,7 @@ bool add_repair(Story& story, const KitTrace& trace, const std::vector<BrokenRul
     if (!objection) return false;
     contrast.difference = fmt::format("With {}, the same steps are possible, but {}.",
                                       repair_text(rules, repair), objection->text);
-    contrast.consequence = "So they are no counterexample.";
+    contrast.consequence = "So they are not a counterexample.";
     for (const Action& action : objection->way) {
       auto next = other.settings.machine->after(end_of(other.path), action);
       if (!next) break;

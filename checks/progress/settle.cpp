@@ -261,7 +261,7 @@ class Settling {
       found.trace = trace_of(asked_.settings, path);
       return true;
     }
-    throw TraceRejected("what was taken for a loop is none: " + objection->text);
+    throw TraceRejected("the supposed loop is not a loop: " + objection->text);
   }
 
   const Asked& asked_;
@@ -284,9 +284,10 @@ scrutineer::Settings for_loops(const scrutineer::Settings& given,
   const Setting* const timeouts = find_setting(values.table(), "timeouts");
   const bool is_fast = question.assumes(Assumption::fast);
   if (timeouts == nullptr && (is_fast || question.assumes(Assumption::alone))) {
-    throw SettingError("",
-                       "nothing says which timers wait while somebody is heard; accepted: a "
-                       "protocol with waits_for_silence, or the assumptions delivery and timers");
+    throw SettingError(
+        "",
+        "the protocol does not say which timers wait while a node hears another; accepted: a "
+        "protocol with waits_for_silence, or the assumptions delivery and timers");
   }
   if (is_fast) {
     values.set(*timeouts, 1);
@@ -296,8 +297,8 @@ scrutineer::Settings for_loops(const scrutineer::Settings& given,
   } else if (question.kind == LivenessKind::settles && timeouts != nullptr &&
              values.get(*timeouts) == 0) {
     throw SettingError("timeouts",
-                       "timeouts is any, so whoever is elected may be deposed for ever; accepted "
-                       "where somebody is to lead for good: suspect");
+                       "timeouts is any, so whoever is elected may always be deposed again; "
+                       "accepted when somebody must lead for good: suspect");
   }
   return values;
 }

@@ -22,18 +22,19 @@ std::optional<Objection> objection_to_trap(const Settings& settings, const Path<
   }
   const State trap = after_losses(*settings.machine, end_of(path), sequel);
   if (question.kind == LivenessKind::unrepaired && !has_majority(*settings.machine, trap)) {
-    return Objection{"no majority is up and connected at its end, so nothing is asked there"};
+    return Objection{
+        "no majority is up and connected at its end, so the question does not apply there"};
   }
   CalmFuture future = calm_future(settings, trap, question);
   if (!future.way && future.is_at_bound) {
-    return Objection{"max_term or max_queue withholds a step that may lead out"};
+    return Objection{"max_term or max_queue blocks a step that may lead out"};
   }
   if (!future.way) return std::nullopt;
   std::vector<std::string> texts;
   for (const Action& one : *future.way) texts.push_back(describe(one, settings));
   if (texts.empty()) return Objection{fmt::format("{} is true at its end", question.goal)};
   return Objection{
-      fmt::format("{} comes about after {}: {}", question.goal,
+      fmt::format("{} becomes true after {}: {}", question.goal,
                   count_text(texts.size(), "more step", "more steps"), fmt::join(texts, ", ")),
       *std::move(future.way)};
 }

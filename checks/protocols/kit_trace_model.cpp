@@ -124,7 +124,8 @@ class KitTraceModel final : public TraceModel {
 
   void require_question(const TraceFile& trace, const JsonPlace& place) const override {
     if (is_answerable(kit_trace(trace))) return;
-    place.member("question").reject("the question that has this name, about a reachable property");
+    place.member("question")
+        .reject("the question with this name, which must be about a reachable property");
   }
 
   [[nodiscard]] std::optional<std::string> fault_of_sequel(const TraceFile& trace) const override {

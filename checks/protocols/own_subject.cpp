@@ -22,8 +22,8 @@ namespace scrutineer::own {
 namespace {
 
 [[noreturn]] void refuse(std::string_view what) {
-  throw kit::RuleFault(fmt::format(
-      "{} is for protocols of nodes that send messages, and not for a model of one's own", what));
+  throw kit::RuleFault(
+      fmt::format("{} is for protocols of nodes that send messages, not for a custom model", what));
 }
 
 // "Receive" of "Receive(n1)".
@@ -55,9 +55,10 @@ class TextModel final : public TraceModel {
     for (const OwnModel::Step& step : model_->steps(state.text)) enabled.push_back(step.action);
     const bool is_enabled = std::ranges::count(enabled, action.text) > 0;
     const std::string others =
-        enabled.empty() ? "nothing is" : fmt::format("enabled are {}", fmt::join(enabled, ", "));
-    return {{kit::told("the model has this step here", "the model has no such step here; " + others,
-                       is_enabled)},
+        enabled.empty() ? "no step is enabled"
+                        : fmt::format("the enabled steps are {}", fmt::join(enabled, ", "));
+    return {{kit::told("the model has this step here",
+                       "the model does not have this step here; " + others, is_enabled)},
             {}};
   }
 

@@ -27,7 +27,8 @@ std::string length_text(const One& one) {
 // What an answer about the future rests on.
 std::string future_text(const One& one) {
   const LivenessResult& future = *one.liveness;
-  if (future.stop == StopReason::violation) return "undecided; the check had ended before";
+  if (future.stop == StopReason::violation)
+    return "undecided; the check ended before it came to this question";
   const std::string all = fmt::format("{} situations", count_text(future.situations));
   const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
   std::string text;
@@ -37,8 +38,9 @@ std::string future_text(const One& one) {
   } else if (one.verdict == PropertyVerdict::undecided) {
     text = fmt::format("undecided; {} were found", all);
   } else if (future.is_vacuous) {
-    text = answered == 0 ? fmt::format("vacuous: none of {} is asked", all)
-                         : fmt::format("vacuous: it is never otherwise, from each of {} on", all);
+    text = answered == 0
+               ? fmt::format("vacuous: the question applies to none of {}", all)
+               : fmt::format("vacuous: the goal is always true, starting from each of {}", all);
   } else if (future.combinations > 0) {
     text = fmt::format(
         "holds from all {} combinations of live nodes' states, reachable or not, in {} cases",
@@ -49,11 +51,10 @@ std::string future_text(const One& one) {
     text = fmt::format("holds from {} of {}", count_text(answered), all);
   }
   if (future.steps_at_most > 0) {
-    text += fmt::format("; the way takes at most {}", steps_text(future.steps_at_most));
+    text += fmt::format("; reaching the goal takes at most {}", steps_text(future.steps_at_most));
   }
   if (future.at_bound > 0) {
-    text +=
-        fmt::format("; in {} of them a bound withholds the answer", count_text(future.at_bound));
+    text += fmt::format("; in {} of them a bound prevents an answer", count_text(future.at_bound));
   }
   if (!future.first_open.empty()) {
     text += fmt::format(", first after {}", fmt::join(future.first_open, ", "));
@@ -90,14 +91,16 @@ std::string property_line(const One& one, const CheckOutcome& outcome, std::size
                   : fmt::format("; --property {} shows them", one.name);
       break;
     case PropertyVerdict::undecided:
-      text = outcome.stop != StopReason::constraint ? "undecided: the search ended before"
+      text = outcome.stop != StopReason::constraint ? "undecided: the search ended early"
              : one.kind == PropertyKind::reachable  ? "undecided: no witness within the constraint"
                                                     : "undecided: holds within the constraint";
       break;
     case PropertyVerdict::expectation_not_met:
       text = "expectation not met: no reachable state is a witness";
       break;
-    case PropertyVerdict::vacuous: text = "vacuous: what it speaks of never happens"; break;
+    case PropertyVerdict::vacuous:
+      text = "vacuous: the situation that it describes never happens";
+      break;
   }
   return fmt::format("  {:<18} {}\n", printable(one.name), printable(text));
 }

@@ -21,8 +21,9 @@ namespace {
 
 std::string limit_reason(const SuiteRun& run, const RunResult& result, bool is_deadline) {
   const StopReason stop = result.outcome->stop;
-  if (stop == StopReason::interrupted) return "interrupted before its end";
-  if (stop == StopReason::time_limit && is_deadline) return "the deadline came before its end";
+  if (stop == StopReason::interrupted) return "interrupted before it finished";
+  if (stop == StopReason::time_limit && is_deadline)
+    return "the deadline passed before it finished";
   // Where the run has no budget of memory, the limit is that of the machine.
   const bool is_budget = stop != StopReason::memory_limit || run.budget.memory_bytes_max;
   return stop_text(*result.outcome, is_budget ? run.budget : result.limits, is_budget);

@@ -176,7 +176,7 @@ CheckOutcome read_outcome_record(std::string_view text, const std::string& key,
   const std::string_view body = text.substr(end + 1);
   if (text.substr(record_head.size(), end - record_head.size()) !=
       fmt::format("{:016x}", text_hash(body))) {
-    throw NotARecord("its checksum is another");
+    throw NotARecord("its checksum does not match");
   }
   try {
     const Json json = Json::parse(body);

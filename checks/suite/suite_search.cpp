@@ -99,8 +99,8 @@ class SuiteSearch {
     const std::optional<Limits> limits = limits_now(run, is_deadline);
     if (is_interrupted() || !limits) {
       finish(k, undecided(fmt::format("{} before {}",
-                                      is_interrupted() ? "interrupted" : "the deadline came",
-                                      is_first ? "it was begun" : "its end")));
+                                      is_interrupted() ? "interrupted" : "the deadline passed",
+                                      is_first ? "it started" : "it finished")));
       return;
     }
     CheckOutcome outcome = run_searches(check, search_options(run, *limits, is_first));

@@ -102,7 +102,7 @@ class Inquiry {
     if (found == Likeness::different) {
       const std::string needed = bounds_of_known_violation(guard);
       if (needed.empty()) return {};
-      return {name, is_off + " and nothing falls: the known violation needs " + needed};
+      return {name, is_off + " and no property is violated: the known violation needs " + needed};
     }
     if (found == Likeness::unknown || !question_.is_exhausted) {
       return {name, is_off + " and was not seen to matter"};

@@ -150,13 +150,13 @@ class SearchRemarks {
                std::ranges::any_of(check_.reductions.in_force, drops_messages)) {
       // Seeking can take longer than a small search.
       if (!options_.seeks_actions) {
-        return add(name, name + " was not taken in this search, which is reduced");
+        return add(name, name + " was not taken in this reduced search");
       }
       sought = seek();
     }
     if (sought == Sought::impossible) add(name, name + " was never enabled");
     if (sought != Sought::not_found) return;
-    add(name, name + " was never seen enabled (sought without reductions, not everywhere)");
+    add(name, name + " was never seen enabled (a partial search without reductions looked for it)");
   }
 
   void remark_on_term_bound() {
@@ -167,7 +167,7 @@ class SearchRemarks {
       const std::string how =
           kit::has_relative_terms(values)
               ? fmt::format("a server that would leave another one {} terms behind waits", last)
-              : "it alone forbids a timeout, first after " + steps_text(witness->length());
+              : "only this bound forbids a timeout, first after " + steps_text(witness->length());
       add("max_term", fmt::format("max_term {} cuts behaviour: {}", last, how));
     }
   }

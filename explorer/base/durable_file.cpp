@@ -51,7 +51,7 @@ DurableFile::DurableFile(const std::string& path, Mode mode, std::optional<int> 
   if (error == 0 && S_ISREG(status.st_mode)) return;
   close(file_);  // no destructor is called
   if (error != 0) fail(error);
-  throw UnfitFile(S_ISDIR(status.st_mode) ? "is a directory" : "is no regular file");
+  throw UnfitFile(S_ISDIR(status.st_mode) ? "is a directory" : "is not a regular file");
 }
 
 DurableFile::~DurableFile() {

@@ -46,10 +46,10 @@ void make_if_missing(const std::string& folder) {
   if (status.type() == fs::file_type::not_found) {
     error.clear();
     if (fs::create_directory(folder, error) || !error) return;
-    throw CheckpointError(fmt::format("{} cannot be made: {}", folder, error.message()));
+    throw CheckpointError(fmt::format("{} cannot be created: {}", folder, error.message()));
   }
   if (fs::is_directory(status)) return;
-  throw CheckpointError(fmt::format("{} is no folder; accepted: a new or empty one", folder));
+  throw CheckpointError(fmt::format("{} is not a folder; accepted: a new or empty one", folder));
 }
 
 HeldFolder held(const std::string& folder) {
@@ -67,9 +67,9 @@ void require_empty(const HeldFolder& folder) {
   }
   for (const std::string& name : folder.names()) {
     if (is_leftover(name)) continue;
-    throw CheckpointError(
-        fmt::format("{} is no checkpoint and not empty, it has {}; accepted: a new or empty folder",
-                    folder.path(), name));
+    throw CheckpointError(fmt::format(
+        "{} is neither a checkpoint nor empty: it contains {}; accepted: a new or empty folder",
+        folder.path(), name));
   }
 }
 
@@ -83,7 +83,7 @@ DurableFile locked(const HeldFolder& folder, const std::string& name) {
     throw refusal(folder.path(), fmt::format("{} {}", name, error.what()));
   }
   throw CheckpointError(
-      fmt::format("{} is in use by another process; wait for its end, or choose another folder",
+      fmt::format("{} is in use by another process; wait until it ends, or choose another folder",
                   folder.path()));
 }
 
@@ -114,7 +114,7 @@ Checkpoint Checkpoint::join(const std::string& path, Ranks& ranks) {
     }
   }
   throw CheckpointError(fmt::format(
-      "{} is not the folder that rank 0 has; accepted: one on a file system that all ranks share",
+      "{} is not the folder that rank 0 uses; accepted: one on a file system that all ranks share",
       path));
 }
 
@@ -158,7 +158,8 @@ void Checkpoint::open_states() {
     try {
       const std::uint64_t size = states(file).file.size();
       const std::uint64_t counted = counted_bytes(manifest_, file);
-      if (size < counted) throw damage(fmt::format("it has {} bytes of {}", size, counted), file);
+      if (size < counted)
+        throw damage(fmt::format("it has only {} of {} bytes", size, counted), file);
     } catch (const std::system_error& error) {
       throw unreadable(file, error);
     }
@@ -250,7 +251,7 @@ void Checkpoint::require_intact() {
     for (std::uint64_t place = 0; place < size; place += piece)
       one.sum.add(read_bytes(file, place, std::min(piece, size - place)).view());
     if (one.sum.value() != manifest_.states_checksums[file])
-      throw damage("its checksum does not fit", file);
+      throw damage("its checksum does not match", file);
   }
   (void)ranks_->gather("");  // nobody goes on while another rank may still find damage
 }
@@ -359,7 +360,7 @@ bool Checkpoint::write(const SearchPosition& position,
   FileChecksum sum;
   attempt([&] {
     if (append(records, sum) == counted_bytes(next, ranks_->rank())) return;
-    throw std::logic_error("a checkpoint has not the states that it should");
+    throw std::logic_error("a checkpoint does not have the expected number of states");
   });
   const auto sums = ranks_->joined<std::uint64_t>({sum.value()});
   next.states_checksums.resize(std::max(next.states_checksums.size(), sums.size()));

@@ -111,13 +111,13 @@ bool is_consistent(const CheckpointManifest& manifest) {
 }
 
 CheckpointManifest manifest_from(const Json& json) {
-  if (json.at("checkpoint") != what_it_is) throw ManifestError("is no checkpoint");
+  if (json.at("checkpoint") != what_it_is) throw ManifestError("is not a checkpoint");
   if (json.at("format") != format && json.at("format") != 1) {
     throw ManifestError(
         fmt::format("has format {}; accepted: 1 or {}", json.at("format").dump(), format));
   }
   if (json.at("byte_order") != byte_order) {
-    throw ManifestError(fmt::format("is of a machine with {} byte order; accepted: {}",
+    throw ManifestError(fmt::format("was written on a machine with {} byte order; accepted: {}",
                                     json.at("byte_order").dump(), byte_order));
   }
   CheckpointManifest manifest;
@@ -134,7 +134,7 @@ CheckpointManifest manifest_from(const Json& json) {
   for (const Json& one : json.at("stretches"))
     manifest.stretches.push_back({one.at("end"), one.at("ranks")});
   if (!json.at("position").is_null()) read_record(json.at("position"), manifest.position.emplace());
-  if (!is_consistent(manifest)) throw ManifestError("is damaged: its numbers do not fit together");
+  if (!is_consistent(manifest)) throw ManifestError("is damaged: its numbers are inconsistent");
   return manifest;
 }
 
@@ -174,7 +174,7 @@ std::string manifest_text(const CheckpointManifest& manifest) {
   json["version"] = manifest.version;
   json["byte_order"] = byte_order;
   json["subject"] = Json::parse(manifest.subject, nullptr, false);
-  if (json["subject"].is_discarded()) throw std::invalid_argument("the subject is no JSON");
+  if (json["subject"].is_discarded()) throw std::invalid_argument("the subject is not valid JSON");
   json["is_complete"] = manifest.is_complete;
   if (manifest.has_second_name) json["has_second_name"] = true;
   json["states_bytes"] = manifest.states_bytes;
@@ -195,7 +195,7 @@ CheckpointManifest manifest_of(const std::string& text) {
   const std::size_t seal_size = seal_of("").size();
   const std::string body = text.substr(0, text.size() - std::min(text.size(), seal_size));
   if (body + seal_of(body) != text) {
-    throw ManifestError("is damaged: its checksum does not fit");
+    throw ManifestError("is damaged: its checksum does not match");
   }
   try {
     return manifest_from(Json::parse(text));

@@ -27,19 +27,19 @@ Setting max_queue_setting() {
   return optional(integer_setting("max_queue", 1, 7, Bounds{}.max_queue, queue_sentence));
 }
 Setting terms_setting() {
-  return optional(
-      choice("terms", {"bounded", "relative"},
-             "up to max_term; or any number, and no server is max_term behind another"));
+  return optional(choice("terms", {"bounded", "relative"},
+                         "bounded: terms up to max_term; relative: any number of terms, while no "
+                         "server is max_term behind another"));
 }
 Setting max_lag_setting() {
-  return optional(integer_setting(
-      "max_lag", 0, span_max - 1, 0,
-      "any number of terms, and servers are at most so many apart; 0: as terms and max_term say"));
+  return optional(integer_setting("max_lag", 0, span_max - 1, 0,
+                                  "any number of terms, with servers at most this many terms "
+                                  "apart; 0: use terms and max_term"));
 }
 Setting max_losses_setting() {
   return optional(integer_setting(
       "max_losses", 0, 7, 1,
-      "losses before a trap, at most: of all that is in flight, or of all on one link"));
+      "most losses before a trap; a loss takes all messages in flight, or all on one link"));
 }
 
 std::vector<Setting> surrounding_settings(const Surroundings& of) {
@@ -54,7 +54,7 @@ std::vector<Setting> surrounding_settings(const Surroundings& of) {
              "a partition into groups, or one direction of one link at a time"),
       choice("cut_messages", {"lost", "held"}, "what a failed link does to its messages"),
       choice("timeouts", {"any", "suspect"},
-             "at any moment, or only where nobody is heard whom the server waits for")};
+             "at any moment, or only when the server hears nobody that it waits for")};
   if (!of.has_suspicion) all.pop_back();
   if (of.has_terms) {
     all.insert(all.end(), {terms_setting(), max_lag_setting()});

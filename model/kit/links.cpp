@@ -114,7 +114,7 @@ std::uint64_t CutCode::encode(const LinkSet& cut) const {
     return code;
   }
   const auto found = std::find(splits_.begin(), splits_.end(), cut);
-  if (found == splits_.end()) throw std::out_of_range("failed links that are no partition");
+  if (found == splits_.end()) throw std::out_of_range("failed links that do not form a partition");
   return static_cast<std::uint64_t>(found - splits_.begin());
 }
 

@@ -206,12 +206,25 @@ void add(Changes& changes, std::string what, std::string before, std::string aft
   changes.push_back({std::move(what), std::move(before), std::move(after)});
 }
 
+// Whether the only words of a flag are its name and "not" with its name. They suit the text of a
+// state, but a sentence that names the flag would repeat the name.
+bool is_named_by_its_words(const FieldPlace& field) {
+  return field.kind == FieldKind::flag && field.member.empty() && field.words.size() == 2 &&
+         field.words[1] == field.name && field.words[0] == fmt::format("not {}", field.name);
+}
+
 void add_fields(std::string_view name, std::span<const FieldPlace> fields, Value before,
                 Value after, Changes& changes) {
   for (std::size_t k = 0; k < fields.size(); ++k) {
     const std::string_view member = fields[k].member;
     if (!member.empty() && k > 0 && fields[k - 1].member == member)
       continue;  // told with the first
+    if (is_named_by_its_words(fields[k])) {
+      const auto truth = [&](Value value) { return fields[k].number_in(value) != 0; };
+      add(changes, fmt::format("the flag {} of {}", fields[k].name, name),
+          fmt::to_string(truth(before)), fmt::to_string(truth(after)));
+      continue;
+    }
     const std::string_view called = member.empty() ? fields[k].called() : member;
     add(changes,
         called == "up" ? fmt::format("whether {} is up", name)

@@ -66,7 +66,7 @@ Conditions enabling_partition(const Bounds& bounds, const World& world, const Li
   all.push_back(told("these links split the servers into groups",
                      "these links do not split the servers into groups", is_split));
   all.push_back(told(fmt::format("the failed links change (they are: {})", cut),
-                     fmt::format("the failed links are these already ({})", cut),
+                     fmt::format("these links have already failed ({})", cut),
                      !(links == world.cut)));
   all.push_back(links.is_subset_of(world.cut)
                     ? told("links only heal, which is free", "a link fails", true)
@@ -133,8 +133,9 @@ void add_loss_in_flight(const Machine& machine, const World& world, const Action
         return cut.contains(envelope.from, envelope.to);
       });
   add_loss(machine.bounds(), "messages in flight are lost",
-           told(fmt::format("messages in flight ({}) are on links that are failed then", crossing),
-                "no message in flight is on a link that is failed then", crossing > 0),
+           told(fmt::format("messages in flight ({}) are on links that are down after this step",
+                            crossing),
+                "no message in flight is on a link that is down after this step", crossing > 0),
            decisions);
 }
 

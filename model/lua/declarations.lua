@@ -8,14 +8,16 @@ local said = { guards = {}, settings = {}, node = { named = {} }, message = { na
                name = "", sentence = "", source = "" }
 run.said = said
 local function is_text(value, what)
-  if type(value) ~= "string" or value == "" then fail("%s is no text", what) end
+  if type(value) ~= "string" or value == "" then fail("%s must be a non-empty string", what) end
   return value
 end
 local function new_name(list, name, what)
   is_text(name, "the name of " .. what)
-  if not string.match(name, "^[%a][%w_]*$") then fail("'%s' is no name for %s", name, what) end
+  if not string.match(name, "^[%a][%w_]*$") then
+    fail("'%s' is not a valid name for %s", name, what)
+  end
   for _, one in ipairs(list) do
-    if (one.member or one.name) == name then fail("'%s' is %s already", name, what) end
+    if (one.member or one.name) == name then fail("'%s' is already %s", name, what) end
   end
   return name
 end
@@ -24,8 +26,10 @@ end
 local function line_here() return debug.getinfo(3, "l").currentline end
 
 function env.protocol(name, sentence, source)
-  if said.name ~= "" then fail("the protocol is '%s' already", said.name) end
-  if not string.match(is_text(name, "the name"), "^[%w-]+$") then fail("'%s': letters, digits, -", name) end
+  if said.name ~= "" then fail("the protocol is already named '%s'", said.name) end
+  if not string.match(is_text(name, "the name"), "^[%w-]+$") then
+    fail("'%s' is not a valid name; accepted: letters, digits and -", name)
+  end
   said.name, said.sentence = name, is_text(sentence, "the sentence")
   said.source, said.line = source or "", line_here()
 end
@@ -42,14 +46,14 @@ env.guards = setmetatable({}, {
     if is_on[key] == nil then fail_unknown("guard", key, names_of(said.guards)) end
     return chosen(is_on[key])
   end,
-  __newindex = function() fail("guards are declared: guard(NAME, SENTENCE)") end,
+  __newindex = function() fail("declare a guard with guard(NAME, SENTENCE)") end,
 })
 env.settings = setmetatable({}, {
   __index = function(_, key)
     if values[key] == nil then fail_unknown("setting", key, names_of(said.settings)) end
     return chosen(values[key])
   end,
-  __newindex = function() fail("settings are declared: setting(NAME, USUAL, MOST, SENTENCE)") end,
+  __newindex = function() fail("declare a setting with setting(NAME, USUAL, MOST, SENTENCE)") end,
 })
 -- One of some words, of which the first is usual. Returns the one that is set.
 local function add_choice(one, words, sentence)
@@ -70,7 +74,7 @@ function env.setting(name, usual, most, sentence)
   local function is_number(n) return math.type(n) == "integer" end
   local are_numbers = is_number(one.usual) and is_number(one.least) and is_number(one.most)
   if not are_numbers or one.usual < one.least or one.usual > one.most or one.least < 0 then
-    fail("a setting has a usual and a greatest number, a usual one and { LEAST, GREATEST }, or words")
+    fail("a setting takes a default and a maximum, a default and { LEAST, GREATEST }, or words")
   end
   one.sentence = is_text(sentence, "the sentence")
   said.settings[#said.settings + 1] = one
@@ -78,7 +82,7 @@ function env.setting(name, usual, most, sentence)
 end
 function env.guard(name, sentence, source, more)
   new_name(said.guards, name, "a guard")
-  if is_on[name] ~= nil then fail("'%s' is a guard already", name) end
+  if is_on[name] ~= nil then fail("'%s' is already a guard", name) end
   if type(sentence) == "table" then  -- guard("quorum", { "majority", "half" }, SENTENCE, SOURCE)
     local one = { name = "guards." .. name, source = more or "", line = line_here() }
     is_on[name] = add_choice(one, sentence, source)
@@ -105,7 +109,7 @@ local function each_member(fields, visit)
   for key in pairs(fields) do
     local is_named = false
     for _, name in ipairs(names) do is_named = is_named or name == key end
-    if not is_named then fail("a member has a name: { NAME = KIND }") end
+    if not is_named then fail("a member needs a name: { NAME = KIND }") end
   end
   for _, name in ipairs(names) do
     require_type(name, fields[name])
@@ -116,7 +120,7 @@ local function add_to_node(is_kept)
   return function(fields)
     each_member(fields, function(name, type)
       if name == "id" or name == "up" or name == "reaches" then
-        fail("a node has the member '%s' anyway", name)
+        fail("every node already has the member '%s'", name)
       end
       new_name(said.node, name, "a member of a node")
       add_member(said.node, name, type, is_kept)
@@ -140,13 +144,13 @@ end
 -- Something beside the nodes, with a state of its own: a lock, a record.
 function env.service(name)
   if name == "me" or name == "peer" or name == "late" then
-    fail("'%s' has a meaning of its own already, as a parameter", name)
+    fail("'%s' is reserved for a parameter", name)
   end
   return begun("service", name, function(fields)
     local one = { name = new_name(said.services, name, "a service"), fields = { named = {} } }
     said.services[#said.services + 1] = one
     each_member(fields, function(field, type)
-      if field == "up" then fail("'up' is said of nodes; accepted: another name") end
+      if field == "up" then fail("'up' is reserved for nodes; accepted: another name") end
       add_member(one.fields, field, type)
     end)
   end)
@@ -159,7 +163,7 @@ local function share_member(name, type, bit)
     add_member(said.message, name, type)
     known = said.message.named[name]
   elseif shape_of(known.type) ~= shape_of(type) then
-    fail("'%s' is another kind of member in another message", name)
+    fail("'%s' has a different kind in another message", name)
   end
   for place = known.place, known.place + #type.parts - 1 do
     said.message[place].types = said.message[place].types | bit
@@ -170,22 +174,22 @@ local Draft = new_kind("a message to send")
 function env.message(name)
   return begun("message", name, function(fields)
     local type = { name = new_name(said.types, name, "a message"), members = {} }
-    if env[name] ~= nil then fail("'%s' has a meaning of its own already", name) end
+    if env[name] ~= nil then fail("'%s' is already defined", name) end
     type.line = line_here()
     said.types[#said.types + 1] = type
     type.number, type.bit = #said.types - 1, 1 << (#said.types - 1)
     each_member(fields, function(field, kind)
       if field == "from" or field == "to" or field == "type" then
-        fail("a message has the member '%s' anyway", field)
+        fail("every message already has the member '%s'", field)
       end
-      if field == "up" then fail("'up' is said of nodes; accepted: another name") end
+      if field == "up" then fail("'up' is reserved for nodes; accepted: another name") end
       share_member(field, kind, type.bit)
       type.members[field] = said.message.named[field]
       type.members[#type.members + 1] = field
     end)
     env[name] = function(given, more)
       if given ~= nil and kind_of(given) ~= "a table" or more ~= nil then
-        fail("a message has its members in braces: %s { NAME = VALUE }", name)
+        fail("the members of a message belong in braces: %s { NAME = VALUE }", name)
       end
       for field in pairs(given or {}) do
         if not type.members[field] then fail_unknown("member of " .. name, field, type.members) end
@@ -220,19 +224,19 @@ local function find_others(input)
   local form = table.concat(input, ", ", 2, debug.getinfo(input.run, "u").nparams)
   if form ~= "" and form ~= "peer" and form ~= "late" and form ~= "service"
      and form ~= "service, peer" then
-    fail("beside `me` an input has: a service, or `peer`, or both in this order, or `late`")
+    fail("after `me` an input may take a service, `peer`, both in this order, or `late`")
   end
 end
 
 local function handlers(list, look_at)
   return setmetatable({}, { __newindex = function(_, name, f)
-    if run.is_finished then fail("input and receive belong outside of functions") end
-    if type(f) ~= "function" then fail("%s is no function", name) end
+    if run.is_finished then fail("input and receive must be defined outside of functions") end
+    if type(f) ~= "function" then fail("%s is not a function", name) end
     local one = { name = new_name(list, name, "a function"), run = f }
     if look_at then look_at(one) end
     list[#list + 1] = one
   end, __index = function(_, name)
-    fail("%s is called by the program alone; accepted: a function of your own for what both do", name)
+    fail("only Scrutineer calls %s; accepted: a function of your own for the shared code", name)
   end })
 end
 -- What a message does may depend on whether its receiver hears a signal.
@@ -255,7 +259,7 @@ local function input_called(name)
 end
 local function waiting_input(name)
   local input = input_called(name)
-  if input[2] then fail("an input that waits is about `me` alone; '%s' has more parameters", name) end
+  if input[2] then fail("an input that waits takes only `me`; '%s' has more parameters", name) end
   return input
 end
 function env.waits_for_silence(name, who)
@@ -266,12 +270,14 @@ function env.waits_for_isolation(name, company)
   if math.type(company) ~= "integer" or company < 1 or company > 7 then
     fail("waits_for_isolation takes an input and a number of nodes, 1 to 7")
   end
-  if said.company and said.company ~= company then fail("all inputs wait for the same isolation") end
+  if said.company and said.company ~= company then
+    fail("all inputs must wait for the same isolation")
+  end
   waiting_input(name).is_isolated, said.company = true, company
 end
 
 function env.history(name)
-  if said.history then fail("a protocol has one history") end
+  if said.history then fail("a protocol can have only one history") end
   said.history, said.history_line = new_name({}, name, "a history"), line_here()
 end
 
@@ -284,7 +290,7 @@ end
 
 -- Settings of the network and its faults that this protocol rests on.
 function env.usual(settings)
-  if type(settings) ~= "table" then fail("usual has settings: { NAME = VALUE }") end
+  if type(settings) ~= "table" then fail("usual takes a table of settings: { NAME = VALUE }") end
   for key in pairs(settings) do
     if is_on[key] ~= nil then fail("'%s' is a guard; accepted: settings, and a variant without it", key) end
   end
@@ -296,7 +302,9 @@ end
 function env.variant(name, sentence, settings, violated, length, source)
   local one = { name = is_text(name, "the name"), sentence = is_text(sentence, "the sentence") }
   one.source, one.line = source or "", line_here()
-  if type(settings) ~= "table" then fail("a variant has settings: { NAME = VALUE }") end
+  if type(settings) ~= "table" then
+    fail("a variant takes a table of settings: { NAME = VALUE }")
+  end
   if length and (math.type(length) ~= "integer" or length < 0) then
     fail("the length of a variant is a number of steps, 0 or more")
   end
@@ -304,7 +312,7 @@ function env.variant(name, sentence, settings, violated, length, source)
   add_values(one, settings)
   one.violated, one.length = violated or "", length or -1
   for _, other in ipairs(said.variants) do
-    if other.name == name then fail("two variants are '%s'", name) end
+    if other.name == name then fail("two variants are named '%s'", name) end
   end
   said.variants[#said.variants + 1] = one
 end
@@ -315,7 +323,7 @@ local function add_property(what, key, sentence, f, source, line)
   local kind = property_kinds[what]
   local one = { name = new_name(said.properties, key, "a property"), kind = kind, run = f }
   one.sentence, one.source, one.line = is_text(sentence, "the sentence"), source or "", line
-  if key == "none" then fail("'none' stands for no property; accepted: another name") end
+  if key == "none" then fail("'none' is reserved and means no property; accepted: another name") end
   one.parameters = debug.getinfo(f, "u").nparams
   -- After the nodes: `m` is a message in flight, `others` the list of all other nodes.
   local function has_last(parameter)
@@ -327,7 +335,7 @@ local function add_property(what, key, sentence, f, source, line)
   for k = 1, one.parameters do
     local name = debug.getlocal(f, k)
     if name == "others" or name == "m" then
-      fail("'%s' stands after the nodes; accepted: (a, b, c, m, others), or some of them", name)
+      fail("'%s' must come after the nodes; accepted: (a, b, c, m, others), or some of them", name)
     end
     for _, service in ipairs(said.services) do
       if service.name == name then fail("a property sees nodes and messages, not '%s'", name) end
@@ -335,14 +343,14 @@ local function add_property(what, key, sentence, f, source, line)
   end
   local first = debug.getlocal(f, 1)
   if kind ~= 1 and (first == "before" or first == "after") then
-    fail("before and after are of a step; accepted: in a step_invariant")
+    fail("before and after refer to a step; accepted: in a step_invariant")
   end
   local is_swapped = first == "after" or debug.getlocal(f, 2) == "before"
   if kind == 1 and (one.parameters ~= 2 or one.has_others or one.has_message or is_swapped) then
-    fail("a step_invariant is about (before, after)")
+    fail("a step_invariant takes (before, after)")
   end
   if one.parameters > 3 or one.parameters == 0 and not (one.has_message or one.has_others) then
-    fail("a property is about 1 to 3 nodes, all `others`, or a message m")
+    fail("a property takes 1 to 3 nodes, all `others`, or a message m")
   end
   said.properties[#said.properties + 1] = one
   return one
@@ -359,7 +367,7 @@ function env.premise(name, sentence, f)
   for _, one in ipairs(said.properties) do
     is_known = is_known or one.name == name and one.kind ~= property_kinds.reachable
   end
-  if not is_known then fail("'%s' is no invariant above this line", show(name)) end
+  if not is_known then fail("'%s' is not an invariant declared above this line", show(name)) end
   local one = add_property("reachable", "premise_of_" .. name, sentence, f, "", line_here())
   one.premise_of = name
 end

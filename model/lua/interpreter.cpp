@@ -133,11 +133,11 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> plain_wor
     std::pair{"for iterator",
               "a loop over a list is `for _, one in ipairs(LIST) do`, over a set "
               "`for one in each(SET) do`"},
-    {"stack overflow", "a function calls itself without an end"},
+    {"stack overflow", "a function calls itself endlessly"},
     {"attempt to index a function value",
      "a function has no members; accepted: settings.NAME, guards.NAME"},
-    {"attempt to index a nil value", "nothing is there whose member could be asked for"},
-    {"attempt to call a nil value", "nothing is there that could be called"}};
+    {"attempt to index a nil value", "the value is nil, so it has no members"},
+    {"attempt to call a nil value", "the value is nil, so it cannot be called"}};
 
 // A name that is unknown comes as a table: what it should be, the name, those that are accepted.
 std::string text_of_error(lua_State* state) {

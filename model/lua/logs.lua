@@ -24,7 +24,7 @@ Log.__len = function(log)
   return size
 end
 Log.__add = function(log, entry)
-  if getmetatable(entry) ~= Entry then fail("%s where an entry belongs", kind_of(entry)) end
+  if getmetatable(entry) ~= Entry then fail("expected an entry, got %s", kind_of(entry)) end
   if #log == entries_most then fail("a log has at most %d entries", entries_most) end
   return log_of(number_of[log] | number_of[entry] << 6 * #log)
 end
@@ -46,7 +46,7 @@ local log_methods = {
 }
 Log.__index = function(log, key)
   if math.type(key) == "integer" then
-    if key < 1 then fail("the entries of a log have the places 1, 2, ...") end
+    if key < 1 then fail("the entries of a log are numbered from 1") end
     local code = number_of[log] >> 6 * (key - 1) & 63
     return code ~= 0 and entry_of(code) or nil
   end
@@ -63,13 +63,17 @@ env.no_entries = log_of(0)
 -- A number from 0 to 3 for each node, two bits each.
 local Numbers, numbers_of = new_numbered("numbers by node")
 local function shift_for(node)
-  if getmetatable(node) ~= Node or node == nodes[0] then fail("a number is that of a node") end
+  if getmetatable(node) ~= Node or node == nodes[0] then
+    fail("numbers_by_node needs a node as its key")
+  end
   return 2 * (number_of[node] - 1)
 end
 local number_methods = {
   of = function(numbers, node) return number_of[numbers] >> shift_for(node) & 3 end,
   with = function(numbers, node, n)
-    if math.type(n) ~= "integer" or n < 0 or n > 3 then fail("a number by node is 0 to 3") end
+    if math.type(n) ~= "integer" or n < 0 or n > 3 then
+      fail("a number in numbers_by_node must be 0 to 3")
+    end
     local shift = shift_for(node)
     return numbers_of(number_of[numbers] & ~(3 << shift) | n << shift)
   end,

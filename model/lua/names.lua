@@ -80,6 +80,6 @@ local function new_others(list)
       run.tells_names = true
       return list[k]
     end,
-    __newindex = function() fail("a property changes nothing") end,
+    __newindex = function() fail("a property cannot change anything") end,
   })
 end

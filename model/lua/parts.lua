@@ -89,7 +89,7 @@ local function new_compound(kind, parts, fill, write_table)
     write = function(value, numbers, place)
       value = Compound.value_of(value)
       if is_other_list(value) then write_table(value, {}) end  -- it says that the list is too long
-      if getmetatable(value) ~= Compound then fail("%s where %s belongs", kind_of(value), kind) end
+      if getmetatable(value) ~= Compound then fail("expected %s, got %s", kind, kind_of(value)) end
       table.move(number_of[value], 1, #parts, place, numbers)
     end,
   }, Type)
@@ -122,7 +122,7 @@ function env.record_of(fields)
       if not places[name] then fail_unknown("member of the record", name, names) end
     end
     for _, name in ipairs(names) do
-      if given[name] == nil then fail("a record without '%s'", name) end
+      if given[name] == nil then fail("the record lacks '%s'", name) end
       fields[name].write(given[name], numbers, places[name])
     end
   end)
@@ -131,18 +131,18 @@ end
 -- heard = by_node(term): a value for each node. When nodes change their names, the parts change their
 -- places (`renaming.h`).
 function env.by_node(type)
-  require_type("what by_node takes", type)
+  require_type("the argument of by_node", type)
   local parts, per_node = {}, #type.parts
   for i = 1, host.servers do
     add_parts(parts, "[n" .. i .. "]", type)
     for k = #parts - per_node + 1, #parts do
-      if parts[k].of_node then fail("by_node is about one node, not about two") end
+      if parts[k].of_node then fail("by_node cannot contain another by_node") end
       parts[k].of_node, parts[k].per_node = i, per_node
     end
   end
   local function place_of(node)
     if getmetatable(node) ~= Node or node == nodes[0] then
-      fail("%s where a node belongs", node == nodes[0] and "none" or kind_of(node))
+      fail("expected a node, got %s", node == nodes[0] and "none" or kind_of(node))
     end
     return 1 + (number_of[node] - 1) * per_node
   end
@@ -173,9 +173,9 @@ end
 
 -- queue = list_of(node_or_none, 3)
 function env.list_of(type, most)
-  require_type("what list_of takes first", type)
+  require_type("the first argument of list_of", type)
   if math.type(most) ~= "integer" or most < 1 or most > 16 then
-    fail("list_of takes a kind, and how many there are at most: 1 to 16")
+    fail("list_of takes a kind and a maximum length of 1 to 16")
   end
   local parts = {}
   add_parts(parts, ".size", env.up_to(most))
@@ -192,7 +192,9 @@ function env.list_of(type, most)
     List.__len = function(list) return number_of[list][1] end
     List.__call = function() fail("a loop over a list is: for _, one in ipairs(LIST) do") end
     local function require_list(list)
-      if getmetatable(list) ~= List then fail("a list is asked with a colon: list:after(k)") end
+      if getmetatable(list) ~= List then
+        fail("call the methods of a list with a colon: list:after(k)")
+      end
     end
     local function part_of(list, first, last, one)  -- as another list, with `one` behind it
       if math.type(first) ~= "integer" or math.type(last) ~= "integer"
@@ -206,8 +208,8 @@ function env.list_of(type, most)
       return value_of_numbers(numbers)
     end
     List.__add = function(list, one)
-      if getmetatable(list) ~= List then fail("list + element, in this order") end
-      if one == nil then fail("nil is no element of a list") end
+      if getmetatable(list) ~= List then fail("write list + element, in this order") end
+      if one == nil then fail("a list cannot contain nil") end
       return part_of(list, 1, #list, one)
     end
     local methods = {
@@ -222,7 +224,7 @@ function env.list_of(type, most)
     }
     List.__index = function(list, key)
       if math.type(key) == "integer" then
-        if key < 1 then fail("the elements of a list have the places 1, 2, ...") end
+        if key < 1 then fail("the elements of a list are numbered from 1") end
         if key > #list then return nil end
         return type.read(number_of[list], place_of(key))
       end

@@ -167,8 +167,21 @@ class Writer {
     return fmt::format("(__c({}, {}))", place, joined(node, {first, ",", write(right)}));
   }
 
+  // Returns the `not x` that makes up all of `node`, or null.
+  static const Node* negation_in(const Node& node) {
+    if (node.is_type<g::not_expression>()) return &node;
+    if (node.children.size() != 1) return nullptr;
+    const Node& child = *node.children.front();
+    const bool is_all = in_one_line(child.string_view()) == in_one_line(node.string_view());
+    return is_all ? negation_in(child) : nullptr;
+  }
+
   // What is true where a condition is not: "" if that has no shorter form.
   static std::string denial_of(const Node& comparison) {
+    if (const Node* const negation = negation_in(comparison)) {
+      const std::string text = in_one_line(negation->string_view());
+      return text.substr(text.find_first_not_of(' ', std::string_view("not").size())) + " is true";
+    }
     if (comparison.children.size() != 3) return "";
     const auto part = [&](std::size_t k) {
       return in_one_line(comparison.children[k]->string_view());
@@ -229,7 +242,7 @@ class Writer {
   }
   void require_own(const Node& name) const {
     if (name.string_view().substr(0, 2) == "__")
-      reject(name, "names with __ are the program's own");
+      reject(name, "names with __ are reserved for Scrutineer");
   }
   [[nodiscard]] const Scope* scope_of(const std::string& name) const {
     const auto found = std::find_if(scopes_.rbegin(), scopes_.rend(),
@@ -270,12 +283,13 @@ class Writer {
     assigned_.insert(name.m_begin.data);
     const Scope* const scope = scope_of(name.string());
     if (scope != nullptr && scope->is_handler && is_parameter(*scope, name)) {
-      reject(name, fmt::format("'{}' stays what it is; accepted: its members, {}.NAME = VALUE",
+      reject(name, fmt::format("'{}' cannot be assigned to; accepted: its members, {}.NAME = VALUE",
                                name.string(), name.string()));
     }
     if (scopes_.back().function == (scope == nullptr ? 0 : scope->function)) return;
-    reject(name, fmt::format("a function changes only `me` and names of its own, not '{}'",
-                             name.string()));
+    reject(name,
+           fmt::format("a function may change only `me` and its own local variables, not '{}'",
+                       name.string()));
   }
 
   // ---- statements

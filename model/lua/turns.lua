@@ -17,7 +17,7 @@ local function new_record(kind, fields, state, what)
       local member = fields.named[name]
       if member then return member.type.read(state.raw, member.place) end
       if name == "id" and state.id == 0 then
-        fail("a signal is the same whoever gives it; accepted: other members of `me`, such as a flag")
+        fail("a signal cannot read me.id; accepted: other members of `me`, such as a flag")
       end
       if name == "id" and state.id then return nodes[state.id] end
       unknown(name)
@@ -56,7 +56,7 @@ local m = setmetatable({}, {
 function env.send(to, draft)
   run.require_turn("send")
   if getmetatable(draft) ~= Draft then fail("send takes a node and a message with its members: NAME {}") end
-  if getmetatable(to) ~= Node then fail("a message is sent to %s", kind_of(to)) end
+  if getmetatable(to) ~= Node then fail("send takes a node first, not %s", kind_of(to)) end
   if to == nodes[0] then fail_beyond("a message is sent to nobody") end
   sent[#sent + 1] = { draft.type, me_number, number_of[to], draft }
 end
@@ -118,7 +118,7 @@ end
 local links, place_of_view = 0, {}  -- bit 7i+j: the link from the i-th one shown to the j-th works
 local function reaches(a, b)  -- a:reaches(b)
   local from, to = place_of_view[a], place_of_view[b]
-  if not from or not to then fail("reaches is asked of two nodes: a:reaches(b)") end
+  if not from or not to then fail("reaches takes two nodes: a:reaches(b)") end
   return links >> (7 * from + to) & 1 ~= 0
 end
 local function require_member_of_view(name)
@@ -143,7 +143,7 @@ local function new_view(place)
       if type(name) == "table" then name = show(name) end  -- a word is the text that it is
       if not names_read[name] then
         require_member_of_view(name)
-        fail("a member is asked for by its name; accepted: a.%s", name)
+        fail("a member must be read by its name; accepted: a.%s", name)
       end
       read[name] = true
       local member = said.node.named[name]
@@ -154,7 +154,7 @@ local function new_view(place)
       if name == "reaches" then return reaches end
       require_member_of_view(name)
     end,
-    __newindex = function() fail("a property changes nothing") end,
+    __newindex = function() fail("a property cannot change anything") end,
   })
   place_of_view[view] = place
   return { view = view, state = state }
@@ -201,7 +201,9 @@ end
 function run.holds(place, working_links)
   local value = look(place, working_links)
   run.line = said.properties[place].line  -- no line of the function is at work any more
-  if value == nil then fail("it gives nothing; accepted: return, with true or false") end
+  if value == nil then
+    fail("the function returns nothing; accepted: return, with true or false")
+  end
   run.check(value)
   run.line = nil
   local is_of_step = said.properties[place].kind == property_kinds.step_invariant
@@ -248,7 +250,8 @@ local function freeze(value, seen, called)
     if seen[value] then return end
     seen[value] = true
     if debug.getinfo(value, "S").source ~= "=f" then  -- it may count, as what `each` gives does
-      fail("'%s' keeps a function of Scrutineer's; accepted: call it where it is needed", called)
+      fail("'%s' stores one of Scrutineer's functions; accepted: call it where it is needed",
+           called)
     end
     for k = 1, 255 do
       local name, kept = debug.getupvalue(value, k)
@@ -272,7 +275,7 @@ local function freeze(value, seen, called)
         return one
       end,
       __len = function() return #contents end,
-      __newindex = function() fail("a function changes only `me`, not a table of the file") end,
+      __newindex = function() fail("a function may change only `me`, not a table of the file") end,
     })
   end
 end
@@ -303,7 +306,9 @@ local function unknown_name(name)
       fail("'%s' is a service; accepted: as a parameter of an input, not in a property", name)
     end
   end
-  if string.find(name, "^n[1-9]$") then fail("%s is no node; there are %d", name, host.servers) end
+  if string.find(name, "^n[1-9]$") then
+    fail("%s is not a node; there are %d", name, host.servers)
+  end
   local accepted = {}
   for one in pairs(env) do accepted[#accepted + 1] = one end
   for one in pairs(own) do accepted[#accepted + 1] = one end
@@ -320,7 +325,7 @@ local function refuse_unused(free_names)
   for _, free in ipairs(free_names) do
     if free.is_assigned and not is_used[free.name] and not hooks[free.name] and not env[free.name] then
       run.line = free.line
-      fail("nobody uses '%s'; accepted without a use: crash, signal, heeds, and what is local",
+      fail("'%s' is never used; accepted without a use: crash, signal, heeds, and local names",
            free.name)
     end
   end
@@ -389,10 +394,10 @@ local function refuse_hidden(own_names)
   for _, one in ipairs(own_names) do
     run.line = one.line
     if type(env[one.name]) == "function" then
-      fail("'%s' has a meaning of its own already", one.name)
+      fail("'%s' is already defined", one.name)
     end
     if hooks[one.name] then  -- a habit of Lua's: `local function crash(me)`
-      fail("nobody calls a local '%s'; accepted: function %s(me)", one.name, one.name)
+      fail("a local '%s' is never called; accepted: function %s(me)", one.name, one.name)
     end
   end
 end
@@ -402,11 +407,11 @@ local function refuse_half_said(free_names)
   for _, free in ipairs(free_names) do is_named[free.name] = true end
   if said.history and not is_named.record then
     run.line = said.history_line
-    fail("nothing becomes history; write record(TERM) where it happens")
+    fail("the history is never recorded; write record(TERM) where it happens")
   end
   if said.signaller and not own.signal then
     run.line = said.signaller_line
-    fail("nobody gives a signal to wait for: write function signal(me)")
+    fail("no node gives a signal to wait for: write function signal(me)")
   end
   run.line = nil
 end
@@ -418,7 +423,7 @@ function run.finish(free_names, own_names, members)
   refuse_hidden(own_names)
   if said.history and said.node.named[said.history] then
     run.line = said.history_line
-    fail("'%s' is a member of a node already", said.history)
+    fail("'%s' is already a member of a node", said.history)
   end
   run.line = nil
   refuse_half_said(free_names)
@@ -471,13 +476,13 @@ function run.finish(free_names, own_names, members)
     end
     if one.hears and not own.signal then
       run.line = debug.getinfo(one.run, "S").linedefined
-      fail("nobody gives a signal that it could hear: write function signal(me)")
+      fail("no node gives a signal that it could hear: write function signal(me)")
     end
   end
   for k, type in ipairs(said.types) do
     if not handler_of[k] then
       run.line = type.line
-      fail("nobody receives %s: write function receive.%s(me, m)", type.name, type.name)
+      fail("no function receives %s: write function receive.%s(me, m)", type.name, type.name)
     end
   end
   run.crash, run.signal_of, run.heeded_by = own.crash, own.signal, own.heeds
@@ -504,9 +509,9 @@ run.environment = setmetatable({}, {
     unknown_name(name)
   end,
   __newindex = function(_, name, value)
-    if run.is_finished then fail("a function changes only `me`, not '%s'", name) end
-    if env[name] ~= nil then fail("'%s' has a meaning of its own already", name) end
-    if type(own[name]) == "function" then fail("'%s' is a function already", name) end
+    if run.is_finished then fail("a function may change only `me`, not '%s'", name) end
+    if env[name] ~= nil then fail("'%s' is already defined", name) end
+    if type(own[name]) == "function" then fail("'%s' is already a function", name) end
     own[name] = value
   end,
 })
@@ -525,14 +530,16 @@ for name, f in pairs(env) do
         fail("%s for %s, which takes %d", given == 0 and "no argument" or given .. " arguments", name,
              info.nparams)
       end
-      if says[name] and run.is_finished then fail("%s belongs outside of functions", name) end
+      if says[name] and run.is_finished then
+        fail("%s must be called outside of functions", name)
+      end
       return f(...)
     end
   end
 end
 local Text = getmetatable("")
-Text.__index = function(_, key) fail("a text has no member '%s'", tostring(key)) end
+Text.__index = function(_, key) fail("a string has no member '%s'", tostring(key)) end
 for _, name in ipairs({ "add", "sub", "mul", "mod", "pow", "div", "idiv", "unm" }) do
-  Text["__" .. name] = function() fail("a text is no number") end
+  Text["__" .. name] = function() fail("a string is not a number") end
 end
 return run

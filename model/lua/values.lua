@@ -25,7 +25,8 @@ end
 
 -- A value that a state cannot have. A message is tried in states, too, in which it never arrives.
 local function fail_beyond(text, ...)
-  local advice = run.is_receiving and "; if it never comes to this, ask first and `return`" or ""
+  local advice = run.is_receiving and "; if this cannot happen, test for it first and `return`"
+                 or ""
   fail("%s%s", string.format(text, ...), advice)
 end
 
@@ -40,8 +41,8 @@ end
 
 -- ---- values
 
-local kind_names = { number = "a number", string = "a text", boolean = "true or false",
-                     table = "a table", ["function"] = "a function", ["nil"] = "nothing" }
+local kind_names = { number = "a number", string = "a string", boolean = "a boolean",
+                     table = "a table", ["function"] = "a function", ["nil"] = "nil" }
 local function kind_of(value)
   local meta = type(value) == "table" and getmetatable(value)
   return meta and meta.kind or kind_names[type(value)]
@@ -51,10 +52,10 @@ local function new_kind(kind)
   local meta = { kind = kind }
   meta.__index = function(_, key) fail("%s has no member '%s'", kind, tostring(key)) end
   meta.__newindex = function() fail("%s cannot be changed; assign another one", kind) end
-  meta.__concat = function() fail("%s is no text", kind) end
-  meta.__call = function() fail("%s is no function", kind) end
+  meta.__concat = function() fail("%s is not a string", kind) end
+  meta.__call = function() fail("%s is not a function", kind) end
   for _, name in ipairs({ "add", "sub", "mul", "mod", "idiv", "unm", "band", "bor", "len" }) do
-    meta["__" .. name] = function() fail("%s is no number", kind) end
+    meta["__" .. name] = function() fail("%s is not a number", kind) end
   end
   return meta
 end
@@ -130,7 +131,7 @@ local function new_sets(kind, members, first)
       for _, one in ipairs(value) do mask = mask | mask_of(one) end
       return mask
     end
-    fail("%s where %s or a member of it belongs", kind_of(value), kind)
+    fail("expected %s or a member of it, got %s", kind, kind_of(value))
   end
   Set.__add = function(a, b) return set(mask_of(a) | mask_of(b)) end
   Set.__sub = function(a, b) return set(mask_of(a) & ~mask_of(b)) end
@@ -197,19 +198,19 @@ end
 local function writer(meta, name)
   return function(value)
     if getmetatable(value) == meta then return number_of[value] end
-    fail("%s where %s belongs", kind_of(value), name)
+    fail("expected %s, got %s", name, kind_of(value))
   end
 end
 local function new_flag(words)
   return new_type(0, function(n) return n ~= 0 end, function(value)
-    if type(value) ~= "boolean" then fail("%s where true or false belongs", kind_of(value)) end
+    if type(value) ~= "boolean" then fail("expected true or false, got %s", kind_of(value)) end
     return value and 1 or 0
   end, { words = words })
 end
 env.flag = new_flag()
 Type.__call = function(kind, no, yes, more)  -- flag("follower", "leader")
   if kind ~= env.flag or type(no) ~= "string" or type(yes) ~= "string" or more ~= nil then
-    fail("only a flag takes texts, and two of them: flag(NO, YES); accepted for more: one_of")
+    fail("only a flag takes strings, and exactly two: flag(NO, YES); accepted for more: one_of")
   end
   return new_flag({ no, yes })
 end
@@ -217,10 +218,10 @@ env.term = new_type(2, function(n) return terms[n] end, writer(Term, "a term"))
 env.node_or_none = new_type(3, function(n) return nodes[n] end, writer(Node, "a node"))
 env.set_of_nodes = new_type(5, node_set, node_mask)
 local function require_words(of, words)
-  if #words < 2 then fail("%s takes at least two texts", of) end
+  if #words < 2 then fail("%s takes at least two strings", of) end
   local seen = {}
   for _, word in ipairs(words) do
-    if type(word) ~= "string" then fail("%s takes texts", of) end
+    if type(word) ~= "string" then fail("%s takes strings", of) end
     if seen[word] then fail("%s has '%s' twice", of, word) end
     seen[word] = true
   end
@@ -231,7 +232,7 @@ function env.one_of(...)
   local Word = new_choice(words)
   return new_type(1, function(n) return Word.word_of[words[n + 1]] end, function(value)
     value = Word.value_of(value)
-    if getmetatable(value) ~= Word then fail("%s where %s belongs", kind_of(value), Word.kind) end
+    if getmetatable(value) ~= Word then fail("expected %s, got %s", Word.kind, kind_of(value)) end
     return number_of[value]
   end, { words = words })
 end
@@ -239,7 +240,8 @@ function env.up_to(most)
   if math.type(most) ~= "integer" or most < 1 or most > 255 then fail("up_to takes 1 to 255") end
   return new_type(6, function(n) return n end, function(value)
     if math.type(value) ~= "integer" then
-      fail("%s where a whole number belongs", type(value) == "number" and show(value) or kind_of(value))
+      fail("expected a whole number, got %s",
+           type(value) == "number" and show(value) or kind_of(value))
     end
     if value < 0 or value > most then fail_beyond("%d is beyond the bound of 0 to %d", value, most) end
     return value
@@ -256,7 +258,7 @@ local atoms, asked = {}, {}  -- what a condition compared; the conditions since 
 local function refuse_nothing(text, value, other)
   if not string.find(text or "", "^[%w_]+%.[%w_]+$") then return end
   if not (number_of[value] or other or string.find(text, "^me?%.")) then return end
-  if other then fail("%s is nil here, which %s never is", other, text) end
+  if other then fail("%s is nil here, but %s is never nil", other, text) end
   local none = getmetatable(value) == Node and "; accepted: none" or ""
   fail("%s is never nil%s", text, none)
 end
@@ -278,7 +280,7 @@ local function compare(site, a, b)
   if type(a) == "string" and type(b) == "string" then require_known_word(site, a, b) end
   if op == "==" or op == "~=" then
     if a == nil and b == nodes[0] and site.left or b == nil and a == nodes[0] and site.right then
-      fail("nothing is there, which is not `none`; accepted: a list is asked for its length first")
+      fail("the value is nil, which is not `none`; accepted: check the length of the list first")
     end
     local missing = a == nil and site.left or b == nil and site.right or ""
     if op == "==" and string.find(missing, "%]$") then return a == b end  -- not in the list
@@ -300,7 +302,7 @@ local function compare(site, a, b)
       fail("nodes are compared by their names, a.id == b.id, or by their members")
     end
     if a ~= nil and b ~= nil and getmetatable(a) ~= getmetatable(b) then
-      fail("%s is compared with one whose members are of other kinds", kind_of(a))
+      fail("%s is compared with a value whose members have different kinds", kind_of(a))
     end
     return (a == b) == (op == "==")
   end
@@ -392,7 +394,7 @@ function run.withhold() error(WITHHELD, 0) end
 
 -- What else has a result, a property or a crash, has no use for these.
 function run.require_turn(name)
-  if not run.is_turn then fail("%s belongs in an input or in what receives a message", name) end
+  if not run.is_turn then fail("%s belongs in an input or in a receive function", name) end
 end
 
 function env.wants(value)

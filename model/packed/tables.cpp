@@ -93,8 +93,7 @@ void Tables::add_queues(BitLayout& bits) {
     const Envelope& envelope = messages_[id].envelope;
     if (envelope.from == envelope.to) {
       throw RuleFault(fmt::format(
-          "n{} sends {} to itself, and has no queue to itself; accepted: another network "
-          "than fifo",
+          "n{} sends {} to itself, and has no queue to itself; accepted: a network other than fifo",
           envelope.from, protocol().types()[envelope.type]));
     }
     const auto link = std::find(links.begin(), links.end(), std::pair{envelope.from, envelope.to});

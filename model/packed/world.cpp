@@ -13,7 +13,8 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
   };
   for (std::size_t i = 1; i <= static_cast<std::size_t>(tables.bounds().servers); ++i) {
     const auto local = tables.local_of(static_cast<ServerId>(i), world.node[i]);
-    if (!local) throw PackedOverflow("a server is as it never becomes within the bounds");
+    if (!local)
+      throw PackedOverflow("a server is in a state that it never reaches within the bounds");
     write(layout.node[i], *local, "a server");
     for (std::size_t k = 0; k < layout.record.size(); ++k) {
       const std::uint64_t bit = (world.records[i] >> k) & 1U;
@@ -22,7 +23,8 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
   }
   for (std::size_t k = 0; k < tables.protocol().services().size(); ++k) {
     const auto state = tables.service_state_of(k, world.service[k]);
-    if (!state) throw PackedOverflow("a service is as it never becomes within the bounds");
+    if (!state)
+      throw PackedOverflow("a service is in a state that it never reaches within the bounds");
     write(layout.service[k], *state, "a service");
   }
   write(layout.seen, world.seen, "what was seen");
@@ -31,7 +33,8 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
   write(layout.cuts, world.cuts, "cuts");
   for (const Value mark : world.marks) {
     const auto number = tables.number_of_mark(mark);
-    if (!number) throw PackedOverflow("history has what never happens within the bounds");
+    if (!number)
+      throw PackedOverflow("the history has an event that never happens within the bounds");
     const std::size_t bit = layout.mark_bit[*number];
     words[bit / 64] |= std::uint64_t{1} << (bit % 64);
   }

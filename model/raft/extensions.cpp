@@ -39,10 +39,11 @@ void Raft::receive_request_pre_vote(Turn& t, const Message& m) const {
 
 void Raft::receive_pre_vote(Turn& t, const Message& m) const {
   if (!m.granted) {
-    if (t.decides("learns_term",
-                  {is_higher(t, m, "answer"),
-                   t.is_on(rule("pre_vote_tells_term"), "a denial [tells|does not tell] its term")},
-                  "n{} learns of term {}", t.me(), m.term)) {
+    if (t.decides(
+            "learns_term",
+            {is_higher(t, m, "answer"),
+             t.is_on(rule("pre_vote_tells_term"), "a denial [carries|does not carry] its term")},
+            "n{} learns of term {}", t.me(), m.term)) {
       steps_down(t, m, "answer");
     }
     return;
@@ -50,7 +51,7 @@ void Raft::receive_pre_vote(Turn& t, const Message& m) const {
   Server& me = t.node();
   const ServerId i = t.me();
   if (t.decides("counts",
-                {t.that(me.role == Role::pre_candidate, "n{} is [a|no] pre-candidate", i),
+                {t.that(me.role == Role::pre_candidate, "n{} is [a|not a] pre-candidate", i),
                  t.that(m.term == me.term + 1, "the answer is [|not ]for the term after its own")},
                 "n{} counts the answer", i)) {
     me.votes = counted(t, m.from);
@@ -61,10 +62,10 @@ void Raft::receive_pre_vote(Turn& t, const Message& m) const {
   }
   if (!t.decides("takes_for_vote",
                  {t.is_off(rule("pre_vote_reply_is_no_vote"),
-                           "an answer to a pre-vote [counts as a|is no] vote"),
+                           "an answer to a pre-vote [counts as a|is not a] vote"),
                   t.that(me.role == Role::candidate && m.term == me.term,
                          "n{} [stands|does not stand] in that term", i)},
-                 "n{} takes the answer for a vote", i)) {
+                 "n{} counts the answer as a vote", i)) {
     return;
   }
   me.votes = counted(t, m.from);
@@ -82,7 +83,7 @@ void Raft::receive_pre_vote(Turn& t, const Message& m) const {
 // With `timeouts = suspect` only where it is so: see `company`.
 void Raft::lose_quorum(Turn& t) const {
   Server& me = t.node();
-  if (!t.needs({t.that(me.role == Role::leader, "n{} is [|no ]leader", t.me())})) return;
+  if (!t.needs({t.that(me.role == Role::leader, "n{} is [|not ]leader", t.me())})) return;
   me.role = Role::follower;
   me.replica.match = {};
   if (t.decides("forgets_vote",
@@ -122,7 +123,7 @@ bool Raft::ignores(Turn& t, const Message& m) const {
 
 void Raft::transfer(Turn& t, Transfers& transfers, ServerId to) const {
   const int most = settings_.max_transfers;
-  if (!t.needs({t.that(t.node().role == Role::leader, "n{} is [|no ]leader", t.me()),
+  if (!t.needs({t.that(t.node().role == Role::leader, "n{} is [|not ]leader", t.me()),
                 t.that(to != t.me(), "n{} is [another server|itself]", to),
                 Turn::by("max_transfers",
                          t.that(transfers.count < most,

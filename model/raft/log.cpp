@@ -16,7 +16,7 @@ void Raft::take_request(Turn& t) const {
   Server& me = t.node();
   const ServerId i = t.me();
   kit::Entries& log = me.replica.log;
-  if (!t.needs({t.that(me.role == Role::leader, "n{} is [|no ]leader", i),
+  if (!t.needs({t.that(me.role == Role::leader, "n{} is [|not ]leader", i),
                 Turn::by("max_entries",
                          t.that(log.size() < settings_.max_entries,
                                 "the log of n{} ({}) is [|not ]shorter than max_entries ({})", i,
@@ -30,10 +30,10 @@ void Raft::take_request(Turn& t) const {
 void Raft::send_append(Turn& t, int prev) const {
   const Server& me = t.node();
   const kit::Entries& log = me.replica.log;
-  const kit::Condition leads = t.that(me.role == Role::leader, "n{} is [|no ]leader", t.me());
+  const kit::Condition leads = t.that(me.role == Role::leader, "n{} is [|not ]leader", t.me());
   const bool is_sent =
       prev == 0 ? t.needs({leads})
-                : t.needs({leads, t.that(prev <= log.size(), "n{} [has|has not] got an entry {}",
+                : t.needs({leads, t.that(prev <= log.size(), "n{} [has|does not have] an entry {}",
                                          t.me(), prev)});
   if (!is_sent) return;
   broadcast(t, MessageType::heartbeat, me.term,
@@ -50,12 +50,13 @@ void Raft::take_entries(Turn& t, const Message& m) const {
   const ServerId j = t.me();
   const int p = std::min<int>(m.news.prev, mine.log.size());
   const bool fits = p == m.news.prev && mine.log.first(p).last_term() == m.news.prev_term;
-  if (!t.decides("takes_entries",
-                 {t.waived_without(
-                     rule("check_prev"),
-                     t.that(fits, "n{} [has|has not] what precedes the entries ({} up to term {})",
-                            j, m.news.prev, m.news.prev_term))},
-                 "n{} takes the entries of n{}", j, m.from)) {
+  if (!t.decides(
+          "takes_entries",
+          {t.waived_without(
+              rule("check_prev"),
+              t.that(fits, "n{} [has|does not have] the preceding entries ({} up to term {})", j,
+                     m.news.prev, m.news.prev_term))},
+          "n{} takes the entries of n{}", j, m.from)) {
     return;
   }
   const int last = p + m.news.entries.size();
@@ -99,7 +100,7 @@ void Raft::receive_append_reply(Turn& t, const Message& m) const {
   Server& me = t.node();
   const ServerId i = t.me();
   if (!t.decides("counts",
-                 {t.that(me.role == Role::leader, "n{} is [|no ]leader", i),
+                 {t.that(me.role == Role::leader, "n{} is [|not ]leader", i),
                   t.waived_without(rule("check_reply_term"),
                                    t.that(m.term == me.term,
                                           "the term of the answer ({}) is [|not ]that of n{} ({})",
@@ -113,16 +114,16 @@ void Raft::receive_append_reply(Turn& t, const Message& m) const {
     int stored = 1;
     for (ServerId j = 1; j <= t.servers(); ++j) stored += j != i && mine.match.of(j) >= k ? 1 : 0;
     const int quorum = quorum_of(me);
-    const bool is_decided =
-        t.decides("decides",
-                  {t.that(stored >= quorum,
-                          "those that have entry {} ({}) [reach|do not reach] the quorum ({})", k,
-                          stored, quorum),
-                   t.waived_without(
-                       rule("commit_own_term"),
-                       t.that(mine.log[k].term == me.term,
-                              "the entry is of [its own|an earlier] term ({})", mine.log[k].term))},
-                  "n{} takes its first {} entries for decided", i, k);
+    const bool is_decided = t.decides(
+        "decides",
+        {t.that(stored >= quorum,
+                "the servers that have entry {} ({}) [reach|do not reach] the quorum ({})", k,
+                stored, quorum),
+         t.waived_without(
+             rule("commit_own_term"),
+             t.that(mine.log[k].term == me.term, "the entry is of [its own|an earlier] term ({})",
+                    mine.log[k].term))},
+        "n{} treats its first {} entries as decided", i, k);
     if (is_decided) return decide(t, k);
   }
 }

@@ -197,7 +197,7 @@ void Raft::receive_vote(Turn& t, const Message& m) const {
   if (!me.removed.is_empty() &&
       !t.decides("knows",
                  {t.that(!me.removed.contains(m.from),
-                         "n{} is [a|no] member, as far as n{} has heard", m.from, i)},
+                         "n{} is [a|not a] member, as far as n{} has heard", m.from, i)},
                  "n{} takes votes of n{}", i, m.from)) {
     return;
   }
@@ -352,7 +352,7 @@ ServerSet Raft::counted(Turn& t, ServerId voter) const {
             {Turn::by(guard_keys[rule("count_voters_once")],
                       t.that(!votes.contains(added), "n{} was [not counted before|counted before]",
                              voter))},
-            "n{} has a vote more", t.me());
+            "n{} has one more vote", t.me());
   return with(votes, added);
 }
 

@@ -108,7 +108,8 @@ std::vector<Setting> further_table() {
       part("check_quorum", &S::check_quorum,
            "a leader that does not hear from a quorum steps down"),
       part("sticky_votes", &S::sticky_votes,
-           "whoever hears a leader ignores requests for votes, but those of a transfer's target"),
+           "whoever hears a leader ignores requests for votes, except from the target of a "
+           "transfer"),
       part("close_calls", &S::close_calls,
            "a vote belongs to the call that asked for it, and a new term closes the old calls"),
   };

@@ -95,7 +95,7 @@ class RowCheck {
       const auto before = tables_.lowered(i_, l);
       if (!before || lower.empty() || (!is_in_reach && !effects[l].is_possible())) continue;
       if (!is_same(effects[l], lower[*before])) {
-        refuse_terms(fmt::format("{} does something else than it does a term earlier", row()));
+        refuse_terms(fmt::format("{} behaves differently one term earlier", row()));
       }
     }
   }
@@ -140,14 +140,14 @@ void compare_signals(const Tables& tables) {
       if (rules.heeds(i, node).of != rules.heeds(i, before).of ||
           rules.company(node) != rules.company(before)) {
         refuse_terms(
-            fmt::format("{} waits for others than a term earlier", describe(rules, i, node)));
+            fmt::format("{} waits for different nodes one term earlier", describe(rules, i, node)));
       }
     }
   }
   for (const auto& [signal, signal_before] : signals) {
     for (const auto& [least, least_before] : heeded) {
       if ((signal >= std::max(least, 1)) == (signal_before >= std::max(least_before, 1))) continue;
-      refuse_terms("whether a signal is heeded depends on how late the terms are");
+      refuse_terms("whether a signal is heeded depends on how high the terms are");
     }
   }
 }
@@ -174,8 +174,8 @@ bool has_terms(const Protocol& protocol) { return has_terms(protocol.node_fields
 void require_copies(const Machine& machine) {
   if (machine.bounds().network == Network::duplicating || !has_terms(machine.protocol())) return;
   throw SettingError("network",
-                     "the question is about any number of terms, and where a message is delivered "
-                     "once, the number of old ones counts; accepted: duplicating");
+                     "the question is about any number of terms, but the number of old messages "
+                     "matters when each is delivered only once; accepted: duplicating");
 }
 
 RelativeTerms::RelativeTerms(std::shared_ptr<const Tables> tables)

@@ -94,10 +94,10 @@ void Answers::rehearse(const char* function) const {
       try {
         if (call(function, question)) lua_pop(interpreter_.state(), 1);
       } catch (const kit::RuleFault& fault) {
-        throw kit::RuleFault(fmt::format(
-            "{} (asked of {} as it is made, which may never be sent; ask a list for its length "
-            "first)",
-            fault.what(), said_.types[type]));
+        throw kit::RuleFault(
+            fmt::format("{} (evaluated on a {} with default members, which may never be sent; "
+                        "check the length of a list first)",
+                        fault.what(), said_.types[type]));
       }
     }
   }
@@ -263,7 +263,7 @@ Answers::Run Answers::run(const Question& question) const {
       const Seen& one = question.seen.at(k);
       nodes.push_back(kit::describe(fmt::format("n{}", one.id), node_, one.node));
     }
-    throw kit::RuleFault(fmt::format("{} (asked of {})", fault.what(), fmt::join(nodes, ", ")));
+    throw kit::RuleFault(fmt::format("{} (evaluated on {})", fault.what(), fmt::join(nodes, ", ")));
   }
   done.sees_others = noted("sees_others");
   if (noted("tells_names")) tells_names_[question.place] = true;

@@ -161,10 +161,9 @@ void require_same_properties(const std::vector<script::OwnProperty>& some,
                                      return one.name == other.name && one.kind == other.kind;
                                    });
   if (are_same) return;
-  throw kit::RuleFault(
-      file +
-      ": under these guards and settings it has other properties; accepted: always "
-      "the same names, whatever they ask");
+  throw kit::RuleFault(file +
+                       ": under these guards and settings it has other properties; accepted: "
+                       "always the same names, even if their conditions differ");
 }
 
 }  // namespace

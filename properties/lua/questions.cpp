@@ -86,8 +86,8 @@ std::string parameters_of(const std::string& question, const std::string& expres
       return one.name.size() == 2 && one.name[0] == 'n' && one.name[1] >= '1' && one.name[1] <= '9';
     });
     throw kit::RuleFault(question +
-                         ": it speaks of no node; accepted: a, b, c, others, or before "
-                         "and after, with their members, or a message m" +
+                         ": it mentions no node; accepted: a, b, c, others, or before and after, "
+                         "with their members, or a message m" +
                          (has_name ? ". n1 is a name: a.id == n1 and a.up" : ""));
   }
   return uses("others") ? parameters + ", others" : parameters;
@@ -106,7 +106,7 @@ Declared declare(const std::string& question, std::size_t number) {
   const std::string parameters = parameters_of(question, expression);
   const bool is_of_step = parameters == "before, after";
   if (is_of_step && !question.starts_with(holds_prefix)) {
-    throw kit::RuleFault(question + ": before and after are of a step; accepted: in holds only");
+    throw kit::RuleFault(question + ": before and after refer to a step; accepted: in holds only");
   }
   Declared declared;
   declared.kind = is_of_step ? PropertyKind::step_invariant

@@ -86,13 +86,12 @@ void require_available(const PropertyChoice& choice, const Settings& settings) {
     const bool needs_old_terms = is_read_by("elected", text) && text.name != "election_safety";
     if (settings.terms == Terms::relative && needs_old_terms && is_among(choice.names, text)) {
       throw UnavailableProperty(fmt::format(
-          "property {} asks for the leaders of terms that are long over; set terms to bounded",
-          text.name));
+          "property {} needs the leaders of all past terms; set terms to bounded", text.name));
     }
     const std::string_view missing = text.missing(settings);
     if (missing.empty() || !is_among(choice.names, text)) continue;
     throw UnavailableProperty(
-        fmt::format("property {} would hold of nothing here; set {}", text.name, missing));
+        fmt::format("property {} would hold vacuously here; set {}", text.name, missing));
   }
 }
 

@@ -76,7 +76,7 @@ std::string bystanders_text(const Rules& rules, const Blame& blame) {
   if (rest.empty()) return "";
   const bool is_one = rest.size() == 1;
   const std::string home = home_of(rules, rest);
-  return fmt::format(" {} {} not as {} either, but putting {} right does not prevent this.",
+  return fmt::format(" {} {} not as {} either, but correcting {} does not prevent this.",
                      listed(texts_of(rules, rest, &BrokenRule::name)), is_one ? "is" : "are",
                      home.empty() ? (is_one ? "it should be" : "they should be") : home,
                      is_one ? "that" : "any one of these");
@@ -111,13 +111,13 @@ std::optional<Sentence> blame_text(const Rules& rules, const Blame& blame, std::
   if (decisive.size() == 1) {
     text = fmt::format("{}: {}.", rules[decisive[0]].state, rules_text(rules, decisive));
   } else if (!decisive.empty()) {
-    text = fmt::format("{} {}, put right, would have prevented this: {}.",
+    text = fmt::format("{} {}, if corrected, would have prevented this: {}.",
                        decisive.size() == 2 ? "Either" : "Any one of",
                        listed(texts_of(rules, decisive, &BrokenRule::name), "or"),
                        rules_text(rules, decisive));
     which = rules[decisive[0]].name;
   } else {
-    text = fmt::format("{} have to be put right together to prevent this: {}.",
+    text = fmt::format("{} must be corrected together to prevent this: {}.",
                        listed(texts_of(rules, blame.together, &BrokenRule::name)),
                        rules_text(rules, blame.together));
   }

@@ -283,8 +283,8 @@ std::string standings(const Story& story, std::size_t moment) {
 std::string outlook_table(const Explanation& explanation) {
   if (explanation.outlook.empty()) return "";
   std::string text =
-      "<h2>How near it was</h2>\n<table><thead><tr><th>after step</th><th>shortest way to it</th>"
-      "<th>next states from which it can be reached</th></tr></thead>\n<tbody>\n";
+      "<h2>How close it was</h2>\n<table><thead><tr><th>after step</th><th>shortest way to "
+      "it</th><th>next states from which it can be reached</th></tr></thead>\n<tbody>\n";
   for (std::size_t k = 0; k < explanation.outlook.size(); ++k) {
     const Outlook& outlook = explanation.outlook[k];
     text += fmt::format("<tr><td>{}</td><td>{}</td><td>{}{} of {}</td></tr>\n", k, outlook.distance,

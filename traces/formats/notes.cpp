@@ -125,10 +125,10 @@ class Notes {
       add(Note::Kind::message, "sends " + part);
     }
     for (const std::string& part : by_label(story_, again, options_.arrow, since)) {
-      add(Note::Kind::message, "sends again " + part);
+      add(Note::Kind::message, "resends " + part);
     }
     for (const std::string& part : by_label(story_, lost, options_.arrow, nothing)) {
-      add(Note::Kind::link, "sends over a failed link, and loses, " + part);
+      add(Note::Kind::link, "sends over a failed link (lost): " + part);
     }
     const bool has_queues =
         std::any_of(story_.settings.begin(), story_.settings.end(), [](const auto& setting) {
@@ -136,7 +136,7 @@ class Notes {
         });
     const std::string_view whom = has_queues ? "into a full queue" : "to a server that is down";
     for (const std::string& part : by_label(story_, refused, options_.arrow, nothing)) {
-      add(Note::Kind::link, fmt::format("sends {}, and loses, {}", whom, part));
+      add(Note::Kind::link, fmt::format("sends {} (lost): {}", whom, part));
     }
   }
 

@@ -93,7 +93,7 @@ void add_outlook(Text& text, const Story& story) {
   const std::vector<Outlook>& outlook = story.explanation.outlook;
   if (outlook.empty()) return;
   text.blank();
-  text.line("How near it was", Ink::strong);
+  text.line("How close it was", Ink::strong);
   text.line("  after step   steps to the nearest   next states that can still lead to one");
   for (std::size_t k = 0; k < outlook.size(); ++k) {
     const Outlook& one = outlook[k];

@@ -60,8 +60,8 @@ class Watch : public nlohmann::json_sax<nlohmann::json> {
   }
   bool parse_error(std::size_t byte, const std::string&,
                    const nlohmann::json::exception& error) override {
-    throw NotATrace(
-        fmt::format("is no JSON: {}: {}", position_of(text_, byte), reason_of(error.what())));
+    throw NotATrace(fmt::format("is not valid JSON: {}: {}", position_of(text_, byte),
+                                reason_of(error.what())));
   }
 
  private:

@@ -64,7 +64,7 @@ Phrases::Signs Phrases::signs_of_service(const Settings& settings, std::size_t s
 }
 
 Phrases::Signs Phrases::key(const Settings&) const {
-  constexpr std::string_view text = "what is as in the beginning is left out";
+  constexpr std::string_view text = "members that have their initial value are not shown";
   return {std::string(text), std::string(text)};
 }
 

@@ -218,11 +218,8 @@ class Teller {
     for (const kit::FieldPlace& field : trial_.machine().protocol().node_fields()) {
       if (((field.mask() << field.shift) & members) != 0) fields.push_back(field);
     }
-    const std::string node = kit::describe("", fields, state_after(path_, since).node[at(i)]);
-    // A word of a member's own fits a sentence; other members are quoted as the table has them.
-    const bool is_word = fields.size() == 1 && !fields[0].words.empty();
     Citations cite(&numbers_);
-    std::string text = fmt::format("n{}{}{} since {}, {}", i, is_word ? " has been" : ":", node,
+    std::string text = fmt::format("{} since {}, {}", lasting_text(standing, fields, since),
                                    cite.step(since), cause_text(since, false, cite));
     std::vector<std::string> earlier;
     for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max; --k) {
@@ -292,6 +289,26 @@ class Teller {
   }
 
  private:
+  // "n1 has been leader", "The flag leads of n1 has been true", or "n1: t1 voted_for n2".
+  [[nodiscard]] std::string lasting_text(const Lasting& standing,
+                                         const std::vector<kit::FieldPlace>& fields,
+                                         std::size_t since) const {
+    const ServerId i = standing.server;
+    const State& state = state_after(path_, since);
+    // A word of a member's own fits a sentence; other members are quoted as the table has them.
+    const bool is_word = fields.size() == 1 && !fields[0].words.empty();
+    if (is_word && fields[0].kind == kit::FieldKind::flag) {
+      State flipped = state;
+      flipped.node[at(i)] ^= standing.members;
+      const kit::Change change = kit::changes_between(trial_.machine(), flipped, state).at(0);
+      if (change.what.starts_with("the flag ")) {
+        return fmt::format("T{} has been {}", change.what.substr(1), change.after);
+      }
+    }
+    return fmt::format("n{}{}{}", i, is_word ? " has been" : ":",
+                       kit::describe("", fields, state.node[at(i)]));
+  }
+
   // "ReceiveVote(n3>n1) (my-raft.lua:97) at step 6, which n3 sent at step 5". The line of a rule is
   // said once in a proof.
   [[nodiscard]] std::string cause_text(std::size_t k, bool says_when, Citations& cite) {
@@ -338,7 +355,7 @@ std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& tria
   }
   if (auto reason = teller.sentence_on_last_input()) proof.push_back(*std::move(reason));
   const bool is_witness = trial.property().kind == PropertyKind::reachable;
-  proof.push_back({(is_witness ? "So it is reached that " : "So it is not true that ") +
+  proof.push_back({(is_witness ? "So this is reached: " : "So it is not true that ") +
                        trial.property().sentence + ".",
                    {}});
   return proof;
@@ -411,7 +428,7 @@ void add_contrast(const Settings& settings, std::string_view property, const Sli
   const Rerun run = rerun(rules_with(repair), slice.path);
   if (run.differs_at == 0) {  // it is the property that asks for the guard
     explanation.proof.push_back(
-        {fmt::format("With {}, all of it is possible, and the property is true.",
+        {fmt::format("With {}, the same steps are possible, and the property holds.",
                      repair_text(rules, repair)),
          {}});
     return;

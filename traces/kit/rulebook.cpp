@@ -312,8 +312,8 @@ Action action_of_words(std::string_view words, const Settings& settings) {
     if (std::equal(typed.begin() + 1, typed.end(), known.begin() + 1, known.end())) return action;
   }
   if (!example.empty()) {
-    throw kit::UnreadableAction(
-        fmt::format("action '{}' is none of this configuration; accepted: as {}", words, example));
+    throw kit::UnreadableAction(fmt::format(
+        "this configuration has no action '{}'; accepted: an action like {}", words, example));
   }
   const std::string fault =
       is_named(kinds, name)

@@ -248,7 +248,7 @@ std::optional<Sentence> kept_sentence(const History& h, const Election& e) {
   }
   if (kept.empty()) return std::nullopt;
   const std::size_t since = h.term_since(e.leader, e.step);
-  return cite.sentence(fmt::format("{} came to term {} at {} and still had {}.", name_of(e.leader),
+  return cite.sentence(fmt::format("{} entered term {} at {} and still had {}.", name_of(e.leader),
                                    e.term, cite.step(since), listed(kept)));
 }
 
@@ -267,7 +267,7 @@ Sentence denial_sentence(const History& h, const Election& e, const Ballot& b) {
   const Server& voter = h.server(b.cast, b.voter);
   const Message request = h.message(b.cast);
   std::string reason =
-      fmt::format("being in term {} when the request was of term {}", voter.term, request.term);
+      fmt::format("being in term {} when the request was for term {}", voter.term, request.term);
   if (request.term == voter.term && voter.voted_for != no_server) {
     reason = fmt::format("having voted for {} at {}", name_of(voter.voted_for, b.voter),
                          cite.step(h.vote_since(b.voter, b.cast)));
@@ -315,8 +315,8 @@ Sentence election_sentence(const History& h, const Election& e) {
   Citations cite = h.citations();
   if (e.led_before > 0) {
     return cite.sentence(
-        fmt::format("{} led term {} already, and led on in term {}, to which nobody elected it, at "
-                    "{}.",
+        fmt::format("{} already led term {}, and kept leading in term {} at {}, although nobody "
+                    "elected it for that term.",
                     name_of(e.leader), e.led_before, e.term, cite.step(e.step)));
   }
   const std::string how = e.is_by_timeout ? "by its timeout at" : "at";

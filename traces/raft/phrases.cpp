@@ -296,7 +296,7 @@ std::string vote_text(const Message& m, const Acting& i, const std::string& at) 
   if (i.repaired.votes.is_empty()) {
     const std::string when = i.repaired.role == Role::leader
                                  ? std::string("becomes leader")
-                                 : fmt::format("goes over to term {}", i.repaired.term);
+                                 : fmt::format("moves to term {}", i.repaired.term);
     return fmt::format("{} forgets the votes that it has gathered when it {} at {}", i.name, when,
                        at);
   }
@@ -327,9 +327,8 @@ std::string request_text(const Message& m, const Acting& i, const std::string& a
                        name_of(m.from), at);
   }
   if (i.repaired.votes.is_empty() && !i.original.votes.is_empty()) {
-    return fmt::format(
-        "{} forgets the votes that it has gathered when it goes over to term {} at {}", i.name,
-        i.repaired.term, at);
+    return fmt::format("{} forgets the votes that it has gathered when it moves to term {} at {}",
+                       i.name, i.repaired.term, at);
   }
   if (i.repaired.role != i.original.role) {
     return fmt::format("{} becomes {} of term {} at {}", i.name, role_name(i.repaired.role),

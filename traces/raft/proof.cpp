@@ -86,11 +86,11 @@ Sentence ignorance_sentence(const History& h, const Election& early, const Elect
                                      m.term, cite.step(k)));
   }
   if (pre_vote != 0) {
-    return cite.sentence(fmt::format(
-        "All that {} heard of term {} by {} is a pre-vote, at {}. That ends no term, so "
-        "it still leads term {}.",
-        name_of(early.leader), h.message(pre_vote).term, cite.step(h.length()), cite.step(pre_vote),
-        early.term));
+    return cite.sentence(
+        fmt::format("{} heard nothing of term {} by {} except a pre-vote, at {}. A pre-vote does "
+                    "not end a term, so it still leads term {}.",
+                    name_of(early.leader), h.message(pre_vote).term, cite.step(h.length()),
+                    cite.step(pre_vote), early.term));
   }
   return cite.sentence(
       fmt::format("Nothing of term {} has reached {} by {}, so it still leads term {}.", late.term,
@@ -192,7 +192,7 @@ Sentences term_monotonic(const History& h) {
   const int before = h.server(last - 1, i).term;
   const int after = h.server(last, i).term;
   Citations cite = h.citations();
-  Sentences sentences = {cite.sentence(fmt::format("{} came to term {} at {}.", name_of(i), before,
+  Sentences sentences = {cite.sentence(fmt::format("{} entered term {} at {}.", name_of(i), before,
                                                    cite.step(h.term_since(i, last - 1))))};
   std::string cause = "Its crash";
   if (h.is_delivery(last)) {
@@ -220,7 +220,7 @@ Sentences vote_once(const History& h) {
   std::string clause = loss_clause(h, *loss, cite);
   clause[0] = static_cast<char>(clause[0] - 'a' + 'A');
   const std::string once_more =
-      is_free ? fmt::format(", so that it can vote in term {} once more", before.term) : "";
+      is_free ? fmt::format(", so it can vote again in term {}", before.term) : "";
   sentences.push_back(cite.sentence(fmt::format("{}{}.", clause, once_more)));
   return sentences;
 }
@@ -324,7 +324,7 @@ Sentence double_vote_sentence(const History& h, const Election& one, const Elect
   } else if (loss) {
     text += ", because " + loss_clause(h, *loss, cite);
     if (h.server(loss->step, voter).term < first.term) {
-      text += fmt::format(", so that term {} was new to it again", first.term);
+      text += fmt::format(", so term {} was new to it again", first.term);
     }
   }
   return cite.sentence(text + ".");
@@ -407,7 +407,7 @@ class Proof {
     const std::string when = cite.step(k);
     add(cite,
         fmt::format(
-            "{} took the entry {}:n{} at index {} for decided in term {}, at {}: {} had it{}.",
+            "{} treated the entry {}:n{} at index {} as decided in term {}, at {}: {} had it{}.",
             name_of(leader), one.entry[1].term, one.entry[1].writer, one.index, one.by, when,
             owners.empty() ? "nobody" : listed(owners),
             others.empty() ? "" : fmt::format("; it also counted {}", listed(others))));
@@ -438,9 +438,10 @@ class Proof {
       if (!had(vote - 1, j, one)) continue;
       Citations cite = h_.citations();
       const std::string when = cite.step(vote);
-      add(cite, fmt::format("{} had the entry when it voted, at {}: its log was {}, that of {} {}.",
-                            name_of(j), when, log_of(log(vote - 1, j)), name_of(i),
-                            log_of(log(vote - 1, i))));
+      add(cite,
+          fmt::format("{} had the entry when it voted, at {}: its log was {}, and {}'s was {}.",
+                      name_of(j), when, log_of(log(vote - 1, j)), name_of(i),
+                      log_of(log(vote - 1, i))));
     }
   }
 
@@ -483,11 +484,10 @@ class Proof {
         if (one.index > commit || had(last(), i, one)) continue;
         tell_decision(one);
         Citations none = h_.citations();
-        return add(
-            none,
-            fmt::format("{} counts {} as committed, and has not got it: its log is {}.", name_of(i),
-                        count_text(static_cast<std::uint64_t>(commit), "entry", "entries"),
-                        log_of(log(i))));
+        return add(none,
+                   fmt::format("{} counts {} as committed, but its log is only {}.", name_of(i),
+                               count_text(static_cast<std::uint64_t>(commit), "entry", "entries"),
+                               log_of(log(i))));
       }
     }
   }
@@ -500,10 +500,9 @@ class Proof {
           if (!is_same_term || log(i).first(k) == log(j).first(k)) continue;
           for (const ServerId one : {j, i}) tell_log(one);
           Citations none = h_.citations();
-          return add(none,
-                     fmt::format("Both have an entry of term {} at index {}, and yet they differ "
-                                 "up to there.",
-                                 log(i)[k].term, k));
+          return add(none, fmt::format("Both have an entry of term {} at index {}, but their logs "
+                                       "differ up to that index.",
+                                       log(i)[k].term, k));
         }
       }
     }
@@ -514,7 +513,7 @@ class Proof {
     while (since > 1 && log(since - 1, i) == log(i)) --since;
     Citations cite = h_.citations();
     const std::string when = step_text(cite, since);
-    add(cite, fmt::format("The log of {} is {} since {}.", name_of(i), log_of(log(i)), when));
+    add(cite, fmt::format("The log of {} has been {} since {}.", name_of(i), log_of(log(i)), when));
   }
 
   const History& h_;

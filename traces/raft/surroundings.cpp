@@ -79,7 +79,7 @@ class Remarks {
     const int left = member(before_, write.from).token_left;
     const Fencing fencing = settings_.mitigations.fencing;
     if (fencing == Fencing::expiring && left == 0) {
-      return all_.push_back(fmt::format("the store refuses {}: no token lives", what));
+      return all_.push_back(fmt::format("the store refuses {}: it has no live token", what));
     }
     if (fencing == Fencing::monotonic && write.token < highest) {
       return all_.push_back(fmt::format("the store refuses {}: below #{}", what, highest));
@@ -299,14 +299,14 @@ Sentence token_sentence(const History& h, const mitigations::Write& write) {
   Citations cite = h.citations();
   const Fencing fencing = h.settings().mitigations.fencing;
   if (fencing != Fencing::expiring) {
-    return cite.sentence("The store looks at no mark: it takes every write that arrives.");
+    return cite.sentence("The store ignores marks: it takes every write that arrives.");
   }
   const std::size_t registered = last_around(h, last, "RegisterToken", write.from);
-  return cite.sentence(fmt::format(
-      "The store asks only whether its sender's token lives: {} registered one at {}, with {} left "
-      "at {}. Such a token says who writes, and not when.",
-      name_of(write.from), cite.step(registered), ticks(h.member(last - 1, write.from).token_left),
-      cite.step(last)));
+  return cite.sentence(
+      fmt::format("The store checks only that the sender's token is live: {} registered one at {}, "
+                  "with {} left at {}. This kind of token says who writes, but not when.",
+                  name_of(write.from), cite.step(registered),
+                  ticks(h.member(last - 1, write.from).token_left), cite.step(last)));
 }
 
 Sentences no_stale_write(const History& h) {
@@ -349,11 +349,11 @@ Sentences repair_keeps_newest(const History& h) {
     if (other != nullptr) sentences.push_back(election_sentence(h, *other));
     stopped.push_back(fmt::format("{} of term {}", name_of(i), h.server(last - 1, i).term));
   }
-  sentences.push_back(cite.sentence(fmt::format(
-      "At {} the operator kept {} of term {} and stopped {}, although a later term than that of {} "
-      "had elected its leader.",
-      cite.step(last), name_of(kept), h.server(last - 1, kept).term, listed(stopped),
-      name_of(kept))));
+  sentences.push_back(
+      cite.sentence(fmt::format("At {} the operator kept {} of term {} and stopped {}, although a "
+                                "term later than the term of {} had elected a leader.",
+                                cite.step(last), name_of(kept), h.server(last - 1, kept).term,
+                                listed(stopped), name_of(kept))));
   return sentences;
 }
 
@@ -389,7 +389,7 @@ Sentences no_false_term_alarm(const History& h) {
   Sentences sentences = leading_sentences(h, {leader});
   Citations cite = h.citations();
   sentences.push_back(cite.sentence(
-      fmt::format("{} came to term {} at {}, more than one ahead of term {}.", name_of(ahead),
+      fmt::format("{} entered term {} at {}, more than one ahead of term {}.", name_of(ahead),
                   h.server(last, ahead).term, cite.step(h.term_since(ahead, h.length())),
                   h.server(last, leader).term)));
   sentences.push_back(nothing_wrong_sentence(h));
@@ -415,9 +415,8 @@ Sentences silence_sentences(const History& h) {
     while (over <= h.length() && !is_over(over)) ++over;
     if (over > h.length()) continue;
     Citations cite = h.citations();
-    sentences.push_back(
-        cite.sentence(fmt::format("{} led from {} to {}, and no longer.", name_of(e.leader),
-                                  cite.step(e.step), cite.step(over))));
+    sentences.push_back(cite.sentence(fmt::format("{} led only from {} to {}.", name_of(e.leader),
+                                                  cite.step(e.step), cite.step(over))));
   }
   Citations cite = h.citations();
   sentences.push_back(cite.sentence(fmt::format(
@@ -439,9 +438,10 @@ Sentences removal_sentences(const History& h, const std::vector<const Election*>
     }
     if (gone.empty()) continue;
     Citations cite = h.citations();
-    sentences.push_back(cite.sentence(
-        fmt::format("{} counted its quorum without {}: the operator had told it alone, at {}.",
-                    name_of(e->leader), listed(gone), cite.steps(told))));
+    sentences.push_back(
+        cite.sentence(fmt::format("{} counted its quorum without {}: the operator had announced "
+                                  "the removal only to this server, at {}.",
+                                  name_of(e->leader), listed(gone), cite.steps(told))));
   }
   return sentences;
 }

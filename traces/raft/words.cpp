@@ -170,8 +170,7 @@ std::string rule_text(const scrutineer::Setting& guard) {
       {"guards.count_only_grants",
        "an answer counts only if it grants the vote (Raft Figure 2, voteGranted)"},
       {"guards.count_voters_once",
-       "a majority is one of servers, so that an answer that arrives twice counts once (Raft "
-       "section 5.2)"},
+       "a majority counts servers, so an answer that arrives twice counts once (Raft section 5.2)"},
       {"guards.recheck_before_leading",
        "only a candidate counts votes, and only those of its present term (Raft section 5.2)"},
       {"guards.step_down_on_higher_term",
@@ -181,10 +180,10 @@ std::string rule_text(const scrutineer::Setting& guard) {
       {"guards.keep_vote_within_term",
        "a vote stands for the whole term, whatever else is received in it (Raft section 5.2)"},
       {"guards.check_log",
-       "a server votes only for one whose log is not behind its own (Raft section 5.4.1)"},
+       "a server votes only for a candidate whose log is not behind its own (Raft section 5.4.1)"},
       {"guards.truncate_rule",
-       "a follower gives up its entries from the first on that conflicts with the leader's (Raft "
-       "section 5.3)"},
+       "a follower gives up its entries starting at the first one that conflicts with the leader's "
+       "(Raft section 5.3)"},
       {"mitigations.max_drift",
        "a lease excludes others only while its holder's clock does not lag behind the lock "
        "service's"},
@@ -198,8 +197,8 @@ std::string rule_text(const scrutineer::Setting& guard) {
       {"mitigations.max_removals",
        "a member is removed for all servers at once, through the log (Raft section 6)"},
       {"mitigations.repair_rule",
-       "of several leaders the one of the highest term is the one that a majority follows (Raft "
-       "section 5.1)"}};
+       "among several leaders, a majority follows the one with the highest term (Raft section "
+       "5.1)"}};
   const auto rule = rules.find(guard.key);
   return std::string(rule == rules.end() ? guard.sentence : rule->second);
 }

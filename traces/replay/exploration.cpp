@@ -113,7 +113,7 @@ WhyNot ask_why_not(const TraceFile& trace, std::size_t step, std::string_view wo
 // "n1 is up: yes", with the setting behind it where there is one.
 std::string condition_line(const kit::Condition& condition, const Settings& settings) {
   std::string line = fmt::format("{}: {}", condition.text, condition.holds ? "yes" : "no");
-  if (!condition.holds && condition.is_waived) line += ", and need not be so";
+  if (!condition.holds && condition.is_waived) line += ", but not required";
   if (!condition.setting.empty()) {
     const Setting& setting = setting_named(settings.table(), condition.setting);
     line += fmt::format("  [{} {}]", condition.setting, value_text(setting, settings));

@@ -18,7 +18,7 @@ std::optional<ReplayFault> fault_of_initial(const TraceFile& trace) {
   if (trace.path.initial == initial) return std::nullopt;
   ReplayFault fault{ReplayFaultKind::initial_state, 0, {}, {}, {}};
   fault.differences = trace.model->changes(initial, trace.path.initial);
-  fault.text = "the initial state is another one: " + differences_text(fault.differences);
+  fault.text = "the initial state is different: " + differences_text(fault.differences);
   return fault;
 }
 
@@ -156,7 +156,8 @@ std::string replay_json(const std::string& name, const Replay& replay) {
 // The first few; a whole state that is another one is not worth a page.
 std::string differences_text(const std::vector<kit::Change>& differences) {
   constexpr std::size_t shown_max = 3;
-  if (differences.empty()) return "in what no text shows, as a value behind the end of a list";
+  if (differences.empty())
+    return "the difference is not visible in the text, for example a value past the end of a list";
   std::vector<std::string> parts;
   for (const kit::Change& change : differences) {
     if (parts.size() == shown_max) break;

@@ -89,8 +89,9 @@ void read_path(const JsonPlace& place, TraceFile& trace) {
     trace.path.steps.emplace_back(action, model.read_state(step.member("state")));
     if (given == action.text) continue;
     trace.contradictions.push_back(
-        {k + 1, fmt::format("/steps/{}/action/text is {}; accepted: '{}', as its other members say",
-                            k, quoted_briefly(given), action.text)});
+        {k + 1,
+         fmt::format("/steps/{}/action/text is {}; accepted: '{}', to match its other members", k,
+                     quoted_briefly(given), action.text)});
   }
 }
 
@@ -98,7 +99,7 @@ void read_path(const JsonPlace& place, TraceFile& trace) {
 void add_sequel(const JsonPlace& place, TraceFile& trace) {
   if (place.is_missing() || place.is_null()) return;
   const Settings& settings = trace.model->settings;
-  if (trace.property != no_property) place.reject("none beside a property");
+  if (trace.property != no_property) place.reject("null, since the trace has a property");
   const bool has_servers = find_setting(settings.table(), "servers") != nullptr;
   trace.sequel = read_sequel(place, trace.length(), has_servers ? settings["servers"] : 0);
   trace.model->require_question(trace, place);
@@ -125,7 +126,7 @@ TraceFile read_own_file(const JsonPlace& top, std::string_view property, const C
   trace.model =
       make_model(read_settings(top.member("settings"), protocol.settings), trace.property);
   if (!property.empty() && property != trace.property) {
-    top.member("property").reject(fmt::format("'{}', which was asked for", property));
+    top.member("property").reject(fmt::format("'{}', the requested property", property));
   }
   read_path(top, trace);
   add_sequel(top.member("sequel"), trace);
@@ -157,7 +158,7 @@ std::size_t choose_property(const JsonPlace& properties, std::string_view name) 
   if (name.empty() && witness) return *witness;
   throw NotATrace(fmt::format("{} has no trace{}; accepted: {}", properties.pointer(),
                               name.empty() ? "" : fmt::format(" of '{}'", name),
-                              with_trace.empty() ? "the result of a check that has found one"
+                              with_trace.empty() ? "the result of a check that found a trace"
                                                  : fmt::format("{}", fmt::join(with_trace, ", "))));
 }
 

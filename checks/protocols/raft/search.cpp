@@ -121,7 +121,7 @@ void require_comparable_terms(const Settings& settings) {
   const auto refuse = [](std::string_view why) {
     throw SettingError("terms", fmt::format("terms is relative; accepted {}: bounded", why));
   };
-  if (is_full(settings)) refuse("with logs, pre-vote and what else Raft has beside an election");
+  if (is_full(settings)) refuse("with logs, pre-vote and Raft's other extensions");
   if (mitigations::is_active(settings.mitigations)) refuse("with mitigations");
   if (settings.network != Network::duplicating) refuse("in networks that count messages");
   const Premises premises(settings);

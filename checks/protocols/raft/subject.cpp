@@ -40,8 +40,8 @@ void require_consistent(const Values& values) {
   const Settings settings = settings_of(values);
   if (!is_full(settings) || !mitigations::is_active(settings.mitigations)) return;
   throw SettingError("",
-                     "mitigations stand around an election alone: without logs, pre-vote and "
-                     "what else Raft has beside it");
+                     "mitigations work only with a plain election: without logs, pre-vote and "
+                     "Raft's other extensions");
 }
 
 std::string size_advice(const Values& values) {
@@ -156,7 +156,8 @@ class Representatives final : public served::OwnRepresentatives {
   [[nodiscard]] Values for_liveness(const Values& values, bool is_visited) const override {
     const Settings settings = settings_of(values);
     if (mitigations::is_active(settings.mitigations)) {
-      throw SettingError("", "what can follow is asked of an election alone, without mitigations");
+      throw SettingError("",
+                         "a question about progress needs a plain election, without mitigations");
     }
     return is_visited ? values_of(with_old_term(settings)) : values;
   }

@@ -118,7 +118,8 @@ JunitSuite suite_of(const SuiteReport& report, const SuiteRun& run, const RunRes
   }
   for (const Bug& bug : result.bugs) properties.emplace_back("fingerprint", bug.fingerprint);
   for (const Case& one : cases_of(run, result, report.is_strict)) {
-    const std::string cause = one.told_by.empty() ? "" : "; the failure is that of " + one.told_by;
+    const std::string cause =
+        one.told_by.empty() ? "" : "; the failure is reported under " + one.told_by;
     suite.cases.push_back({one.name, element_of(one, result, report.is_strict),
                            status_name(one.status), one.message + cause, one.body});
   }

@@ -83,8 +83,8 @@ std::string markdown(const SuiteReport& report, const Contents& contents) {
     text += fmt::format("\nFixed: {} in {}.\n", markdown_code(entry.fingerprint),
                         markdown_text(entry.run));
   }
-  if (!contents.has_traces) text += "\n*Left out for want of room: the counterexamples.*\n";
-  if (!contents.has_passed) text += "\n*Left out for want of room: the runs that passed.*\n";
+  if (!contents.has_traces) text += "\n*Left out for lack of space: the counterexamples.*\n";
+  if (!contents.has_passed) text += "\n*Left out for lack of space: the runs that passed.*\n";
   text += details_text(report, contents);
   text += "\n| status | run | found | states | time |\n|---|---|---|---:|---:|\n";
   std::string about;  // runs that stand together share theirs
@@ -110,7 +110,7 @@ std::string suite_markdown_within(const SuiteReport& report, std::size_t bytes_m
     std::string text = markdown(report, contents);
     if (text.size() <= bytes_max) return text;
   }
-  return fmt::format("## {}: {}\n\n{}.\n\n*Left out for want of room: the runs.*\n",
+  return fmt::format("## {}: {}\n\n{}.\n\n*Left out for lack of space: the runs.*\n",
                      status_headline(worst_status(report)),
                      markdown_text(report.suite.file.substr(0, 1000)), counts_line(report));
 }

@@ -55,8 +55,8 @@ Json rules_json(const Suite& suite) {
   }
   add(expectation_rule, "what a suite expects of a run",
       "A count, a length or a verdict is not what the suite's file says.");
-  add(remark_rule, "what makes a result worth less than it seems",
-      "Reported by --strict; a suite's allow declares what is known.");
+  add(remark_rule, "a reason why a result proves less than it seems to",
+      "Reported by --strict; a suite lists known remarks under allow.");
   return rules;
 }
 

@@ -43,7 +43,7 @@ PropertyStatus unnamed_status(const One& one, const RunResult& result) {
   if (one.verdict == PropertyVerdict::undecided) {
     status.status = RunStatus::undecided;
     status.reason = result.outcome->stop == StopReason::violation
-                        ? "the search ended at a violation before"
+                        ? "the search ended early at a violation"
                         : result.reason;
   }
   return status;

@@ -49,12 +49,12 @@ std::string remarks_text(const SuiteReport& report) {
   if (groups.empty()) return "";
   std::string text = "remarks\n";
   for (const auto& [key, group] : groups) {
-    text += fmt::format(
-        "  {}{}\n    in {}{}\n", printable(group.first_text), key.first ? " (allowed)" : "",
-        printable(group.first_run),
-        group.count == 1 ? ""
-                         : fmt::format(", and {} in {} more",
-                                       group.is_same ? "the same" : "the like", group.count - 1));
+    text += fmt::format("  {}{}\n    in {}{}\n", printable(group.first_text),
+                        key.first ? " (allowed)" : "", printable(group.first_run),
+                        group.count == 1
+                            ? ""
+                            : fmt::format(", and {} in {} more",
+                                          group.is_same ? "the same" : "similar", group.count - 1));
   }
   return text;
 }
@@ -65,8 +65,9 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
   std::string text = fmt::format("{:<11}  {:<44}  {}", status_name(result.status),
                                  printable(run.name), printable(found_line(result)));
   if (result.outcome) {
-    text += fmt::format("  ({} states, {}{:.2f} s)", count_text(result.outcome->distinct),
-                        result.is_cached ? "from the cache, once " : "", result.outcome->seconds);
+    text +=
+        fmt::format("  ({} states, {}{:.2f} s)", count_text(result.outcome->distinct),
+                    result.is_cached ? "from the cache, originally " : "", result.outcome->seconds);
   }
   text += "\n";
   const bool is_told = !result.outcome || result.status == RunStatus::passed;

@@ -163,8 +163,8 @@ void Surrounded::receive_write(Turn& t, Store& store, const Mail& write) const {
     return one;
   };
   if (!t.decides("takes",
-                 {asked_by(Fencing::expiring, t.that(t.node().token_left > 0,
-                                                     "n{} has [a|no] token that lives", t.me())),
+                 {asked_by(Fencing::expiring,
+                           t.that(t.node().token_left > 0, "n{} has [a|no] live token", t.me())),
                   asked_by(Fencing::monotonic,
                            t.that(write.token >= store.highest,
                                   "its mark (#{}) is [not |]below the highest seen (#{})",
@@ -183,7 +183,7 @@ void Surrounded::receive_write(Turn& t, Store& store, const Mail& write) const {
 void Surrounded::remove_peer(Turn& t, Operator& op, ServerId peer) const {
   ServerSet& removed = t.node().server.removed;
   if (t.needs({t.that(peer != t.me() && !removed.contains(peer),
-                      "n{} is [another|no other] member, as far as n{} has heard", peer, t.me()),
+                      "n{} is [another|not another] member, as far as n{} has heard", peer, t.me()),
                below(t, "the number of removals", op.removals, "mitigations.max_removals",
                      settings_.max_removals)})) {
     removed.insert(peer);
