@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "tests/audit/log_runs.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -54,7 +55,9 @@ TEST_CASE("audit: a copy of a log is counted once, whatever its name is") {
 }
 
 TEST_CASE("audit: lines of a log that are in another file too count once") {
+  Sample sample(4);
   for (const LogRun& run : all_log_runs()) {
+    if (sample.skips()) continue;
     const nlohmann::json usual = audit_json_of(run.logs);
     const std::vector<std::string> lines = log_lines_of(run.logs.at("n1.log"));
     constexpr std::size_t lines_max = 2000;  // longer ones show nothing more
@@ -91,6 +94,7 @@ TEST_CASE("audit: lines of a log that are in another file too count once") {
 }
 
 TEST_CASE("audit: parts of a log with unrelated names make no legal run illegal") {
+  Sample sample(7);
   for (const LogRun& run : all_log_runs()) {
     const nlohmann::json usual = audit_json_of(run.logs);
     const std::vector<std::string> lines = log_lines_of(run.logs.at("n1.log"));
@@ -98,6 +102,7 @@ TEST_CASE("audit: parts of a log with unrelated names make no legal run illegal"
     if (lines.size() > lines_max || usual["verdict"] == "illegal") continue;
     constexpr std::size_t parts = 25;
     for (std::size_t part = 1; part < parts; ++part) {
+      if (sample.skips()) continue;
       const auto at = lines.begin() + static_cast<std::ptrdiff_t>(lines.size() * part / parts);
       LogTexts logs = run.logs;
       logs.erase("n1.log");

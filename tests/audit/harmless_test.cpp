@@ -2,6 +2,7 @@
 // tries everything, has to agree that Raft has such a run.
 #include "tests/audit/brute_force.h"
 #include "tests/audit/log_mutations.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -46,7 +47,7 @@ TEST_CASE("audit: what it calls harmless in a small run, Raft has" *
     const audit::Audit usual = audit_of(run.logs);
     CHECK_MESSAGE(BruteForce(usual).finds_run(), run.name);
     const LinePlaces places = places_of_facts(usual);
-    for (int k = 0; k < 60; ++k) {
+    for (int k = 0; k < sized(8, 60); ++k) {
       const auto mutation = mutated(run, places, random);
       if (!mutation) continue;
       const audit::Audit audit = audit_of(mutation->logs);
@@ -62,8 +63,8 @@ TEST_CASE("audit: what it calls harmless in a small run, Raft has" *
     }
   }
   MESSAGE(harmless << " harmless changes; " << refuted << " that no run has");
-  CHECK(refuted > 5);
-  CHECK(harmless > 10);
+  CHECK(refuted > sized(0U, 5U));
+  CHECK(harmless > sized(0U, 10U));
 }
 
 }  // namespace scrutineer::test

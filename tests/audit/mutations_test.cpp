@@ -1,6 +1,7 @@
 // One fact changed in one line of a real log: nothing crashes, and what no run of Raft has is found
 // at its line.
 #include "tests/audit/log_mutations.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -55,20 +56,22 @@ TEST_CASE("audit: random changes of one fact crash nothing, and most are found a
     if (!run.expected.contains("ids")) continue;
     const Audit audit = audit_of(run.logs);
     const LinePlaces places = places_of_facts(audit);
-    constexpr int changes = 40;
+    const int changes = sized(10, 40);
     MutationTally& tally = tallies[audit::format_name(audit.logs, audit.logs.files[0])];
     for (int k = 0; k < changes; ++k) mutate_once(run, places, random, tally);
   }
   for (const auto& [format, tally] : tallies) {
     MESSAGE(format << ": " << tally.found << " of " << tally.all << " changes found at their line");
-    CHECK(tally.all > 20);
+    CHECK(tally.all > sized(4U, 20U));
   }
   CHECK(tallies["etcd"].found * 2 > tallies["etcd"].all);
 }
 
 TEST_CASE("audit: another term in the line of a new leader is found there") {
   std::size_t count = 0;
+  Sample sample(3);
   for (const LogRun& run : runs_of("became follower")) {
+    if (sample.skips()) continue;
     for (const auto& [file, text] : run.logs) {
       Lines lines = log_lines_of(text);
       for (std::size_t k = 0; k < lines.size(); ++k) {
@@ -93,7 +96,9 @@ TEST_CASE("audit: another term in the line of a new leader is found there") {
 
 TEST_CASE("audit: a vote for a second candidate of a term is found at its line") {
   std::size_t count = 0;
+  Sample sample(3);
   for (const LogRun& run : runs_of("became follower")) {
+    if (sample.skips()) continue;
     for (const auto& [file, text] : run.logs) {
       const Lines lines = log_lines_of(text);
       for (std::size_t k = 0; k < lines.size(); ++k) {

@@ -1,6 +1,7 @@
 // The page of a timeline as a reader meets it: opened from a file in a headless Chromium.
 #include "tests/audit/log_runs.h"
 #include "tests/chromium.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 
@@ -9,7 +10,9 @@ TEST_CASE("audit: the page draws the timeline, lists lines and asks for nothing 
   if (!program) return;
   const TemporaryFolder folder;
   Chromium browser(*program);
+  Sample sample(3);
   for (const LogRun& run : example_log_runs()) {
+    if (sample.skips()) continue;
     const std::string page = folder.write("page.html", audit::audit_page(audit_of(run.logs)));
     browser.open("file://" + page);
     CHECK(browser.requests().size() == 1);

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "tests/audit/log_runs.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -95,10 +96,12 @@ TEST_CASE("audit: of each real run it says what is right to say") {
 }
 
 TEST_CASE("audit: a clock that is wrong by seconds or an hour changes nothing but times") {
+  Sample sample(5);
   for (const LogRun& run : all_log_runs()) {
     for (const auto& log : run.logs) {
       const std::string& name = log.first;
       for (const Time seconds : {7, -7, 3600, -3600}) {
+        if (sample.skips()) continue;
         CAPTURE(run.name + " " + name + " " + std::to_string(seconds));
         LogTexts logs = run.logs;
         logs[name] = shifted(log.second, seconds);
@@ -109,10 +112,12 @@ TEST_CASE("audit: a clock that is wrong by seconds or an hour changes nothing bu
 }
 
 TEST_CASE("audit: a log whose beginning is missing makes no clock wrong") {
+  Sample sample(7);
   for (const LogRun& run : all_log_runs()) {
     for (const auto& log : run.logs) {
       const std::vector<std::string> lines = log_lines_of(log.second);
       for (std::size_t part = 1; part < 10; ++part) {
+        if (sample.skips()) continue;
         const auto first = static_cast<std::ptrdiff_t>(lines.size() * part / 10);
         LogTexts logs = run.logs;
         logs[log.first] = joined_lines({lines.begin() + first, lines.end()});

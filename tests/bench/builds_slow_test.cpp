@@ -13,14 +13,14 @@ namespace {
 
 const std::string ours = SCRUTINEER_PROGRAM;
 
-ProgramResult compare(const std::string& words) {
+ProgramResult compare_builds(const std::string& words) {
   return run_shell("'" SCRUTINEER_SOURCE_DIR "/bench/compare_builds' " + words);
 }
 
 }  // namespace
 
 TEST_CASE("builds: a build is compared with itself in eight searches") {
-  const ProgramResult run = compare("'" + ours + "' '" + ours + "' --quick --pairs 1");
+  const ProgramResult run = compare_builds("'" + ours + "' '" + ours + "' --quick --pairs 1");
   REQUIRE_MESSAGE(run.exit_status == 0, run.err);
   CHECK(std::count(run.out.begin(), run.out.end(), '\n') == 9);
   CHECK(run.out.find("--set network=duplicating --threads 2 --no-sleep-sets\n") !=
@@ -28,7 +28,8 @@ TEST_CASE("builds: a build is compared with itself in eight searches") {
 }
 
 TEST_CASE("builds: --reach compares searches with reductions") {
-  const ProgramResult run = compare("'" + ours + "' '" + ours + "' --reach --quick --pairs 1");
+  const ProgramResult run =
+      compare_builds("'" + ours + "' '" + ours + "' --reach --quick --pairs 1");
   REQUIRE_MESSAGE(run.exit_status == 0, run.err);
   CHECK(run.out.find("--servers 7 --max-term 1 ") != std::string::npos);
 }
@@ -38,7 +39,7 @@ TEST_CASE("builds: one that counts otherwise, or fails, is not compared") {
   const auto forged = [&](const std::string& body) {
     const std::string path = folder.write("forged", "#!/bin/sh\n" + body + "\n");
     REQUIRE(chmod(path.c_str(), 0755) == 0);
-    return compare("'" + ours + "' '" + path + "' --quick --pairs 1");
+    return compare_builds("'" + ours + "' '" + path + "' --quick --pairs 1");
   };
   const ProgramResult other = forged("exec '" + ours + "' \"$@\" --set max_crashes=1");
   CHECK(other.exit_status == 1);
@@ -46,7 +47,7 @@ TEST_CASE("builds: one that counts otherwise, or fails, is not compared") {
   const ProgramResult failed = forged("exit 3");
   CHECK(failed.exit_status == 70);
   CHECK(failed.err.find("exit status 3") != std::string::npos);
-  CHECK(compare("'" + ours + "'").exit_status == 64);
+  CHECK(compare_builds("'" + ours + "'").exit_status == 64);
 }
 
 }  // namespace scrutineer::test

@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
@@ -38,24 +39,29 @@ bool contains(const std::string& text, const std::string& part) {
 
 TEST_CASE("peers: every mode of every peer counts the same states and transitions as we do") {
   if (!has_peers()) return;
-  const ProgramResult run = compare("--quick" + program);
+  // Each number of threads and each C compiler has checkers of its own to compile.
+  const ProgramResult run = runs_all() ? compare("--quick" + program)
+                                       : compare("--quick --threads 1" + program, "CLANG=gcc");
   REQUIRE_MESSAGE(run.exit_status == 0, run.err);
   for (const char* row :
        {"scrutineer --no-reduction +1", "scrutineer --no-reduction +2", "scrutineer, every step +1",
         "scrutineer, every step +2", "rumur, gcc, pack on +1", "rumur, gcc, pack off +2",
         "spin DFS +1", "spin DFS-COLLAPSE +1", "spin BFS +1", "spin BFS-COLLAPSE +1",
         "spin DFS-NCORE=2 +2", "spin BFS_PAR-NO_HC +2"}) {
+    if (std::string_view(row).ends_with("+2") && !runs_all()) continue;
     CAPTURE(row);
     CHECK(std::regex_search(run.out, std::regex(std::string(row) + " +" + counts)));
   }
-  for (const char* line : {"\n1 thread\n", "\n2 threads\n", "engine factor", "model factor"}) {
+  for (const char* line : {"\n1 thread\n", "engine factor", "model factor"}) {
     CHECK(contains(run.out, line));
   }
+  CHECK(contains(run.out, "\n2 threads\n") == runs_all());
 }
 
-TEST_CASE("peers: the Murphi model with logs counts the same states and transitions as we do") {
+TEST_CASE("peers: the Murphi model with logs counts the same states and transitions as we do" *
+          doctest::skip(!runs_all())) {
   if (!has_peers()) return;
-  const ProgramResult run = compare("--model log --quick --threads 1" + program);
+  const ProgramResult run = compare("--model log --quick --threads 1" + program, "CLANG=gcc");
   REQUIRE_MESSAGE(run.exit_status == 0, run.err);
   for (const char* row : {"scrutineer --no-reduction", "rumur, gcc, pack on"}) {
     CAPTURE(row);

@@ -11,6 +11,7 @@
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
 #include "tests/explorer/reference_search.h"
+#include "tests/sizes.h"
 #include "traces/replay/exploration.h"
 
 namespace scrutineer::test {
@@ -156,8 +157,10 @@ TEST_CASE("all of Raft: an action is read by its name with logs and by that with
 
 TEST_CASE("all of Raft: the counts of the specification, with any number of threads" *
           doctest::test_suite("unsanitized")) {
+  Sample sample(2);
   for (const Count& row : specified) {
     for (const unsigned threads : {1U, 2U, 8U}) {
+      if (sample.skips()) continue;
       CAPTURE(row.settings);
       CAPTURE(threads);
       CheckOptions options;
@@ -196,6 +199,9 @@ TEST_CASE("all of Raft: the lengths of the specification's counterexamples, redu
                                                 {ReductionNames(), 1U},
                                                 {ReductionNames(), 2U},
                                                 {ReductionNames(), 8U}}) {
+        // Without reductions the longer counterexamples take millions of states.
+        const bool is_small = steps > 0 && steps <= 9 && threads == 2;
+        if (reductions != all && !is_small && !runs_all()) continue;
         CheckOptions options;
         options.search.threads = threads;
         const CheckOutcome outcome = raft.check(settings, choice, options, reductions);

@@ -15,6 +15,7 @@
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 
 namespace scrutineer {
 namespace {
@@ -186,13 +187,13 @@ std::size_t count_orbits(const kit::Machine& machine) {
 TEST_CASE("kit reductions: verdicts and lengths stay, under every guard and network" *
           doctest::test_suite("unsanitized")) {
   std::size_t compared = 0;
-  for (unsigned seed = 1; seed <= 60; ++seed) {
+  for (unsigned seed = 1; seed <= test::sized(8U, 60U); ++seed) {
     CAPTURE(seed);
     const kit::ReadableModel model = model_of(test::random_settings(seed));
     compared += expect_same_answers(
         model, on_clusters(election_properties(), model.machine().protocol().extent()));
   }
-  CHECK(compared > 100);
+  CHECK(compared > test::sized(10U, 100U));
 }
 
 TEST_CASE("kit reductions: verdicts and lengths stay for all of Raft, under every guard" *
@@ -227,7 +228,9 @@ TEST_CASE("kit reductions: a state and its representative take the same steps" *
 // Random settings are too small for most of these guards to matter.
 TEST_CASE("kit reductions: the same steps within the bounds at which each bug of the museum shows" *
           doctest::test_suite("unsanitized")) {
+  test::Sample sample(3);
   for (const raft::Variant& variant : raft::full_variants()) {
+    if (sample.skips()) continue;
     if (!raft::is_full(variant.settings)) continue;
     CAPTURE(variant.name);
     const kit::ReadableModel model(raft::full_protocol_of(variant.settings),
@@ -253,10 +256,12 @@ TEST_CASE("kit reductions: verdicts and lengths stay with services and clocks" *
 
 TEST_CASE("kit reductions: one representative for each orbit" *
           doctest::test_suite("unsanitized")) {
+  test::Sample sample(3);
   for (const char* text :
        {"max_term=1", "max_term=1 max_crashes=1 network=at-most-once",
         "max_term=1 max_cuts=1 cut=groups network=rpc", "servers=2 max_cuts=1 cut=links",
         "max_term=1 network=fifo max_queue=1", "servers=4 max_term=1 network=at-most-once"}) {
+    if (sample.skips()) continue;
     CAPTURE(text);
     const kit::ReadableModel model = model_of(test::settings_of(text));
     const auto outcome = check(model, {}, {}, {"symmetry"});

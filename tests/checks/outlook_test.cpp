@@ -10,6 +10,7 @@
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -159,6 +160,7 @@ int require_outlooks(const Settings& settings, std::size_t states_max) {
 TEST_CASE("outlook: distances and doomed successors are those of the whole state space" *
           doctest::test_suite("unsanitized")) {
   int compared = 0;
+  test::Sample sample(4);
   for (const char* text :
        {"servers=2 max_term=1", "servers=2 max_term=2", "servers=2 max_term=2 network=at-most-once",
         "servers=3 max_term=1", "servers=3 max_term=1 guards.wait_for_quorum=false",
@@ -169,19 +171,20 @@ TEST_CASE("outlook: distances and doomed successors are those of the whole state
         "servers=2 max_term=2 max_crashes=1 guards.persist_term=false",
         "servers=2 max_term=2 max_cuts=1 guards.wait_for_quorum=false",
         "servers=2 max_term=2 guards.check_heartbeat_term=false"}) {
+    if (sample.skips()) continue;
     CAPTURE(text);
     compared += require_outlooks(test::settings_of(text), 6000);
   }
-  CHECK(compared > 20);
+  CHECK(compared > test::sized(2, 20));
 }
 
 TEST_CASE("outlook: so they are with guards off at random") {
   int compared = 0;
-  for (unsigned seed = 0; seed < 24; ++seed) {
+  for (unsigned seed = 0; seed < test::sized(8U, 24U); ++seed) {
     CAPTURE(seed);
     compared += require_outlooks(test::random_settings(seed), 900);
   }
-  CHECK(compared > 5);
+  CHECK(compared > test::sized(0, 5));
 }
 
 TEST_CASE("outlook: along a shortest trace the violation comes one step nearer each step") {

@@ -8,6 +8,7 @@
 #include "checks/report/plain_text.h"
 #include "properties/bully/properties.h"
 #include "tests/explorer/reference_search.h"
+#include "tests/sizes.h"
 
 namespace scrutineer {
 namespace {
@@ -57,7 +58,9 @@ std::vector<kit::Bounds> surroundings() {
 
 TEST_CASE("protocol check: packed states and sleep sets find what a plain search finds" *
           doctest::test_suite("unsanitized")) {
+  test::Sample sample(7);
   for (const kit::Bounds& bounds : surroundings()) {
+    if (sample.skips()) continue;
     const kit::ReadableModel model = bully_under(bounds);
     CheckOptions options;
     options.search.continue_after_violation = true;

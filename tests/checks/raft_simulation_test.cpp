@@ -6,6 +6,7 @@
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -130,22 +131,24 @@ TEST_CASE(
     "simulation: of random configurations it never finds what the exhaustive check does not") {
   const auto properties = all_properties();
   std::size_t decided = 0;
-  for (unsigned seed = 1; seed <= 60; ++seed) {
+  for (unsigned seed = 1; seed <= sized(15U, 60U); ++seed) {
     CAPTURE(seed);
     const raft::Settings settings = random_settings(seed);
     const auto found = raft::simulate(settings, properties, walks(seed, 400));
     decided += require_sound(settings, properties, found, exhaustive(settings, properties, true));
   }
-  CHECK(decided > 100);
+  CHECK(decided > sized(15U, 100U));
 }
 
 TEST_CASE("simulation: the election's report is the same for every number of threads" *
           doctest::test_suite("unsanitized")) {
   const auto properties = raft::choose_properties(std::vector<std::string>{});
+  Sample sample(4);
   for (const char* name : {"write-up-fix", "keep-old-votes", "forget-vote", "raft"}) {
     const raft::Settings settings = raft::find_variant(name)->settings;
     for (const bool goes_on : {false, true}) {
       for (const std::uint64_t seed : {1U, 2U, 3U}) {
+        if (sample.skips()) continue;
         CAPTURE(name);
         CAPTURE(seed);
         SimulationOptions options = walks(seed, 3000, 1);

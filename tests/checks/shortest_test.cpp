@@ -16,6 +16,7 @@
 #include "tests/election/variants.h"
 #include "tests/explorer/every_path.h"
 #include "tests/model/packed_election.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -179,13 +180,15 @@ int require_tidiest(const Settings& settings, const PropertyChoice& properties,
 TEST_CASE("shortest: every variant tells its tidiest counterexample and counts all of them" *
           doctest::test_suite("unsanitized")) {
   int compared = 0;
+  test::Sample sample(3);
   for (const Variant& variant : variants()) {
+    if (sample.skips()) continue;
     if (variant.settings.max_term > 2) continue;
     CAPTURE(variant.name);
     compared += require_tidiest(variant.settings, choose_properties({}));
     compared += require_tidiest(variant.settings, choose_properties(Texts{"single_leader"}));
   }
-  CHECK(compared > 50);
+  CHECK(compared > test::sized(10, 50));
 }
 
 TEST_CASE("shortest: with crashes, failed links and guards off at random, all paths are counted" *
@@ -204,6 +207,7 @@ TEST_CASE("shortest: with crashes, failed links and guards off at random, all pa
 TEST_CASE("shortest: with what stands around the election, all paths are counted" *
           doctest::test_suite("unsanitized")) {
   int compared = 0;
+  test::Sample sample(3);
   for (const auto& [settings, property] : std::vector<std::pair<std::string, std::string>>{
            {"servers=2 mitigations.max_writes=2", "no_stale_write"},
            {"servers=2 mitigations.max_writes=2 mitigations.fencing=expiring", "no_stale_write"},
@@ -211,11 +215,12 @@ TEST_CASE("shortest: with what stands around the election, all paths are counted
            {"servers=3 max_term=1 mitigations.max_removals=2", "election_safety"},
            {"servers=3 mitigations.max_repairs=1", "repair_keeps_newest"},
            {"servers=3 max_term=1 max_crashes=1 guards.persist_vote=false", "alarm_catches"}}) {
+    if (sample.skips()) continue;
     const std::string& settings_here = settings;  // clang 14 captures no structured binding
     CAPTURE(settings_here);
     compared += require_tidiest(test::settings_of(settings), choose_properties(Texts{property}));
   }
-  CHECK(compared == 6);
+  CHECK(compared == test::sized(2, 6));
 }
 
 TEST_CASE("shortest: the numbers of the incident, its fix and correct Raft") {

@@ -14,6 +14,7 @@
 #include "model/kit/actions.h"
 #include "tests/checks/guild.h"
 #include "tests/configurations.h"
+#include "tests/sizes.h"
 #include "tests/traces/trace_mutations.h"
 #include "traces/json/place.h"
 #include "traces/replay/exploration.h"
@@ -125,7 +126,9 @@ TEST_CASE("protocols: every trace is written, read back, replayed, told and made
 }
 
 TEST_CASE("protocols: every small change to a trace file is seen, at the right step") {
+  Sample sample(2);
   for (const Subject* protocol : all_protocols()) {
+    if (sample.skips()) continue;
     const Settings settings = configurations(*protocol).back();
     const Found found = checked(*protocol, settings);
     for (const CheckedProperty& one : found.outcome.properties) {

@@ -11,6 +11,7 @@
 #include "properties/lua/protocol_file.h"
 #include "tests/configurations.h"
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::test {
@@ -91,7 +92,7 @@ TEST_CASE("twins: beyond the states that were looked at nothing is known") {
 TEST_CASE("twins: the search of representatives agrees with the comparison of all pairs" *
           doctest::test_suite("unsanitized")) {
   std::map<Likeness, int> answers;
-  for (unsigned seed = 0; seed < 160; ++seed) {
+  for (unsigned seed = 0; seed < sized(40U, 160U); ++seed) {
     raft::Settings settings = seed % 2 == 0 ? random_settings(seed) : random_full_settings(seed);
     if (seed % 8 == 2) settings = random_mitigated_settings(seed);
     if (seed % 2 == 1) settings.servers = 2;
@@ -110,8 +111,8 @@ TEST_CASE("twins: the search of representatives agrees with the comparison of al
     CAPTURE(guard.key);
     ++answers[require_same_likeness(values, guard)];
   }
-  CHECK(answers[Likeness::alike] >= 30);
-  CHECK(answers[Likeness::different] >= 30);
+  CHECK(answers[Likeness::alike] >= sized(4, 30));
+  CHECK(answers[Likeness::different] >= sized(4, 30));
 }
 
 }  // namespace scrutineer::test

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/cli/json_run.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 
@@ -22,8 +23,8 @@ TEST_CASE("exhaustion: wherever memory runs out, the program ends with a status 
     const int usual = run_scrutineer(words + " </dev/null").exit_status;
     (void)run_shell("rm -rf " + at + "job " + at + "cache");
     bool is_enough = false;
-    // Every allocation of the beginning, then ever fewer.
-    for (long count = 0; !is_enough && count < 10'000'000; count += 1 + count / 10) {
+    // Memory runs out at the first allocations, then at ever rarer ones.
+    for (long count = 0; !is_enough && count < 10'000'000; count += 1 + count / sized(1, 10)) {
       CAPTURE(count);
       const ProgramResult result =
           run_shell("timeout -k 5 60 '" + std::string(SCRUTINEER_EXHAUSTED_PROGRAM) + "' " +

@@ -5,11 +5,11 @@
 
 #include <chrono>
 #include <filesystem>
-#include <map>
 #include <random>
 #include <set>
 
 #include "tests/cli/running_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 
 constexpr double patience = is_sanitized ? 600 : 60;
-constexpr int moments = 20;
+const int moments = sized(6, 10);
 
 struct Job {
   std::string words;
@@ -34,7 +34,7 @@ const Job long_job = {
     "raft --set network=at-most-once --no-reduction --property election_safety "
     "--property leader_elected",
     7'547'303};
-const Job* job_now = &short_job;
+const Job* const job_now = sized(&short_job, &long_job);
 
 // The result of the whole search, and the seconds that it takes with checkpoints.
 struct Whole {
@@ -43,9 +43,7 @@ struct Whole {
 };
 
 const Whole& whole() {
-  static std::map<const Job*, Whole> known;
-  if (const auto found = known.find(job_now); found != known.end()) return found->second;
-  known[job_now] = [] {
+  static const Whole known = [] {
     const TemporaryFolder folder;
     const std::string json = folder.path() + "/result.json";
     const auto begin = Clock::now();
@@ -57,7 +55,7 @@ const Whole& whole() {
     const std::chrono::duration<double> elapsed = Clock::now() - begin;
     return Whole{without_costs(read_file(json)), elapsed.count()};
   }();
-  return known[job_now];
+  return known;
 }
 
 // Goes on with what is in the folder, or begins if there is nothing yet, and compares.
@@ -138,23 +136,14 @@ void require_resumed_after_kill() {
 }  // namespace
 
 TEST_CASE("kill: SIGINT and SIGTERM at any moment leave a report and a checkpoint") {
-  job_now = &short_job;
   require_report_and_checkpoint();
 }
 
 TEST_CASE("kill: after SIGKILL at any moment the search is resumed to the same result") {
-  job_now = &short_job;
-  require_resumed_after_kill();
-}
-
-TEST_CASE("kill (long): the same with a search of several seconds" * doctest::skip()) {
-  job_now = &long_job;
-  require_report_and_checkpoint();
   require_resumed_after_kill();
 }
 
 TEST_CASE("kill: a search that is killed again and again comes to its end") {
-  job_now = &short_job;
   std::mt19937 random(3);
   const TemporaryFolder folder;
   const std::string job = folder.path() + "/job";

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "tests/cli/json_run.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -123,6 +124,7 @@ TEST_CASE("cli: an address space that is used up ends the search as incomplete" 
   const std::string file = folder.path() + "/result.json";
   for (const int kib : {60000, 200000, 500000}) {
     for (const std::string threads : {"1", "2"}) {
+      if (kib > 60000 && !runs_all()) continue;
       CAPTURE(kib);
       CAPTURE(threads);
       const ProgramResult result =

@@ -7,6 +7,7 @@
 
 #include "cli/files/checkpoint_folder.h"
 #include "tests/cli/running_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -23,6 +24,7 @@ std::string result_of(const std::string& line) {
 }  // namespace
 
 TEST_CASE("cli: a check that a limit ended is resumed to the result of one that was not") {
+  Sample sample(2);
   for (const std::string check : {
            "check raft --max-term 1 --set max_crashes=1 --set network=at-most-once --no-reduction",
            "check raft --servers 4",
@@ -36,6 +38,7 @@ TEST_CASE("cli: a check that a limit ended is resumed to the result of one that 
            "check raft --property lease_exclusive --set mitigations.leases=true --set "
            "mitigations.max_drift=1 --no-reduction",
        }) {
+    if (sample.skips()) continue;
     CAPTURE(check);
     const TemporaryFolder folder;
     const std::string job = folder.path() + "/job";

@@ -5,6 +5,7 @@
 
 #include "tests/cli/rank_runs.h"
 #include "tests/docs/markdown.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 
 #ifdef SCRUTINEER_MPI_FOLDER
@@ -42,11 +43,13 @@ ProgramResult run_signalled(const TemporaryFolder& folder, unsigned ranks, const
 
 void compare_under_mpirun(unsigned checks) {
   const TemporaryFolder folder;
+  Sample sample(5);
   for (unsigned k = 0; k < checks; ++k) {
     const std::string line = random_check(k);
     const std::string alone = all_output(line, run_scrutineer);
     for (const unsigned ranks : {1U, 2U, 3U, 8U}) {
       for (const unsigned threads : {1U, 2U}) {
+        if (sample.skips()) continue;
         const auto run = [&](const std::string& all) {
           return run_with_mpi(
               folder, fmt::format("{}scrutineer {} --threads {}", mpirun(ranks), all, threads));
@@ -85,16 +88,10 @@ void kill_and_resume(unsigned jobs) {
 
 }  // namespace
 
-TEST_CASE("mpi: results are those of one process") { compare_under_mpirun(3); }
-TEST_CASE("mpi (long): results are those of one process" * doctest::skip()) {
-  compare_under_mpirun(200);
-}
+TEST_CASE("mpi: results are those of one process") { compare_under_mpirun(sized(3U, 10U)); }
 
 TEST_CASE("mpi: a job with a killed rank goes on with another number of ranks") {
-  kill_and_resume(5);
-}
-TEST_CASE("mpi (long): a job with a killed rank goes on" * doctest::skip()) {
-  kill_and_resume(100);
+  kill_and_resume(sized(2U, 20U));
 }
 
 TEST_CASE("mpi: a signal to any rank ends the job with a checkpoint, and with its status") {
@@ -106,7 +103,8 @@ TEST_CASE("mpi: a signal to any rank ends the job with a checkpoint, and with it
   }
 }
 
-TEST_CASE("mpi: a rank that stands still is named, and ends the job") {
+// The job waits twenty seconds for the rank.
+TEST_CASE("mpi: a rank that stands still is named, and ends the job" * doctest::skip(!runs_all())) {
   const TemporaryFolder folder;
   const ProgramResult result = run_signalled(folder, 3, big, "STOP", 2);
   CHECK(result.exit_status == 2);

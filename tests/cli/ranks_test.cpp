@@ -4,6 +4,7 @@
 #include "cli/run.h"
 #include "tests/cli/rank_runs.h"
 #include "tests/cli/running_program.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 #include "tests/thread_ranks.h"
 
@@ -41,8 +42,8 @@ const std::string spill =
 
 }  // namespace
 
-TEST_CASE("ranks: every variant has the same text, JSON and trace as in one process") {
-  const unsigned count = is_sanitized ? 6 : static_cast<unsigned>(cli::variant_names().size());
+TEST_CASE("ranks: variants have the same text, JSON and trace as in one process") {
+  const unsigned count = sized(6U, static_cast<unsigned>(cli::variant_names().size()));
   unsigned checked = 0;
   for (unsigned k = 0; k < count; ++k) {
     const std::string more = fmt::format(" --threads {}{}", 1 + k % 2, k % 3 == 0 ? spill : "");

@@ -11,6 +11,7 @@
 
 #include "cli/system/signals.h"
 #include "tests/cli/running_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -99,8 +100,10 @@ TEST_CASE("cli: a violation found before the signal is reported, with the signal
 
 // The program is held after its search by a pipe that nobody reads.
 TEST_CASE("cli: the second signal ends the program even where its report cannot be written") {
+  Sample sample(3);
   for (const auto& [number, exit_status] : both_signals) {
     for (const bool is_same : {true, false}) {
+      if (sample.skips()) continue;
       const auto& number_here = number;
       CAPTURE(number_here);
       CAPTURE(is_same);

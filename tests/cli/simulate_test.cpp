@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "tests/cli/running_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -18,7 +19,8 @@ std::string report_of(const ProgramResult& result) {
   return text;
 }
 
-const std::string broken = "simulate write-up-fix --servers 5 --max-term 4";
+const std::string broken = sized("simulate write-up-fix --servers 4 --max-term 3",
+                                 "simulate write-up-fix --servers 5 --max-term 4");
 
 }  // namespace
 

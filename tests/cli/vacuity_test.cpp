@@ -11,6 +11,7 @@
 #include "tests/cli/json_run.h"
 #include "tests/configurations.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -91,7 +92,7 @@ TEST_CASE("vacuity: adding a question that is always true changes no other verdi
       "#a.votes >= 0",          "a.id == n1 or a.id ~= n1",
       "m.from ~= m.to or true", "after.up or not after.up or before.up"};
   std::map<char, int> statuses;
-  for (unsigned seed = 0; seed < 54; ++seed) {
+  for (unsigned seed = 0; seed < sized(6U, 54U); ++seed) {
     std::vector<std::string> words = random_words(seed);
     const std::string alone = verdicts_beside_questions(words);
     words.insert(words.end(), {"--holds", truths[seed / 3 % truths.size()]});
@@ -102,6 +103,8 @@ TEST_CASE("vacuity: adding a question that is always true changes no other verdi
     CHECK(beside == alone);
     ++statuses[alone.at(5)];
   }
+  CHECK_FALSE(statuses.empty());
+  if (!runs_all()) return;
   for (const char status : {'0', '1', '3'}) CHECK(statuses[status] >= 5);
 }
 

@@ -4,6 +4,7 @@
 
 #include "tests/cli/json_run.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 
@@ -49,6 +50,7 @@ TEST_CASE("cli: --continue goes to the end of single_leader's and the fix's stat
 TEST_CASE("cli: the bully algorithm has the verdicts and lengths of the table in docs/raft.md") {
   for (const int servers : {2, 3, 4}) {
     for (const std::string network : {"duplicating", "at-most-once", "rpc", "fifo"}) {
+      if (servers == 4 && !runs_all()) continue;
       const auto length = [&](const std::string& more) {
         const std::string line = "bully --servers " + std::to_string(servers) +
                                  " --set network=" + network +

@@ -6,6 +6,7 @@
 
 #include "cli/files/protocols.h"
 #include "tests/cli/json_run.h"
+#include "tests/sizes.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::test {
@@ -77,8 +78,10 @@ TEST_CASE("worth: a protocol file is told of the same guards as the model that i
           doctest::test_suite("unsanitized")) {
   const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
   const Settings correct = cli::find_protocol(file)->variants.front().settings;
+  Sample sample(4);
   for (const std::string bounds : {"--max-term 1", "--servers 2", "--servers 1"}) {
     for (const Setting& setting : correct.table()) {
+      if (sample.skips()) continue;
       if (!setting.key.starts_with(guard_prefix)) continue;
       const std::string words = fmt::format(" {} --set {}=false --quiet", bounds, setting.key);
       CAPTURE(words);

@@ -9,6 +9,7 @@
 
 #include "tests/docs/markdown.h"
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -121,6 +122,7 @@ TEST_CASE("docs: every example of settings ends as its head says" *
     if (entry.path().extension() != ".toml") continue;
     const std::string file = entry.path().string();
     CAPTURE(file);
+    if (read_file(file).find("in some seconds") != std::string::npos && !runs_all()) continue;
     const bool is_violated = read_file(file).find("(exit status 1)") != std::string::npos;
     CHECK(run_inside({"check", file, "--quiet"}).exit_status == (is_violated ? 1 : 0));
     ++count;
@@ -130,11 +132,14 @@ TEST_CASE("docs: every example of settings ends as its head says" *
 
 TEST_CASE("docs: every suite of the examples passes a strict gate" *
           doctest::test_suite("unsanitized")) {
+  // Each takes seconds. The case of the workflow, below, runs raft.toml.
+  const std::set<std::string> large = {"incident-split-brain.toml", "museum.toml", "progress.toml",
+                                       "raft.toml", "raft-full.lua"};
   std::size_t count = 0;
   for (const char* folder : {"suites", "protocols"}) {
     for (const auto& entry : fs::directory_iterator(root / "examples" / folder)) {
       const std::string file = entry.path().string();
-      if (entry.path().filename() == "museum.toml") continue;  // docs/case-studies.md runs it so
+      if (large.contains(entry.path().filename().string()) && !runs_all()) continue;
       const auto result = run_inside({"suite", file, "--strict", "--no-cache", "--quiet"});
       CHECK_MESSAGE(result.exit_status == 0, file << "\n" << result.out << result.err);
       ++count;

@@ -9,6 +9,7 @@
 #include "tests/election/variants.h"
 #include "tests/explorer/checkpoint_runs.h"
 #include "tests/model/packed_election.h"
+#include "tests/sizes.h"
 
 namespace scrutineer {
 namespace {
@@ -39,8 +40,10 @@ std::uint64_t compare(const raft::Settings& settings, bool goes_on, unsigned thr
 }  // namespace
 
 TEST_CASE("sleep sets: searches with and without are the same for every guard and variant") {
+  test::Sample sample(2);
   for (const std::string& guard : test::guard_keys()) {
     for (const char* network : {"duplicating", "at-most-once", "rpc"}) {
+      if (sample.skips()) continue;
       raft::Settings settings = test::settings_of("servers=2 max_term=2 max_crashes=1 max_cuts=1");
       if (raft::setting_named(guard).type != raft::SettingType::boolean) continue;
       raft::assign_text(settings, guard, "false");

@@ -8,6 +8,7 @@
 
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -71,7 +72,7 @@ TEST_CASE("packed model: it agrees with the rules over random configurations") {
 
 TEST_CASE("packed model: it agrees with the rules of what stands around the election" *
           doctest::test_suite("unsanitized")) {
-  for (unsigned seed = 0; seed < 200; ++seed) {
+  for (unsigned seed = 0; seed < test::sized(40U, 200U); ++seed) {
     CAPTURE(seed);
     const mitigations::History history = {seed % 2 == 0, seed % 3 == 0, seed % 5 < 2};
     CHECK(compare(test::random_mitigated_settings(seed), 300, history) > 10);

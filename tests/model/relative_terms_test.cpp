@@ -4,6 +4,7 @@
 
 #include "tests/election/variants.h"
 #include "tests/model/reduction_walks.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -105,11 +106,14 @@ TEST_CASE("relative terms: what is reached in later terms is reached up to a shi
     CHECK(count_covered(settings, 2, 3, choice) > 100);
   };
   bool is_odd = false;
+  Sample sample(5);
   for (const std::string& guards : guard_variants()) {
+    if (sample.skips()) continue;
     is_odd = !is_odd;
     check("servers=2 " + guards, is_odd ? symmetry : raft::every_reduction);
     check("servers=2 max_cuts=1 " + guards, is_odd ? raft::every_reduction : symmetry);
   }
+  if (!runs_all()) return;
   check("servers=2 max_crashes=1", raft::every_reduction);
   check("servers=2 max_crashes=1 guards.persist_vote=false", raft::every_reduction);
 }

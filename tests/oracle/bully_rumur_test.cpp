@@ -4,6 +4,7 @@
 
 #include "cli/files/protocols.h"
 #include "tests/oracle/murphi.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -24,6 +25,7 @@ std::string twin_of(const Settings& settings) {
 TEST_CASE("oracle: the bully algorithm in Murphi has the same states and steps, in every network") {
   if (!has_rumur()) return;
   const Subject& bully = *cli::find_protocol("bully");
+  Sample sample(3);
   for (const auto& [network, timeouts, servers, crashes] :
        {std::array{"duplicating", "any", "3", "0"},
         {"duplicating", "suspect", "2", "2"},
@@ -32,6 +34,7 @@ TEST_CASE("oracle: the bully algorithm in Murphi has the same states and steps, 
         {"rpc", "any", "3", "1"},
         {"rpc", "suspect", "3", "1"},
         {"rpc", "suspect", "2", "3"}}) {
+    if (sample.skips()) continue;
     Settings settings(bully.settings);
     assign_text(settings, "network", network);
     assign_text(settings, "timeouts", timeouts);

@@ -4,6 +4,7 @@
 
 #include "tests/election/variants.h"
 #include "tests/model/reduction_walks.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -12,7 +13,7 @@ constexpr mitigations::History full_history = {true, true, true};
 
 // Every choice of reductions against the search without any; nothing if that has more states than
 // `states_max`. Returns whether there was something to compare.
-bool require_preserved(const raft::Settings& settings, std::size_t states_max) {
+bool is_preserved_around(const raft::Settings& settings, std::size_t states_max) {
   CAPTURE(raft::differences_from_default(settings));
   const std::optional<Walked> plain = walk(WalkModel(settings, {}, full_history), true, states_max);
   if (!plain) return false;
@@ -32,7 +33,7 @@ bool require_preserved(const raft::Settings& settings, std::size_t states_max) {
 
 // Random walks, and at each of their states the condition of R7; and the representative is the
 // same however the servers are numbered.
-void require_kept_on_walks(const raft::Settings& settings, std::mt19937& random, int walks) {
+void require_kept_around(const raft::Settings& settings, std::mt19937& random, int walks) {
   CAPTURE(raft::differences_from_default(settings));
   const auto choices = reduction_choices();
   const ReductionNames reductions = in_force(settings, choices[random() % choices.size()]);
@@ -67,15 +68,16 @@ void require_kept_on_walks(const raft::Settings& settings, std::mt19937& random,
 
 TEST_CASE("preservation: an environment around small elections, random configurations") {
   int compared = 0;
-  for (unsigned seed = 0; seed < 400; ++seed) {
+  for (unsigned seed = 0; seed < sized(30U, 400U); ++seed) {
     raft::Settings settings = random_mitigated_settings(seed);
     settings.mitigations.max_removals = 0;
-    compared += require_preserved(settings, 20'000) ? 1 : 0;
+    compared += is_preserved_around(settings, 20'000) ? 1 : 0;
   }
-  CHECK(compared > 100);
+  CHECK(compared > sized(5, 100));
 }
 
 TEST_CASE("preservation: an environment around correct Raft, one part at a time") {
+  Sample sample(2);
   for (const char* text :
        {"servers=2 mitigations.leases=true mitigations.max_writes=2",
         "servers=2 mitigations.max_writes=2 mitigations.fencing=expiring",
@@ -84,13 +86,14 @@ TEST_CASE("preservation: an environment around correct Raft, one part at a time"
         "servers=3 max_term=1 max_crashes=1 mitigations.leases=true mitigations.max_grants=1",
         "servers=2 mitigations.max_repairs=2 mitigations.leases=true",
         "servers=2 max_term=3 mitigations.max_repairs=2 network=at-most-once"}) {
-    CHECK(require_preserved(settings_of(text), 500'000));
+    if (sample.skips()) continue;
+    CHECK(is_preserved_around(settings_of(text), 500'000));
   }
 }
 
 TEST_CASE("preservation: classes are kept around an environment, on random walks") {
   std::mt19937 random(1);
-  for (int k = 0; k < 4000; ++k) {
+  for (int k = 0; k < sized(200, 4000); ++k) {
     raft::Settings settings = random_mitigated_settings(static_cast<unsigned>(random()));
     settings.servers = 2 + static_cast<int>(random() % 3);
     settings.max_term = 2 + static_cast<int>(random() % 2);
@@ -99,7 +102,7 @@ TEST_CASE("preservation: classes are kept around an environment, on random walks
     if (random() % 8 != 0) settings.guards.persist_term = true;
     // Leaders are what an environment is about.
     if (random() % 4 == 0) settings.guards.wait_for_quorum = false;
-    require_kept_on_walks(settings, random, 2);
+    require_kept_around(settings, random, 2);
   }
 }
 

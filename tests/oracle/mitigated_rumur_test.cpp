@@ -6,19 +6,20 @@
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
 #include "tests/oracle/rumur_twin.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
 
-struct Row {
+struct TwinRow {
   std::string settings;
   bool tracks_stale;
   std::uint64_t distinct;
   std::uint64_t generated;
 };
 
-const std::vector<Row>& rows() {
-  static const std::vector<Row> all = {
+const std::vector<TwinRow>& rows() {
+  static const std::vector<TwinRow> all = {
       {"mitigations.leases=true", false, 2275, 18056},
       {"mitigations.leases=true mitigations.max_drift=1", false, 3171, 26308},
       {"mitigations.leases=true mitigations.lease_from=reply", false, 3171, 25284},
@@ -48,7 +49,7 @@ const std::vector<Row>& rows() {
 raft::Settings settings_at(const std::string& text) { return settings_of("servers=2 " + text); }
 
 TEST_CASE("oracle: leases and fencing have the counts that the Murphi twin has") {
-  for (const Row& row : rows()) {
+  for (const TwinRow& row : rows()) {
     CAPTURE(row.settings);
     const std::vector<std::string> names = {row.tracks_stale ? "no_stale_write" : "none"};
     CheckOptions options;
@@ -62,7 +63,9 @@ TEST_CASE("oracle: leases and fencing have the counts that the Murphi twin has")
 
 TEST_CASE("oracle: the Murphi twin under Rumur has these counts of leases and fencing") {
   if (!has_rumur()) return;
-  for (const Row& row : rows()) {
+  Sample sample(9);
+  for (const TwinRow& row : rows()) {
+    if (sample.skips()) continue;
     CAPTURE(row.settings);
     const MurphiCounts twin =
         run_murphi(mitigated_twin(settings_at(row.settings), {.tracks_stale = row.tracks_stale}));
@@ -74,6 +77,7 @@ TEST_CASE("oracle: the Murphi twin under Rumur has these counts of leases and fe
 
 TEST_CASE("oracle: the Murphi twin under Rumur gives the same verdicts on leases and fencing") {
   if (!has_rumur()) return;
+  Sample sample(7);
   for (const char* text :
        {"mitigations.leases=true", "mitigations.leases=true mitigations.max_drift=1",
         "mitigations.leases=true mitigations.lease_from=reply",
@@ -82,6 +86,7 @@ TEST_CASE("oracle: the Murphi twin under Rumur gives the same verdicts on leases
         "mitigations.leases=true mitigations.max_writes=2 mitigations.fencing=monotonic",
         "mitigations.max_writes=2 mitigations.fencing=expiring",
         "mitigations.max_writes=2 mitigations.fencing=monotonic"}) {
+    if (sample.skips()) continue;
     CAPTURE(text);
     const raft::Settings settings = settings_at(text);
     std::vector<std::string> names;

@@ -8,6 +8,7 @@
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -52,6 +53,7 @@ void require_as_specified(const Row& row, const raft::RaftOutcome& outcome) {
 }
 
 TEST_CASE("specification: every row of the table of mitigations") {
+  Sample sample(2);
   for (const Row& row : specified()) {
     CAPTURE(row.settings);
     CAPTURE(row.property);
@@ -60,6 +62,7 @@ TEST_CASE("specification: every row of the table of mitigations") {
     const auto plan = raft::plan_check(settings, properties, raft::every_reduction);
     for (const ReductionNames& reductions : {ReductionNames{}, plan.in_force}) {
       for (const unsigned threads : {1U, 2U, 8U}) {
+        if (sample.skips()) continue;
         CheckOptions options;
         options.search.threads = threads;
         require_as_specified(row, raft::check(settings, properties, options, reductions));

@@ -13,6 +13,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
@@ -54,11 +55,13 @@ struct MurphiCounts {
 inline MurphiCounts run_murphi(const std::string& model) {
   const TemporaryFolder folder;
   folder.write("model.m", model);
+  const std::string optimisation = sized("-O0", "-O1");  // small models take longer to compile
   const ProgramResult run = run_shell(
       "cd '" + folder.path() +
       "' && rumur --quiet --deadlock-detection off --symmetry-reduction off --threads 1 "
       "--counterexample-trace off --output-format machine-readable --set-capacity 8388608 "
-      "--output e.c model.m && cc -std=c11 -O1 -o e e.c -lpthread && ./e");
+      "--output e.c model.m && cc -std=c11 " +
+      optimisation + " -o e e.c -lpthread && ./e");
   std::smatch found;
   const std::regex summary(R"x(<summary states="(\d+)" rules_fired="(\d+)" errors="(\d+)")x");
   REQUIRE_MESSAGE(std::regex_search(run.out, found, summary), run.err);

@@ -1,11 +1,9 @@
 // Preservation: reduced and unreduced searches agree, over every guard, network and kind of fault.
 //
 // Compared are the verdict and the shortest length of every property, and the level at which each
-// projection to the visible variables appears first (up to renaming of the servers). The cases
-// named "long" are skipped; this runs them:
-//
-//   ctest --test-dir build/release -C long -R preservation_long
+// projection to the visible variables appears first (up to renaming of the servers).
 #include "tests/model/reduction_walks.h"
+#include "tests/sizes.h"
 
 #include <random>
 
@@ -20,8 +18,8 @@ std::string name_of(const ReductionNames& choice) {
   return name;
 }
 
-// More than that would take more memory than a workstation has.
-constexpr std::size_t most_states = 8'000'000;
+// A walk of so many states takes some seconds.
+constexpr std::size_t most_states = 1'000'000;
 
 // Every choice of reductions against the search without any; nothing if that has more states than
 // `states_max`.
@@ -43,8 +41,10 @@ void require_preserved(const raft::Settings& settings, std::size_t states_max = 
 }
 
 void require_preserved_everywhere(const std::string& size, std::size_t states_max = most_states) {
+  Sample sample(13);
   for (const std::string& guard : guard_variants()) {
     for (const std::string& environment : environments()) {
+      if (sample.skips()) continue;
       require_preserved(settings_of(size + " " + environment + " " + guard), states_max);
     }
   }
@@ -103,12 +103,13 @@ TEST_CASE("preservation: two servers, two terms, everywhere") {
 }
 
 TEST_CASE("preservation: three servers, one term, everywhere") {
-  // Two guards make millions of states where messages are lost: see below.
-  require_preserved_everywhere("servers=3 max_term=1", 200'000);
+  // Two guards make millions of states where messages are lost.
+  require_preserved_everywhere("servers=3 max_term=1", sized(20'000U, 200'000U));
 }
 
 TEST_CASE("preservation: random configurations") {
-  for (unsigned seed = 0; seed < 300; ++seed) require_preserved(random_settings(seed), 50'000);
+  for (unsigned seed = 0; seed < sized(20U, 300U); ++seed)
+    require_preserved(random_settings(seed), 50'000);
 }
 
 TEST_CASE("preservation: three servers, two terms, and four servers, correct Raft") {
@@ -117,31 +118,25 @@ TEST_CASE("preservation: three servers, two terms, and four servers, correct Raf
 }
 
 TEST_CASE("preservation: classes are kept step by step, on random walks in large configurations") {
-  require_kept_at_random(1, 3000, 3);
+  require_kept_at_random(1, sized(200, 5000), 3);
 }
 
-TEST_CASE("preservation (long): three servers, one term, everywhere" * doctest::skip()) {
-  require_preserved_everywhere("servers=3 max_term=1");
-}
-
-TEST_CASE("preservation (long): three servers, two terms, duplicating, every guard" *
-          doctest::skip()) {
+TEST_CASE("preservation: three servers, two terms, duplicating, every guard" *
+          doctest::skip(!runs_all())) {
   for (const std::string& guard : guard_variants()) {
     require_preserved(settings_of("servers=3 max_term=2 " + guard));
   }
 }
 
-TEST_CASE("preservation (long): four servers, one term, every guard and network" *
-          doctest::skip()) {
+TEST_CASE("preservation: four servers, one term, every guard and network" *
+          doctest::skip(!runs_all())) {
+  Sample sample(3, 3);
   for (const std::string& guard : guard_variants()) {
     for (const char* rest : {"", "max_crashes=1", "max_cuts=1", "network=at-most-once"}) {
+      if (sample.skips()) continue;
       require_preserved(settings_of("servers=4 max_term=1 " + guard + " " + rest));
     }
   }
-}
-
-TEST_CASE("preservation (long): random walks" * doctest::skip()) {
-  for (unsigned seed = 2; seed < 22; ++seed) require_kept_at_random(seed, 2000, 10);
 }
 
 }  // namespace

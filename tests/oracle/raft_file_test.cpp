@@ -12,6 +12,7 @@
 #include "model/kit/texts.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -143,7 +144,7 @@ TEST_CASE("oracle: raft.lua reaches what the built-in protocol reaches, at rando
   const Subject& built_in = *cli::find_protocol("raft");
   unsigned compared = 0;
   std::ptrdiff_t vacuous = 0;
-  for (unsigned seed = 1; compared < 100; ++seed) {
+  for (unsigned seed = 1; compared < sized(9U, 100U); ++seed) {
     const raft::Settings settings = random_settings(seed);
     CAPTURE(raft::differences_from_default(settings));
     const CheckOutcome expected = explored(built_in, raft::values_of(settings));
@@ -158,7 +159,7 @@ TEST_CASE("oracle: raft.lua reaches what the built-in protocol reaches, at rando
     CHECK(told == verdicts(built_in, raft::values_of(settings)));
     vacuous += std::count(told.begin(), told.end(), PropertyVerdict::vacuous);
   }
-  CHECK(vacuous > 0);
+  if (runs_all()) CHECK(vacuous > 0);
 }
 
 TEST_CASE(
@@ -167,7 +168,7 @@ TEST_CASE(
   const Subject& built_in = *cli::find_protocol("raft");
   unsigned compared = 0;
   std::size_t violated = 0;
-  for (unsigned seed = 1; compared < 100; ++seed) {
+  for (unsigned seed = 1; compared < sized(15U, 100U); ++seed) {
     raft::Settings settings = known_to(file, random_full_settings(seed));
     if (settings.max_term == 1) settings.max_crashes = static_cast<int>(seed % 2);
     CAPTURE(raft::differences_from_default(settings));
@@ -196,7 +197,7 @@ TEST_CASE(
     violated += found.verdict == Verdict::violated ? 1 : 0;
     ++compared;
   }
-  CHECK(violated > 5);
+  CHECK(violated > sized(0U, 5U));
 }
 
 TEST_CASE("oracle: raft.lua falls where the built-in protocol falls, by the same steps") {

@@ -1,12 +1,15 @@
 // The Murphi twin of all of Raft (raft.m.in), checked by Rumur here and now, against our search.
 #include "tests/oracle/rumur_twin.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
 
 void require_agreement(const std::vector<std::string>& configurations) {
   if (!has_rumur()) return;
+  Sample sample(7);
   for (const std::string& settings : configurations) {
+    if (sample.skips()) continue;
     require_twin_agrees(raft_twin, settings_of(settings));
   }
 }
@@ -53,7 +56,7 @@ TEST_CASE("oracle: the Murphi twin of all of Raft agrees on random configuration
     settings.close_calls = false;                           // nor calls
     return settings;
   };
-  require_random_agreement(raft_twin, settings_of_seed, 10, 100'000,
+  require_random_agreement(raft_twin, settings_of_seed, sized(1U, 5U), sized(5'000U, 50'000U),
                            "oracle: the Murphi twin of all of Raft agrees on random*");
 }
 

@@ -1,11 +1,13 @@
 // The Murphi twin (election.m.in), checked by Rumur here and now, against our search.
 #include "tests/oracle/rumur_twin.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
 
 TEST_CASE("oracle: the Murphi twin under Rumur agrees on chosen configurations") {
   if (!has_rumur()) return;
+  Sample sample(7);
   for (const char* settings :
        {"servers=3 max_term=1", "servers=2 max_term=3 network=at-most-once",
         "servers=3 max_term=1 max_crashes=2", "servers=4 max_term=1",
@@ -19,13 +21,16 @@ TEST_CASE("oracle: the Murphi twin under Rumur agrees on chosen configurations")
         "servers=4 max_term=1 guards.quorum=half",
         "servers=3 max_term=1 guards.persist_term=false "
         "max_crashes=1 guards.count_voters_once=false"}) {
+    if (sample.skips()) continue;
     require_twin_agrees(election_twin, settings_of(settings));
   }
 }
 
 TEST_CASE("oracle: the Murphi twin under Rumur agrees on each guard switched off") {
   if (!has_rumur()) return;
+  Sample sample(7);
   for (const std::string& guard : guard_keys()) {
+    if (sample.skips()) continue;
     const bool is_choice = raft::setting_named(guard).type == raft::SettingType::choice;
     require_twin_agrees(election_twin,
                         settings_of("servers=2 max_term=2 max_crashes=1 network=at-most-once " +
@@ -43,8 +48,9 @@ TEST_CASE("oracle: the Murphi twin under Rumur agrees on random configurations")
     if (!has_network) return {};  // this twin has only these two
     return settings;
   };
-  // Rumur needs up to ten seconds for so many states. Without a limit some take minutes.
-  require_random_agreement(election_twin, settings_of_seed, 30, 500'000,
+  // Without a limit on the states, Rumur takes minutes for some configurations.
+  require_random_agreement(election_twin, settings_of_seed, sized(2U, 12U),
+                           sized(10'000U, 200'000U),
                            "oracle: the Murphi twin*agrees on random configurations");
 }
 

@@ -1,6 +1,7 @@
 // Both tables of the specification, row by row, reductions off, with 1, 2 and 8 threads.
 #include "tests/election/variants.h"
 #include "tests/oracle/recorded_counts.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -28,7 +29,9 @@ TEST_CASE("specification: exact counts of every row") {
       {"servers=3 max_term=1 max_crashes=1 network=at-most-once guards.persist_vote=false", 32975,
        147318, 20},
       {"servers=3 max_term=2 guards.step_down_on_higher_term=false", 427821, 7364907, 22}};
-  for (const CountRow& row : rows) require_counts(row, {1, 2, 8});
+  for (const CountRow& row : rows) {
+    if (row.distinct < 100'000 || runs_all()) require_counts(row, {1, 2, 8});
+  }
 }
 
 struct LengthRow {

@@ -13,7 +13,7 @@ const std::vector<std::string> all_names = {"lease_exclusive",     "no_stale_wri
                                             "repair_keeps_newest", "alarm_catches",
                                             "no_false_alarm",      "no_false_term_alarm"};
 
-struct Fixture {
+struct MitigatedFixture {
   bool holds(const std::string& name) const {
     const auto properties =
         bind_properties(model, choose_properties(std::vector<std::string>{name}));
@@ -32,7 +32,7 @@ struct Fixture {
   State state;
 };
 
-TEST_CASE_FIXTURE(Fixture, "lease_exclusive: two leaders that believe violate it") {
+TEST_CASE_FIXTURE(MitigatedFixture, "lease_exclusive: two leaders that believe violate it") {
   lead(1, 1);
   lead(2, 2);
   state.environment.lease[1] = {1, 1, 0};
@@ -43,7 +43,7 @@ TEST_CASE_FIXTURE(Fixture, "lease_exclusive: two leaders that believe violate it
   CHECK(holds("lease_exclusive"));
 }
 
-TEST_CASE_FIXTURE(Fixture, "no_stale_write, repair_keeps_newest: they read the history") {
+TEST_CASE_FIXTURE(MitigatedFixture, "no_stale_write, repair_keeps_newest: they read the history") {
   CHECK(holds("no_stale_write"));
   CHECK(holds("repair_keeps_newest"));
   state.environment.stale = true;
@@ -52,7 +52,7 @@ TEST_CASE_FIXTURE(Fixture, "no_stale_write, repair_keeps_newest: they read the h
   CHECK_FALSE(holds("repair_keeps_newest"));
 }
 
-TEST_CASE_FIXTURE(Fixture, "no_false_alarm: two leaders of two terms are a false alarm") {
+TEST_CASE_FIXTURE(MitigatedFixture, "no_false_alarm: two leaders of two terms are a false alarm") {
   lead(1, 1);
   CHECK(holds("no_false_alarm"));
   lead(2, 2);
@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(Fixture, "no_false_alarm: two leaders of two terms are a false
   CHECK(holds("no_false_alarm"));
 }
 
-TEST_CASE_FIXTURE(Fixture, "no_false_term_alarm: two terms beyond a leader, if up") {
+TEST_CASE_FIXTURE(MitigatedFixture, "no_false_term_alarm: two terms beyond a leader, if up") {
   lead(1, 1);
   state.server(2).term = 2;
   CHECK(holds("no_false_term_alarm"));
@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(Fixture, "no_false_term_alarm: two terms beyond a leader, if u
   CHECK(holds("no_false_term_alarm"));
 }
 
-TEST_CASE_FIXTURE(Fixture, "alarm_catches: two elected in one term, and no alert") {
+TEST_CASE_FIXTURE(MitigatedFixture, "alarm_catches: two elected in one term, and no alert") {
   state.elected[1].insert(1);
   CHECK(holds("alarm_catches"));
   state.elected[1].insert(2);

@@ -9,6 +9,7 @@
 
 #include "tests/docs/markdown.h"
 #include "tests/released/released_copy.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
@@ -41,15 +42,24 @@ const std::vector<Correction> corrections = {
     {"007122b", "scrutineer suite examples/suites/raft.toml --baseline known-bugs.txt --quiet", 3,
      idle_guard}};
 
-// Each takes ten processor seconds or more, and runs only with `ctest -C long`. No other command
-// reads what these write.
+// Each takes seconds or minutes, and runs only at full size. No other command reads what these
+// write.
 const std::set<std::string> long_commands = {
     "scrutineer check commit-old-term",
     "scrutineer check commit-old-term --output figure-8.html",
     "scrutineer check --start two-halves.json --property leader_possible",
+    "scrutineer check count-stale-votes --set network=rpc --set close_calls=true --allow "
+    "check_vote_term --quiet",
+    "scrutineer check examples/etcd.toml",
+    "scrutineer check raft --set mitigations.leases=true --set mitigations.fencing=monotonic --set "
+    "mitigations.max_writes=2 --set max_crashes=1 --set max_cuts=1 --property election_safety "
+    "--property lease_exclusive --property no_stale_write",
     "scrutineer check raft --servers 5 --max-term 3 --quiet",
     "scrutineer check raft --servers 5 --max-term 3 --spill .",
     "scrutineer check raft --servers 5 --max-term 4 --estimate",
+    "scrutineer grow raft --time-limit 5s",
+    "scrutineer suite examples/suites/incident-split-brain.toml",
+    "scrutineer suite examples/suites/incident-split-brain.toml --strict",
     "scrutineer suite examples/suites/museum.toml --strict",
     "scrutineer suite examples/suites/progress.toml --strict"};
 
@@ -157,21 +167,10 @@ void build_examples(const ReleasedCopy& copy, const std::string& prefix) {
 TEST_CASE("released: the commands of the documents end as documented" *
           doctest::test_suite("unsanitized")) {
   const CommandFilter is_wanted = [](const std::string& text) {
-    return text.starts_with("scrutineer ") && !long_commands.contains(text);
+    return text.starts_with("scrutineer ") && (runs_all() || !long_commands.contains(text));
   };
   ReleasedReader reader(is_wanted);
-  CHECK(follow_both_commits(reader, program_folder()) > 250);
-  CHECK(reader.corrections_met() == corrections_among(is_wanted));
-}
-
-TEST_CASE("released (long): the slowest commands of the documents end as documented" *
-          doctest::skip()) {
-  const CommandFilter is_wanted = [](const std::string& text) {
-    return long_commands.contains(text) ||
-           has(text, "<examples/two-halves.txt");  // it saves a trace
-  };
-  ReleasedReader reader(is_wanted);
-  CHECK(follow_both_commits(reader, program_folder()) == long_commands.size() + 1);
+  CHECK(follow_both_commits(reader, program_folder()) > sized(235U, 250U));
   CHECK(reader.corrections_met() == corrections_among(is_wanted));
 }
 

@@ -13,6 +13,7 @@
 #include "checks/protocols/raft/subject.h"
 #include "tests/checks/progress/plain_graph.h"
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -75,6 +76,7 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
                             {"max_cuts=2", "cut=links", "guards.step_down_on_higher_term=false"},
                             {"max_cuts=2", "cut=links", "check_quorum=true"},
                             {"max_cuts=2", "cut=links", "pre_vote=true"}}) {
+    if (changes.back() != "guards.step_down_on_higher_term=false" && !runs_all()) continue;
     const std::string all = fmt::format("{}", fmt::join(changes, " "));
     CAPTURE(all);
     const Settings values = settings_with(raft, changes);

@@ -13,6 +13,7 @@
 #include "cli/files/protocols.h"
 #include "tests/checks/progress/plain_graph.h"
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -228,7 +229,9 @@ int compare_reductions(const std::vector<std::string>& bounds, std::uint64_t sta
                        std::map<Verdict, int>& seen) {
   int unreduced = 0;
   const Subject& raft = raft::subject();
+  Sample sample(5);
   for (const std::string& guard : each_guard_off(raft)) {
+    if (sample.skips()) continue;
     std::vector<std::string> changes = bounds;
     changes.push_back(guard);
     const Settings values = settings_with(raft, changes);
@@ -263,11 +266,13 @@ TEST_CASE("any order: small elections have as many bad beginnings as a plain gra
   const auto& raft = dynamic_cast<const served::KitSubject&>(raft::subject());
   std::map<bool, int> seen;
   using Changes = std::vector<std::string>;
+  Sample sample(4);
   for (Changes changes :
        std::vector<Changes>{{},
                             {"timeouts=suspect"},
                             {"max_cuts=1", "guards.step_down_on_higher_term=false"},
                             {"check_quorum=true", "sticky_votes=true"}}) {
+    if (sample.skips()) continue;
     CAPTURE(changes.empty() ? std::string() : changes.back());
     changes.emplace_back("servers=2");
     const Settings values = settings_with(raft, changes);
@@ -285,24 +290,24 @@ TEST_CASE("any order: small elections have as many bad beginnings as a plain gra
       ++seen[expected > 0];
     }
   }
-  CHECK(seen[false] >= 10);
-  CHECK(seen[true] >= 10);
+  CHECK(seen[false] >= sized(1, 10));
+  CHECK(seen[true] >= sized(1, 10));
 }
 
 TEST_CASE("any order: reductions keep every verdict about progress, with each guard off" *
           doctest::test_suite("unsanitized")) {
   std::map<Verdict, int> seen;
-  CHECK(compare_reductions({"servers=2"}, UINT32_MAX, seen) == 135);
+  CHECK(compare_reductions({"servers=2"}, UINT32_MAX, seen) == sized(33, 135));
   (void)compare_reductions({"servers=2", "max_crashes=1", "max_cuts=1", "timeouts=suspect"}, 1,
                            seen);
-  CHECK(compare_reductions({"max_term=1"}, 150'000, seen) == 107);
-  CHECK(seen[Verdict::holds] >= 50);
-  CHECK(seen[Verdict::violated] >= 50);
+  if (runs_all()) CHECK(compare_reductions({"max_term=1"}, 150'000, seen) == 107);
+  CHECK(seen[Verdict::holds] >= sized(5, 50));
+  CHECK(seen[Verdict::violated] >= sized(5, 50));
 }
 
 // Without facts and symmetry many broken guards make more states than any test has time for.
-TEST_CASE("preservation (long): loops of three servers, where dead-parts alone makes them fit" *
-          doctest::skip()) {
+TEST_CASE("preservation: loops of three servers, where dead-parts alone makes them fit" *
+          doctest::skip(!runs_all())) {
   const Subject& raft = raft::subject();
   CheckOptions options;
   options.search.limits.states_max = 200'000;

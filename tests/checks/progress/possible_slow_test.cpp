@@ -9,6 +9,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
 #include "tests/checks/progress/plain_graph.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 
@@ -18,6 +19,7 @@ TEST_CASE("possible (slow): no two halves refuse each other where the term is to
       *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/openraft-1796.lua");
   for (const auto& [servers, tells_term] :
        {std::pair("4", "true"), {"3", "false"}, {"5", "false"}}) {
+    if (std::string_view(servers) != "3" && !runs_all()) continue;
     const auto& servers_here = servers;  // clang 14 captures no structured binding
     CAPTURE(servers_here);
     Settings settings(file.settings);
@@ -48,7 +50,7 @@ TEST_CASE(
     assign_text(settings, key, value);
   }
   const LivenessQuestion question{LivenessKind::possible, "leader_followed"};
-  CHECK(foreseen(raft, settings, question).failing == 0);
+  if (runs_all()) CHECK(foreseen(raft, settings, question).failing == 0);
   assign_text(settings, "guards.pre_vote_tells_term", "false");
   assign_text(settings, "max_losses", "0");  // the partition has lost enough
   const LivenessResult found = foreseen(raft, settings, question);

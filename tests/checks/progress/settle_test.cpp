@@ -17,6 +17,7 @@
 #include "model/kit/renaming.h"
 #include "tests/checks/progress/plain_graph.h"
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -113,6 +114,7 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
                             {"max_cuts=2", "cut=links", "guards.step_down_on_higher_term=false"},
                             {"max_cuts=2", "cut=links", "pre_vote=true"},
                             {"max_cuts=1", "cut=links", "sticky_votes=true"}}) {
+    if (changes.back() != "guards.step_down_on_higher_term=false" && !runs_all()) continue;
     const Settings values = settings_with(raft, changes);
     const served::Settings configured =
         services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
@@ -129,8 +131,8 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
       }
     }
   }
-  CHECK(seen[Verdict::holds] >= 3);
-  CHECK(seen[Verdict::violated] >= 3);
+  CHECK(seen[Verdict::holds] >= sized(1, 3));
+  CHECK(seen[Verdict::violated] >= sized(1, 3));
 }
 
 TEST_CASE("settle: n1 stands for every server that may be a stale leader") {

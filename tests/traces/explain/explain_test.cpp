@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 #include "tests/traces/explain/citations.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
@@ -34,7 +35,7 @@ std::vector<ExplainedRun> subjects() {
       }
     }
   }
-  for (unsigned seed = 1; seed <= 400; ++seed) {
+  for (unsigned seed = 1; seed <= sized(60U, 400U); ++seed) {
     const raft::Settings settings = broken_settings(seed);
     for (const std::string& property : all_properties()) {
       const raft::ElectionTrial trial(settings, property);
@@ -209,7 +210,7 @@ TEST_CASE("explain: every sentence cites steps of the trace, and what it says of
     }
     if (explanation.broken_rule) check_sentence(subject.path, *explanation.broken_rule);
   }
-  CHECK(claims > 1000);
+  CHECK(claims > sized(150U, 1000U));
 }
 
 TEST_CASE("explain: a guard that is named is off, and the trace fails with it put right" *
@@ -233,8 +234,8 @@ TEST_CASE("explain: a guard that is named is off, and the trace fails with it pu
     // Nothing to blame: a witness, or two leaders that correct Raft allows.
     CHECK((subject.property == "leader_elected" || subject.property == "single_leader"));
   }
-  CHECK(contrasts > 400);
-  CHECK(joint > 0);
+  CHECK(contrasts > sized(60U, 400U));
+  if (runs_all()) CHECK(joint > 0);
 }
 
 TEST_CASE("explain: of each variant's election the one guard that is off is named") {

@@ -20,7 +20,7 @@
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
 #include "tests/run_program.h"
-#include "tests/sanitized.h"
+#include "tests/sizes.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/variant_stories.h"
 
@@ -150,7 +150,7 @@ TEST_CASE("prose: every variant is explained in the words of its golden text") {
 
 TEST_CASE("prose: every variant of all of Raft is explained in the words of its golden text") {
   for (const raft::Variant& variant : raft::full_variants()) {
-    if (is_sanitized && is_large(raft::values_of(variant.settings))) continue;
+    if (is_large(raft::values_of(variant.settings)) && !runs_all()) continue;
     expect_golden(std::string(variant.name), prose_of_full(variant));
   }
 }

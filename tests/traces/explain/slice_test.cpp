@@ -13,6 +13,7 @@
 #include "examples/ring/ring.h"
 #include "tests/checks/guild.h"
 #include "tests/election/variants.h"
+#include "tests/sizes.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/explain/walks.h"
 #include "traces/explain/causes.h"
@@ -147,7 +148,7 @@ TEST_CASE("slice: of a padded counterexample it is as small as brute force over 
   std::size_t smaller_elsewhere = 0;
   for (const Case& one : cases()) {
     CAPTURE(one.name);
-    for (unsigned seed = 1; seed <= 6; ++seed) {
+    for (unsigned seed = 1; seed <= sized(2U, 6U); ++seed) {
       CAPTURE(seed);
       const std::size_t room = 12 - one.path.steps.size();
       const WorldPath path = padded(*one.trial, one.path, std::min<std::size_t>(room, 6), seed);
@@ -165,8 +166,8 @@ TEST_CASE("slice: of a padded counterexample it is as small as brute force over 
       if (size_of(slice.is_needed) > smallest) ++smaller_elsewhere;
     }
   }
-  CHECK(padded_count > 500);
-  CHECK(smaller_elsewhere * 100 < slices);
+  CHECK(padded_count > sized(150U, 500U));
+  CHECK(smaller_elsewhere * sized(30U, 100U) < slices);
 }
 
 TEST_CASE("slice: of long random walks it is verified, and no step of it can be left out" *

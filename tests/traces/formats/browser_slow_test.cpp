@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "tests/chromium.h"
+#include "tests/sizes.h"
 #include "tests/traces/variant_stories.h"
 #include "traces/formats/format_list.h"
 
@@ -95,7 +96,9 @@ TEST_CASE("browser: Base64 is read as RFC 4648 writes it") {
 }
 
 TEST_CASE("browser: the page loads from a file, asks for nothing and complains of nothing") {
+  Sample sample(10);
   for (const std::string& variant : story_names()) {
+    if (sample.skips()) continue;
     OpenPage page(variant);
     if (!page.browser) return;
     CAPTURE(variant);
@@ -142,7 +145,9 @@ TEST_CASE("browser: the arrow keys move the marked step, and the address follows
 }
 
 TEST_CASE("browser: why, and the rule, stand beside the picture without any scrolling") {
+  Sample sample(9);
   for (const std::string& name : story_names()) {
+    if (sample.skips()) continue;
     OpenPage page(name);
     if (!page.browser) return;
     CAPTURE(name);
@@ -163,10 +168,12 @@ TEST_CASE("browser: why, and the rule, stand beside the picture without any scro
 }
 
 TEST_CASE("browser: a link to a step shows its row in the picture, and the buttons") {
+  Sample sample(4);
   for (const std::string name : {"forget-vote", "around-late-write", "around-lagging-clock"}) {
     OpenPage page(name);
     if (!page.browser) return;
     for (std::size_t k = 0; k <= named_story(name).length(); ++k) {
+      if (sample.skips()) continue;
       CAPTURE(name);
       CAPTURE(k);
       page.browser->open("about:blank");
