@@ -1,65 +1,93 @@
-# All cases are in one program; ctest runs it by folder. Cases that take over a few seconds are in
-# files *_slow_test.cpp: part of `./bootstrap test`, not of the quick suite.
+# All cases are in one program, and ctest runs it once for each file. The label `quick` leaves out
+# the files *_slow_test.cpp and the comparisons with other programs. sizes.h says how cases grow.
 find_package(doctest REQUIRED)
 
 # With CMAKE_UNITY_BUILD the tests of a folder are compiled together, two dozen files at a time.
-# Those stay apart that give one name to different things.
+# The small folders share one unit, because each unit parses the same headers again.
 function(group_by_folder target)
   get_target_property(sources ${target} SOURCES)
-  list(FILTER sources EXCLUDE REGEX "tests/(bench|oracle|properties)/|TARGET_OBJECTS")
+  list(FILTER sources EXCLUDE REGEX "TARGET_OBJECTS")
   foreach(source ${sources})
-    get_filename_component(folder ${source} DIRECTORY)
-    string(REPLACE "${PROJECT_SOURCE_DIR}/" "" folder "${folder}")
+    set(folder others)
+    string(REPLACE "${CMAKE_CURRENT_SOURCE_DIR}/" "" name ${source})
+    if(name MATCHES "^(traces/)?(audit|checks|cli|explorer|formats|model|oracle|properties|traces)/")
+      set(folder ${CMAKE_MATCH_2})
+    endif()
     math(EXPR count_${folder} "0${count_${folder}} + 1")
     math(EXPR part "${count_${folder}} / 24")
-    string(MAKE_C_IDENTIFIER "${folder}_${part}" group)
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder}_${part})
   endforeach()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
 endfunction()
 
-# The layers below `traces`, and nothing else: what is linked to these alone shows that none of them
-# reaches upwards.
-add_library(scrutineer_core STATIC $<TARGET_OBJECTS:scrutineer_engine>
-  $<TARGET_OBJECTS:scrutineer_models> ../explorer/checkpoint/manifest.cpp)
-target_link_libraries(scrutineer_core PUBLIC scrutineer_needs ${LUA_LIBRARY})
+file(GLOB_RECURSE test_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)
+if(SCRUTINEER_SANITIZE MATCHES "address")
+  # The tests of the engine, and of all that reads a user's input.
+  list(FILTER test_files INCLUDE REGEX "^(explorer|model|audit|cli|traces)/|^checks/subject_test")
+endif()
 
-file(GLOB_RECURSE test_sources CONFIGURE_DEPENDS
-     ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp ${CMAKE_CURRENT_SOURCE_DIR}/election/*.cpp)
-# The tests of the engine are a program of their own too, linked to the layers that they test and no
-# more: it is what the thread sanitizer is for.
-set(engine_sources ${test_sources})
-list(FILTER engine_sources INCLUDE REGEX "tests/(explorer|election)/")
-list(FILTER engine_sources EXCLUDE REGEX "_slow_test|election/checks")
-list(REMOVE_ITEM test_sources ${engine_sources})
-add_library(scrutineer_engine_cases OBJECT main.cpp run_program.cpp ${engine_sources})
-group_by_folder(scrutineer_engine_cases)
-target_compile_definitions(scrutineer_engine_cases PRIVATE
-  SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>")
-target_link_libraries(scrutineer_engine_cases PUBLIC scrutineer_needs doctest::doctest)
-add_executable(scrutineer_engine_tests)
-target_link_libraries(scrutineer_engine_tests PRIVATE scrutineer_engine_cases scrutineer_core)
-
-# The parts come first, so that the linker keeps their optimised copies of shared templates.
-add_executable(scrutineer_tests
-  ${parts} source_tree.cpp run_inside.cpp chromium.cpp ${test_sources})
-group_by_folder(scrutineer_tests)
+string(COMPARE NOTEQUAL "${SCRUTINEER_SANITIZE}" "" is_sanitized)
+add_library(scrutineer_test_needs INTERFACE)
+target_link_libraries(scrutineer_test_needs INTERFACE scrutineer_needs doctest::doctest)
 # The examples include what is installed, as <scrutineer/...>.
-target_include_directories(scrutineer_tests PRIVATE ${public_headers})
-target_compile_definitions(scrutineer_tests PRIVATE
+target_include_directories(scrutineer_test_needs INTERFACE ${public_headers})
+target_compile_definitions(scrutineer_test_needs INTERFACE
   SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
+  SCRUTINEER_SANITIZED=${is_sanitized})
+
+# ---- the tests of the engine
+# They instantiate searches of their own, so they are optimised and instrumented as the product is.
+set(engine_files ${test_files})
+list(FILTER engine_files INCLUDE REGEX "^explorer/")
+file(GLOB election_sources CONFIGURE_DEPENDS election/*.cpp)
+list(FILTER election_sources EXCLUDE REGEX "election/checks")
+add_library(scrutineer_engine_cases OBJECT
+  main.cpp run_program.cpp ${election_sources} ${engine_files})
+target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1>)
+
+# For the thread sanitizer they are a program of their own, with only the layers below `traces`.
+add_library(scrutineer_core STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:scrutineer_engine>
+  $<TARGET_OBJECTS:scrutineer_models> ../explorer/checkpoint/manifest.cpp)
+target_link_libraries(scrutineer_core PUBLIC scrutineer_needs ${LUA_LIBRARY})
+add_executable(scrutineer_engine_tests EXCLUDE_FROM_ALL $<TARGET_OBJECTS:scrutineer_engine_cases>)
+target_link_libraries(scrutineer_engine_tests PRIVATE scrutineer_core)
+
+# ---- the tests that walk through a model by brute force; they would be slow without optimisation
+set(walk_files ${test_files})
+list(FILTER walk_files INCLUDE REGEX "^model/[^/]*$|preservation")
+add_library(scrutineer_walk_cases OBJECT ${walk_files})
+set_target_properties(scrutineer_walk_cases PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+target_compile_options(scrutineer_walk_cases PRIVATE $<$<CONFIG:Release>:-O1>)
+
+# ---- all other tests; they only call the library, so optimising would cost more than it saves
+set(other_files ${test_files})
+list(REMOVE_ITEM other_files ${engine_files} ${walk_files})
+# Of a template that several files have, the linker keeps the first copy. So the product comes
+# first: its copies are optimised, and instrumented under a sanitizer.
+add_executable(scrutineer_tests ${parts} $<TARGET_OBJECTS:scrutineer_cli>
+  $<TARGET_OBJECTS:scrutineer_engine_cases> $<TARGET_OBJECTS:scrutineer_walk_cases>
+  source_tree.cpp run_inside.cpp chromium.cpp election/checks.cpp ${other_files})
+target_compile_definitions(scrutineer_tests PRIVATE
   SCRUTINEER_EXHAUSTED_PROGRAM="$<TARGET_FILE:scrutineer_exhausted>"
   SCRUTINEER_HAS_MPI=$<BOOL:${SCRUTINEER_MPI}>
   $<$<BOOL:${SCRUTINEER_SHUFFLE_NUMBERS}>:SCRUTINEER_SHUFFLED=1>
   SCRUTINEER_COMPILER="${CMAKE_CXX_COMPILER}"
   SCRUTINEER_ARTEFACTS="${CMAKE_CURRENT_BINARY_DIR}/artefacts")
-# Most tests only call the library, so optimising them would cost more than it saves. The tests of
-# the engine instantiate searches of their own.
-target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1>)
-target_compile_options(scrutineer_tests PRIVATE $<$<CONFIG:Release>:-O0>)
-target_link_libraries(scrutineer_tests PRIVATE scrutineer_engine_cases scrutineer_cli)
+target_compile_options(scrutineer_tests PRIVATE -O0)
+target_link_libraries(scrutineer_tests PRIVATE scrutineer_cli)
 add_dependencies(scrutineer_tests scrutineer_program scrutineer_exhausted)
+
+foreach(target scrutineer_engine_cases scrutineer_walk_cases scrutineer_tests)
+  target_link_libraries(${target} PRIVATE scrutineer_test_needs)
+endforeach()
+group_by_folder(scrutineer_engine_cases)
+group_by_folder(scrutineer_tests)
+if(SCRUTINEER_SANITIZE MATCHES "address")
+  # Instrumented, these tests would take longer to compile than the product that they call.
+  target_compile_options(scrutineer_walk_cases PRIVATE -fno-sanitize=all)
+  target_compile_options(scrutineer_tests PRIVATE -fno-sanitize=all)
+endif()
 
 add_executable(scrutineer_exhausted exhausted_program.cpp)
 target_link_libraries(scrutineer_exhausted PRIVATE scrutineer_cli scrutineer_warnings)
@@ -73,19 +101,15 @@ if(MPI_FOUND)
   add_dependencies(scrutineer_tests scrutineer_mpi)
   target_compile_definitions(scrutineer_tests PRIVATE
     SCRUTINEER_MPI_FOLDER="$<TARGET_FILE_DIR:scrutineer_mpi>")
-  # 200 checks on all numbers of ranks, and 100 jobs with a killed rank.
-  add_test(NAME mpi_long CONFIGURATIONS long
-           COMMAND scrutineer_tests --no-skip "--test-case=mpi (long)*")
-  set_tests_properties(mpi_long PROPERTIES
-    LABELS long TIMEOUT 7200 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
 endif()
 
-# With sanitizers the cases of this suite take minutes, of much the same code again and again; and
-# what replaces the allocator does not go with them.
-if(SCRUTINEER_SANITIZE)
-  set(left_out --test-suite-exclude=unsanitized)
-endif()
+# No build needs this target. It gives clang-tidy a command for each of these programs.
+file(GLOB other_programs CONFIGURE_DEPENDS fuzz/*.cpp ${PROJECT_SOURCE_DIR}/examples/*/*.cpp)
+add_library(scrutineer_other_programs OBJECT EXCLUDE_FROM_ALL ${other_programs})
+set_target_properties(scrutineer_other_programs PROPERTIES UNITY_BUILD OFF)
+target_link_libraries(scrutineer_other_programs PRIVATE scrutineer_test_needs)
 
+# ---- what ctest runs
 # ctest shows no output of a suite that passes. So skipped cases add a line to a list (skipping.h),
 # and ctest prints the list at its end.
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/CTestCustom.cmake @ONLY CONTENT [[
@@ -94,84 +118,64 @@ set(CTEST_CUSTOM_PRE_TEST "cp /dev/null \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
 set(CTEST_CUSTOM_POST_TEST "sort -u \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
 ]])
 
-# A suite whose filter matches no case fails: doctest itself would call that a success.
-function(add_suite name label)
-  add_test(NAME ${name} COMMAND scrutineer_tests ${ARGN} ${left_out})
-  set_tests_properties(${name} PROPERTIES
-    LABELS ${label} TIMEOUT 2400 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
-endfunction()
+set(runner scrutineer_tests)
+if(SCRUTINEER_SANITIZE MATCHES "thread")
+  set(runner scrutineer_engine_tests)
+  set(test_files ${engine_files})
+endif()
 
-foreach(folder model properties explorer traces checks audit cli docs setup)
-  add_suite(${folder} quick --source-file=*tests/${folder}/* --source-file-exclude=*_slow_test.cpp)
-endforeach()
-add_suite(tidy quick --source-file=*tests/tidy_test.cpp)
-add_suite(oracle slow --source-file=*tests/oracle/* --source-file-exclude=*_slow_test.cpp)
-add_suite(released slow --source-file=*tests/released/* --source-file-exclude=*_slow_test.cpp)
-add_suite(counts slow --source-file=*_slow_test.cpp)
-set_tests_properties(oracle counts docs PROPERTIES COST 100)  # the longest begin first
-
-# A quarter of an hour of comparisons; only with `ctest -C long`.
-add_test(NAME preservation_long CONFIGURATIONS long
-         COMMAND scrutineer_tests --no-skip "--test-case=preservation (long)*")
-set_tests_properties(preservation_long PROPERTIES
-  LABELS long TIMEOUT 36000 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
-
-# Searches of several seconds, ended sixty times and resumed.
-add_test(NAME kill_long CONFIGURATIONS long
-         COMMAND scrutineer_tests --no-skip "--test-case=kill (long)*")
-set_tests_properties(kill_long PROPERTIES
-  LABELS long TIMEOUT 3600 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
-
-add_test(NAME released_long CONFIGURATIONS long
-         COMMAND scrutineer_tests --no-skip "--test-case=released (long)*")
-set_tests_properties(released_long PROPERTIES
-  LABELS long TIMEOUT 3600 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
-
-# The program installed into a fresh folder, and a project outside of the tree built against it.
-add_test(NAME installed_package
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_package.sh
-                 ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
-set_tests_properties(installed_package PROPERTIES LABELS slow TIMEOUT 600)
-# The example against our sources, which it fetches by git. Only the long run builds them again.
-set(fetched ${CMAKE_CURRENT_SOURCE_DIR}/fetched_package.sh
-            ${PROJECT_SOURCE_DIR} ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
-add_test(NAME fetched_package COMMAND ${fetched})
-set_tests_properties(fetched_package PROPERTIES LABELS slow TIMEOUT 600 SKIP_RETURN_CODE 77)
-add_test(NAME fetched_package_long CONFIGURATIONS long COMMAND ${fetched} --link)
-set_tests_properties(fetched_package_long PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77)
-# Each script there is a test with the same arguments.
-file(GLOB released_scripts CONFIGURE_DEPENDS released/*_test.sh)
-foreach(script ${released_scripts})
-  get_filename_component(name ${script} NAME_WE)
-  string(REGEX REPLACE "(.*)_test$" "released_\\1" name ${name})
-  add_test(NAME ${name}
-           COMMAND ${script} ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
-  set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 1800 SKIP_RETURN_CODE 77)
-  list(APPEND released_tests ${name})
-endforeach()
-add_test(NAME debian_package
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_package.sh ${PROJECT_BINARY_DIR}
-                 ${CMAKE_CPACK_COMMAND})
-set_tests_properties(debian_package PROPERTIES LABELS slow TIMEOUT 300 SKIP_RETURN_CODE 77)
-if(SCRUTINEER_SANITIZE)
-  if(SCRUTINEER_SANITIZE MATCHES "fuzzer")
-    add_executable(scrutineer_fuzz EXCLUDE_FROM_ALL fuzz/protocol_file_fuzz.cpp)
-    # Of the audit what reads and judges; its reports need the rest of the program.
-    file(GLOB_RECURSE judging_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/audit/*.cpp)
-    list(FILTER judging_sources EXCLUDE REGEX /audit/reports/)
-    add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp ${judging_sources}
-                   ${PROJECT_SOURCE_DIR}/cli/files/toml_file.cpp
-                   ${PROJECT_SOURCE_DIR}/traces/text/amounts.cpp
-                   ${PROJECT_SOURCE_DIR}/traces/text/decoding.cpp
-                   ${PROJECT_BINARY_DIR}/format_texts.cpp)
-    group_by_folder(scrutineer_log_fuzz)
-    target_link_libraries(scrutineer_log_fuzz PRIVATE ${RE2_LIBRARY} ${ZLIB_LIBRARY}
-                                                      ${ZSTD_LIBRARY})
-    foreach(target scrutineer_fuzz scrutineer_log_fuzz)
-      target_link_libraries(${target} PRIVATE scrutineer_core)
-      target_link_options(${target} PRIVATE -fsanitize=fuzzer)
-    endforeach()
+foreach(file ${test_files})
+  set(filters --source-file=*tests/${file})
+  if(SCRUTINEER_SANITIZE)
+    # The suite "unsanitized" has the brute-force comparisons, and cases that limit memory. A file
+    # with no other case is left out.
+    list(APPEND filters --test-suite-exclude=unsanitized)
+    file(READ ${file} text)
+    string(REGEX REPLACE "\nTEST_CASE[^{]*\"unsanitized\"" "" text "${text}")
+    if(file MATCHES "_slow_test" OR NOT text MATCHES "\nTEST_CASE")
+      continue()
+    endif()
   endif()
-  # They need the same flags there.
-  set_tests_properties(installed_package debian_package ${released_tests} PROPERTIES DISABLED ON)
+  string(REGEX REPLACE "_test[.]cpp$" "" name ${file})
+  add_test(NAME ${name} COMMAND ${runner} ${filters})
+  # A filter that matches no case fails: doctest itself would call that a success.
+  set_tests_properties(${name} PROPERTIES
+    LABELS quick TIMEOUT 2400 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+  if(name MATCHES "^(oracle|released)/|_slow$")
+    set_tests_properties(${name} PROPERTIES LABELS slow)
+  endif()
+  # The longest begin first, so that no processor is idle at the end.
+  if(name MATCHES "^(released/documents|docs/commands|oracle/preservation_slow)$")
+    set_tests_properties(${name} PROPERTIES COST 300)
+  elseif(name MATCHES "^(oracle|checks|cli)/|_slow$")
+    set_tests_properties(${name} PROPERTIES COST 100)
+  endif()
+endforeach()
+
+# A project that uses a sanitized package would need the same flags.
+if(NOT SCRUTINEER_SANITIZE)
+  # The program installed into a fresh folder, and projects outside of the tree built against it.
+  add_test(NAME installed_package
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_package.sh
+                   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
+  # An example against our sources, which it fetches by git.
+  add_test(NAME fetched_package
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fetched_package.sh
+                   ${PROJECT_SOURCE_DIR} ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
+  add_test(NAME debian_package
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_package.sh ${PROJECT_BINARY_DIR}
+                   ${CMAKE_CPACK_COMMAND})
+  set_tests_properties(installed_package fetched_package debian_package PROPERTIES
+    LABELS slow TIMEOUT 2400 SKIP_RETURN_CODE 77 COST 200)
+endif()
+
+# ---- the fuzzers
+if(SCRUTINEER_SANITIZE MATCHES "fuzzer")
+  add_executable(scrutineer_fuzz EXCLUDE_FROM_ALL fuzz/protocol_file_fuzz.cpp)
+  target_link_libraries(scrutineer_fuzz PRIVATE scrutineer_core)
+  add_executable(scrutineer_log_fuzz EXCLUDE_FROM_ALL fuzz/log_fuzz.cpp)
+  target_link_libraries(scrutineer_log_fuzz PRIVATE scrutineer_cli scrutineer_needs)
+  foreach(target scrutineer_fuzz scrutineer_log_fuzz)
+    target_link_options(${target} PRIVATE -fsanitize=fuzzer)
+  endforeach()
 endif()

@@ -33,8 +33,8 @@ package=$(find "$scratch/package" -maxdepth 1 -name 'scrutineer_*.deb')
 dpkg-deb --contents "$package" >"$scratch/output"
 for file in bin/scrutineer share/man/man1/scrutineer.1 \
   share/bash-completion/completions/scrutineer share/zsh/vendor-completions/_scrutineer \
-  share/fish/vendor_completions.d/scrutineer.fish include/scrutineer/explorer/search.h \
-  share/doc/scrutineer/examples/suites/raft.toml; do
+  share/fish/vendor_completions.d/scrutineer.fish include/scrutineer/scrutineer.h \
+  include/scrutineer/explorer/search.h share/doc/scrutineer/examples/suites/raft.toml; do
   grep -q " ./usr/$file\$" "$scratch/output" || fail "no $file in the package"
 done
 dpkg-deb --info "$package" >"$scratch/output"

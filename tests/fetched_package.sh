@@ -2,13 +2,14 @@
 # What a user of FetchContent does: builds examples/ring against our sources, which CMake fetches
 # from a git repository. The repository is made here, so that it has what is not yet committed.
 #
-#   fetched_package.sh SOURCE_DIR CMAKE COMPILER [--link]
+#   fetched_package.sh SOURCE_DIR CMAKE COMPILER
 #
-# Without --link it compiles the example and only plans the rest: the library takes minutes.
+# The library takes minutes to compile, so only SCRUTINEER_TEST_ALL builds it and runs the example.
+# By default the script compiles the example and plans the rest.
 set -eu
 
-if [ $# -ne 3 ] && [ "$#${4:-}" != 4--link ]; then
-  echo "usage: fetched_package.sh SOURCE_DIR CMAKE COMPILER [--link]" >&2
+if [ $# -ne 3 ]; then
+  echo "usage: fetched_package.sh SOURCE_DIR CMAKE COMPILER" >&2
   exit 64
 fi
 source_dir=$1
@@ -29,7 +30,8 @@ scratch=$(mktemp -d)
 unset $(git rev-parse --local-env-vars)
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
 mkdir "$scratch/origin"
-for entry in CMakeLists.txt LICENSE README.md cli examples explorer model properties traces; do
+for entry in CMakeLists.txt LICENSE README.md examples \
+  model properties explorer traces checks audit cli; do
   cp -R "$source_dir/$entry" "$scratch/origin"
 done
 git -C "$scratch/origin" init --quiet --initial-branch=main
@@ -44,7 +46,7 @@ cp -R "$source_dir/examples/ring" "$scratch/ring"
 "$cmake" --build "$scratch/build" --target CMakeFiles/ring.dir/main.cpp.o
 ninja -C "$scratch/build" -t commands ring | grep -q -e '-o ring .*/libscrutineer_program[.]a'
 echo "ok: ring compiles against the fetched sources"
-[ $# -eq 4 ] || exit 0
+[ -n "${SCRUTINEER_TEST_ALL:-}" ] || exit 0
 
 "$cmake" --build "$scratch/build" --target ring
 "$scratch/build/ring" check | grep -x 'HOLDS: one_leader; witnessed: some_leader'

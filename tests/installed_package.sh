@@ -48,7 +48,8 @@ build_example() {
   must "$cmake" -S "$scratch/$example" -B "$scratch/build/$example" \
     -G "$(cached CMAKE_GENERATOR)" -DCMAKE_MAKE_PROGRAM="$(cached CMAKE_MAKE_PROGRAM)" \
     -DCMAKE_CXX_COMPILER="$compiler" -DCMAKE_CXX_FLAGS="$(cached CMAKE_CXX_FLAGS) $warnings" \
-    -DCMAKE_PREFIX_PATH="$prefix"
+    -DCMAKE_PREFIX_PATH="$prefix" -DCMAKE_BUILD_TYPE="$build_type" \
+    -DCMAKE_PROJECT_INCLUDE="$scratch/older_version.cmake"
   grep -q "^scrutineer_DIR:PATH=$prefix/" "$scratch/build/$example/CMakeCache.txt" ||
     fail "another package than the one installed here was found"
   must "$cmake" --build "$scratch/build/$example"
@@ -136,6 +137,12 @@ find "$prefix" -name '*.cmake' -exec grep -lF -e "$source_dir" -e "$binary_dir" 
 checked "the package does not name the tree that it was built from"
 
 # ---- a project that uses it
+# Without optimisation the examples compile in a fraction of the time.
+build_type=None
+[ -z "${SCRUTINEER_TEST_ALL:-}" ] || build_type=Release
+# Each project also asks for version 0.1, which this version has to satisfy.
+echo 'find_package(scrutineer 0.1 REQUIRED)' >"$scratch/older_version.cmake"
+
 build_example two_phase_commit
 
 example_exits 0 3

@@ -3,17 +3,8 @@
 
 namespace scrutineer::test {
 
-#if defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-#define SCRUTINEER_TESTS_SANITIZED
-#endif
-#endif
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || \
-    defined(SCRUTINEER_TESTS_SANITIZED)
-/// Under a sanitizer that keeps memory of its own: limits of memory mean nothing there.
-inline constexpr bool is_sanitized = true;
-#else
-inline constexpr bool is_sanitized = false;
-#endif
+/// Under a sanitizer that keeps memory of its own: limits of memory mean nothing there. The build
+/// says so, because it instruments the product but not every test.
+inline constexpr bool is_sanitized = SCRUTINEER_SANITIZED;
 
 }  // namespace scrutineer::test
