@@ -197,7 +197,7 @@ TEST_CASE("checkpoint: a folder that holds something else, or is in use, is refu
   // What a process leaves that is killed before its first manifest is in place.
   const std::string killed = folder.path() + "/killed";
   fs::create_directory(killed);
-  std::ofstream(killed + "/lock");
+  std::ofstream(killed + "/lock").close();
   std::ofstream(killed + "/checkpoint.json.tmp") << "{";
   CHECK(begin(killed).empty());
 }

@@ -90,7 +90,8 @@ Toy random_toy(std::mt19937& random) {
       steps.push_back({static_cast<Node>(random() % size), random() % 6 == 0, random() % 6 == 0,
                        task < 3 ? static_cast<StepGraph::Task>(task) : StepGraph::no_task});
     }
-    toy.ready.push_back(random() % 8 | random() % 8);
+    const auto some_tasks = random() % 8;
+    toy.ready.push_back(some_tasks | random() % 8);
     toy.inside.push_back(random() % 8 != 0);
     toy.sought.push_back(random() % 3 == 0);
   }
