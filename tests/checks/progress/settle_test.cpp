@@ -114,7 +114,9 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
                             {"max_cuts=2", "cut=links", "guards.step_down_on_higher_term=false"},
                             {"max_cuts=2", "cut=links", "pre_vote=true"},
                             {"max_cuts=1", "cut=links", "sticky_votes=true"}}) {
-    if (changes.back() != "guards.step_down_on_higher_term=false" && !runs_all()) continue;
+    const bool is_sampled =
+        changes.size() == 1 || changes.back() == "guards.step_down_on_higher_term=false";
+    if (!is_sampled && !runs_all()) continue;
     const Settings values = settings_with(raft, changes);
     const served::Settings configured =
         services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
