@@ -145,7 +145,8 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
 // ---- 4. Judge
 
 // A property may hold only because the bounds never put it to the test (`vacuity/`). Such a check
-// has not answered its question, unless the user allows the remark by name.
+// has not answered its question, unless the user allows the remark by name. (This step judges the
+// result; the judge of traces has run in step 3.)
 void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome& outcome) {
   check.protocol->check_vacuity(check, options, outcome);
   for (Remark& remark : outcome.remarks) {

@@ -1,8 +1,9 @@
 // The subject of a check: a protocol, as commands, suites and reports see it.
 //
-// A subject is a catalogue of plain data, and a few functions that search. `checks/protocols/` has
-// two kinds: a protocol of the kit, and a bare model. This interface is internal; a user's program
-// gives a protocol to `scrutineer::run` (`cli/scrutineer.h`).
+// A subject is a Catalogue of plain data, with functions that validate settings, search, judge
+// results and open traces. `checks/protocols/` has two kinds: KitSubject (Raft, the bully, protocol
+// files, elections in C++) and OwnSubject (any other model in C++). This interface is internal; a
+// user's program gives a protocol to `scrutineer::run` (`cli/scrutineer.h`).
 //
 // Rejected: templates over the protocol all the way up. One suite may check several protocols, and
 // every command would be compiled once for each.

@@ -8,7 +8,7 @@
 namespace scrutineer {
 
 std::span<const TraceFormat> trace_formats() {
-  static constexpr std::array<TraceFormat, 10> formats = {{
+  static constexpr auto formats = std::to_array<TraceFormat>({
       {"text", ".txt", "a table for the terminal, and why", render_text},
       {"markdown", ".md", "table, proof and diagram for a comment on GitHub", render_markdown},
       {"json", ".json", "the trace file that replay reads back", render_json},
@@ -19,7 +19,7 @@ std::span<const TraceFormat> trace_formats() {
       {"svg", ".svg", "space-time diagram as a picture", render_svg},
       {"html", ".html", "one page with everything, to step through", render_html},
       {"tlc", ".json", "counterexample as TLC dumps it in JSON", render_tlc},
-  }};
+  });
   return formats;
 }
 

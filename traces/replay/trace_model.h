@@ -1,8 +1,9 @@
 // One configuration of a protocol, as its traces need it: to write and read them, to replay them,
 // to step through them, and to render them.
 //
-// This is the only interface between a protocol and the code for traces. The search does not use
-// it: a search runs on packed states and hands over its paths when it has ended.
+// Commands reach a protocol's traces through this interface; `traces/kit/` does the work for
+// protocols of the kit. A search does not use it: it runs on packed states, and hands over its
+// paths when it has ended.
 #pragma once
 
 #include <cstdint>
