@@ -247,7 +247,7 @@ target_link_libraries(scrutineer_cli PUBLIC scrutineer_library
 add_library(scrutineer::program ALIAS scrutineer_cli)
 set_target_properties(scrutineer_cli PROPERTIES
   OUTPUT_NAME scrutineer_program EXPORT_NAME program UNITY_BUILD_BATCH_SIZE 0)
-# By its build ID a program knows which cached results are its own: program_identity.h.
+# By its build ID a program knows which cached results are its own: running_program.h.
 target_link_options(scrutineer_cli INTERFACE "LINKER:--build-id=sha1")
 
 # One file knows MPI. Tests link it to a second program wherever MPI is found.

@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include "cli/commands/check.h"
+#include "cli/commands/commands.h"
 #include "cli/system/errors.h"
 #include "model/version.h"
 #include "tests/cli/json_run.h"
@@ -12,23 +14,21 @@ namespace {
 
 using cli::CheckArguments;
 
-cli::Arguments parse(const std::string& line) { return cli::parse_arguments(words_of(line)); }
+auto parse(const std::string& line) { return cli::parse_arguments(words_of(line)); }
 
 CheckArguments parse_check(const std::string& line) {
-  return std::get<CheckArguments>(parse("check " + line));
+  return dynamic_cast<cli::CheckCommand&>(*parse("check " + line)).arguments;
 }
 
-std::string printed(const std::string& line) {
-  return std::get<cli::PrintArguments>(parse(line)).text;
-}
+std::string printed(const std::string& line) { return run_line(line).out; }
 
 }  // namespace
 
 TEST_CASE("cli: check without a word more is correct Raft without limits") {
   const CheckArguments check = parse_check("");
-  CHECK(check.target == "raft");
-  CHECK(check.settings.empty());
-  CHECK(check.properties.empty());
+  CHECK(check.target.name == "raft");
+  CHECK(check.target.settings().empty());
+  CHECK(check.properties.names().empty());
   CHECK_FALSE(check.continue_after_violation);
   CHECK(check.threads == 0);
   CHECK_FALSE(check.limits.states_max);
@@ -47,15 +47,15 @@ TEST_CASE("cli: every option of check arrives in its member") {
       "--no-sleep-sets "
       "--max-states 5M --max-memory 2G --time-limit 90s --json - --graph a.dot "
       "--graph-states 1k --quiet");
-  CHECK(check.target == "my.toml");
+  CHECK(check.target.name == "my.toml");
   const std::vector<std::pair<std::string, std::string>> settings = {
       {"servers", "4"}, {"max_term", "3"}, {"network", "at-most-once"}, {"guards.quorum", "half"}};
-  CHECK(check.settings == settings);
-  CHECK(check.properties == std::vector<std::string>{"vote_once", "single_leader"});
+  CHECK(check.target.settings() == settings);
+  CHECK(check.properties.names() == std::vector<std::string>{"vote_once", "single_leader"});
   CHECK(check.continue_after_violation);
   CHECK(check.is_without_reduction);
   CHECK(check.reductions.empty());
-  CHECK_FALSE(check.uses_sleep_sets);
+  CHECK(check.is_without_sleep_sets);
   CHECK(check.threads == 8);
   CHECK(check.limits.states_max == 5'000'000);
   CHECK(check.limits.memory_bytes_max == std::uint64_t{2} << 30U);
@@ -70,7 +70,7 @@ TEST_CASE("cli: reductions are named in one word or in several") {
   const std::vector<std::string> both = {"facts", "symmetry"};
   CHECK(parse_check("--reduction facts,symmetry").reductions == both);
   CHECK(parse_check("--reduction facts --reduction symmetry").reductions == both);
-  CHECK(parse_check("--reduction facts split-brain").target == "split-brain");
+  CHECK(parse_check("--reduction facts split-brain").target.name == "split-brain");
   CHECK(parse_check("--reduction none --graph a.dot").reductions ==
         std::vector<std::string>{"none"});
   for (const std::string line :
@@ -82,7 +82,7 @@ TEST_CASE("cli: reductions are named in one word or in several") {
 }
 
 TEST_CASE("cli: a value of --set may contain what follows the first equals sign") {
-  const auto settings = parse_check("--set a=b=c --set d=").settings;
+  const auto settings = parse_check("--set a=b=c --set d=").target.settings();
   const std::vector<std::pair<std::string, std::string>> expected = {{"a", "b=c"}, {"d", ""}};
   CHECK(settings == expected);
 }
@@ -96,9 +96,9 @@ TEST_CASE("cli: threads go from 1 to 1024") {
 }
 
 TEST_CASE("cli: list takes one of five words, or none") {
-  CHECK(std::get<cli::ListArguments>(parse("list")).what.empty());
+  CHECK(printed("list") == cli::list_text(""));
   for (const std::string what : {"models", "variants", "settings", "properties", "reductions"}) {
-    CHECK(std::get<cli::ListArguments>(parse("list " + what)).what == what);
+    CHECK(printed("list " + what) == cli::list_text(what));
   }
   CHECK_THROWS_AS((void)parse("list model"), cli::UsageError);
 }
@@ -124,7 +124,7 @@ TEST_CASE("cli: version and help are texts") {
   CHECK_FALSE(has(printed("list --help"), "scrutineer check"));
   const ProgramResult result = run_line("--help");
   CHECK(result.exit_status == 0);
-  CHECK(result.out == printed("--help"));
+  CHECK(result.out == cli::help_text(""));
   CHECK(result.err.empty());
 }
 
@@ -133,7 +133,7 @@ TEST_CASE("cli: the target may follow --set and --property") {
   for (const std::string options : {"--set servers=2", "--property vote_once"}) {
     CAPTURE(options);
     std::string target;
-    CHECK_NOTHROW(target = parse_check(options + " split-brain").target);
+    CHECK_NOTHROW(target = parse_check(options + " split-brain").target.name);
     CHECK(target == "split-brain");
   }
 }

@@ -200,14 +200,14 @@ TEST_CASE("audit: what cannot be read or understood is refused with the reason")
   CHECK(has(refusal({"audit", folder.path()}, 65), "is a folder; accepted: a log"));
   CHECK(has(refusal({"audit", other}, 65), "no line speaks of an election in a known format"));
   CHECK(has(refusal({"audit", other, other}, 64), "is given twice"));
-  CHECK(has(refusal({"audit", other, "--json", other}, 64), "is a log and an output"));
+  CHECK(has(refusal({"audit", other, "--json", other}, 64), "is both a log and an output"));
   CHECK(has(refusal({"audit", other, "--log-format", "etd"}, 64), "did you mean 'etcd'?"));
   CHECK(has(refusal({"audit", other, "--node-from", "("}, 64), "--node-from is '('"));
   CHECK(has(refusal({"audit", other, "--node-from", "a"}, 64), "it has no group"));
   const std::string own = folder.write("own.log", R"({"node":"a","election":"leader","term":1})"
                                                   "\n");
   CHECK(has(refusal({"audit", own, "--node-from", "^(x)"}, 64),
-            "--node-from is '^(x)', and finds no name in any line about elections"));
+            "--node-from is '^(x)', but it finds no name in any line about elections"));
   const std::string format = folder.write("my.toml", "name = 'mine'\n");
   CHECK(
       has(refusal({"audit", other, "--log-format", format}, 65), "my.toml:1: sentence is missing"));

@@ -2,7 +2,7 @@
 // every command and every option, because they come from the parser itself.
 #include <doctest/doctest.h>
 
-#include "cli/options/command_tree.h"
+#include "cli/options/arguments.h"
 #include "tests/cli/json_run.h"
 #include "tests/skipping.h"
 

@@ -42,7 +42,7 @@ TEST_CASE("estimate: it says how many ranks would hold the search" *
   CHECK(json.at("ranks") ==
         (json.at("expected").at("memory_bytes").get<std::uint64_t>() >> 24U) + 1);
   CHECK(has(result.err, "\nranks "));
-  CHECK(has(result.err, "Each rank with 16.0 MiB."));
+  CHECK(has(result.err, "Each rank has 16.0 MiB."));
   CHECK_FALSE(has(run_line("check --estimate").out, "rank"));
 }
 

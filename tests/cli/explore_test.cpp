@@ -144,7 +144,7 @@ TEST_CASE("explore: where no action is enabled, there is only the way back") {
 
 TEST_CASE("explore: what is wrong is answered, and nothing ends") {
   const std::string verbs =
-      "accepted: a number, an action as Timeout(n1), state, actions, back, next, goto, until, "
+      "accepted: a number, an action such as Timeout(n1), state, actions, back, next, goto, until, "
       "diff, "
       "properties, history, why-not, save, save!, help, quit, exit";
   const std::vector<std::pair<std::string, std::string>> answers = {

@@ -103,7 +103,7 @@ void require_report_and_checkpoint() {
       if (!ended.was_running) continue;
       // It may have been about to end; if not, it says how to go on.
       const bool is_told = has(ended.result.out, "; to go on: scrutineer resume " + job + "\n");
-      const bool is_complete = has(ended.result.out, "is of a search that is complete");
+      const bool is_complete = has(ended.result.out, "holds a complete search");
       CHECK(is_told != is_complete);
       CHECK((ended.result.exit_status == exit_status || is_complete));
       const auto json = parse_json(read_file(folder.path() + "/result.json"));

@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "cli/commands/list.h"
+#include "cli/commands/commands.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"

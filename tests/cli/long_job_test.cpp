@@ -110,7 +110,8 @@ TEST_CASE("cli: another build goes on from a checkpoint, unless the model has ot
     std::ofstream(job + "/checkpoint.json", std::ios::binary) << manifest_text(manifest);
     CHECK(run_scrutineer("resume " + job + " --quiet").err ==
           "scrutineer: the states in " + job +
-              " cannot be used: the model has other tables; the stored check is searched again\n");
+              " cannot be used: the tables of the model have changed; the stored check is searched "
+              "again\n");
     CHECK(names_in(job) == std::set<std::string>{"checkpoint.json", "lock", states});
     CHECK(run_scrutineer("resume " + job + " --quiet").err.empty());
   }
@@ -138,7 +139,7 @@ TEST_CASE("cli: a complete check says so, and can be had again in another form")
   const std::string json = folder.path() + "/result.json";
   const ProgramResult first = run_inside({"check", "split-brain", "--checkpoint", job});
   CHECK(first.exit_status == 1);
-  CHECK(has(first.out, "\ncheckpoint  " + job + " is of a search that is complete; it may be "));
+  CHECK(has(first.out, "\ncheckpoint  " + job + " holds a complete search; it may be "));
   const ProgramResult again = run_inside({"resume", job, "--json", json, "--quiet"});
   CHECK(again.exit_status == 1);
   CHECK(again.out.starts_with("VIOLATED: election_safety in 2 steps"));
@@ -190,10 +191,11 @@ TEST_CASE("cli: a folder that is not new is refused, with what to do") {
   CHECK(
       has(refusal(check + " --threads 2"), "; 'scrutineer resume " + job + "' goes on with it; "));
   CHECK(has(refusal(check + " --servers 4"),
-            job + " holds another check, of which servers is 3, not 4; choose another folder"));
-  CHECK(has(refusal(check + " --property vote_once"), "of which the choice of properties is "));
-  CHECK(has(refusal(check + " --no-reduction"), "of which the choice of reductions is "));
-  CHECK(has(refusal(check + " --continue"), "of which --continue is left out, not given; "));
+            job + " holds another check: servers is 3, not 4; choose another folder"));
+  CHECK(
+      has(refusal(check + " --property vote_once"), "another check: the choice of properties is "));
+  CHECK(has(refusal(check + " --no-reduction"), "another check: the choice of reductions is "));
+  CHECK(has(refusal(check + " --continue"), "another check: --continue is left out, not given; "));
   CHECK(has(refusal("check raft --checkpoint " + folder.path()),
             " is no checkpoint and not empty, it has job; accepted: a new or empty folder"));
   CHECK(has(refusal("check raft --checkpoint " + job + "/states"), "/states is no folder; "));
@@ -214,8 +216,9 @@ TEST_CASE("cli: a checkpoint of a check that this program does not know is refus
   const TemporaryFolder folder;
   const std::string own = R"({"model":)";
   for (const auto& [subject, reason] : std::vector<std::pair<std::string, std::string>>{
-           {"{}", "/checkpoint.json is of no check that can be resumed: "},
-           {own + "1}", "/checkpoint.json is of no check that can be resumed: model is 1;"},
+           {"{}", "/checkpoint.json does not describe a check that can be resumed: "},
+           {own + "1}",
+            "/checkpoint.json does not describe a check that can be resumed: model is 1;"},
            {own + R"("paxos"})", "model is \"paxos\"; accepted: a protocol"}}) {
     const std::string job = folder.path() + "/" + std::to_string(subject.size());
     { (void)Checkpoint::begin(job, subject); }
@@ -275,7 +278,7 @@ TEST_CASE("cli: a full disk does not end a search, and the report tells of it" *
   CHECK(full.exit_status == 2);
   CHECK(has(full.err, "scrutineer: warning: no checkpoint was written to " + job +
                           ": File too large; the one before, with "));
-  CHECK(has(full.out, " could not be written, the last one among them: File too large\n"));
+  CHECK(has(full.out, " could not be written, including the last one: File too large\n"));
   CHECK(has(full.out, "INCOMPLETE: the limit of 200,000 states was reached"));
   CHECK(fs::file_size(job + "/states") <= 800 * 1024);
   CHECK(names_in(job) == std::set<std::string>{"checkpoint.json", "lock", "states"});

@@ -249,7 +249,7 @@ TEST_CASE("questions: possible and settle ask whether what a settings file seeks
   CHECK(has(verdict("possible " + file("none.toml", close)).out, ": leader_followed"));
   const ProgramResult two = verdict("possible " + file("two.toml", led + never));
   CHECK(two.exit_status == 64);
-  CHECK(has(two.err, "asks whether led, never can come about; accepted: one of them"));
+  CHECK(has(two.err, "names several goals: led, never; accepted: one of them"));
 }
 
 TEST_CASE("questions: others that violate a property take other steps, on any number of threads") {

@@ -88,7 +88,7 @@ TEST_CASE("ranks: an error is told once, also where only the first rank meets it
 TEST_CASE("ranks: one with other arguments is named") {
   const ProgramResult result = run_as_job(3, "check raft", " --servers 4");
   CHECK(result.exit_status == 65);
-  CHECK(result.err.starts_with("scrutineer: rank 2 (on here) has another check than rank 0"));
+  CHECK(result.err.starts_with("scrutineer: rank 2 (on here) has a different check from rank 0"));
 }
 
 TEST_CASE("ranks: the limit on memory is that of each, and the one that reaches it is named") {

@@ -91,7 +91,7 @@ TEST_CASE("cli: --trace is refused where it cannot be written or would be lost")
   expect_refused(run_line("check raft --trace " + file + " --json " + file), 64,
                  "--json and --trace are the same file, '" + file + "'");
   expect_refused(run_line("check raft --trace --quiet"), 64,
-                 "--trace is '--quiet'; accepted: a name that does not begin with --, as "
+                 "--trace is '--quiet'; accepted: a name that does not begin with --, such as "
                  "./--quiet");
   expect_refused(run_line("check raft --trace /no-such-folder/t.json"), 74,
                  "/no-such-folder/t.json cannot be written: No such file or directory");

@@ -100,7 +100,7 @@ TEST_CASE("saved files: an empty file is never a pass") {
 
 TEST_CASE("saved files: a file that cannot be read is refused for its true cause") {
   expect_refused_file("a.toml", "servers = 2\n# Gr\xF6\xDF\n", ":2: the line is not UTF-8");
-  expect_refused_file("a.toml", "variant = “raft”\n", ":1: a character beyond ASCII, '“', ");
+  expect_refused_file("a.toml", "variant = “raft”\n", ":1: a non-ASCII character, '“', ");
   expect_refused_file("a.toml", encoded_as<char16_t>("servers = 2\n", false) + "x",
                       ": its UTF-16 ends in the middle");
   expect_refused_file("a.json", "\x1f\x8b\x08", ": is compressed");

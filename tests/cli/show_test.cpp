@@ -159,7 +159,7 @@ TEST_CASE("show: what cannot be taken is refused with what is accepted") {
   };
   for (const std::string& command : {"show " + trace, std::string("check split-brain")}) {
     refused(command + " --format markdwon", 64, "did you mean 'markdown'?; accepted: text, ");
-    refused(command + " --server n4", 64, "--server is 'n4'; accepted: names of n1, n2, n3");
+    refused(command + " --server n4", 64, "--server is 'n4'; accepted: any of n1, n2, n3");
     refused(command + " --server n1,", 64, "--server is 'n1,'");
     refused(command + " --from x", 64, "--from is 'x'; accepted: an integer from 0");
     refused(command + " --from 2 --to 1", 64, "--from at most --to");

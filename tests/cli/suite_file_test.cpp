@@ -180,9 +180,9 @@ TEST_CASE("suite file: what is wrong is told with line, key and accepted values"
   starts(run + "expect = { leader_elected = 'violated' }", "2: leader_elected is reachable, which");
   starts(run + "expect = { vote_once = 'expectation not met' }", "2: vote_once is step invariant");
   starts(run + "expect = { where = { servers = 3 }, depth = 1 }",
-         "2: 'servers' is no list of this run");
+         "2: 'servers' is not a list in this run");
   starts(run + "servers = [2, 3]\nexpect = { where = { servers = 4 }, depth = 1 }",
-         "3: where is true of no run");
+         "3: 'where' matches no run");
   starts(run + "servers = [2]\nexpect = { where = 2 }",
          "3: where is an integer; accepted: a table");
   starts("[defaults]\nvariant = 'raft'\n" + run, "2: unknown key 'variant' in defaults");

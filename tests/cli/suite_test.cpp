@@ -66,7 +66,7 @@ TEST_CASE("suite: 0 runs matched is a failure that names what there is") {
   CHECK(result.out.empty());
   CHECK(
       result.err.starts_with("scrutineer: 0 runs matched: --only is 'split'; accepted: a part of "
-                             "a name, as 'raft' (--list names them)\n"));
+                             "a name, such as 'raft' (--list names them)\n"));
 }
 
 TEST_CASE("suite: --only runs the runs that match, --list names them and runs nothing") {

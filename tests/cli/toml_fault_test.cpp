@@ -71,12 +71,12 @@ TEST_CASE("toml: what the library cannot take is told with its line") {
            {"[[#", "1: a table has no name"},
            {"[\n", "1: a table has no name"},
            {"a = [\n1}", "2: '[' is closed by '}'"},
-           {"\né = 1", "2: a character beyond ASCII, 'é', stands outside of quotes"},
-           {"servers = é", "1: a character beyond ASCII"},
-           {"servers = 3 \u00a0", "1: a character beyond ASCII"},
+           {"\né = 1", "2: a non-ASCII character, 'é', is outside quotes"},
+           {"servers = é", "1: a non-ASCII character"},
+           {"servers = 3 \u00a0", "1: a non-ASCII character"},
            {parts + " = 1", "1: a key has more than 16 parts"},
-           {"a = '''\n\n", "1: a string has no end"},
-           {"a = 1'é'", "1: a quote stands within a word"}}) {
+           {"a = '''\n\n", "1: a string is not closed"},
+           {"a = 1'é'", "1: a word has a quote inside it"}}) {
     const std::string file = folder.write("x.toml", text);
     for (const std::string command : {"check ", "suite "}) {
       const ProgramResult result = run_line(command + file);

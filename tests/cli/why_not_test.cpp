@@ -190,9 +190,9 @@ TEST_CASE("why-not: wrong questions are told in one line") {
     return lines_of(result.err).at(0).substr(12);
   };
   CHECK(refused("--step 3 timeout n1", 64) ==
-        "--step is '3'; accepted: 0 to 2, the steps of " + trace.path);
-  CHECK(refused("--step -1 timeout n1", 64).starts_with("--step is '-1'; accepted: 0 to 2"));
-  CHECK(refused("--step x timeout n1", 64).starts_with("--step is 'x'; accepted: 0 to 2"));
+        "--step is '3'; accepted: a step of " + trace.path + ", 0 to 2");
+  CHECK(refused("--step -1 timeout n1", 64).starts_with("--step is '-1'; accepted: a step of "));
+  CHECK(refused("--step x timeout n1", 64).starts_with("--step is 'x'; accepted: a step of "));
   CHECK(refused("timout n1", 64).starts_with("unknown action 'timout n1', did you mean "));
   CHECK(
       refused("timeout n9", 64).starts_with("action 'timeout n9' is none of this configuration; "));

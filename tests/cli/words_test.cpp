@@ -2,7 +2,7 @@
 // nothing of the kind. And what help and completion offer.
 #include <doctest/doctest.h>
 
-#include "cli/options/command_tree.h"
+#include "cli/options/arguments.h"
 #include "model/raft/setting_table.h"
 #include "tests/cli/json_run.h"
 
@@ -72,7 +72,7 @@ TEST_CASE("words: a slip in a table's name is answered with the table") {
   CHECK(has(fault("[mitigation]\nleases = true\n"), "did you mean 'mitigations'?"));
   for (const std::string table : {"guards", "mitigations"}) {
     CHECK(has(fault("servers = 3\n" + table + " = 3\n"),
-              ":2: '" + table + "' is an integer; accepted: a table, as [" + table + "]"));
+              ":2: '" + table + "' is an integer; accepted: a table, written as [" + table + "]"));
   }
 }
 

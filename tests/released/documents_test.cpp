@@ -227,7 +227,7 @@ TEST_CASE("released: the C++ examples build against the installed package, and r
     const ProgramResult resumed =
         copy.run("build/example/two_phase resume job-two-phase --max-states none");
     CHECK(resumed.exit_status == 0);
-    CHECK(has(resumed.err, "another build may have other rules"));
+    CHECK(has(resumed.err, "another build, whose rules may differ"));
     CHECK(has(resumed.out, "8,832 distinct"));
   }
 }

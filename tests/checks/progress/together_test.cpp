@@ -69,14 +69,14 @@ TEST_CASE("together: a question that has no meaning is refused before any search
   CHECK_MESSAGE(told.err.find("timeouts is any") != std::string::npos, told.out);
   const TemporaryFolder folder;
   CHECK(checked("raft", {"election_safety", "leader_possible"}, {"--checkpoint", folder.path()})
-            .err.find("a checkpoint is of one search") != std::string::npos);
+            .err.find("a checkpoint holds only one search") != std::string::npos);
 }
 
 TEST_CASE("together: random walks do not pass over such a question in silence") {
   const ProgramResult told = run_inside(
       {"simulate", "raft", "--property", "election_safety", "--property", "leader_possible"});
   CHECK(told.exit_status == 64);
-  CHECK(told.err.find("say nothing of 'leader_possible'") != std::string::npos);
+  CHECK(told.err.find("cannot decide 'leader_possible'") != std::string::npos);
 }
 
 TEST_CASE("together: a suite has them in one run, and from its cache as they were") {
