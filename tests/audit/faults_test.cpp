@@ -59,7 +59,7 @@ TEST_CASE("audit: each small log with a known fault gets its right answer") {
       {"hashicorp-json-nonvoter", legal, {"3 servers"}},
       {"hashicorp-trace-level", legal, {"3 elections won"}},
       {"dqlite-1.18.4", illegal, {"term 2 has 2 leaders"}},
-      {"etcd-snapshot-restore", unchecked, {"all servers began anew together", "n2.log:27"}},
+      {"etcd-snapshot-restore", unchecked, {"all servers started again together", "n2.log:27"}},
       {"tikv-one-region", unchecked, {"format raft-rs", "LEADS 6", "term 6    5 "}}};
   for (const Row& row : rows) {
     const audit::Audit audit = audit_of(fault_logs(row.name));
@@ -94,7 +94,7 @@ TEST_CASE("audit: a line that may hide a second leader is named, and nothing is 
       {begin + "1}" + begin + "1}", "several messages"},
       {begin + "1}\x01", "binary"},
       {std::string(30, '\0'), "binary"},
-      {R"({"node":"b","election":"Leader","term":1})", "no format knows"},
+      {R"({"node":"b","election":"Leader","term":1})", "no format recognises"},
       {R"({"election":"leader","term":1})", "left out (its server is unknown"}};
   for (const auto& line : lines) {
     const audit::Audit audit = audit_of({{"all.log", own_election + line.first + "\n"}});
@@ -187,14 +187,14 @@ TEST_CASE("audit: overlaps are not checked without times") {
 TEST_CASE("audit: the log of a leader does not stand in for the missing log of its peer") {
   LogTexts logs = fault_logs("hashicorp-json-info");
   logs.erase("n1.log");
-  CHECK(has(audit::audit_answer(audit_of(logs)), "name the files by the servers' IDs"));
+  CHECK(has(audit::audit_answer(audit_of(logs)), "name each file after its server's ID"));
 }
 
 TEST_CASE("audit: two regions of TiKV are not taken for one cluster") {
   LogTexts logs = fault_logs("tikv");
   logs.begin()->second += "[\"became leader at term 6\"] [term=6] [raft_id=9] [region_id=8]\n";
   CHECK(has(audit::audit_answer(audit_of(logs)),
-            "CANNOT BE CHECKED: these are lines of 2 Raft groups"));
+            "CANNOT BE CHECKED: the lines come from 2 Raft groups"));
 }
 
 TEST_CASE("audit: no name begins a workflow command or reaches a terminal") {

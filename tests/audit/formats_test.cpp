@@ -181,7 +181,8 @@ TEST_CASE("audit: a log and a packed copy of it are one run of the server") {
       }
       CHECK(found["files"][1]["copy_of"] == "n1.log");
       CHECK(audit::audit_text(audit, {}).find(
-                "n1.log.gz: all of it is in n1.log and counts once") != std::string::npos);
+                "n1.log.gz: all of its lines are also in n1.log and count once") !=
+            std::string::npos);
     }
   }
 }
@@ -338,8 +339,9 @@ TEST_CASE("audit: one log of several servers that say who they are, but not whos
         "[Leader]\"\n"}) {
     const audit::Audit audit = audit_of({{"all.log", text}});
     CHECK(audit.verdict == LogVerdict::unchecked);
-    CHECK_MESSAGE(audit::audit_answer(audit).find("do not say whose") != std::string::npos,
-                  audit::audit_answer(audit));
+    CHECK_MESSAGE(
+        audit::audit_answer(audit).find("do not say which server wrote them") != std::string::npos,
+        audit::audit_answer(audit));
   }
 }
 

@@ -109,7 +109,7 @@ TEST_CASE("audit: two clusters on the same hosts are not judged as one") {
                 {"h2.log", of_host(first + second + wins(6, 2, "tally=2"), "h2")},
                 {"h3.log", of_host(first + second, "h3")}});
   CHECK(audit.verdict == LogVerdict::unchecked);
-  CHECK(audit::audit_answer(audit).find("are those of two clusters") != std::string::npos);
+  CHECK(audit::audit_answer(audit).find("come from two clusters") != std::string::npos);
 }
 
 TEST_CASE("audit: etcd up to 3.3 says only who joins and who leaves") {
@@ -255,7 +255,7 @@ TEST_CASE("audit: what is different in each line is not the name of a server") {
   }
   const audit::Audit audit = audit_of({{"all.log", lines}}, "^([^ ]+) ");
   CHECK(audit.verdict == LogVerdict::unchecked);
-  CHECK(audit::audit_answer(audit).find("3000 names of servers were found") != std::string::npos);
+  CHECK(audit::audit_answer(audit).find("3000 server names were found") != std::string::npos);
 }
 
 }  // namespace scrutineer::test

@@ -82,7 +82,7 @@ TEST_CASE("audit: the trace of an illegal run ends before the line that no run h
     if (run.name != "lost-disk") continue;
     const TemporaryFolder folder;
     const WrittenRun written = written_run(folder, run);
-    CHECK(has(written.result.err, "run.json ends before n1.log:17: no run has this line"));
+    CHECK(has(written.result.err, "run.json ends before n1.log:17: no run explains this line"));
     CHECK(elections_in(TraceJson::parse(read_file(written.trace))).size() == 1);
     // A variant that forgets terms has the whole run, with two leaders in a term.
     const WrittenRun broken = written_run(folder, run, {"--variant", "forget-term"});

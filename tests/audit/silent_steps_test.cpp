@@ -105,7 +105,7 @@ TEST_CASE("audit: a leader without votes is explained by the rule that it breaks
   const Audit audit = audit_of({{"all.log", lines}});
   CHECK(audit.verdict == LogVerdict::illegal);
   const std::string& reason = judgement_in(audit, "explained").reason;
-  CHECK_MESSAGE(reason.ends_with("without wait_for_quorum the model has such a run"), reason);
+  CHECK_MESSAGE(reason.ends_with("without wait_for_quorum the model can explain the logs"), reason);
 }
 
 }  // namespace scrutineer::test

@@ -82,7 +82,7 @@ TEST_CASE("audit: a candidate whose line has no term does not stand for its last
                 {R"(b "candidate")", R"(a "vote_given","term":1,"peer":"b")",
                  R"(b "vote_received","peer":"a")", R"(b "leader")", R"(c "follower","term":1)"});
   CHECK(audit::audit_answer(termless) ==
-        "CANNOT BE CHECKED: no term is known of the leader b (b.log:4).");
+        "CANNOT BE CHECKED: the term of the leader b is unknown (b.log:4).");
 }
 
 TEST_CASE("audit: a term that a server hears of after its start was not begun before the logs") {

@@ -102,7 +102,7 @@ TEST_CASE("a faulty protocol: a message to nobody, or in another's name, is refu
 
 TEST_CASE("a faulty protocol: no two of its guards and properties have one name") {
   CHECK_THROWS_WITH_AS(served::KitSubject((serve<Caller<0, 1, true>>())),
-                       "two of its guards or properties are 'polite'", std::invalid_argument);
+                       "two of its guards or properties are named 'polite'", std::invalid_argument);
 }
 
 TEST_CASE("a guard that is off and that no rule asks is said to be for nothing") {

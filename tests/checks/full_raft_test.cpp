@@ -240,7 +240,7 @@ TEST_CASE("all of Raft: what says nothing under some settings is refused with wh
   const Settings alone = values("servers=3");
   CHECK_THROWS_WITH_AS(
       raft.require_available(raft.choose(alone, names), alone),
-      "property log_matching would hold of nothing here; set max_entries to 1 or more",
+      "property log_matching would hold vacuously here; set max_entries to 1 or more",
       UnavailableProperty);
   CHECK_THROWS_AS(raft.require_supported(values("pre_vote=true mitigations.leases=true")),
                   SettingError);

@@ -141,7 +141,7 @@ TEST_CASE("suite: after the deadline runs are not decided, one by one") {
   options.deadline = std::chrono::milliseconds(0);
   for (const auto& result : report_on({run_of("raft"), run_of("vote-twice")}, options).results) {
     CHECK(result.status == RunStatus::undecided);
-    CHECK(result.reason == "the deadline came before it was begun");
+    CHECK(result.reason == "the deadline passed before it started");
     CHECK_FALSE(result.outcome);
   }
   options.deadline = std::chrono::milliseconds(test::is_sanitized ? 10'000 : 500);
@@ -152,7 +152,7 @@ TEST_CASE("suite: after the deadline runs are not decided, one by one") {
   const auto results = report_on({run_of("raft"), large, expected}, options).results;
   CHECK(results[0].status == RunStatus::passed);
   CHECK(results[1].status == RunStatus::undecided);
-  CHECK(results[1].reason == "the deadline came before its end");
+  CHECK(results[1].reason == "the deadline passed before it finished");
   CHECK(results[2].status == RunStatus::undecided);
 }
 
@@ -166,8 +166,8 @@ TEST_CASE("suite: an interruption leaves every run with a verdict of its own") {
       report_on({run_of("raft"), run_of("raft", "second"), run_of("raft", "third")}, options)
           .results;
   CHECK(results[0].status == RunStatus::passed);
-  CHECK(results[1].reason == "interrupted before it was begun");
-  CHECK(results[2].reason == "interrupted before it was begun");
+  CHECK(results[1].reason == "interrupted before it started");
+  CHECK(results[2].reason == "interrupted before it started");
 }
 
 TEST_CASE("suite: a fault of the program is told of its run, and the others go on") {
@@ -254,7 +254,7 @@ TEST_CASE("suite: a bound on terms that cuts behaviour is always remarked") {
   CHECK(result.status == RunStatus::passed);
   REQUIRE(result.remarks.size() == 1);
   CHECK(result.remarks[0].text ==
-        "max_term 2 cuts behaviour: it alone forbids a timeout, first after 2 steps");
+        "max_term 2 cuts behaviour: only this bound forbids a timeout, first after 2 steps");
   SuiteOptions strict;
   strict.is_strict = true;
   result = result_of(run, strict);

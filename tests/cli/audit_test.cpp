@@ -39,14 +39,14 @@ TEST_CASE("audit: a leader without a term is in none that can be checked") {
       "{\"time\":\"2026-01-01T00:00:02.000Z\",\"node\":\"b\",\"election\":\"leader\"}\n";
   const ProgramResult open = run_inside({"audit", "-"}, log);
   CHECK(open.exit_status == 2);
-  CHECK(has(open.out, "no term is known of the leader a"));
+  CHECK(has(open.out, "the term of the leader a is unknown"));
 }
 
 TEST_CASE("audit: lines are held against the variant that is asked for") {
   const auto explained = [](const std::string& options) {
     const ProgramResult result = audit_run("lost-disk", options);
     CHECK(result.exit_status == 1);  // its two leaders stay what they are
-    return !has(result.out, "violated     some run of the model has all of these lines");
+    return !has(result.out, "violated     some run of the model explains all of these lines");
   };
   CHECK_FALSE(explained(""));
   CHECK(explained("--variant forget-term"));
@@ -128,7 +128,7 @@ TEST_CASE("audit: a protocol file without the names that lines need is refused w
   CHECK(has(refusal("volatile {", "volatile { entries = log,"),
             "the entries of the member 'entries'"));
   CHECK(has(refusal("message \"Heartbeat\" {", "message \"Heartbeat\" { commit = term,"),
-            "no line tells the member 'commit' of the message Heartbeat"));
+            "log lines do not give the member 'commit' of the message Heartbeat"));
 }
 
 TEST_CASE("audit: a strict gate accepts only what was checked") {
@@ -198,7 +198,7 @@ TEST_CASE("audit: what cannot be read or understood is refused with the reason")
   };
   CHECK(has(refusal({"audit", folder.path() + "/none"}, 65), "No such file"));
   CHECK(has(refusal({"audit", folder.path()}, 65), "is a folder; accepted: a log"));
-  CHECK(has(refusal({"audit", other}, 65), "no line speaks of an election in a known format"));
+  CHECK(has(refusal({"audit", other}, 65), "no line mentions an election in a known format"));
   CHECK(has(refusal({"audit", other, other}, 64), "is given twice"));
   CHECK(has(refusal({"audit", other, "--json", other}, 64), "is both a log and an output"));
   CHECK(has(refusal({"audit", other, "--log-format", "etd"}, 64), "did you mean 'etcd'?"));
@@ -250,7 +250,7 @@ TEST_CASE("audit: a signal ends the reading of a quiet pipe, and what came is to
       run_shell("(cat " + log + "; sleep 4) | timeout --preserve-status --signal=INT 2 " +
                 SCRUTINEER_PROGRAM + " audit -");
   CHECK(result.exit_status == 130);
-  CHECK(has(result.out, "its rest was not read"));
+  CHECK(has(result.out, "a signal interrupted the reading"));
   CHECK(has(result.out, "Who led when"));
 }
 

@@ -62,7 +62,9 @@ const std::vector<BadWords> bad_usage = {
     {{"check", "--servers", "2", "--servers", "3"}, 64, {"--servers"}},
     {{"check", "--property", "election_safty"}, 64, {"did you mean 'election_safety'?", "none"}},
     {{"check", "--property", ""}, 64, {"property ''", "election_safety", "none"}},
-    {{"check", "--property", "none", "--property", "vote_once"}, 64, {"'none' cannot go with"}},
+    {{"check", "--property", "none", "--property", "vote_once"},
+     64,
+     {"'none' cannot be combined with"}},
     {{"check", "--threads", "0"}, 64, {"--threads is '0'", "1 to 1024"}},
     {{"check", "--threads", "1025"}, 64, {"--threads is '1025'", "1 to 1024"}},
     {{"check", "--threads", "-1"}, 64, {"--threads is '-1'", "1 to 1024"}},
@@ -274,7 +276,7 @@ TEST_CASE("cli: files that would overwrite each other, or be read for ever, are 
   expect_reason(run_inside({"check", "--json", "--quiet"}), 64, {"--json is '--quiet'"});
   CHECK(run_inside({"check", toml, "--quiet", "--json", "/dev/null"}).exit_status == 0);
   std::filesystem::create_symlink("/dev/zero", folder.path() + "/zero.toml");
-  expect_reason(run_inside({"check", folder.path() + "/zero.toml"}), 65, {"no regular file"});
+  expect_reason(run_inside({"check", folder.path() + "/zero.toml"}), 65, {"not a regular file"});
   const std::string large = folder.write("large.toml", std::string((1U << 20U) + 1, '#'));
   expect_reason(run_inside({"check", large}), 65, {"larger than 1 MiB"});
 }

@@ -155,7 +155,8 @@ TEST_CASE("explore: what is wrong is answered, and nothing ends") {
       {"\x1b[31m", "unknown command '\\x1b[31m'; " + verbs},
       {"0", "action 0; accepted: 1 to 2"},
       {"3", "action 3; accepted: 1 to 2"},
-      {"timeout n3", "action 'timeout n3' is none of this configuration; accepted: as Timeout(n1)"},
+      {"timeout n3",
+       "this configuration has no action 'timeout n3'; accepted: an action like Timeout(n1)"},
       {"Crash(n1)", "Crash(n1) is not enabled: crashes so far (0) are not below max_crashes (0)"},
       {"Restart n1", "Restart(n1) is not enabled: n1 is up"},
       {"back", "there is no step to go back"},
@@ -198,7 +199,7 @@ TEST_CASE("explore: until goes on along the history, else the shortest way") {
 
 TEST_CASE("explore: why-not says which condition fails here") {
   CHECK(conversation(two, "why-not SendHeartbeats n1\n", greeting_of_two) ==
-        "SendHeartbeats(n1) is not enabled in the initial state: n1 is no leader\n"
+        "SendHeartbeats(n1) is not enabled in the initial state: n1 is not leader\n"
         "  n1 is up: yes\n"
         "  n1 is leader: no\n"
         "the trace ends here\n");
@@ -287,7 +288,7 @@ TEST_CASE("explore: a faulty trace is loaded up to its fault, and that is said")
   const ProgramResult none = load("\"term\": 0", "\"term\": 1");
   CHECK(none.exit_status == 65);
   CHECK(none.err == name +
-                        "the initial state is another one: the term of n1 is 0 in the model, 1 "
+                        "the initial state is different: the term of n1 is 0 in the model, 1 "
                         "in the file\n");
 }
 

@@ -27,8 +27,8 @@ struct Unfit {
 };
 
 const std::vector<Unfit> unfit_files = {{"folder", "is a directory"},
-                                        {"pipe", "is no regular file"},
-                                        {"device", "is no regular file"},
+                                        {"pipe", "is not a regular file"},
+                                        {"device", "is not a regular file"},
                                         {"unreadable", "Input/output error"},
                                         {"large", "is larger than "}};
 

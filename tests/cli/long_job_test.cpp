@@ -196,9 +196,10 @@ TEST_CASE("cli: a folder that is not new is refused, with what to do") {
       has(refusal(check + " --property vote_once"), "another check: the choice of properties is "));
   CHECK(has(refusal(check + " --no-reduction"), "another check: the choice of reductions is "));
   CHECK(has(refusal(check + " --continue"), "another check: --continue is left out, not given; "));
-  CHECK(has(refusal("check raft --checkpoint " + folder.path()),
-            " is no checkpoint and not empty, it has job; accepted: a new or empty folder"));
-  CHECK(has(refusal("check raft --checkpoint " + job + "/states"), "/states is no folder; "));
+  CHECK(
+      has(refusal("check raft --checkpoint " + folder.path()),
+          " is neither a checkpoint nor empty: it contains job; accepted: a new or empty folder"));
+  CHECK(has(refusal("check raft --checkpoint " + job + "/states"), "/states is not a folder; "));
   CHECK(run_line("check raft --checkpoint " + folder.path() + "/a/b").exit_status == 74);
   CHECK(has(refusal("resume " + folder.path()), folder.path() + " holds no checkpoint; "));
   CHECK(has(refusal("resume " + folder.path() + "/none"), "/none holds no checkpoint; "));
@@ -208,7 +209,8 @@ TEST_CASE("cli: a folder that is not new is refused, with what to do") {
   std::string text = read_file(job + "/checkpoint.json");
   text[text.find("\"servers\": \"3\"") + 12] = '4';
   std::ofstream(job + "/checkpoint.json", std::ios::binary) << text;
-  CHECK(has(refusal("resume " + job), "/checkpoint.json is damaged: its checksum does not fit; "));
+  CHECK(
+      has(refusal("resume " + job), "/checkpoint.json is damaged: its checksum does not match; "));
   CHECK(has(refusal(check), "/checkpoint.json is damaged"));
 }
 

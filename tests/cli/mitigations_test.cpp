@@ -48,7 +48,7 @@ TEST_CASE("cli: a property that would hold of nothing is refused with what has t
   CHECK(result.exit_status == 65);
   CHECK(result.out.empty());
   CHECK(result.err ==
-        "scrutineer: property no_stale_write would hold of nothing here; set "
+        "scrutineer: property no_stale_write would hold vacuously here; set "
         "mitigations.max_writes to 2 or more\n");
   CHECK(run_line("check raft --property lease_exclusive").exit_status == 65);
   CHECK(run_line("check raft --property repair_keeps_newest").exit_status == 65);

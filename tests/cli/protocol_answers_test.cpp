@@ -261,14 +261,15 @@ local rules = { stays = function(x, y) return x.k == y.k end }
              {{"step_invariant('stay', '-', function(before, after) "
                "return rules.stay(before, after) end)",
                {"check"},
-               "nothing is there that could be called"},
+               "the value is nil, so it cannot be called"},
               {"invariant('up', '-', function(a) return a.up end)",
                {"check", "--holds", "before == after"},
                "nodes are compared by their names"}});
 }
 
 TEST_CASE("protocol answers: words that are chosen are keys, and guards decide a property") {
-  check_rows(R"(protocol("modes", "one leads")
+  check_rows(
+      R"(protocol("modes", "one leads")
 setting("mode", { "strict", "lax" }, "how many may lead")
 guard("calm", "nobody leads twice")
 volatile { leads = flag, k = up_to(2) }
@@ -278,12 +279,12 @@ function input.Up(me) needs(me.k < 2) me.k = me.k + 1 end
 invariant("one", "one leads", function(a, b) return not (a.leads and b.leads) end)
 invariant("few", "k is small", function(a) return a.k < 2 or guards.calm end)
 )",
-             {{"", {"check"}, "HOLDS: one, few"},
-              {"", {"check", "--set", "mode=lax", "--property", "one"}, "VIOLATED: one in 2 steps"},
-              {"", {"check", "--set", "guards.calm=false"}, "With calm on, all of it is possible"},
-              {"if settings.mode == 'laxx' then free = true end",
-               {"check"},
-               "unknown word here 'laxx', did you mean 'lax'?"}});
+      {{"", {"check"}, "HOLDS: one, few"},
+       {"", {"check", "--set", "mode=lax", "--property", "one"}, "VIOLATED: one in 2 steps"},
+       {"", {"check", "--set", "guards.calm=false"}, "With calm on, the same steps are possible"},
+       {"if settings.mode == 'laxx' then free = true end",
+        {"check"},
+        "unknown word here 'laxx', did you mean 'lax'?"}});
 }
 
 TEST_CASE("protocol answers: a condition belongs to the rule that asks for it") {

@@ -189,7 +189,7 @@ function input.Go(me) needs(me.x < 2) me.x = me.x + 1 end
 )");
   const ProgramResult nothing = run_inside({"check", file});
   CHECK(nothing.exit_status == 64);
-  CHECK(nothing.err.find("nothing is asked") != std::string::npos);
+  CHECK(nothing.err.find("there is nothing to check") != std::string::npos);
   CHECK(run_inside({"suite", file}).exit_status == 65);
   CHECK(run_inside({"check", file, "--reaches", "a.x == 2", "--quiet"}).exit_status == 0);
   CHECK(run_inside({"check", file, "--holds", "a.x < 2", "--quiet"}).exit_status == 1);

@@ -82,6 +82,28 @@ TEST_CASE("protocol trace: a proof names the last step, whatever it leads back t
   CHECK_MESSAGE(has(text, "and became normal at step 9"), text);
 }
 
+TEST_CASE("protocol trace: a flag is true or false, and a negation is not negated again") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("lock.lua", R"(protocol("lock", "one node has the lock")
+guard("ask", "a node asks before it takes the lock")
+volatile { has_lock = flag, silent = flag }
+function input.Hush(me) me.silent = true end
+function input.Take(me)
+  needs(not me.silent)
+  if not guards.ask then me.has_lock = true end
+end
+invariant("one", "one node has the lock", function(a, b) return not (a.has_lock and b.has_lock) end)
+)");
+  const auto result = run_inside({"check", file, "--set", "guards.ask=false", "--columns", "300"});
+  CHECK_MESSAGE(has(result.out, "The flag has_lock of n1 has been true since step 1"), result.out);
+  CHECK_MESSAGE(has(result.out, "the flag has_lock of n1 is false"), result.out);
+
+  const std::string trace = folder.path() + "/trace.json";
+  REQUIRE(run_inside({"check", file, "--reaches", "a.silent", "--trace", trace}).exit_status == 0);
+  const std::string why = run_inside({"why-not", trace, "Take(n1)"}).out;
+  CHECK_MESSAGE(has(why, "is not enabled after step 1: me.silent is true\n"), why);
+}
+
 TEST_CASE("protocol trace: what no file declares has no line") {
   const auto result = run_inside({"check", "vote-twice", "--format", "json"});
   CHECK_FALSE(has(result.out, "\"place\""));

@@ -76,7 +76,7 @@ TEST_CASE("questions: their texts are checked before a search") {
            {"a.term == 1", "a term is compared with a number"},
            {"a.role == ", "unexpected symbol"},
            {"a.role", "is used as a condition"},
-           {"1 == 1", "it speaks of no node"},
+           {"1 == 1", "it mentions no node"},
            {"a.term / 2 == 1", "accepted: //"},
            {"x.term == a.term", "unknown name 'x'"}}) {
     const ProgramResult result = run_inside({"check", "raft", "--holds", question});
@@ -176,7 +176,7 @@ TEST_CASE("questions: an expression that cannot be shown is refused before a sea
   for (const auto& [words, reason] : std::vector<std::pair<std::vector<std::string>, std::string>>{
            {{"raft", "--show", "a.rol"}, "expression: a.rol: unknown member of a node 'rol'"},
            {{"raft", "--show", "before.term"}, "accepted: in holds only"},
-           {{"raft", "--show", "servers"}, "it speaks of no node"}}) {
+           {{"raft", "--show", "servers"}, "it mentions no node"}}) {
     const std::string& reason_here = reason;
     CAPTURE(reason_here);
     std::vector<std::string> all = {"check"};

@@ -60,7 +60,7 @@ TEST_CASE("cli: unknown reductions are named, with what is accepted") {
   for (const auto& [names, message] : std::vector<std::pair<std::string, std::string>>{
            {"symetry", "unknown reduction 'symetry', did you mean 'symmetry'?; accepted: "},
            {"facts,,symmetry", "unknown reduction ''"},
-           {"none,facts", "'none' cannot go with another reduction"}}) {
+           {"none,facts", "'none' cannot be combined with another reduction"}}) {
     const auto& names_here = names;
     CAPTURE(names_here);
     const ProgramResult result = run_line("check --reduction " + names);

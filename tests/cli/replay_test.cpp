@@ -133,7 +133,7 @@ TEST_CASE("cli: a file that contradicts itself is rejected after its steps, exit
   };
   CHECK(replayed("\"text\": \"Timeout(n2)\"", "\"text\": \"Timeout(n3)\"") ==
         "scrutineer: standard input: step 2: /steps/1/action/text is 'Timeout(n3)'; accepted: "
-        "'Timeout(n2)', as its other members say\n");
+        "'Timeout(n2)', to match its other members\n");
   for (const auto& [from, to] : std::vector<std::pair<std::string, std::string>>{
            {"\"variant\": \"split-brain\"", "\"variant\": \"raft\""},
            {"\"max_crashes\": 0", "\"max_crashes\": 1"},
@@ -150,10 +150,11 @@ TEST_CASE("cli: what is no trace is told in one line, exit 65") {
   const TemporaryFolder folder;
   const std::string text = trace_of("split-brain");
   const std::string cut = folder.write("cut.json", text.substr(0, 300));
-  expect_refused(run_inside({"replay", cut}), 65,
-                 cut +
-                     ": is no JSON: line 11, column 17: syntax error while parsing object key - "
-                     "invalid string: missing closing quote");
+  expect_refused(
+      run_inside({"replay", cut}), 65,
+      cut +
+          ": is not valid JSON: line 11, column 17: syntax error while parsing object key - "
+          "invalid string: missing closing quote");
   const std::string high = folder.write("a\nb.json", changed(text, "\"term\": 1", "\"term\": 3"));
   expect_refused(run_inside({"replay", high}), 65,
                  folder.path() +
@@ -165,15 +166,17 @@ TEST_CASE("cli: what is no trace is told in one line, exit 65") {
       folder.path() + ": is a directory; accepted: a trace file, or - for standard input");
   expect_refused(run_inside({"replay", "/no-such-file"}), 65,
                  "/no-such-file: No such file or directory");
-  expect_refused(run_inside({"replay", "/dev/zero"}), 65,
-                 "/dev/zero: is no regular file; accepted: a trace file, or - for standard input");
+  expect_refused(
+      run_inside({"replay", "/dev/zero"}), 65,
+      "/dev/zero: is not a regular file; accepted: a trace file, or - for standard input");
   const std::string binary = folder.write("program",
                                           "\x7f"
                                           "ELF\x02\x01");
-  expect_refused(run_inside({"replay", binary}), 65,
-                 binary +
-                     ": is no JSON: line 1, column 1: syntax error while parsing value - invalid "
-                     "literal");
+  expect_refused(
+      run_inside({"replay", binary}), 65,
+      binary +
+          ": is not valid JSON: line 1, column 1: syntax error while parsing value - invalid "
+          "literal");
   expect_refused(
       run_inside({"replay", high, "--property", "vote_onc"}), 64,
       "unknown property 'vote_onc', did you mean 'vote_once'?; accepted: "

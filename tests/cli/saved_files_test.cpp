@@ -164,7 +164,7 @@ reachable("leader", "some node leads", function(a) return a.leads end)
     CHECK_MESSAGE(five.exit_status == 0, five.err);
     CHECK(has(five.out, "witness after 1 step"));
     CHECK(run_line("check " + file + " --holds a.up").exit_status == 0);
-    CHECK(has(run_line("check " + file + " --servers 4").err, "n5 is no node; there are 4"));
+    CHECK(has(run_line("check " + file + " --servers 4").err, "n5 is not a node; there are 4"));
   }
 }
 

@@ -237,7 +237,7 @@ TEST_CASE("suite file: a question has a name and a sentence, and stands where a 
   CHECK(with("a.term", "a.term <=").starts_with("2: holds: a.term <= <= b.term + 1: "));
   CHECK(fault_of("[questions.vote_once]\nholds = 'a.up'\nsentence = '-'\n[[run]]\n"
                  "properties = 'vote_once'\n")
-            .ends_with("two of its guards or properties are 'vote_once'"));
+            .ends_with("two of its guards or properties are named 'vote_once'"));
   CHECK(with("questions.close_terms", "questions.verdict").starts_with("1: a question is called"));
   CHECK(with("[questions.close_terms]", "[questions]").starts_with("2: questions.holds is a str"));
 }

@@ -118,7 +118,7 @@ TEST_CASE("suite: what JUnit skips for another failure names the case that has i
   CHECK(has(xml,
             "<failure type=\"failed\" message=\"election_safety is violated in 8 steps, which "
             "is not expected\">"));
-  CHECK(occurrences(xml, "; the failure is that of election_safety\"") ==
+  CHECK(occurrences(xml, "; the failure is reported under election_safety\"") ==
         occurrences(xml, "<skipped type=\"failed\""));
   CHECK(occurrences(xml, "<skipped type=\"failed\"") >= 2);  // the verdict, and vote_once
 }

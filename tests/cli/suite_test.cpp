@@ -121,7 +121,7 @@ TEST_CASE("suite: after the deadline every run has a verdict, and the status is 
   const auto ended = suite(holds + endless + second, "--no-cache --deadline " + time);
   CHECK(ended.exit_status == 2);
   CHECK(has(ended.out, "passed       raft "));
-  CHECK(has(ended.out, "      the deadline came before its end\n"));
+  CHECK(has(ended.out, "      the deadline passed before it finished\n"));
   CHECK(has(ended.out, "not decided  another"));
   CHECK(ended.out.ends_with("NOT DECIDED\n"));
 }
@@ -216,7 +216,7 @@ TEST_CASE("suite: results are kept by what they depend on, and a cached one says
   CHECK(files_in(cache) == 2);  // what met a limit is not kept
   const auto again = run(holds + bug + tight);
   CHECK(again.exit_status == 3);
-  CHECK(has(again.out, "from the cache, once "));
+  CHECK(has(again.out, "from the cache, originally "));
   CHECK(has(again.out, ", 2 from the cache\n"));
   CHECK(has(again.out, "\n   2! Timeout(n2)"));
   CHECK(again.err.empty());
@@ -342,7 +342,7 @@ TEST_CASE("suite: a signal ends it with every run's verdict and every report") {
     CHECK(result.out.ends_with("NOT DECIDED\n"));
     const auto json = parse_json(read_file(folder.path() + "/r.json"));
     CHECK(json["runs"][0]["status"] == "passed");
-    CHECK(json["runs"][1]["reason"] == "interrupted before its end");
+    CHECK(json["runs"][1]["reason"] == "interrupted before it finished");
     CHECK(json["runs"][2]["status"] == "not decided");
     CHECK(read_file(folder.path() + "/j.xml").ends_with("</testsuites>\n"));
     CHECK(files_in(folder.path()) == 5);

@@ -46,11 +46,11 @@ TEST_CASE("why-not: a vote that counts although it is late") {
       "    the term of the vote (1) is higher than that of n1 (2): no\n"
       "    n1 heeds a higher term in a reply: no  [guards.step_down_on_higher_term false]\n"
       "  the vote counts: yes\n"
-      "    n1 is a candidate: no, and need not be so  [guards.recheck_before_leading false]\n"
-      "    the term of the vote (1) is that of n1 (2): no, and need not be so  "
+      "    n1 is a candidate: no, but not required  [guards.recheck_before_leading false]\n"
+      "    the term of the vote (1) is that of n1 (2): no, but not required  "
       "[guards.recheck_before_leading false]\n"
       "    the vote is granted: yes  [guards.count_only_grants true]\n"
-      "  n1 has a vote more: yes\n"
+      "  n1 has one more vote: yes\n"
       "    n2 was not counted before: yes  [guards.count_voters_once true]\n"
       "  n1 wins term 2: yes\n"
       "    the votes with this one (2) reach the quorum (2): yes  [guards.quorum majority]\n"
@@ -107,7 +107,7 @@ TEST_CASE("why-not: a server that hears a live leader, and one that does not") {
         "  cuts so far (0) are below max_cuts (1): yes  [max_cuts 1]\n"
         "what it does\n"
         "  messages in flight are lost: no\n"
-        "    messages in flight (0) are on links that are failed then: no\n"
+        "    messages in flight (0) are on links that are down after this step: no\n"
         "    a failed link loses its messages: yes  [cut_messages lost]\n"
         "what it changes\n"
         "  the failed links: none -> {n1} {n2 n3}\n"
@@ -138,8 +138,8 @@ TEST_CASE("why-not: around an election, each conjunct of Mitigations.tla has its
         "  the message is on its way: yes\n"
         "what it does\n"
         "  the store takes the write: yes\n"
-        "    n1 has a token that lives: no, and need not be so  [mitigations.fencing none]\n"
-        "    its mark (#1) is not below the highest seen (#2): no, and need not be so  "
+        "    n1 has a live token: no, but not required  [mitigations.fencing none]\n"
+        "    its mark (#1) is not below the highest seen (#2): no, but not required  "
         "[mitigations.fencing none]\n"
         "what it changes\n"
         "  the stale write of the store: false -> true\n"
@@ -194,8 +194,7 @@ TEST_CASE("why-not: wrong questions are told in one line") {
   CHECK(refused("--step -1 timeout n1", 64).starts_with("--step is '-1'; accepted: a step of "));
   CHECK(refused("--step x timeout n1", 64).starts_with("--step is 'x'; accepted: a step of "));
   CHECK(refused("timout n1", 64).starts_with("unknown action 'timout n1', did you mean "));
-  CHECK(
-      refused("timeout n9", 64).starts_with("action 'timeout n9' is none of this configuration; "));
+  CHECK(refused("timeout n9", 64).starts_with("this configuration has no action 'timeout n9'; "));
   CHECK(has(refused("", 64), "ACTION"));
   CHECK(run_line("why-not").exit_status == 64);
   CHECK(run_line("why-not no-such.json timeout n1").exit_status == 65);

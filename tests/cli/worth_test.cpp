@@ -166,7 +166,7 @@ TEST_CASE("worth: a guard that matters while nothing falls holds, with what is k
   const auto clear = run_line("check raft --set guards.clear_votes=false");
   CHECK(clear.exit_status == 0);
   CHECK(has(clear.out,
-            "clear_votes is off and nothing falls: the known violation needs "
+            "clear_votes is off and no property is violated: the known violation needs "
             "max_term = 3\n"));
   const auto quorum = run_line("check forget-self --servers 3");
   CHECK(quorum.exit_status == 0);
@@ -211,7 +211,7 @@ TEST_CASE("worth: the verdict tells what holds from what was only witnessed") {
 
 TEST_CASE("worth: what a reduced search did not take is sought where --remarks asks for it") {
   const std::string action = "ReceiveHeartbeatReject was ";
-  CHECK(has(run_line("check raft").out, action + "not taken in this search, which is reduced\n"));
+  CHECK(has(run_line("check raft").out, action + "not taken in this reduced search\n"));
   CHECK(!has(run_line("check raft --remarks").out, action));
   // Nobody suspects the first leader, so that no heartbeat is ever late.
   const std::string calm = "check split-brain --set timeouts=suspect";

@@ -66,7 +66,7 @@ TEST_CASE("checkpoint: any byte that is not as it was written is noticed") {
     const unsigned mask = 1U << random() % 8;
     flip(manifest, k, mask);
     REQUIRE(refusal(place, model, properties, whole) ==
-            manifest + " is damaged: its checksum does not fit; start again with another folder");
+            manifest + " is damaged: its checksum does not match; start again with another folder");
     flip(manifest, k, mask);
   }
   for (int k = 0; k < 300; ++k) {
@@ -75,7 +75,7 @@ TEST_CASE("checkpoint: any byte that is not as it was written is noticed") {
     const unsigned mask = 1U << random() % 8;
     flip(states, at, mask);
     REQUIRE(refusal(place, model, properties, whole) ==
-            states + " is damaged: its checksum does not fit; start again with another folder");
+            states + " is damaged: its checksum does not match; start again with another folder");
     flip(states, at, mask);
   }
   CHECK(refusal(place, model, properties, whole).empty());
@@ -107,8 +107,8 @@ TEST_CASE("checkpoint: bytes behind those that count are overwritten, missing on
   const auto bytes = Checkpoint::open(place).states_bytes();
   fs::resize_file(states, bytes - 1);
   CHECK(refusal(place, model, properties, whole) ==
-        states + " is damaged: it has " + std::to_string(bytes - 1) + " bytes of " +
-            std::to_string(bytes) + "; start again with another folder");
+        states + " is damaged: it has only " + std::to_string(bytes - 1) + " of " +
+            std::to_string(bytes) + " bytes; start again with another folder");
   fs::remove(states);
   CHECK(refusal(place, model, properties, whole) ==
         states + " is damaged: it is missing; start again with another folder");
@@ -180,9 +180,9 @@ TEST_CASE("checkpoint: a folder that holds something else, or is in use, is refu
   CHECK(begin(place).empty());
   CHECK(begin(place) == place + " holds a checkpoint already; resume it, or choose another folder");
   const std::string file = folder.write("file", "mine");
-  CHECK(begin(file) == file + " is no folder; accepted: a new or empty one");
-  CHECK(
-      begin(folder.path()).starts_with(folder.path() + " is no checkpoint and not empty, it has "));
+  CHECK(begin(file) == file + " is not a folder; accepted: a new or empty one");
+  CHECK(begin(folder.path())
+            .starts_with(folder.path() + " is neither a checkpoint nor empty: it contains "));
   CHECK(begin(folder.path() + "/a/b").ends_with("No such file or directory"));
   CHECK_THROWS_AS((void)Checkpoint::open(folder.path()), CheckpointError);
 
@@ -192,7 +192,7 @@ TEST_CASE("checkpoint: a folder that holds something else, or is in use, is refu
     FAIL("opened twice");
   } catch (const CheckpointError& error) {
     CHECK(std::string(error.what()) ==
-          place + " is in use by another process; wait for its end, or choose another folder");
+          place + " is in use by another process; wait until it ends, or choose another folder");
   }
   // What a process leaves that is killed before its first manifest is in place.
   const std::string killed = folder.path() + "/killed";
@@ -313,7 +313,7 @@ TEST_CASE("checkpoint: a manifest is read back as it was written") {
   CHECK(read.states_checksums == manifest.states_checksums);
   manifest.states_bytes = 35;
   CHECK_THROWS_WITH_AS((void)manifest_of(manifest_text(manifest)),
-                       "is damaged: its numbers do not fit together", ManifestError);
+                       "is damaged: its numbers are inconsistent", ManifestError);
   CHECK_THROWS_AS((void)manifest_of(""), ManifestError);
   manifest.subject = "{";
   CHECK_THROWS_AS((void)manifest_text(manifest), std::invalid_argument);

@@ -77,7 +77,7 @@ TEST_CASE("ranks: a checkpoint goes on with another number of them, again and ag
   std::fstream(folder.path() + "/states.6", std::ios::in | std::ios::out) << "damage";
   const std::string refusal =
       folder.path() +
-      "/states.6 is damaged: its checksum does not fit; start again with another folder";
+      "/states.6 is damaged: its checksum does not match; start again with another folder";
   CHECK_THROWS_WITH_AS(run(1), refusal.c_str(), CheckpointError);
 }
 

@@ -91,14 +91,14 @@ TEST_CASE("properties: what an environment lacks is named, not taken for granted
     return "";
   };
   CHECK(refusal("lease_exclusive", "") ==
-        "property lease_exclusive would hold of nothing here; set mitigations.leases = true");
+        "property lease_exclusive would hold vacuously here; set mitigations.leases = true");
   CHECK(refusal("lease_exclusive", "mitigations.leases=true").empty());
   CHECK(refusal("no_stale_write", "mitigations.max_writes=1") ==
-        "property no_stale_write would hold of nothing here; set mitigations.max_writes to 2 or "
+        "property no_stale_write would hold vacuously here; set mitigations.max_writes to 2 or "
         "more");
   CHECK(refusal("no_stale_write", "mitigations.max_writes=2").empty());
   CHECK(refusal("repair_keeps_newest", "") ==
-        "property repair_keeps_newest would hold of nothing here; set mitigations.max_repairs to 1 "
+        "property repair_keeps_newest would hold vacuously here; set mitigations.max_repairs to 1 "
         "or more");
   CHECK(refusal("repair_keeps_newest", "mitigations.max_repairs=1").empty());
   for (const char* name : {"no_false_alarm", "no_false_term_alarm", "alarm_catches"}) {

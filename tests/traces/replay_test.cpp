@@ -63,7 +63,7 @@ TEST_CASE("replay: a step that leads elsewhere is told with what differs") {
   changed = trace;
   changed["initial"]["servers"][0]["up"] = false;
   CHECK(text_of(changed) ==
-        "the initial state is another one: the health of n1 is up in the model, down in the file");
+        "the initial state is different: the health of n1 is up in the model, down in the file");
 }
 
 TEST_CASE("replay: a behaviour that does not prove its claim is told as such") {

@@ -145,7 +145,7 @@ const std::vector<BadMember> bad_members = {
     {"/steps/0/action/sever", 1,
      "/steps/0/action/sever is unknown, did you mean 'server'?; accepted: name, text, server"},
     {"/steps/0/action/text", "Timeout(n2)",
-     "/steps/0/action/text is 'Timeout(n2)'; accepted: 'Timeout(n1)', as its other members say"},
+     "/steps/0/action/text is 'Timeout(n2)'; accepted: 'Timeout(n1)', to match its other members"},
     {"/steps/0/a~0b", 1, "/steps/0/a~0b is unknown; accepted: action, state"},
     {"/schema", "scrutiny",
      "/schema is 'scrutiny'; accepted: 'scrutineer-trace', or 1 in a result of check --json"},
@@ -283,13 +283,13 @@ TEST_CASE("trace file: the result of a check is read, by property") {
   CHECK(read_trace_file(report_json(correct, outcome_of(correct, {}))).property ==
         "leader_elected");
   CHECK(reason(report_json(correct, outcome_of(correct, {"none"}))) ==
-        "/properties has no trace; accepted: the result of a check that has found one");
+        "/properties has no trace; accepted: the result of a check that found a trace");
 }
 
 TEST_CASE("trace file: of a trace file only its own property can be asked for") {
   CHECK(reason(split_brain(), "election_safety") == "a trace");
   CHECK(reason(split_brain(), "vote_once") ==
-        "/property is 'election_safety'; accepted: 'vote_once', which was asked for");
+        "/property is 'election_safety'; accepted: 'vote_once', the requested property");
 }
 
 }  // namespace

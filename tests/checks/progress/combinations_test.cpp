@@ -184,7 +184,8 @@ TEST_CASE("progress: a goal that names a term is refused, wherever the tables en
       const ProgramResult told =
           run_inside(with(question, {"raft", "--servers", "2", "--set", "max_lag=1", "--reaches",
                                      "a.role == 'leader' and a.term " + term}));
-      CHECK_MESSAGE(told.err.find("the goal names one") != std::string::npos, told.out << told.err);
+      CHECK_MESSAGE(told.err.find("the goal names a fixed term") != std::string::npos,
+                    told.out << told.err);
     }
   }
 }

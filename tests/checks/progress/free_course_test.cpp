@@ -379,7 +379,8 @@ TEST_CASE("any order: what has no meaning is refused, with the row that shows it
             "Heartbeat t1 n2>n1 at n1 "));
   CHECK(has(refusal({"--again", "--set", "guards.persist_term=false", "--set", "max_crashes=1"}),
             "Crash at n1 "));
-  CHECK(has(refusal({"--again", "--reaches", "a.term == term_0 + 1 + 1"}), "the goal names one"));
+  CHECK(has(refusal({"--again", "--reaches", "a.term == term_0 + 1 + 1"}),
+            "the goal names a fixed term"));
   for (const char* assumed :
        {"chance,timers", "fast,quiet", "quiet", "delivery,", "delivery,quit"}) {
     CHECK(run_inside({"settle", "raft", "--fairness", assumed}).exit_status == 64);

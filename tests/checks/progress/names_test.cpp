@@ -70,7 +70,7 @@ TEST_CASE("progress: a name is refused where it would ask something else, or not
     CHECK_MESSAGE(told.err.find(reason) != std::string::npos, told.err);
   };
   refused({"settle", "raft", "--again", "--property", "leader_stays"},
-          "'leader_stays' is a question of its own; accepted: its name alone");
+          "'leader_stays' is already a question; accepted: its name alone");
   refused({"possible", "raft", "--property", "leader_stays"}, "accepted: its name alone");
   refused({"settle", "raft", "--property", "leader_stay"}, "did you mean 'leader_stays'?");
   refused({"check", "raft", "--property", "leader_despite_partial_partition"},

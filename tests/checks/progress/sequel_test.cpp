@@ -41,9 +41,10 @@ TEST_CASE("sequel: the judge of loops takes what is fair and closes, and says wh
   const Texts both = {"Timeout(n1)", "Timeout(n2)"};
   const Texts stem = with(both, both);
   CHECK(objection(stem, both, "delivery,timers", 1) == "");
-  CHECK(says(objection(stem, both, "delivery,timers", 0), "is not like"));
-  CHECK(says(objection(stem, {"Timeout(n1)"}, "delivery", 1), "is not like"));
-  CHECK(says(objection(stem, both, "alone", 1, 1), "step 6, Timeout(n2), is another's timer"));
+  CHECK(says(objection(stem, both, "delivery,timers", 0), "does not match"));
+  CHECK(says(objection(stem, {"Timeout(n1)"}, "delivery", 1), "does not match"));
+  CHECK(says(objection(stem, both, "alone", 1, 1),
+             "step 6, Timeout(n2), is the timer of another server"));
   CHECK(says(objection(stem, {"Partition({n1} {n2})", "Partition(healed)"}, "nothing", 0),
              "is a fault"));
   // Nothing has to happen, but for what is assumed.
@@ -111,7 +112,7 @@ TEST_CASE("sequel: explore and why-not work inside a loop, and another step ends
 TEST_CASE("sequel: a trap has its loss as a step, and the rule that would lead out") {
   const ProgramResult told = run_inside(with(lost_questions, {"--columns", "200"}));
   for (const char* part : {"in 3 steps and a loss", " Lose(all)", "The guard ask_again is off",
-                           "leader comes about after 3 more steps"}) {
+                           "leader becomes true after 3 more steps"}) {
     CHECK_MESSAGE(says(told.out, part), part);
   }
 }
@@ -125,7 +126,7 @@ TEST_CASE("sequel: a file that claims what is not so does not replay") {
   CHECK(replayed(lost_questions, nlohmann::json::object()).exit_status == 0);
   const ProgramResult kept = replayed(lost_questions, {{"lost", nlohmann::json::array()}});
   CHECK(kept.exit_status == 1);
-  CHECK(says(kept.out, "leader comes about after 2 more steps"));
+  CHECK(says(kept.out, "leader becomes true after 2 more steps"));
   CHECK(replayed(duel, {{"loop_from", 7}}).exit_status == 1);
   CHECK(replayed(duel, {{"terms_later", 2}}).exit_status == 1);
   CHECK(replayed(duel, {{"question", "again and again if delivery and quiet: leader_followed"},

@@ -53,7 +53,8 @@ TEST_CASE("together: each property has the answer that it has alone") {
 TEST_CASE("together: the verdict is the worst, and a violation ends the check") {
   const ProgramResult unsafe = checked("split-brain", {"election_safety", "leader_possible"});
   CHECK(unsafe.exit_status == 1);
-  CHECK(unsafe.out.find("undecided; the check had ended before") != std::string::npos);
+  CHECK(unsafe.out.find("undecided; the check ended before it came to this question") !=
+        std::string::npos);
   CHECK(checked("raft", {"election_safety", despite_duels}, {"--servers", "2"}).exit_status == 1);
   // The first search has 161 states.
   CHECK(checked("raft", {"election_safety", despite_duels}, {"--max-states", "200"}).exit_status ==

@@ -241,7 +241,7 @@ TEST_CASE("reports: the Markdown for a job's summary fits, and says what it leav
   CHECK(suite_markdown_within(report, whole.size()) == whole);
   const std::string less = suite_markdown_within(report, whole.size() - 1);
   CHECK(less.size() < whole.size());
-  CHECK(has(less, "Left out for want of room: the counterexamples."));
+  CHECK(has(less, "Left out for lack of space: the counterexamples."));
   CHECK_FALSE(has(less, "```"));
   CHECK(has(less, "| passed | must fail |"));
   const std::string least = suite_markdown_within(report, 2000);
@@ -288,7 +288,7 @@ TEST_CASE("reports: the summary groups remarks and ends with the verdict") {
   const auto report = mixed_report();
   const std::string text = suite_summary_text(report);
   CHECK(has(text,
-            "max_term 2 cuts behaviour: it alone forbids a timeout, first after 2 steps\n"
+            "max_term 2 cuts behaviour: only this bound forbids a timeout, first after 2 steps\n"
             "    in raft, and "));
   CHECK(has(text, "5 runs: 2 passed, 2 failed, 1 not decided in "));
   CHECK(text.ends_with("\nFAILED\n"));

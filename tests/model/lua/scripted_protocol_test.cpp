@@ -70,7 +70,7 @@ TEST_CASE("script: every turn has the same outcome in whatever order they are ta
 
 TEST_CASE("script: what the text shows is refused before anything runs") {
   CHECK(refusal("local x = 1\nfunction f()\n  x = 2\nend") ==
-        "x.lua:3: a function changes only `me` and names of its own, not 'x', in: x = 2");
+        "x.lua:3: a function may change only `me` and its own local variables, not 'x', in: x = 2");
   CHECK(refusal("local x = 7 / 2") ==
         "x.lua:1: / gives fractions, as 7 / 2 gives 3.5; accepted: //, which gives 3, "
         "in: local x = 7 / 2");

@@ -52,10 +52,10 @@ constexpr Row rows[] = {
      "Write 0 was late: it arrived at step 13, and the store took it after one of lease #2.",
      "fencing"},
     {"servers=2 mitigations.max_writes=2", "no_stale_write",
-     "The store looks at no mark: it takes every write that arrives.", "fencing"},
+     "The store ignores marks: it takes every write that arrives.", "fencing"},
     {"servers=2 mitigations.leases=true mitigations.lease_ticks=1 mitigations.max_writes=2 "
      "mitigations.fencing=expiring",
-     "no_stale_write", "Such a token says who writes, and not when.", "fencing"},
+     "no_stale_write", "This kind of token says who writes, but not when.", "fencing"},
     {"servers=3 mitigations.leases=true mitigations.max_drift=1", "lease_exclusive",
      "The clock of n1 missed the tick at step 10.", "max_drift"},
     {"servers=3 mitigations.leases=true mitigations.lease_from=reply", "lease_exclusive",
@@ -63,7 +63,8 @@ constexpr Row rows[] = {
     {"servers=3 mitigations.max_repairs=1", "repair_keeps_newest",
      "the operator kept n1 of term 1 and stopped n2 of term 2", "repair_rule"},
     {"servers=3 max_term=1 mitigations.max_removals=2", "election_safety",
-     "n3 counted its quorum without n1 and n2: the operator had told it alone, at steps 4 and 5.",
+     "n3 counted its quorum without n1 and n2: the operator had announced the removal only to this "
+     "server, at steps 4 and 5.",
      "max_removals"},
     {"servers=3", "no_false_alarm", "So the alert rings, and nothing is wrong", ""},
     {"servers=3 max_term=3", "no_false_term_alarm", "more than one ahead of term 1.", ""},

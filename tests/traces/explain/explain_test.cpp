@@ -102,7 +102,7 @@ std::size_t check_claims(const RaftPath& path, const std::string& text) {
     CHECK("n" + std::to_string(action(m[3]).message.to) == m[1]);
     CHECK("n" + std::to_string(action(m[3]).message.from) == m[2]);
   });
-  claims += for_each_match(text, "(n.) came to term (.) at step ([0-9]+)", [&](auto& m) {
+  claims += for_each_match(text, "(n.) entered term (.) at step ([0-9]+)", [&](auto& m) {
     CHECK(server_after(path, std::stoul(m[3]), m[1]).term == std::stoi(m[2]));
     CHECK(server_after(path, std::stoul(m[3]) - 1, m[1]).term != std::stoi(m[2]));
   });
@@ -286,8 +286,8 @@ TEST_CASE("explain: two guards that cover for each other are named together") {
   const auto explanation = raft::explain(settings, one.property, one.path);
   REQUIRE(explanation.contrast);
   CHECK(explanation.contrast->guard == "persist_vote, persist_term");
-  CHECK(explanation.broken_rule->text.find("persist_vote and persist_term have to be put right "
-                                           "together") != std::string::npos);
+  CHECK(explanation.broken_rule->text.find(
+            "persist_vote and persist_term must be corrected together") != std::string::npos);
 }
 
 TEST_CASE("explain: two leaders at once under correct Raft have nothing to blame") {

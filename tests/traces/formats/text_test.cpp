@@ -92,11 +92,11 @@ TEST_CASE("text: crashes, failed links, lost and repeated messages can be seen, 
   CHECK(has(text, "a>n2 arrives at 2 and 3, b>n3 lost at 4\n"));
   CHECK(has(text, "-> (same)"));
   CHECK(has(text, "      a arrives again, after 2\n"));
-  CHECK(has(text, "      sends again Vote t1 granted: c>n1 (in flight since 2)\n"));
+  CHECK(has(text, "      resends Vote t1 granted: c>n1 (in flight since 2)\n"));
   CHECK(has(text, "   4  Partition({n1 n2} {n3})"));
   CHECK(has(text, "      lost on the way: b RequestVote t1 n1>n3\n"));
   CHECK(has(text, "      links have failed: {n1 n2} {n3}\n"));
-  CHECK(has(text, "sends over a failed link, and loses, RequestVote t1: d>n1 e>n2\n"));
+  CHECK(has(text, "sends over a failed link (lost): RequestVote t1: d>n1 e>n2\n"));
   CHECK(has(text, "down t1 >n1"));
   CHECK(has(text, "      all links work again\n"));
   for (const char c : text) CHECK(static_cast<unsigned char>(c) < 0x80);
@@ -105,7 +105,7 @@ TEST_CASE("text: crashes, failed links, lost and repeated messages can be seen, 
 TEST_CASE("text: a call to a server that is down is told as one") {
   const std::string text =
       table_of(told("max_term=1 max_crashes=1 network=rpc", {"Crash(n1)", "Timeout(n2)"}));
-  CHECK(has(text, "      sends to a server that is down, and loses, RequestVote t1: a→n1\n"));
+  CHECK(has(text, "      sends to a server that is down (lost): RequestVote t1: a→n1\n"));
   CHECK_FALSE(has(text, "failed link"));
 }
 
