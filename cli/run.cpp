@@ -14,7 +14,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/safety/kit_properties.h"
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/protocols.h"
 #include "cli/launch/job.h"
 #include "cli/options/arguments.h"

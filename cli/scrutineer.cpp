@@ -6,7 +6,7 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/own_subject.h"
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/protocols.h"
 #include "cli/run.h"
 

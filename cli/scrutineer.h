@@ -14,6 +14,7 @@
 #include "checks/report/plain_text.h"
 #include "checks/safety/model_check.h"
 #include "checks/safety/simulation.h"
+#include "checks/subject/exit_status.h"
 #include "model/bit_layout.h"
 #include "model/transition_system.h"
 #include "properties/property.h"

@@ -19,7 +19,7 @@
 #include "audit/reading/follower.h"
 #include "audit/reports/report.h"
 #include "audit/reports/run_trace.h"
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/input.h"
 #include "cli/files/output.h"

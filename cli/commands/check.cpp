@@ -13,6 +13,7 @@
 #include "checks/check.h"
 #include "checks/report/json.h"
 #include "checks/report/text.h"
+#include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/files/checkpoint_folder.h"

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/protocols.h"
 #include "cli/options/arguments.h"

@@ -16,6 +16,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/files/output.h"

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/forecast/growth.h"
+#include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/growth/growing_search.h"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/templates.h"
 #include "cli/system/errors.h"

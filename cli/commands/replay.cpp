@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"

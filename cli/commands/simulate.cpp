@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/report/text.h"
+#include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/files/output.h"

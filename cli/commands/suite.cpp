@@ -13,7 +13,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "checks/suite/reports/suite_report.h"
 #include "checks/suite/suite_search.h"
 #include "cli/commands/commands.h"

@@ -22,7 +22,7 @@
 #include <thread>
 #include <vector>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/launch/job.h"
 #include "cli/system/signals.h"
 

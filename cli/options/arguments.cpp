@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
@@ -143,7 +143,7 @@ std::vector<std::string> positionals_of(const CLI::App& command, bool only_missi
 std::string unexpected(const CLI::App& command, const std::vector<std::string>& left) {
   const auto option = std::find_if(left.begin(), left.end(),
                                    [](const auto& word) { return word.starts_with('-'); });
-  const std::string name = command.get_name();
+  const std::string& name = command.get_name();
   if (option == left.end()) {
     const std::vector<std::string> taken = positionals_of(command, false);
     return fmt::format("unexpected word '{}'; accepted: {} {} [OPTION ...]", left.front(), name,

@@ -50,7 +50,8 @@ SuspectSteps::SuspectSteps(const Tables& tables, std::span<const std::string_vie
     const NextLocals next = next_locals(tables, i);
     Node node{tables.layout().node[at(i)], local_groups(tables, i, reads),
               std::vector<std::uint64_t>(next.size())};
-    Cluster before = tables.machine().initial();
+    const World initial = tables.machine().initial();
+    Cluster before = static_cast<const Cluster&>(initial);
     Cluster after = before;
     std::unordered_set<std::uint64_t> asked;  // pairs of groups
     bool has_bad_move = false;

@@ -7,7 +7,7 @@
 
 #include "checks/safety/model_check.h"
 #include "checks/safety/simulation.h"
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "tests/explorer/toy_models.h"
 
 namespace scrutineer {

@@ -2,7 +2,7 @@
 // options that change what is said.
 #include <doctest/doctest.h>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {

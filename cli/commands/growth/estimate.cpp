@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "checks/subject/outcome.h"
+#include "checks/subject/exit_status.h"
 #include "cli/commands/check.h"
 #include "cli/commands/growth/growing_search.h"
 #include "cli/files/output.h"
