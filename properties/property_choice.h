@@ -52,6 +52,12 @@ struct PropertyChoice {
 
   /// Whether there is the ordinary search, which is for all else.
   [[nodiscard]] bool has_search() const { return liveness.empty() || !names.empty(); }
+  /// What the ordinary search looks at, in the order of its outcomes.
+  [[nodiscard]] std::vector<std::string_view> names_and_witnesses() const {
+    std::vector<std::string_view> all = names;
+    all.insert(all.end(), witnesses.begin(), witnesses.end());
+    return all;
+  }
   /// What the outcome has a verdict for.
   [[nodiscard]] std::vector<std::string> asked() const {
     std::vector<std::string> all(names.begin(), names.end());

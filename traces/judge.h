@@ -11,6 +11,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
 #include <fmt/format.h>
 
@@ -24,6 +25,10 @@ namespace scrutineer {
 class TraceRejected : public std::logic_error {
  public:
   using std::logic_error::logic_error;
+
+  TraceRejected(std::string_view property, std::size_t steps, std::string_view fault)
+      : std::logic_error(fmt::format("the trace of {} ({} steps) does not replay: {}", property,
+                                     steps, fault)) {}
 };
 
 namespace detail {
@@ -95,9 +100,7 @@ void judge(const Model& model, const Property<typename Model::State>& property,
            const Path<Model>& path) {
   auto fault = fault_of_behaviour(model, path);
   if (!fault) fault = fault_of_claim(property, path);
-  if (!fault) return;
-  throw TraceRejected(fmt::format("the trace of {} ({} steps) does not replay: {}", property.name,
-                                  path.steps.size(), *fault));
+  if (fault) throw TraceRejected(property.name, path.steps.size(), *fault);
 }
 
 /// Returns the behaviour whose actions have these texts, as a Path<Result>. Throws TraceRejected.

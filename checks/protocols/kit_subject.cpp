@@ -17,12 +17,6 @@
 namespace scrutineer::served {
 namespace {
 
-std::vector<std::string_view> asked_by(const PropertyChoice& choice) {
-  std::vector<std::string_view> names = choice.names;
-  names.insert(names.end(), choice.witnesses.begin(), choice.witnesses.end());
-  return names;
-}
-
 // The rules, with the state after `way` as their initial state.
 kit::ReadableModel model_after(const Settings& settings, const Path<Model>& way) {
   return kit::ReadableModel(kit::Machine(settings.rules, settings.machine->bounds(), end_of(way)));
@@ -174,7 +168,7 @@ OwnRepresentatives::Questions KitSubject::questions_in(const PropertyChoice& cho
 
 ReductionPlan KitSubject::derived_plan(const Values& values, const PropertyChoice& choice,
                                        const ReductionNames& asked) const {
-  const served::Settings here = rulebook_.configured(values, asked_by(choice));
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   if (!choice.has_search()) return plan_liveness(here, choice.liveness.front(), asked);
   PropertyChoice all = choice;
   if (all.witnesses.empty()) all.witnesses = witnesses_for(choice);  // they may read messages
@@ -227,7 +221,7 @@ std::vector<CheckedProperty> KitSubject::with_traces(
 
 CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choice,
                                const CheckOptions& options, const ReductionNames& in_force) const {
-  const served::Settings here = rulebook_.configured(values, asked_by(choice));
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const auto search = [&] {
     if (has_representatives(values)) {
@@ -260,7 +254,7 @@ LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQu
 
 WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
                                  const SimulationOptions& options) const {
-  const served::Settings here = rulebook_.configured(values, asked_by(choice));
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   auto found = scrutineer::simulate(model_after(here, way), rulebook_.chosen(choice, here), options,
                                     rulebook_.constraints(here));

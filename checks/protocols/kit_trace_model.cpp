@@ -144,9 +144,9 @@ class KitTraceModel final : public TraceModel {
             trace.property, kit_path(trace.path), trace.sequel};
   }
 
-  template <class Seen = kit::Cluster>
-  static std::vector<Property<State>> on_states(const std::vector<Property<Seen>>& all) {
-    return rebound<State>(all, [](const State& state) -> const Seen& { return state.world; });
+  static std::vector<Property<State>> on_states(const std::vector<Property<kit::Cluster>>& all) {
+    return rebound<State>(all,
+                          [](const State& state) -> const kit::Cluster& { return state.world; });
   }
 
   served::Settings here_;

@@ -63,7 +63,7 @@ class Baseline {
 // actions, terms, who acts on whom. (The habit is that of crash reports, which are grouped by the
 // frames that matter; SARIF has `partialFingerprints` for it.)
 
-/// `slice`: see Subject::canonical_slice. "election_safety-" and 16 hexadecimal digits.
+/// `slice`: see TraceModel::canonical_slice. "election_safety-" and 16 hexadecimal digits.
 [[nodiscard]] std::string fingerprint(std::string_view property, std::string_view slice);
 
 /// Whether a baseline's steps, "A | B", are those of `slice` as the first baselines stored them.

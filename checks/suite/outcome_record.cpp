@@ -114,8 +114,7 @@ CheckOutcome outcome_of(const Json& json, const SuiteRun& run) {
   read_record<OutcomeSummary>(json, outcome);
   if (outcome.verdict > Verdict::expectation_not_met) throw NotARecord("a verdict is unknown");
   if (!is_lasting(outcome)) throw NotARecord("the search met a limit");
-  std::vector<std::string_view> names = run.properties.names;
-  names.insert(names.end(), run.properties.witnesses.begin(), run.properties.witnesses.end());
+  const std::vector<std::string_view> names = run.properties.names_and_witnesses();
   const Json& kept = json.at("properties");
   if (kept.size() != names.size()) throw NotARecord("it has other properties");
   for (std::size_t p = 0; p < names.size(); ++p) {

@@ -39,7 +39,7 @@ bool has_guards_of(const Variant& variant, const Settings& settings) {
 // What the file asks for, where a question about what follows names no goal: the same question, or
 // what some state is to have. The protocol's own goal, if it asks for neither.
 std::string with_goal_of_file(LivenessQuestion question, const Check& check) {
-  const auto known = check.protocol->properties;
+  const auto& known = check.protocol->properties;
   std::vector<std::string> goals;
   for (const std::string& text : check.properties_in_file) {
     const auto is_named = [&](const PropertyText& one) {

@@ -334,7 +334,7 @@ Suite suite_of_protocol(const std::string& path) {
     run.line = protocol.line_of(fmt::format(":{}", variant.name));
     run.description = variant.sentence;
     run.settings = variant.settings;
-    const auto known = protocol.properties;
+    const auto& known = protocol.properties;
     const auto fallen = std::find_if(known.begin(), known.end(), [&](const PropertyText& one) {
       return one.name == variant.violated;
     });

@@ -206,13 +206,6 @@ void add(Changes& changes, std::string what, std::string before, std::string aft
   changes.push_back({std::move(what), std::move(before), std::move(after)});
 }
 
-// Whether the only words of a flag are its name and "not" with its name. They suit the text of a
-// state, but a sentence that names the flag would repeat the name.
-bool is_named_by_its_words(const FieldPlace& field) {
-  return field.kind == FieldKind::flag && field.member.empty() && field.words.size() == 2 &&
-         field.words[1] == field.name && field.words[0] == fmt::format("not {}", field.name);
-}
-
 void add_fields(std::string_view name, std::span<const FieldPlace> fields, Value before,
                 Value after, Changes& changes) {
   for (std::size_t k = 0; k < fields.size(); ++k) {
@@ -272,6 +265,11 @@ void add_queues(const Protocol& protocol, int servers, const World& before, cons
 }
 
 }  // namespace
+
+bool is_named_by_its_words(const FieldPlace& field) {
+  return field.kind == FieldKind::flag && field.member.empty() && field.words.size() == 2 &&
+         field.words[1] == field.name && field.words[0] == fmt::format("not {}", field.name);
+}
 
 std::vector<Change> changes_between(const Machine& machine, const World& before,
                                     const World& after) {

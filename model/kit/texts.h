@@ -29,6 +29,10 @@ namespace scrutineer::kit {
 /// parts "n1 n3", "{node n1, term 2}" or "{n1:2, n3:1}", where what is as it is made is left out.
 [[nodiscard]] std::string text_of(std::span<const FieldPlace> fields, std::size_t k, Value value);
 
+/// Whether the only words of a flag are its name and "not" with its name. They suit the text of a
+/// state, but a sentence that names the flag would repeat the name.
+[[nodiscard]] bool is_named_by_its_words(const FieldPlace& field);
+
 /// "n1 normal coordinator n3": members that are as in the beginning are left out, unless they are a
 /// choice or a term.
 [[nodiscard]] std::string describe(const Protocol& protocol, ServerId i, Value node);

@@ -297,13 +297,9 @@ class Teller {
     const State& state = state_after(path_, since);
     // A word of a member's own fits a sentence; other members are quoted as the table has them.
     const bool is_word = fields.size() == 1 && !fields[0].words.empty();
-    if (is_word && fields[0].kind == kit::FieldKind::flag) {
-      State flipped = state;
-      flipped.node[at(i)] ^= standing.members;
-      const kit::Change change = kit::changes_between(trial_.machine(), flipped, state).at(0);
-      if (change.what.starts_with("the flag ")) {
-        return fmt::format("T{} has been {}", change.what.substr(1), change.after);
-      }
+    if (is_word && kit::is_named_by_its_words(fields[0])) {
+      return fmt::format("The flag {} of n{} has been {}", fields[0].name, i,
+                         fields[0].number_in(state.node[at(i)]) != 0);
     }
     return fmt::format("n{}{}{}", i, is_word ? " has been" : ":",
                        kit::describe("", fields, state.node[at(i)]));

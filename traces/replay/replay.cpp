@@ -91,9 +91,8 @@ Trace replayed(const TraceModel& model, std::string_view property,
   Trace trace = path_with<AnyModel>(model, actions);
   if (property == no_property) return trace;
   const auto fault = fault_of_claim(model.property(property), trace);
-  if (!fault) return trace;
-  throw TraceRejected(fmt::format("the trace of {} ({} steps) does not replay: {}", property,
-                                  actions.size(), *fault));
+  if (fault) throw TraceRejected(property, actions.size(), *fault);
+  return trace;
 }
 
 Replay replay(const TraceFile& trace, bool heeds_contradictions) {
