@@ -191,8 +191,10 @@ class SequelProof {
     const LivenessQuestion asked{LivenessKind::unrepaired, question_.goal};
     std::optional<std::pair<std::size_t, std::vector<Action>>> best;
     for (std::size_t k = begin_; k < std::max(last_, begin_ + 1); ++k) {
-      auto way = calm_future(settings_, orderly_.without_unheard(state(k)), asked, states_max).way;
-      if (way && (!best || way->size() < best->second.size())) best.emplace(k, *std::move(way));
+      const CalmFuture future =
+          calm_future(settings_, orderly_.without_unheard(state(k)), asked, states_max);
+      const auto& way = future.way;
+      if (way && (!best || way->size() < best->second.size())) best.emplace(k, *way);
     }
     if (!best || best->second.empty()) return;
     const auto& [after, way] = *best;
