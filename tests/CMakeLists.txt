@@ -105,7 +105,8 @@ if(MPI_FOUND)
 endif()
 
 # No build needs this target. It gives clang-tidy a command for each of these programs.
-file(GLOB other_programs CONFIGURE_DEPENDS fuzz/*.cpp ${PROJECT_SOURCE_DIR}/examples/*/*.cpp)
+file(GLOB other_programs CONFIGURE_DEPENDS
+     racing_program.cpp fuzz/*.cpp ${PROJECT_SOURCE_DIR}/examples/*/*.cpp)
 add_library(scrutineer_other_programs OBJECT EXCLUDE_FROM_ALL ${other_programs})
 set_target_properties(scrutineer_other_programs PROPERTIES UNITY_BUILD OFF)
 target_link_libraries(scrutineer_other_programs PRIVATE scrutineer_test_needs)
@@ -123,6 +124,12 @@ set(runner scrutineer_tests)
 if(SCRUTINEER_SANITIZE MATCHES "thread")
   set(runner scrutineer_engine_tests)
   set(test_files ${engine_files})
+  add_executable(scrutineer_racing racing_program.cpp)
+  target_link_libraries(scrutineer_racing PRIVATE scrutineer_core)
+  add_dependencies(scrutineer_engine_tests scrutineer_racing)
+  add_test(NAME thread_sanitizer
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/thread_sanitizer.sh $<TARGET_FILE:scrutineer_racing>)
+  set_tests_properties(thread_sanitizer PROPERTIES LABELS quick TIMEOUT 600)
 endif()
 
 foreach(file ${test_files})

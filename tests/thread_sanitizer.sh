@@ -1,0 +1,15 @@
+#!/bin/sh
+# Tests tsan.supp: the sanitizer ignores oneTBB's own accesses, and still reports races in our code.
+set -eu
+program=$1
+
+# The sanitizer waits a second at each exit, and the workers need only a moment to leave.
+export TSAN_OPTIONS="${TSAN_OPTIONS:-} atexit_sleep_ms=100"
+
+# It depends on the scheduler which thread shuts oneTBB down, so one run proves little.
+for _ in $(seq 30); do "$program" none; done
+
+for race in write-write compare-write compare-delete; do
+  "$program" "$race" 2>&1 | grep -q 'ThreadSanitizer: data race' ||
+    { echo "the sanitizer did not report the race $race"; exit 1; }
+done
