@@ -14,13 +14,13 @@ namespace scrutineer::tidy {
 
 // A room is a top-level folder's own files, or one of its folders with all that lies below. A file
 // may include its own room and the rooms before it.
-inline constexpr std::array<std::string_view, 52> rooms = {
+inline constexpr std::array<std::string_view, 53> rooms = {
     // clang-format off
     "model", "model/kit", "model/packed", "model/reduction", "model/raft", "model/bully",
         "model/lua",
     "properties", "properties/raft", "properties/bully", "properties/lua",
     "explorer/base", "explorer/ranks", "explorer", "explorer/store", "explorer/checkpoint",
-        "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks",
+        "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks", "explorer/hunt",
     "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/formats",
         "traces/replay", "traces/kit", "traces/raft",
     "checks/subject", "checks/safety", "checks/progress", "checks/vacuity", "checks/protocols",

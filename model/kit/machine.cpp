@@ -57,6 +57,23 @@ std::vector<Action> cuts_in(const Bounds& bounds, const ActionKinds& kinds) {
 
 }  // namespace
 
+// A successor in the making. Many steps change nothing, so the first write makes the copy.
+class Machine::Draft {
+ public:
+  Draft(const World& before, World& scratch) : now_(&before), scratch_(scratch) {}
+
+  [[nodiscard]] const World& read() const { return *now_; }
+  [[nodiscard]] World& write() {
+    if (now_ != &scratch_) scratch_ = *now_;
+    now_ = &scratch_;
+    return scratch_;
+  }
+
+ private:
+  const World* now_;
+  World& scratch_;
+};
+
 Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
                  std::optional<World> start)
     : protocol_(std::move(protocol)),
@@ -113,14 +130,19 @@ bool Machine::is_lost(const World& world, Value message) const {
   return is_refused || (loses && world.cut.contains(envelope.from, envelope.to));
 }
 
-void Machine::put_in_flight(World& world, Value message) const {
-  std::vector<Value>& messages = world.messages;
+void Machine::put_in_flight(Draft& next, Value message) const {
+  const std::vector<Value>& messages = next.read().messages;
+  const auto insert_at = [&](std::vector<Value>::const_iterator place) {
+    const auto index = place - messages.begin();
+    std::vector<Value>& written = next.write().messages;
+    written.insert(written.begin() + index, message);
+  };
   if (!bounds_.has_queues() || is_post(message)) {
     const auto begin = bounds_.has_queues() ? std::find_if(messages.begin(), messages.end(),
                                                            [&](Value one) { return is_post(one); })
                                             : messages.begin();
     const auto place = std::lower_bound(begin, messages.end(), message);
-    if (place == messages.end() || *place != message) messages.insert(place, message);
+    if (place == messages.end() || *place != message) insert_at(place);
     return;
   }
   const auto way = way_of(message);
@@ -129,7 +151,7 @@ void Machine::put_in_flight(World& world, Value message) const {
   for (; place != messages.end() && way_of(*place) <= way; ++place) {
     if (way_of(*place) == way) ++waiting;
   }
-  if (waiting < bounds_.max_queue) messages.insert(place, message);
+  if (waiting < bounds_.max_queue) insert_at(place);
 }
 
 std::vector<Value> Machine::next_messages(const World& world) const {
@@ -158,12 +180,13 @@ int Machine::signal_in(const World& world, ServerId i) const {
 }
 
 // What the nodes show together after a step is never forgotten.
-void Machine::look(World& next) const {
+void Machine::look(Draft& next) const {
   if (protocol_->sights().empty()) return;
   std::array<int, servers_max> signals{};
-  for (ServerId i = 1; i <= bounds_.servers; ++i) signals[at(i) - 1] = signal_in(next, i);
-  next.seen |= static_cast<std::uint8_t>(
+  for (ServerId i = 1; i <= bounds_.servers; ++i) signals[at(i) - 1] = signal_in(next.read(), i);
+  const auto seen = static_cast<std::uint8_t>(
       protocol_->seen_in({signals.data(), static_cast<std::size_t>(bounds_.servers)}));
+  if ((seen & ~next.read().seen) != 0) next.write().seen |= seen;
 }
 
 ServerId Machine::heard_by(const World& world, ServerId i) const {
@@ -243,7 +266,7 @@ Machine::Events Machine::events_of(const World& world, const Action& action) con
 
 int Machine::service_in(const NodeEvent& what) const {
   const Event& event = what.event;
-  if (event.kind == Event::Kind::delivery) {
+  if (event.kind == Event::Kind::delivery && is_post(event.message)) {
     return protocol_->service_of(protocol_->envelope(event.message).type);
   }
   if (event.kind != Event::Kind::input) return -1;
@@ -271,44 +294,52 @@ bool Machine::is_allowed(const World& world, const Action& action) const {
   return !input.waits_for_silence || heard_by(world, action.server) == no_server;
 }
 
+// Writes all that one turn changes, except the messages that it sends.
+void Machine::apply(const NodeEvent& what, const Outcome& outcome, Draft& next) const {
+  const auto& [node, event] = what;
+  const int service = service_in(what);
+  if (service >= 0) next.write().service[static_cast<std::size_t>(service)] = outcome.service;
+  if (node == no_server) return;
+  const Value before = next.read().node[at(node)];
+  if (outcome.node != before) next.write().node[at(node)] = outcome.node;
+  if (outcome.records != 0) next.write().records[at(node)] |= outcome.records;
+  const bool is_torn = event.kind == Event::Kind::torn;
+  if (event.kind == Event::Kind::crash || is_torn) ++next.write().crashes;
+  const bool is_gone = service >= 0 || bounds_.network != Network::duplicating;
+  if ((event.kind == Event::Kind::delivery || is_torn) && is_gone) {
+    // In a queue, the first equal message is the head.
+    std::vector<Value>& messages = next.write().messages;
+    messages.erase(std::find(messages.begin(), messages.end(), event.message));
+  }
+  const bool may_hang_up = bounds_.are_messages_lost_in_crash();
+  if (may_hang_up && protocol_->is_up(before) && !protocol_->is_up(outcome.node)) {
+    hang_up(next.write(), node);
+  }
+  for (const Value mark : outcome.marks) {
+    std::vector<Value>& marks = next.write().marks;
+    const auto place = std::lower_bound(marks.begin(), marks.end(), mark);
+    if (place == marks.end() || *place != mark) marks.insert(place, mark);
+  }
+}
+
 // An action that is not one of links. REQUIRES: what it delivers is next.
-void Machine::take(const World& world, const Action& action, const Sink& sink) const {
+void Machine::take(const World& world, const Action& action, World& scratch, Sink sink) const {
   if (!is_allowed(world, action)) return;
-  std::optional<World> next;
+  Draft next(world, scratch);
   bool is_wanted = false;
   for (const NodeEvent& what : events_of(world, action)) {
-    const auto& [node, event] = what;
-    const Outcome outcome = protocol_->turn(node, world.node[at(node)], event);
+    const Outcome outcome = protocol_->turn(what.node, world.node[at(what.node)], what.event);
     if (!outcome.is_possible) return;
-    if (!next) next = world;
     is_wanted = is_wanted || outcome.is_wanted;
-    const int service = service_in(what);
-    if (service >= 0) next->service[static_cast<std::size_t>(service)] = outcome.service;
-    if (node == no_server) continue;
-    next->node[at(node)] = outcome.node;
-    next->records[at(node)] |= outcome.records;
-    const bool is_torn = event.kind == Event::Kind::torn;
-    if (event.kind == Event::Kind::crash || is_torn) ++next->crashes;
-    const bool is_gone = service >= 0 || bounds_.network != Network::duplicating;
-    if ((event.kind == Event::Kind::delivery || is_torn) && is_gone) {
-      // (Of a queue the first of its kind is the head.)
-      next->messages.erase(std::find(next->messages.begin(), next->messages.end(), event.message));
-    }
-    const bool may_hang_up = bounds_.are_messages_lost_in_crash();
-    if (may_hang_up && protocol_->is_up(world.node[at(node)]) && !protocol_->is_up(outcome.node)) {
-      hang_up(*next, node);
-    }
-    for (const Value mark : outcome.marks) {
-      const auto place = std::lower_bound(next->marks.begin(), next->marks.end(), mark);
-      if (place == next->marks.end() || *place != mark) next->marks.insert(place, mark);
-    }
+    apply(what, outcome, next);
+    if (what.node == no_server) continue;
     for (const Value message : outcome.sent) {
-      if (!is_lost(world, message)) put_in_flight(*next, message);
+      if (!is_lost(world, message)) put_in_flight(next, message);
     }
   }
   if (!is_wanted) return;
-  look(*next);
-  sink(action, *std::move(next));
+  look(next);
+  sink(action, next.read());
 }
 
 std::vector<Action> Machine::all_of(unsigned input_kind) const {
@@ -332,9 +363,10 @@ std::vector<Action> Machine::all_of(unsigned input_kind) const {
   return all;
 }
 
-void Machine::for_each_step(const World& world, const Sink& sink) const {
+void Machine::for_each_step(const World& world, Sink sink) const {
+  World scratch;  // holds each successor in turn
   const auto take_each = [&](unsigned kind) {
-    for (ServerId i = 1; i <= bounds_.servers; ++i) take(world, {kind, i}, sink);
+    for (ServerId i = 1; i <= bounds_.servers; ++i) take(world, {kind, i}, scratch, sink);
   };
   for (unsigned kind = 0; kind < kinds_.first_delivery; ++kind) take_each(kind);
   const std::vector<Value> next = next_messages(world);
@@ -342,49 +374,52 @@ void Machine::for_each_step(const World& world, const Sink& sink) const {
     for (const Value message : next) {
       if (is_post(message) != to_services) continue;
       take(world, {kinds_.delivery_of(protocol_->envelope(message).type), no_server, message},
-           sink);
+           scratch, sink);
     }
   };
   deliver(false);
   take_each(kinds_.crash);
   take_each(kinds_.restart);
-  for (const Action& action : cuts_) cut(world, action, sink);
-  for (const Action& action : shared_) take(world, action, sink);
+  for (const Action& action : cuts_) cut(world, action, scratch, sink);
+  for (const Action& action : shared_) take(world, action, scratch, sink);
   deliver(true);
   for (std::size_t k = 0; k < next.size() && kinds_.torn < kinds_.count; ++k) {
-    if (!is_post(next[k])) take(world, {kinds_.torn, no_server, next[k]}, sink);
+    if (!is_post(next[k])) take(world, {kinds_.torn, no_server, next[k]}, scratch, sink);
   }
 }
 
 std::optional<World> Machine::after(const World& world, const Action& action) const {
   std::optional<World> next;
-  const Sink sink = [&](const Action&, World one) { next = std::move(one); };
+  World scratch;
+  const auto sink = [&](const Action&, const World& one) { next = one; };
   if (kinds_.is_of_links(action.kind)) {
-    if (std::find(cuts_.begin(), cuts_.end(), action) != cuts_.end()) cut(world, action, sink);
+    if (std::find(cuts_.begin(), cuts_.end(), action) != cuts_.end())
+      cut(world, action, scratch, sink);
     return next;
   }
   if (kinds_.is_delivery(action.kind)) {
     const std::vector<Value> messages = next_messages(world);
     if (!std::binary_search(messages.begin(), messages.end(), action.message)) return next;
   }
-  take(world, action, sink);
+  take(world, action, scratch, sink);
   return next;
 }
 
 // A partition says which links fail from now on, any other action the one that changes. Only a
 // change that fails a link counts.
-void Machine::cut(const World& world, const Action& action, const Sink& sink) const {
+void Machine::cut(const World& world, const Action& action, World& scratch, Sink sink) const {
   const LinkSet links = kinds_.cut_after(world.cut, action);
   if (links == world.cut) return;
   const bool only_heals = links.is_subset_of(world.cut);
   if (!only_heals && world.cuts >= bounds_.max_cuts) return;
-  World next = world;
+  World& next = scratch;
+  next = world;
   next.cut = links;
   if (!only_heals) ++next.cuts;
   const auto is_gone = [&](Value message) { return is_lost(next, message); };
   next.messages.erase(std::remove_if(next.messages.begin(), next.messages.end(), is_gone),
                       next.messages.end());
-  sink(action, std::move(next));
+  sink(action, next);
 }
 
 }  // namespace scrutineer::kit

@@ -16,6 +16,7 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "model/function_ref.h"
 #include "model/kit/actions.h"
 #include "model/kit/bounds.h"
 #include "model/kit/links.h"
@@ -61,9 +62,10 @@ class Machine {
   [[nodiscard]] const ActionKinds& kinds() const { return kinds_; }
   [[nodiscard]] World initial() const;
 
-  /// Calls sink(action, next) for every enabled action, in their order.
-  using Sink = std::function<void(const Action&, World)>;
-  void for_each_step(const World& world, const Sink& sink) const;
+  /// Calls sink(action, next) for every enabled action, in their order. `next` lasts only for that
+  /// call, and it may be `world` itself if the action changes nothing.
+  using Sink = FunctionRef<void(const Action&, const World&)>;
+  void for_each_step(const World& world, Sink sink) const;
   /// The state after this one; nothing if it is not enabled.
   [[nodiscard]] std::optional<World> after(const World& world, const Action& action) const;
 
@@ -100,10 +102,13 @@ class Machine {
   [[nodiscard]] ServerSet company_of(const World& world, ServerId i) const;
 
  private:
+  class Draft;
+
   [[nodiscard]] bool is_allowed(const World& world, const Action& action) const;
-  void take(const World& world, const Action& action, const Sink& sink) const;
-  void put_in_flight(World& world, Value message) const;
-  void cut(const World& world, const Action& action, const Sink& sink) const;
+  void take(const World& world, const Action& action, World& scratch, Sink sink) const;
+  void apply(const NodeEvent& what, const Outcome& outcome, Draft& next) const;
+  void put_in_flight(Draft& next, Value message) const;
+  void cut(const World& world, const Action& action, World& scratch, Sink sink) const;
   [[nodiscard]] bool is_lost(const World& world, Value message) const;
   [[nodiscard]] bool is_post(Value message) const {
     return kinds_.first_post < kinds_.count &&
@@ -111,7 +116,7 @@ class Machine {
   }
   [[nodiscard]] std::pair<ServerId, ServerId> way_of(Value message) const;
   [[nodiscard]] int signal_in(const World& world, ServerId i) const;
-  void look(World& next) const;
+  void look(Draft& next) const;
 
   std::shared_ptr<const Protocol> protocol_;
   Bounds bounds_;
