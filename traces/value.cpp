@@ -39,8 +39,7 @@ Value of_field(const kit::FieldText& field, std::uint64_t number) {
     }
     case kit::FieldKind::counts: {
       const kit::Counts counts = kit::Counts::from_mask(number);
-      return function(1, field.most == 0 ? servers_max : static_cast<int>(field.most),
-                      [&](ServerId i) { return integer(counts.of(i)); });
+      return function(1, field.counted, [&](ServerId i) { return integer(counts.of(i)); });
     }
     case kit::FieldKind::term:
     case kit::FieldKind::number:

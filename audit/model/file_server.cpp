@@ -127,7 +127,7 @@ class FileServers final : public ModelServers {
 
   [[nodiscard]] kit::Value packed(const ModelServer& server, int term,
                                   const SmallTerms& terms) const {
-    kit::Value node = 0;
+    kit::ValueEditor node;
     auto more = server.more.begin();
     for (const FieldPlace& field : fields_) {
       const auto number = [&]() -> std::uint64_t {
@@ -138,9 +138,9 @@ class FileServers final : public ModelServers {
         const std::int64_t own = *more++;
         return static_cast<std::uint64_t>(field.kind == FieldKind::term ? terms.small(own) : own);
       };
-      node |= (number() ^ field.made) << field.shift;
+      node.set(field, number());
     }
-    return node;
+    return node.value();
   }
 
   // All but its term.
@@ -169,17 +169,16 @@ class FileServers final : public ModelServers {
     }
     if (event.kind == Event::Kind::crash) return {.kind = kit::Event::Kind::crash};
     const std::string_view type = raft::message_type_names.at(static_cast<std::size_t>(event.type));
-    kit::Value message = 0;
+    kit::ValueEditor message;
     const auto set = [&](std::string_view name, std::uint64_t number) {
-      const FieldPlace& field = *find_field(rules_->message_fields(), name);
-      message |= (number ^ field.made) << field.shift;
+      message.set(*find_field(rules_->message_fields(), name), number);
     };
     set("type", place_among(rules_->types(), type));
     set("from", static_cast<std::uint64_t>(event.from));
     set("to", static_cast<std::uint64_t>(me));
     set("term", static_cast<std::uint64_t>(terms.small(event.term)));
     set("granted", event.granted ? 1 : 0);
-    return {.kind = kit::Event::Kind::delivery, .message = message};
+    return {.kind = kit::Event::Kind::delivery, .message = message.value()};
   }
 
   // What the event needs; or else the last thing that the server does not do with a message.

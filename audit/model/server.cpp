@@ -32,7 +32,7 @@ raft::Settings settings_for(int servers, const raft::Guards& guards) {
   settings.max_term = SmallTerms::greatest(2);  // its own and that of a message
   settings.guards = guards;
   settings.check_quorum = true;
-  settings.max_entries = kit::Entries::size_max;  // so that logs are compared
+  settings.max_entries = kit::Entries::usual_room;  // so that logs are compared
   return settings;
 }
 

@@ -1,9 +1,11 @@
 #include "model/kit/fields.h"
 
+#include <algorithm>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <oneapi/tbb/concurrent_unordered_map.h>
 
 namespace scrutineer::kit {
 
@@ -52,6 +54,140 @@ std::string text_of(const FieldText& field, std::uint64_t number) {
     case FieldKind::number: break;
   }
   return std::to_string(number);
+}
+
+namespace {
+
+// The stored members of a wide struct, without zero words at the end. The name of no words is 0.
+using StoredWords = std::vector<std::uint64_t>;
+using WideStore =
+    tbb::concurrent_unordered_map<Value, StoredWords, std::hash<Value>, std::equal_to<>,
+                                  std::allocator<std::pair<const Value, StoredWords>>>;
+
+WideStore& wide_store() {
+  static auto* const store = new WideStore{{0, {}}};  // workers may outlive static objects
+  return *store;
+}
+
+const StoredWords& words_named(Value name) {
+  // Most callers read all members of one struct in a row.
+  thread_local const WideStore::value_type* last = nullptr;
+  if (last == nullptr || last->first != name) {
+    const auto found = wide_store().find(name);
+    if (found == wide_store().end()) throw std::logic_error("a wide value is from another process");
+    last = &*found;
+  }
+  return last->second;
+}
+
+// The members that every step reads, and by which messages are sorted. Each takes at most 5 bits.
+bool stays_in_value(const FieldPlace& field) {
+  const std::string_view name = field.name;
+  return field.limit < 32 && (name == "up" || name == "type" || name == "from" || name == "to");
+}
+
+}  // namespace
+
+std::uint64_t detail::stored_word(Value name, unsigned word) {
+  const StoredWords& words = words_named(name);
+  return word <= words.size() ? words[word - 1] : 0;
+}
+
+void lay_out(std::span<FieldPlace> fields) {
+  unsigned bits = 0;
+  for (const FieldPlace& field : fields) bits += field.width();
+  if (bits <= 64) {
+    for (FieldPlace& field : fields) field.shift = (bits -= field.width()) % 64;
+    return;
+  }
+  unsigned name_bits = 63;
+  unsigned word = 1;
+  unsigned used = 0;
+  for (FieldPlace& field : fields) {
+    if (field.width() == 0) continue;
+    if (stays_in_value(field)) {
+      field.shift = name_bits -= field.width();
+      continue;
+    }
+    if (used + field.width() > 64) ++word, used = 0;
+    field.word = word;
+    field.shift = used;
+    used += field.width();
+  }
+  for (FieldPlace& field : fields) field.name_mask = (Value{1} << name_bits) - 1;
+}
+
+bool is_wide(std::span<const FieldPlace> fields) {
+  return !fields.empty() && fields.front().name_mask != 0;
+}
+
+std::uint64_t& ValueEditor::word_of(const FieldPlace& field) {
+  if (name_mask_ == 0) {
+    name_mask_ = field.name_mask;
+    words_ = words_named(value_ & name_mask_);
+  }
+  if (words_.size() < field.word) words_.resize(field.word);
+  return words_[field.word - 1];
+}
+
+// Trace files list messages in the order of their values, so this hash must not change.
+Value ValueEditor::stored() const {
+  std::span<const std::uint64_t> words = words_;
+  while (!words.empty() && words.back() == 0) words = words.first(words.size() - 1);
+  Value name = 0;
+  for (const std::uint64_t word : words) name = scrambled(name + word + 0x9e3779b97f4a7c15);
+  name &= name_mask_;
+  auto found = wide_store().find(name);
+  if (found == wide_store().end()) {
+    found = wide_store().emplace(name, StoredWords(words.begin(), words.end())).first;
+  }
+  if (!std::ranges::equal(found->second, words)) {
+    throw std::runtime_error(
+        "two different values of more than 64 bits have the same hash; declare the members in "
+        "another order");
+  }
+  return (value_ & ~name_mask_) | name;
+}
+
+std::vector<std::uint64_t> numbers_in(std::span<const FieldPlace> fields, Value value) {
+  std::vector<std::uint64_t> numbers;
+  numbers.reserve(fields.size());
+  for (const FieldPlace& field : fields) numbers.push_back(field.number_in(value));
+  return numbers;
+}
+
+Value value_of(std::span<const FieldPlace> fields, std::span<const std::uint64_t> numbers) {
+  if (numbers.size() != fields.size()) {
+    throw OutOfRange(fmt::format("{} numbers for {} members", numbers.size(), fields.size()));
+  }
+  Value value = 0;
+  for (std::size_t k = 0; k < fields.size(); ++k) {
+    const FieldPlace& field = fields[k];
+    if (numbers[k] > field.limit) {
+      throw OutOfRange(
+          fmt::format("{} is {}, its bound is {}", field.name, numbers[k], field.limit));
+    }
+    value |= (numbers[k] ^ field.made) << field.shift;
+  }
+  if (!is_wide(fields)) return value;
+  ValueEditor editor;
+  for (std::size_t k = 0; k < fields.size(); ++k) editor.set(fields[k], numbers[k]);
+  return editor.value();
+}
+
+void FieldSet::insert(const FieldPlace& field) {
+  if (field.word == 0) in_value_ |= field.mask() << field.shift;
+  if (field.word != 0) stored_.push_back(field);
+}
+
+bool FieldSet::agree(Value one, Value other) const {
+  return ((one ^ other) & in_value_) == 0 && numbers_in(stored_, one) == numbers_in(stored_, other);
+}
+
+Value FieldSet::with_stored(Value value, Value rest) const {
+  ValueEditor editor(rest);
+  for (const FieldPlace& field : stored_) editor.set(field, field.number_in(value));
+  return editor.value();
 }
 
 }  // namespace scrutineer::kit

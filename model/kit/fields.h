@@ -18,6 +18,11 @@
 // the first member on top, so that values compare as their members do. Each number is told apart
 // from that of the struct as it is made: the value of `T{}` is 0.
 //
+// A struct of more than 64 bits is wide. Its value holds only `up`, or `type`, `from` and `to`, in
+// the top bits. The other bits name the remaining members, which lie in a store of the process. The
+// name is a hash of these members, so it is the same in every thread, process and run. The store
+// reports two contents with one name, and it never forgets.
+//
 // Rejected: a library that finds members by itself (Boost.PFR is younger than the oldest Boost that
 // we support, and knows no names); macros, which no debugger and no reader sees through.
 #pragma once
@@ -56,14 +61,15 @@ struct Entry {
 /// A list of at most `size_max` entries, which have the places 1, 2, ... as in a log.
 class Entries {
  public:
-  static constexpr int size_max = 3;
+  static constexpr int size_max = 10;   // as many as one 64-bit number holds
+  static constexpr int usual_room = 3;  // of a member that asks for no other size
 
   [[nodiscard]] int size() const {
     return (static_cast<int>(std::bit_width(mask_)) + bits - 1) / bits;
   }
   /// REQUIRES: 1 <= k <= size().
   [[nodiscard]] Entry operator[](int k) const {
-    const std::uint32_t one = mask_ >> shift(k);
+    const std::uint64_t one = mask_ >> shift(k);
     return {static_cast<std::uint8_t>((one >> 3U) & 7U), static_cast<std::uint8_t>(one & 7U)};
   }
   /// The term of the last one; 0 without any.
@@ -71,20 +77,22 @@ class Entries {
 
   /// At the end. REQUIRES: size() < size_max, a writer.
   void push_back(const Entry& entry) {
-    mask_ |= (std::uint32_t{entry.term} << 3U | entry.writer) << shift(size() + 1);
+    mask_ |= (std::uint64_t{entry.term} << 3U | entry.writer) << shift(size() + 1);
   }
   /// The first k, and those after them. REQUIRES: 0 <= k <= size_max.
   [[nodiscard]] Entries first(int k) const {
-    return from_mask(mask_ & ((std::uint32_t{1} << shift(k + 1)) - 1));
+    return from_mask(mask_ & ((std::uint64_t{1} << shift(k + 1)) - 1));
   }
   [[nodiscard]] Entries after(int k) const { return from_mask(mask_ >> shift(k + 1)); }
 
   /// As a number; `from_mask` is its inverse.
-  [[nodiscard]] std::uint32_t mask() const { return mask_; }
-  static constexpr std::uint64_t mask_max = (std::uint64_t{1} << (6 * size_max)) - 1;
+  [[nodiscard]] std::uint64_t mask() const { return mask_; }
+  [[nodiscard]] static constexpr std::uint64_t mask_max(std::uint64_t room) {
+    return (std::uint64_t{1} << (bits * room)) - 1;
+  }
   [[nodiscard]] static Entries from_mask(std::uint64_t mask) {
     Entries entries;
-    entries.mask_ = static_cast<std::uint32_t>(mask);
+    entries.mask_ = mask;
     return entries;
   }
 
@@ -94,41 +102,48 @@ class Entries {
   static constexpr int bits = 6;  // three for the term, three for the writer
   [[nodiscard]] static unsigned shift(int k) { return static_cast<unsigned>((k - 1) * bits); }
 
-  std::uint32_t mask_ = 0;
+  std::uint64_t mask_ = 0;
 };
 
-/// For each server a number from 0 to `most`.
+/// For each server a number from 0 to `most`. The low two bits of all numbers come first, so that
+/// numbers up to 3 take two bits a server.
 class Counts {
  public:
-  static constexpr int most = 3;
+  static constexpr int most = 15;
 
-  [[nodiscard]] int of(ServerId i) const { return static_cast<int>((mask_ >> shift(i)) & 3U); }
+  [[nodiscard]] int of(ServerId i) const {
+    const std::uint32_t own = mask_ >> shift(i);
+    return static_cast<int>((own & 3U) | ((own >> high) & 3U) << 2U);
+  }
   /// REQUIRES: 0 <= count <= most.
   void set(ServerId i, int count) {
-    const std::uint32_t others = mask_ & ~(std::uint32_t{3} << shift(i));
-    mask_ = static_cast<std::uint16_t>(others | static_cast<std::uint32_t>(count) << shift(i));
+    const auto spread = [i](std::uint32_t n) { return ((n & 3U) | (n >> 2U) << high) << shift(i); };
+    mask_ = (mask_ & ~spread(most)) | spread(static_cast<std::uint32_t>(count));
   }
 
   /// As a number; `from_mask` is its inverse.
   [[nodiscard]] std::uint32_t mask() const { return mask_; }
-  [[nodiscard]] static constexpr std::uint64_t mask_max(int servers) {
-    return (std::uint64_t{1} << (2 * static_cast<unsigned>(servers))) - 1;
+  [[nodiscard]] static constexpr std::uint64_t mask_max(int servers, std::uint64_t greatest) {
+    return (std::uint64_t{1} << (shift(servers + 1) + (greatest > 3 ? high : 0))) - 1;
   }
   [[nodiscard]] static Counts from_mask(std::uint64_t mask) {
     Counts counts;
-    counts.mask_ = static_cast<std::uint16_t>(mask);
+    counts.mask_ = static_cast<std::uint32_t>(mask);
     return counts;
   }
 
   auto operator<=>(const Counts&) const = default;
 
  private:
-  [[nodiscard]] static unsigned shift(ServerId i) { return static_cast<unsigned>(2 * (i - 1)); }
+  static constexpr unsigned high = 2 * servers_max;  // from a number's low bits to its high bits
+  [[nodiscard]] static constexpr unsigned shift(ServerId i) {
+    return static_cast<unsigned>(2 * (i - 1));
+  }
 
-  std::uint16_t mask_ = 0;
+  std::uint32_t mask_ = 0;
 };
 
-/// A struct as a number. Those that are wider need another representation.
+/// A struct as a number.
 using Value = std::uint64_t;
 
 /// What the numbers of a member stand for. A `server` may be nobody, a `peer` is always somebody.
@@ -150,6 +165,7 @@ struct Extent {
   int servers = 0;
   int terms = 0;
   unsigned parts = 0;
+  int entries = Entries::usual_room;  // the room of a log
 };
 inline constexpr unsigned all_parts = ~0U;  // whatever they are
 
@@ -160,7 +176,7 @@ struct FieldText {
   std::span<const std::string_view> words = {};  // of a choice by number; of a flag: no, yes
   std::string_view phrase = {};                  // "awaited servers"; empty: as the name
   std::uint32_t types = 0;   // of a message: the types that have this member, as bits; 0: all
-  std::uint64_t most = 0;    // the greatest value of a number
+  std::uint64_t most = 0;    // the greatest number or count; the room for entries
   unsigned part = 0;         // of the protocol: without it the member is as it is made; 0: of none
   unsigned spare_part = 0;   // without it a choice has not got the last of its words,
   unsigned spare_words = 0;  // which are as many
@@ -168,9 +184,14 @@ struct FieldText {
   bool is_aside = false;     // only a rule that is broken looks at it
   std::span<const std::string_view> signs = {};  // of a choice in its specification, if others
   std::string_view member = {};                  // of which this is a part: "vote" of "vote.term"
-  unsigned of_node = 0;   // whose part it is, where each node has one: of "heard[n2]" it is 2;
-  unsigned per_node = 0;  // so many members further is that of the next node
+  unsigned of_node = 0;       // whose part it is, where each node has one: of "heard[n2]" it is 2;
+  unsigned per_node = 0;      // so many members further is that of the next node
+  bool follows_log = false;   // the extent's room of a log takes the place of `most`
+  int counted = servers_max;  // of counts: how many servers have one
 
+  [[nodiscard]] constexpr std::uint64_t most_in(const Extent& extent) const {
+    return follows_log ? static_cast<std::uint64_t>(extent.entries) : most;
+  }
   [[nodiscard]] constexpr bool is_in(const Extent& extent) const {
     return (extent.parts & part) == part;
   }
@@ -190,9 +211,9 @@ struct FieldText {
       case FieldKind::peer: return static_cast<std::uint64_t>(extent.servers);
       case FieldKind::servers: return (std::uint64_t{1} << extent.servers) - 1;
       case FieldKind::choice: return words_in(extent).size() - 1;
-      case FieldKind::number: return most;
-      case FieldKind::entries: return Entries::mask_max;
-      case FieldKind::counts: return Counts::mask_max(extent.servers);
+      case FieldKind::number: return most_in(extent);
+      case FieldKind::entries: return Entries::mask_max(most_in(extent));
+      case FieldKind::counts: return Counts::mask_max(extent.servers, most_in(extent));
       case FieldKind::flag: break;
     }
     return 1;
@@ -230,6 +251,10 @@ struct Field : FieldText {
   }
   [[nodiscard]] constexpr Field with_last_words(unsigned count, unsigned for_part) const {
     return with(&FieldText::spare_words, count).with(&FieldText::spare_part, for_part);
+  }
+  /// A number, entries or counts with this bound; with 0, the bound is the room of a log.
+  [[nodiscard]] constexpr Field up_to(std::uint64_t bound) const {
+    return with(&FieldText::most, bound).with(&FieldText::follows_log, bound == 0);
   }
   using FieldText::called;
 
@@ -278,13 +303,24 @@ constexpr Field<Owner, ServerSet> servers(std::string_view name, ServerSet Owner
   return {name, member, FieldKind::servers};
 }
 
+/// `room`: at most Entries::size_max; 0 for the room of a log in the extent.
 template <class Owner>
-constexpr Field<Owner, Entries> entries(std::string_view name, Entries Owner::*member) {
-  return {name, member, FieldKind::entries};
+constexpr Field<Owner, Entries> entries(std::string_view name, Entries Owner::*member,
+                                        std::uint8_t room = 0) {
+  if (room > Entries::size_max) throw std::logic_error("a log has at most 10 entries");
+  return Field<Owner, Entries>{name, member, FieldKind::entries}.up_to(room);
 }
+/// `most`: at most Counts::most; 0 for the room of a log in the extent.
 template <class Owner>
-constexpr Field<Owner, Counts> counts(std::string_view name, Counts Owner::*member) {
-  return {name, member, FieldKind::counts};
+constexpr Field<Owner, Counts> counts(std::string_view name, Counts Owner::*member,
+                                      std::uint8_t most = 0) {
+  if (most > Counts::most) throw std::logic_error("a count is at most 15");
+  return Field<Owner, Counts>{name, member, FieldKind::counts}.up_to(most);
+}
+/// A number from 0 to the room of a log in the extent.
+template <class Owner>
+constexpr Field<Owner, std::uint8_t> log_index(std::string_view name, std::uint8_t Owner::*member) {
+  return number(name, member, 0).up_to(0);
 }
 
 /// A member that is a struct with members of its own.
@@ -389,49 +425,114 @@ template <class T>
   return seed;
 }
 
+/// A bijection in which every bit affects all bits: the last steps of SplitMix64.
+[[nodiscard]] constexpr std::uint64_t scrambled(std::uint64_t bits) {
+  bits = (bits ^ bits >> 30U) * 0xbf58476d1ce4e5b9;
+  bits = (bits ^ bits >> 27U) * 0x94d049bb133111eb;
+  return bits ^ bits >> 31U;
+}
+
 /// A member outside of its range: a fault of the protocol, reported and never cut off.
 class OutOfRange : public std::logic_error {
  public:
   using std::logic_error::logic_error;
 };
 
+namespace detail {
+/// A word, from 1 on, of the stored members with this name.
+[[nodiscard]] std::uint64_t stored_word(Value name, unsigned word);
+}  // namespace detail
+
 /// Where a member is in the value of its struct.
 struct FieldPlace : FieldText {
   unsigned shift = 0;
   std::uint64_t limit = 0;  // the greatest number
   std::uint64_t made = 0;   // the number in a struct as it is made
+  unsigned word = 0;        // of the stored members, from 1 on; 0: the member is in the value
+  Value name_mask = 0;      // of a wide struct: the bits of the value that name the stored members
 
-  [[nodiscard]] std::uint64_t mask() const {
-    return (std::uint64_t{1} << std::bit_width(limit)) - 1;
-  }
+  [[nodiscard]] unsigned width() const { return static_cast<unsigned>(std::bit_width(limit)); }
+  [[nodiscard]] std::uint64_t mask() const { return (std::uint64_t{1} << width()) - 1; }
   [[nodiscard]] std::uint64_t number_in(Value value) const {
+    if (word != 0) [[unlikely]]
+      value = detail::stored_word(value & name_mask, word);
     return ((value >> shift) & mask()) ^ made;
   }
+};
+
+/// Gives each member of a struct its place. REQUIRES: `limit` is set.
+void lay_out(std::span<FieldPlace> fields);
+[[nodiscard]] bool is_wide(std::span<const FieldPlace> fields);
+
+/// Changes members of one struct. Only the final value of a wide struct is stored.
+class ValueEditor {
+ public:
+  explicit ValueEditor(Value value = 0) : value_(value) {}
+
+  /// REQUIRES: number <= field.limit.
+  ValueEditor& set(const FieldPlace& field, std::uint64_t number) {
+    std::uint64_t& bits = field.word == 0 ? value_ : word_of(field);
+    bits = (bits & ~(field.mask() << field.shift)) | (number ^ field.made) << field.shift;
+    return *this;
+  }
+  /// Throws std::runtime_error if other members have the same name.
+  [[nodiscard]] Value value() const { return name_mask_ == 0 ? value_ : stored(); }
+
+ private:
+  std::uint64_t& word_of(const FieldPlace& field);
+  [[nodiscard]] Value stored() const;
+
+  Value value_;
+  Value name_mask_ = 0;  // 0 until a stored member is set
+  std::vector<std::uint64_t> words_;
+};
+
+/// One number a member. Unlike a wide value, these numbers can go to another process.
+[[nodiscard]] std::vector<std::uint64_t> numbers_in(std::span<const FieldPlace> fields,
+                                                    Value value);
+/// The inverse of `numbers_in`. Throws OutOfRange.
+[[nodiscard]] Value value_of(std::span<const FieldPlace> fields,
+                             std::span<const std::uint64_t> numbers);
+
+/// Some members of a struct.
+class FieldSet {
+ public:
+  void insert(const FieldPlace& field);
+  [[nodiscard]] bool is_empty() const { return in_value_ == 0 && stored_.empty(); }
+
+  /// The struct with these members from `value`, and all others from `rest`.
+  [[nodiscard]] Value of(Value value, Value rest = 0) const {
+    rest = (rest & ~in_value_) | (value & in_value_);
+    return stored_.empty() ? rest : with_stored(value, rest);
+  }
+  /// Whether two structs are equal in these members.
+  [[nodiscard]] bool agree(Value one, Value other) const;
+
+ private:
+  [[nodiscard]] Value with_stored(Value value, Value rest) const;
+
+  Value in_value_ = 0;
+  std::vector<FieldPlace> stored_;
 };
 
 /// Turns structs into numbers and back, within some extent. Immutable; any thread.
 template <class T>
 class Packing {
  public:
-  /// Throws std::logic_error if T needs more than 64 bits.
   explicit Packing(const Extent& extent) {
     const T made{};
     std::size_t k = 0;
-    unsigned bits = 0;
     for_each_member(made, [&](const auto& field, const auto& member) {
       FieldPlace& place = places_[k++];
       static_cast<FieldText&>(place) = static_cast<const FieldText&>(field);
       place.words = field.words_in(extent);
       place.spare_words = 0;
-      if (field.kind == FieldKind::counts) place.most = static_cast<unsigned>(extent.servers);
+      place.most = field.most_in(extent);
+      place.counted = extent.servers;
       place.limit = field.greatest(extent);
       place.made = number_of(member);
-      bits += static_cast<unsigned>(std::bit_width(place.limit));
     });
-    if (bits > 64) throw std::logic_error("a struct of a protocol needs more than 64 bits");
-    for (FieldPlace& place : places_) {
-      place.shift = bits -= static_cast<unsigned>(std::bit_width(place.limit));
-    }
+    lay_out(places_);
     for (const FieldPlace& place : places_) {
       if (place.is_in(extent)) present_.push_back(place);
     }
@@ -448,18 +549,11 @@ class Packing {
 
   /// Throws OutOfRange.
   [[nodiscard]] Value pack(const T& from) const {
-    Value value = 0;
+    std::array<std::uint64_t, all_members<T>()> numbers;
     std::size_t k = 0;
-    for_each_member(from, [&](const auto& field, const auto& member) {
-      const FieldPlace& place = places_[k++];
-      const std::uint64_t number = number_of(member);
-      if (number > place.limit) {
-        throw OutOfRange(std::string(field.name) + " is " + std::to_string(number) +
-                         ", its bound is " + std::to_string(place.limit));
-      }
-      value |= (number ^ place.made) << place.shift;
-    });
-    return value;
+    for_each_member(from,
+                    [&](const auto&, const auto& member) { numbers[k++] = number_of(member); });
+    return value_of(places_, numbers);
   }
 
   [[nodiscard, gnu::flatten]] T unpack(Value value) const {

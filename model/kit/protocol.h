@@ -54,7 +54,7 @@ struct Outcome {
   Value service = 0;          // the service after it
   bool is_wanted = true;      // see TurnBase::wants
   boost::container::small_vector<Value, servers_max> sent;
-  boost::container::small_vector<Value, Entries::size_max> marks;  // see Protocol::mark_fields
+  boost::container::small_vector<Value, Entries::usual_room> marks;  // see Protocol::mark_fields
   bool operator==(const Outcome&) const = default;
 };
 

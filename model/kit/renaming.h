@@ -56,10 +56,10 @@ using NewNames = std::array<std::uint8_t, servers_max + 1>;
 /// A struct with these members.
 [[nodiscard]] inline Value renamed(std::span<const FieldPlace> fields, Value value,
                                    const NewNames& to) {
-  const Value before = value;
+  ValueEditor other(value);
   for (std::size_t k = 0; k < fields.size(); ++k) {
     const FieldPlace& field = fields[k];
-    std::uint64_t number = field.number_in(before);
+    std::uint64_t number = field.number_in(value);
     if (field.kind == FieldKind::server || field.kind == FieldKind::peer) {
       number = to[number];
     } else if (field.kind == FieldKind::servers) {
@@ -75,10 +75,9 @@ using NewNames = std::array<std::uint8_t, servers_max + 1>;
     const std::size_t place = field.of_node == 0 ? k
                                                  : k + to[field.of_node] * field.per_node -
                                                        field.of_node * field.per_node;
-    const FieldPlace& other = fields[place];
-    value = (value & ~(other.mask() << other.shift)) | (number ^ other.made) << other.shift;
+    other.set(fields[place], number);
   }
-  return value;
+  return other.value();
 }
 
 [[nodiscard]] inline Cluster renamed(const Protocol& protocol, const Cluster& cluster,
@@ -162,6 +161,7 @@ struct TermRange {
 template <class Other>
 [[nodiscard]] Value with_terms(std::span<const FieldPlace> fields, Value value, const Other& other,
                                unsigned type = 0) {
+  ValueEditor editor(value);
   for (const FieldPlace& field : fields) {
     if (!field.is_of(type)) continue;
     std::uint64_t number = field.number_in(value);
@@ -177,9 +177,9 @@ template <class Other>
     } else {
       continue;
     }
-    value = (value & ~(field.mask() << field.shift)) | (number ^ field.made) << field.shift;
+    editor.set(field, number);
   }
-  return value;
+  return editor.value();
 }
 
 /// REQUIRES: no term of it is below `by`.

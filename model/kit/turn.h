@@ -217,7 +217,7 @@ class Turn : public TurnBase {
  private:
   Node node_;
   boost::container::small_vector<Message, servers_max> sent_;
-  boost::container::small_vector<Mark, Entries::size_max> marks_;
+  boost::container::small_vector<Mark, Entries::usual_room> marks_;
 };
 
 }  // namespace scrutineer::kit

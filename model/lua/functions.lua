@@ -71,8 +71,10 @@ term = nil          -- term_0 to max_term
 node_or_none = nil  -- none, or a node
 set_of_nodes = nil  -- nobody, or a set
 
-log = nil           -- no_entries, or up to three entries with a term and a writer
-numbers_by_node = nil  -- 0 for each node, or up to 3: `numbers:of(node)`, `numbers:with(node, 2)`
+-- `log` has room for 3 entries, and `log(5)` for 5. The limit is log(10); list_of holds more.
+log = nil           -- no_entries, or entries with a term and a writer
+-- `numbers_by_node` goes up to 3, and `numbers_by_node(5)` up to 5, which indexes a log(5).
+numbers_by_node = nil  -- 0 for each node: `numbers:of(node)`, `numbers:with(node, 2)`
 
 ---One of these texts.
 ---@param ... string
@@ -95,7 +97,7 @@ function by_node(kind) end
 ---Up to `most` elements of a kind; it begins empty. `#list` and `list[k]` ask a list, `list + element`
 ---makes a longer one, `list:first(k)` and `list:after(k)` make a part of it.
 ---@param kind any
----@param most integer
+---@param most integer at most 255
 function list_of(kind, most) end
 
 -- ---- what happens

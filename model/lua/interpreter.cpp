@@ -139,6 +139,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> plain_wor
     {"attempt to index a nil value", "the value is nil, so it has no members"},
     {"attempt to call a nil value", "the value is nil, so it cannot be called"}};
 
+constexpr std::array<std::string_view, 3> limit_words = {"million rounds", "stack overflow",
+                                                         "not enough memory"};
+
 // A name that is unknown comes as a table: what it should be, the name, those that are accepted.
 std::string text_of_error(lua_State* state) {
   if (lua_type(state, -1) != LUA_TTABLE) return text_at(state, -1);
@@ -197,6 +200,7 @@ Interpreter::Interpreter(std::shared_ptr<const Script> script, const Configurati
     push_host(configuration);
     (void)call(1, 1);  // it stays at the bottom of the stack
     run_file();
+    worn_bytes_ = 3 * bytes_ + (std::size_t{4} << 20U);
   } catch (...) {
     lua_close(state_);
     throw;
@@ -218,6 +222,7 @@ bool Interpreter::call(int arguments, int results) {
   lua_sethook(state_, nullptr, 0, 0);
   lua_remove(state_, place);
   if (status == LUA_OK) return true;
+  if (status == LUA_ERRMEM) worn_bytes_ = 0;  // the prelude may be left with half a value
   if (lua_type(state_, 1) == LUA_TTABLE) {
     push("withheld");
     const bool is_withheld = lua_rawequal(state_, -1, -2) != 0;
@@ -236,17 +241,23 @@ void Interpreter::fail() {
     line_ = static_cast<int>(lua_tointeger(state_, -1));
     lua_pop(state_, 1);
   }
+  if (lua_type(state_, 1) == LUA_TTABLE) {  // the next failure has its own line
+    lua_pushnil(state_);
+    lua_setfield(state_, 1, "line");
+  }
   std::string text = text_of_error(state_);
   lua_pop(state_, 1);
+  const bool is_at_limit = std::ranges::any_of(
+      limit_words, [&](std::string_view words) { return text.find(words) != std::string::npos; });
   for (const auto& [lua, ours] : plain_words) {
     if (text.find(lua) != std::string::npos) text = ours;
   }
   if (text.starts_with("f:")) text.erase(0, text.find(": ") + 2);  // the line is told below
   const Places& places = script_->places;
-  if (line_ == 0) throw kit::RuleFault(fmt::format("{}: {}", places.file, text));
-  if (line_ > places.lines) throw kit::RuleFault(fmt::format("{}: {}", places.of(line_), text));
-  throw kit::RuleFault(
-      fmt::format("{}: {}, in: {}", places.of(line_), text, line_of(script_->text, line_)));
+  text = fmt::format("{}: {}", line_ == 0 ? places.file : places.of(line_), text);
+  if (line_ != 0 && line_ <= places.lines) text += ", in: " + line_of(script_->text, line_);
+  if (is_at_limit) throw LimitFault(text);
+  throw kit::RuleFault(text);
 }
 
 // The innermost line of the file. Nothing here has a destructor.
@@ -349,6 +360,26 @@ void Interpreter::run_file() {
     set(state_, "parameter", one.parameter);
   });
   (void)call(3, 0);
+}
+
+InterpreterPool::Loan InterpreterPool::borrow() {
+  std::unique_lock lock(mutex_);
+  idle_.reserve(++lent_ + idle_.size());  // so that giving back cannot throw
+  if (idle_.empty()) {
+    lock.unlock();
+    return {new Interpreter(script_, configuration_), {this}};
+  }
+  Loan loan(idle_.back().release(), {this});
+  idle_.pop_back();
+  return loan;
+}
+
+void InterpreterPool::GiveBack::operator()(Interpreter* interpreter) const {
+  std::unique_ptr<Interpreter> own(interpreter);
+  lua_settop(own->state(), 1);  // a call that failed leaves its tables there
+  const std::lock_guard lock(pool->mutex_);
+  --pool->lent_;
+  if (!own->is_worn()) pool->idle_.push_back(std::move(own));
 }
 
 }  // namespace scrutineer::script

@@ -12,12 +12,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <span>
 #include <string>
 #include <vector>
 
 #include <lua.hpp>
 
+#include "model/kit/condition.h"
 #include "model/lua/rewriting.h"
 
 namespace scrutineer::script {
@@ -45,6 +47,12 @@ struct Configuration {
   int named = 0;                        // how many nodes have names, if that is more than there are
 };
 
+/// A function used up its rounds, its stack or its memory, which takes long.
+class LimitFault : public kit::RuleFault {
+ public:
+  using RuleFault::RuleFault;
+};
+
 /// One thread at a time.
 class Interpreter {
  public:
@@ -63,6 +71,9 @@ class Interpreter {
   /// Calls the function below its arguments. Returns whether there is a result: there is none, and
   /// nothing on the stack, where the event is not possible. Throws kit::RuleFault.
   bool call(int arguments, int results);
+  /// Whether a new interpreter should take its place. The prelude keeps every value that it has
+  /// made, so the memory of a long run would otherwise reach the limit that is meant for one call.
+  [[nodiscard]] bool is_worn() const { return bytes_ > worn_bytes_; }
 
  private:
   static int note_place(lua_State* state);
@@ -77,6 +88,30 @@ class Interpreter {
   bool is_limited_ = false;
   int line_ = 0;  // of the file, where the last error was
   lua_State* state_ = nullptr;
+  std::size_t worn_bytes_ = 0;
+};
+
+/// Interpreters of one file under one configuration, one for each thread that runs it at a time.
+class InterpreterPool {
+ public:
+  struct GiveBack {
+    InterpreterPool* pool;
+    void operator()(Interpreter* interpreter) const;
+  };
+  using Loan = std::unique_ptr<Interpreter, GiveBack>;
+
+  InterpreterPool(std::shared_ptr<const Script> script, Configuration configuration)
+      : script_(std::move(script)), configuration_(std::move(configuration)) {}
+
+  /// Makes an interpreter only if none is idle. Throws kit::RuleFault. Any thread.
+  [[nodiscard]] Loan borrow();
+
+ private:
+  std::shared_ptr<const Script> script_;
+  Configuration configuration_;
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<Interpreter>> idle_;
+  std::size_t lent_ = 0;
 };
 
 }  // namespace scrutineer::script

@@ -17,7 +17,7 @@ function env.entry(term, writer)
 end
 
 local Log, log_of = new_numbered("a log")
-local entries_most = 3
+local longest = 3  -- the room of the longest log that the file declares
 Log.__len = function(log)
   local size, mask = 0, number_of[log]
   while mask ~= 0 do size, mask = size + 1, mask >> 6 end
@@ -25,7 +25,9 @@ Log.__len = function(log)
 end
 Log.__add = function(log, entry)
   if getmetatable(entry) ~= Entry then fail("expected an entry, got %s", kind_of(entry)) end
-  if #log == entries_most then fail("a log has at most %d entries", entries_most) end
+  if #log >= longest then
+    fail("a log has at most %d entries; accepted for more: log(N), up to log(10)", longest)
+  end
   return log_of(number_of[log] | number_of[entry] << 6 * #log)
 end
 local function require_place(k, log)
@@ -57,10 +59,24 @@ Log.show = function(log)
   for k = 1, #log do texts[k] = show(log[k]) end
   return #texts == 0 and "nothing" or table.concat(texts, " ")
 end
-env.log = new_type(7, log_of, writer(Log, "a log"))
+local log_number = writer(Log, "a log")
+local function new_log(room)
+  if math.type(room) ~= "integer" or room < 1 or room > 10 then
+    fail("log takes a number of entries from 1 to 10; accepted for more: list_of(KIND, N)")
+  end
+  if not run.is_finished then longest = math.max(longest, room) end
+  return new_type(7, log_of, function(value)
+    local number = log_number(value)
+    if number >> 6 * room ~= 0 then fail("a log has %d entries; accepted here: %d", #value, room) end
+    return number
+  end, { most = room })
+end
+env.log = new_log(3)
+rawset(env.log, "sized", new_log)
 env.no_entries = log_of(0)
 
--- A number from 0 to 3 for each node, two bits each.
+-- A number from 0 to 3 for each node, two bits each. A built-in protocol may show larger numbers,
+-- whose high bits stand 14 places further (`Counts` in `model/kit/fields.h`).
 local Numbers, numbers_of = new_numbered("numbers by node")
 local function shift_for(node)
   if getmetatable(node) ~= Node or node == nodes[0] then
@@ -69,13 +85,16 @@ local function shift_for(node)
   return 2 * (number_of[node] - 1)
 end
 local number_methods = {
-  of = function(numbers, node) return number_of[numbers] >> shift_for(node) & 3 end,
+  of = function(numbers, node)
+    local own = number_of[numbers] >> shift_for(node)
+    return own & 3 | own >> 12 & 12
+  end,
   with = function(numbers, node, n)
     if math.type(n) ~= "integer" or n < 0 or n > 3 then
-      fail("a number in numbers_by_node must be 0 to 3")
+      fail("a number in numbers_by_node must be 0 to 3; accepted for more: numbers_by_node(N)")
     end
     local shift = shift_for(node)
-    return numbers_of(number_of[numbers] & ~(3 << shift) | n << shift)
+    return numbers_of(number_of[numbers] & ~(0xc003 << shift) | n << shift)
   end,
 }
 Numbers.__index = function(_, key)
@@ -89,4 +108,5 @@ Numbers.show = function(numbers)
   end
   return #texts == 0 and "nothing" or table.concat(texts, " ")
 end
-env.numbers_by_node = new_type(8, numbers_of, writer(Numbers, "numbers by node"))
+env.numbers_by_node = new_type(8, numbers_of, writer(Numbers, "numbers by node"), {
+  most = 3, sized = function(most) return env.by_node(env.up_to(most)) end })

@@ -57,14 +57,19 @@ end
 -- of the file, which may stand for a value.
 local compounds = {}
 local function new_compound(kind, parts, fill, write_table)
+  if #parts > 4096 then fail("%s has %d parts; accepted: 4096", kind, #parts) end
   local shape = kind .. shape_of({ parts = parts })
   if compounds[shape] then return compounds[shape] end
   local Compound, values = new_kind(kind), {}
-  local function value_of_numbers(numbers)
-    local key = table.concat(numbers, " ")
+  local formats = {}  -- of the key by which a value is found: two bytes a part, or eight for a log
+  for k, part in ipairs(parts) do formats[k] = part.type.kind == 7 and "j" or "H" end
+  local format = table.concat(formats)
+  local function value_of_numbers(numbers, place)  -- which begin at this place
+    place = place or 1
+    local key = string.pack(format, table.unpack(numbers, place, place + #parts - 1))
     if not values[key] then
       values[key] = setmetatable({}, Compound)
-      number_of[values[key]] = numbers
+      number_of[values[key]] = table.move(numbers, place, place + #parts - 1, 1, {})
     end
     return values[key]
   end
@@ -83,9 +88,7 @@ local function new_compound(kind, parts, fill, write_table)
   fill(Compound, value_of_numbers)
   compounds[shape] = setmetatable({
     kind = 0, parts = parts,
-    read = function(numbers, place)
-      return value_of_numbers(table.move(numbers, place, place + #parts - 1, 1, {}))
-    end,
+    read = value_of_numbers,
     write = function(value, numbers, place)
       value = Compound.value_of(value)
       if is_other_list(value) then write_table(value, {}) end  -- it says that the list is too long
@@ -174,8 +177,8 @@ end
 -- queue = list_of(node_or_none, 3)
 function env.list_of(type, most)
   require_type("the first argument of list_of", type)
-  if math.type(most) ~= "integer" or most < 1 or most > 16 then
-    fail("list_of takes a kind and a maximum length of 1 to 16")
+  if math.type(most) ~= "integer" or most < 1 or most > 255 then
+    fail("list_of takes a kind and a maximum length of 1 to 255")
   end
   local parts = {}
   add_parts(parts, ".size", env.up_to(most))

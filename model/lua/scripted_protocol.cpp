@@ -1,7 +1,5 @@
 #include "model/lua/scripted_protocol.h"
 
-#include <bit>
-
 #include <fmt/format.h>
 
 #include "model/kit/condition.h"
@@ -15,15 +13,6 @@ namespace {
 // What is in front of the members that a file gives to messages.
 constexpr std::size_t envelope_size = 3;
 
-void push_numbers(lua_State* state, std::span<const kit::FieldPlace> places, kit::Value value) {
-  lua_createtable(state, static_cast<int>(places.size()), 0);
-  lua_Integer place = 0;
-  for (const kit::FieldPlace& field : places) {
-    lua_pushinteger(state, static_cast<lua_Integer>(field.number_in(value)));
-    lua_rawseti(state, -2, ++place);
-  }
-}
-
 // The member at a place of the table on the top of the stack; as it is made if there is none.
 std::uint64_t number_at(lua_State* state, const kit::FieldPlace& field, lua_Integer place) {
   const bool is_there = lua_rawgeti(state, -1, place) == LUA_TNUMBER;
@@ -34,45 +23,59 @@ std::uint64_t number_at(lua_State* state, const kit::FieldPlace& field, lua_Inte
 
 // The struct whose members are in the table on the top of the stack.
 kit::Value packed(lua_State* state, std::span<const kit::FieldPlace> places) {
-  kit::Value value = 0;
+  kit::ValueEditor editor;
   lua_Integer place = 0;
+  for (const kit::FieldPlace& field : places) editor.set(field, number_at(state, field, ++place));
+  return editor.value();
+}
+
+// The members that the last handler read, and those that every handler knows.
+kit::FieldSet members_read(const Interpreter& lua, std::span<const kit::FieldPlace> places) {
+  kit::FieldSet read;
+  lua_State* const state = lua.state();
+  lua.push("turn");
+  lua.push("read_in");
   for (const kit::FieldPlace& field : places) {
-    value |= (number_at(state, field, ++place) ^ field.made) << field.shift;
+    lua_getfield(state, -1, std::string(field.member.empty() ? field.name : field.member).c_str());
+    const bool is_envelope = field.kind == kit::FieldKind::peer || field.name == "type";
+    if (is_envelope || lua_rawequal(state, -1, -3) != 0) read.insert(field);
+    lua_pop(state, 1);
   }
-  return value;
+  lua_pop(state, 2);
+  return read;
 }
 
 }  // namespace
 
-std::vector<kit::FieldPlace> places_of(std::string_view whose,
-                                       const std::vector<kit::FieldText>& fields,
-                                       const kit::Extent& extent, const std::string& file) {
+std::vector<kit::FieldPlace> places_of(const std::vector<kit::FieldText>& fields,
+                                       const kit::Extent& extent) {
   std::vector<kit::FieldPlace> places;
-  unsigned bits = 0;
   for (const kit::FieldText& field : fields) {
     kit::FieldPlace& place = places.emplace_back();
     static_cast<kit::FieldText&>(place) = field;
     place.limit = field.greatest(extent);
     place.made = field.name == "up" ? 1 : 0;
-    bits += static_cast<unsigned>(std::bit_width(place.limit));
   }
-  if (bits > 64) {
-    throw kit::RuleFault(fmt::format(
-        "{}: {} needs {} bits; accepted: 64, so fewer or smaller members", file, whose, bits));
-  }
-  for (kit::FieldPlace& place : places) {
-    place.shift = bits -= static_cast<unsigned>(std::bit_width(place.limit));
-  }
+  kit::lay_out(places);
   return places;
+}
+
+void push_numbers(lua_State* state, std::span<const kit::FieldPlace> places, kit::Value value) {
+  lua_createtable(state, static_cast<int>(places.size()), 0);
+  lua_Integer place = 0;
+  for (const kit::FieldPlace& field : places) {
+    lua_pushinteger(state, static_cast<lua_Integer>(field.number_in(value)));
+    lua_rawseti(state, -2, ++place);
+  }
 }
 
 ScriptedProtocol::ScriptedProtocol(const std::shared_ptr<const Script>& script,
                                    const Configuration& configuration)
     : extent_(extent_of(configuration)),
-      interpreter_(script, configuration),
-      said_(declarations_of(interpreter_)),
-      node_(places_of("a node", said_.node, extent_, script->places.file)),
-      message_(places_of("a message", said_.message, extent_, script->places.file)) {
+      interpreters_(script, configuration),
+      said_(declarations_of(*interpreters_.borrow())),
+      node_(places_of(said_.node, extent_)),
+      message_(places_of(said_.message, extent_)) {
   // As texts show them: terms first, then who writes to whom.
   shown_ = {message_.front()};
   for (const bool is_term : {true, false}) {
@@ -82,8 +85,7 @@ ScriptedProtocol::ScriptedProtocol(const std::shared_ptr<const Script>& script,
     }
   }
   for (const Declarations::Service& service : said_.services) {
-    service_fields_.push_back(
-        places_of(service.name, service.fields, extent_, script->places.file));
+    service_fields_.push_back(places_of(service.fields, extent_));
   }
   if (service_fields_.size() > kit::services_max) {
     throw kit::RuleFault(fmt::format("{}: it has {} services; accepted: {}", script->places.file,
@@ -124,53 +126,41 @@ kit::Outcome ScriptedProtocol::turn(ServerId me, kit::Value node, const kit::Eve
   outcome.is_possible = is_up(node) != (event.kind == kit::Event::Kind::restart);
   if (!outcome.is_possible) return outcome;
   if (event.kind == kit::Event::Kind::restart) {
-    outcome.node = node ^ kit::Value{1} << node_.back().shift;
+    outcome.node = kit::ValueEditor(node).set(node_.back(), 1).value();
     return outcome;
   }
   if (notes != nullptr) return run(me, node, event, notes);
-  const Asked asked{me, node, event};
-  {
-    const std::shared_lock lock(knowing_);
-    const auto found = known_.find(asked);
-    if (found != known_.end()) return found->second;
-  }
-  outcome = run(me, node, event, nullptr);
-  constexpr std::size_t known_max = 300'000;  // some hundred megabytes
-  const std::unique_lock lock(knowing_);
-  if (known_.size() < known_max) known_.emplace(asked, outcome);
-  return outcome;
+  return remembered_.turn(me, node, event, [&] { return run(me, node, event, nullptr); });
 }
 
 kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Event& event,
                                    kit::TurnNotes* notes) const {
-  const std::unique_lock lock(running_);
-  lua_State* const state = interpreter_.state();
-  interpreter_.push("begin_notes");
-  lua_pushboolean(state, notes != nullptr ? 1 : 0);
-  (void)interpreter_.call(1, 0);
+  const InterpreterPool::Loan lua = interpreters_.borrow();
+  lua_State* const state = lua->state();
+  notes == nullptr ? lua_pushboolean(state, 0) : lua_newtable(state);
+  lua_setfield(state, 1, "notes");
   kit::Outcome outcome;
-  const std::vector<kit::FieldPlace>* const service = service_in(event);
-  if (service == nullptr) {
-    lua_pushnil(state);
-  } else {
-    push_numbers(state, *service, event.service);
-  }
-  push_numbers(state, node_, node);  // the node as the handler will leave it
   try {
-    outcome.is_possible = run_handler(me, event);
+    refuse_runaway(me, node, event);
+    outcome.is_possible = run_handler(*lua, me, node, event);
   } catch (const kit::RuleFault& fault) {
-    lua_settop(state, 1);
+    // Notes take memory too, so a turn with notes says nothing of a turn without.
+    if (notes == nullptr && dynamic_cast<const LimitFault*>(&fault) != nullptr) {
+      note_runaway(*lua, {{}, {}, {}, me, node, event, fault.what()});
+    }
     throw kit::RuleFault(fmt::format("{} ({})", fault.what(), told(me, node, event)));
   }
-  if (outcome.is_possible) read_outcome(outcome);
+  if (outcome.is_possible) read_outcome(*lua, outcome);
   const bool is_input = event.kind == kit::Event::Kind::input;
   if (!is_input || !said_.inputs[event.number].is_common) outcome.is_wanted = true;
-  if (event.kind == kit::Event::Kind::crash) outcome.node ^= kit::Value{1} << node_.back().shift;
+  if (event.kind == kit::Event::Kind::crash) {
+    outcome.node = kit::ValueEditor(outcome.node).set(node_.back(), 0).value();
+  }
   lua_pop(state, 1);
-  outcome.service = service == nullptr ? event.service : packed(state, *service);
-  lua_pop(state, 1);
+  const std::span<const kit::FieldPlace> service = service_in(event);
+  outcome.service = service.empty() ? event.service : packed(state, service);
   if (notes == nullptr) return outcome;
-  read_notes(*notes);
+  read_notes(*lua, *notes);
   if (!is_input || !said_.inputs[event.number].is_common) return outcome;
   for (std::vector<kit::Condition>* const list : {&notes->needs, &notes->wants}) {
     for (kit::Condition& one : *list) {  // which stand side by side with those of other nodes
@@ -181,80 +171,103 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
   return outcome;
 }
 
-const std::vector<kit::FieldPlace>* ScriptedProtocol::service_in(const kit::Event& event) const {
-  if (event.kind != kit::Event::Kind::input) return nullptr;
-  const int service = said_.inputs[event.number].service;
-  return service < 0 ? nullptr : &service_fields_[static_cast<std::size_t>(service)];
+void ScriptedProtocol::note_runaway(const Interpreter& lua, Runaway runaway) const {
+  runaway.of_node = members_read(lua, node_);
+  runaway.of_message = members_read(lua, message_);
+  runaway.of_service = members_read(lua, service_in(runaway.event));
+  const std::lock_guard lock(runaways_mutex_);
+  runaways_.push_back(std::move(runaway));
+}
+
+void ScriptedProtocol::refuse_runaway(ServerId me, kit::Value node, const kit::Event& event) const {
+  const std::lock_guard lock(runaways_mutex_);
+  for (const Runaway& known : runaways_) {
+    kit::Event alike = event;
+    alike.message = known.event.message;
+    alike.service = known.event.service;
+    if (me == known.me && alike == known.event && known.of_node.agree(node, known.node) &&
+        known.of_message.agree(event.message, alike.message) &&
+        known.of_service.agree(event.service, alike.service)) {
+      throw kit::RuleFault(known.fault);
+    }
+  }
+}
+
+std::span<const kit::FieldPlace> ScriptedProtocol::service_in(const kit::Event& event) const {
+  if (event.kind != kit::Event::Kind::input || said_.inputs[event.number].service < 0) return {};
+  return service_fields_[static_cast<std::size_t>(said_.inputs[event.number].service)];
 }
 
 // Leaves the tables of the service and of the node on the top of the stack, and above them, if the
 // event is possible, what became history.
-bool ScriptedProtocol::run_handler(ServerId me, const kit::Event& event) const {
-  lua_State* const state = interpreter_.state();
-  const int node = lua_gettop(state);
+bool ScriptedProtocol::run_handler(Interpreter& lua, ServerId me, kit::Value node,
+                                   const kit::Event& event) const {
+  lua_State* const state = lua.state();
+  push_numbers(state, service_in(event), event.service);
+  push_numbers(state, node_, node);  // the node as the handler will leave it
+  const int top = lua_gettop(state);
   const bool is_input = event.kind == kit::Event::Kind::input;
   if (is_input) {
-    interpreter_.push("take_input");
+    lua.push("take_input");
     lua_pushinteger(state, event.number + 1);
   } else {
-    interpreter_.push(event.kind == kit::Event::Kind::crash ? "take_crash" : "take_message");
+    lua.push(event.kind == kit::Event::Kind::crash ? "take_crash" : "take_message");
   }
   lua_pushinteger(state, me);
-  lua_pushvalue(state, node);
+  lua_pushvalue(state, top);
   if (is_input) {
     lua_pushinteger(state, event.peer);
     lua_pushboolean(state, event.chosen.is_me ? 1 : 0);
-    lua_pushvalue(state, node - 1);
+    lua_pushvalue(state, top - 1);
   }
   if (event.kind == kit::Event::Kind::delivery) {
     push_numbers(state, message_, event.message);
     lua_pushboolean(state, event.hears ? 1 : 0);
   }
-  return interpreter_.call(lua_gettop(state) - node - 1, 1);
+  return lua.call(lua_gettop(state) - top - 1, 1);
 }
 
-void ScriptedProtocol::read_outcome(kit::Outcome& outcome) const {
-  lua_State* const state = interpreter_.state();
+void ScriptedProtocol::read_outcome(const Interpreter& lua, kit::Outcome& outcome) const {
+  lua_State* const state = lua.state();
   outcome.records = static_cast<std::uint32_t>(lua_tointeger(state, -1));
   lua_pop(state, 1);
   outcome.node = packed(state, node_);
-  interpreter_.push("is_wanted");
+  lua.push("is_wanted");
   outcome.is_wanted = lua_toboolean(state, -1) != 0;
   lua_pop(state, 1);
-  interpreter_.push("sent");
+  lua.push("sent");
   for (lua_Integer k = 1; lua_rawgeti(state, -1, k) == LUA_TTABLE; ++k) {
-    outcome.sent.push_back(pack_sent());
+    outcome.sent.push_back(pack_sent(state));
     lua_pop(state, 1);
   }
   lua_pop(state, 2);
 }
 
 // A message is {type, from, to, {its members}}.
-kit::Value ScriptedProtocol::pack_sent() const {
-  lua_State* const state = interpreter_.state();
-  kit::Value message = 0;
+kit::Value ScriptedProtocol::pack_sent(lua_State* state) const {
+  kit::ValueEditor message;
   for (std::size_t k = 0; k < envelope_size; ++k) {
-    message |= number_at(state, message_[k], static_cast<lua_Integer>(k) + 1) << message_[k].shift;
+    message.set(message_[k], number_at(state, message_[k], static_cast<lua_Integer>(k) + 1));
   }
   lua_rawgeti(state, -1, envelope_size + 1);
   for (std::size_t k = envelope_size; k < message_.size(); ++k) {
     const auto place = static_cast<lua_Integer>(k - envelope_size) + 1;
-    message |= number_at(state, message_[k], place) << message_[k].shift;
+    message.set(message_[k], number_at(state, message_[k], place));
   }
   lua_pop(state, 1);
-  return message;
+  return message.value();
 }
 
 // A list of {site, {{text, denial, holds}, ...}}; site 0 is what the event needs, -1 what it wants.
-void ScriptedProtocol::read_notes(kit::TurnNotes& notes) const {
-  lua_State* const state = interpreter_.state();
+void ScriptedProtocol::read_notes(const Interpreter& lua, kit::TurnNotes& notes) const {
+  lua_State* const state = lua.state();
   const auto text_at = [&](lua_Integer place) {
     lua_rawgeti(state, -1, place);
     std::string text = printable(lua_tostring(state, -1));
     lua_pop(state, 1);
     return text;
   };
-  interpreter_.push("notes");
+  lua.push("notes");
   for (lua_Integer k = 1; lua_rawgeti(state, -1, k) == LUA_TTABLE; ++k) {
     lua_rawgeti(state, -1, 1);
     const auto site = lua_tointeger(state, -1);
@@ -278,10 +291,10 @@ void ScriptedProtocol::read_notes(kit::TurnNotes& notes) const {
       continue;
     }
     const auto place = static_cast<std::size_t>(site) - 1;
-    notes.decisions.push_back({site_names_[place],
-                               fmt::format("{}: {}", site_names_[place],
-                                           interpreter_.script().rewritten.sites[place].text),
-                               std::move(conditions)});
+    notes.decisions.push_back(
+        {site_names_[place],
+         fmt::format("{}: {}", site_names_[place], lua.script().rewritten.sites[place].text),
+         std::move(conditions)});
   }
   lua_pop(state, 2);
 }
@@ -297,34 +310,27 @@ std::string ScriptedProtocol::told(ServerId me, kit::Value node, const kit::Even
 }
 
 int ScriptedProtocol::signal(kit::Value node) const {
-  const std::unique_lock lock(running_);
-  const auto [place, is_new] = signals_.emplace(node, 0);
-  if (!is_new) return place->second;
-  lua_State* const state = interpreter_.state();
-  interpreter_.push("signal");
-  lua_pushinteger(state, 0);
-  push_numbers(state, node_, node);
-  if (interpreter_.call(2, 1)) {
-    place->second = static_cast<int>(lua_tointeger(state, -1));
-    lua_pop(state, 1);
-  }
-  return place->second;
+  return remembered_.signal(node, [&] {
+    const InterpreterPool::Loan lua = interpreters_.borrow();
+    lua_State* const state = lua->state();
+    lua->push("signal");
+    lua_pushinteger(state, 0);
+    push_numbers(state, node_, node);
+    return lua->call(2, 1) ? static_cast<int>(lua_tointeger(state, -1)) : 0;
+  });
 }
 
 kit::Heed ScriptedProtocol::heeds(ServerId me, kit::Value node) const {
-  const std::unique_lock lock(running_);
-  const auto [place, is_new] = heeds_.emplace(std::pair(me, node), kit::Heed{});
-  if (!is_new) return place->second;
-  lua_State* const state = interpreter_.state();
-  interpreter_.push("heeds");
-  lua_pushinteger(state, me);
-  push_numbers(state, node_, node);
-  if (interpreter_.call(2, 2)) {
-    place->second = {static_cast<int>(lua_tointeger(state, -2)),
-                     ServerSet::from_mask(static_cast<std::uint64_t>(lua_tointeger(state, -1)))};
-    lua_pop(state, 2);
-  }
-  return place->second;
+  return remembered_.heeds(me, node, [&]() -> kit::Heed {
+    const InterpreterPool::Loan lua = interpreters_.borrow();
+    lua_State* const state = lua->state();
+    lua->push("heeds");
+    lua_pushinteger(state, me);
+    push_numbers(state, node_, node);
+    if (!lua->call(2, 2)) return {};
+    return {static_cast<int>(lua_tointeger(state, -2)),
+            ServerSet::from_mask(static_cast<std::uint64_t>(lua_tointeger(state, -1)))};
+  });
 }
 
 }  // namespace scrutineer::script

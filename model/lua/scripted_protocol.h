@@ -2,33 +2,28 @@
 //
 // Idea: a search asks for what each event does to each local state once (`tables.h`). So it does
 // not matter how slowly a rule runs, and an interpreted one is searched at the speed of a compiled
-// one. Whoever runs rules on whole states (the judge, explanations) asks again and again; their
-// answers are kept here.
+// one. Whoever runs rules on whole states (the judge, walks, explanations) asks again and again, so
+// the answers are remembered.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <mutex>
-#include <shared_mutex>
 #include <span>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
-#include <boost/container_hash/hash.hpp>
-
 #include "model/kit/protocol.h"
+#include "model/kit/remembered.h"
 #include "model/lua/declarations.h"
 #include "model/lua/interpreter.h"
 
 namespace scrutineer::script {
 
-/// Where members lie in a value, the first on top. Throws kit::RuleFault beyond 64 bits.
-/// `whose`: "a node".
-[[nodiscard]] std::vector<kit::FieldPlace> places_of(std::string_view whose,
-                                                     const std::vector<kit::FieldText>& fields,
-                                                     const kit::Extent& extent,
-                                                     const std::string& file);
+/// Where members lie in a value, the first on top.
+[[nodiscard]] std::vector<kit::FieldPlace> places_of(const std::vector<kit::FieldText>& fields,
+                                                     const kit::Extent& extent);
+/// Pushes a list with one number a member.
+void push_numbers(lua_State* state, std::span<const kit::FieldPlace> places, kit::Value value);
 
 /// Turns throw kit::RuleFault. Any thread.
 class ScriptedProtocol final : public kit::Protocol {
@@ -73,37 +68,30 @@ class ScriptedProtocol final : public kit::Protocol {
   [[nodiscard]] bool is_used(unsigned) const override { return true; }
 
  private:
-  struct Asked {
+  // A turn that failed at a limit. Every turn that agrees with it in the members that its handler
+  // read fails in the same way, and need not run.
+  struct Runaway {
+    kit::FieldSet of_node, of_message, of_service;
     ServerId me;
     kit::Value node;
     kit::Event event;
-    bool operator==(const Asked&) const = default;
-    friend std::size_t hash_value(const Asked& asked) {
-      std::size_t seed = boost::hash<kit::Value>()(asked.node);
-      boost::hash_combine(seed, asked.me);
-      boost::hash_combine(seed, static_cast<int>(asked.event.kind));
-      boost::hash_combine(seed, asked.event.number);
-      boost::hash_combine(seed, asked.event.message);
-      boost::hash_combine(seed, asked.event.service);
-      boost::hash_combine(seed, asked.event.peer);
-      boost::hash_combine(seed, asked.event.chosen.is_me);
-      boost::hash_combine(seed, asked.event.hears);
-      return seed;
-    }
+    std::string fault;
   };
 
   [[nodiscard]] kit::Outcome run(ServerId me, kit::Value node, const kit::Event& event,
                                  kit::TurnNotes* notes) const;
-  [[nodiscard]] bool run_handler(ServerId me, const kit::Event& event) const;
-  [[nodiscard]] const std::vector<kit::FieldPlace>* service_in(const kit::Event& event) const;
-  void read_outcome(kit::Outcome& outcome) const;
-  [[nodiscard]] kit::Value pack_sent() const;
-  void read_notes(kit::TurnNotes& notes) const;
+  [[nodiscard]] bool run_handler(Interpreter& lua, ServerId me, kit::Value node,
+                                 const kit::Event& event) const;
+  void note_runaway(const Interpreter& lua, Runaway runaway) const;
+  void refuse_runaway(ServerId me, kit::Value node, const kit::Event& event) const;
+  [[nodiscard]] std::span<const kit::FieldPlace> service_in(const kit::Event& event) const;
+  void read_outcome(const Interpreter& lua, kit::Outcome& outcome) const;
+  [[nodiscard]] kit::Value pack_sent(lua_State* state) const;
+  void read_notes(const Interpreter& lua, kit::TurnNotes& notes) const;
   [[nodiscard]] std::string told(ServerId me, kit::Value node, const kit::Event& event) const;
 
   kit::Extent extent_;
-  mutable std::mutex running_;
-  mutable Interpreter interpreter_;
+  mutable InterpreterPool interpreters_;
   Declarations said_;
   std::vector<kit::FieldPlace> node_;
   std::vector<kit::FieldPlace> message_;  // as the prelude has them
@@ -112,10 +100,9 @@ class ScriptedProtocol final : public kit::Protocol {
   std::vector<kit::ServiceText> services_;
   std::vector<std::string> site_names_;  // "line 12"
 
-  mutable std::shared_mutex knowing_;
-  mutable std::unordered_map<Asked, kit::Outcome, boost::hash<Asked>> known_;
-  mutable std::unordered_map<kit::Value, int> signals_;
-  mutable std::map<std::pair<ServerId, kit::Value>, kit::Heed> heeds_;
+  mutable kit::Remembered remembered_;
+  mutable std::mutex runaways_mutex_;
+  mutable std::vector<Runaway> runaways_;
 };
 
 }  // namespace scrutineer::script

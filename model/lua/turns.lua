@@ -3,6 +3,9 @@
 local me_number, m_raw = 0, nil
 local sent, records
 local handler_of = {}
+-- By the name of a member, the last turn that read it. The program asks after a failure.
+local read_in = {}
+run.turn, run.read_in = 0, read_in
 
 -- A struct with these members, whose numbers are in `state.raw`; to be read and changed.
 local function new_record(kind, fields, state, what)
@@ -15,7 +18,10 @@ local function new_record(kind, fields, state, what)
     kind = kind,
     __index = function(_, name)
       local member = fields.named[name]
-      if member then return member.type.read(state.raw, member.place) end
+      if member then
+        read_in[name] = run.turn
+        return member.type.read(state.raw, member.place)
+      end
       if name == "id" and state.id == 0 then
         fail("a signal cannot read me.id; accepted: other members of `me`, such as a flag")
       end
@@ -48,6 +54,7 @@ local m = setmetatable({}, {
       local accepted = { "type", "from", "to", table.unpack(type.members) }
       fail_unknown("member of " .. type.name, name, accepted)
     end
+    read_in[name] = run.turn
     return member.type.read(m_raw, member.place + 3)
   end,
   __newindex = function() fail("a message cannot be changed") end,
@@ -75,8 +82,8 @@ end
 local function begin(id, raw)
   me_number, of_me.id, of_me.raw, sent, records = id, id, raw, {}, 0
   run.is_wanted, run.is_turn, run.is_receiving, run.is_common = false, false, false, false
-  rounds, asked, atoms = 0, {}, {}
-  run.sent = sent
+  if run.notes then asked, atoms = {}, {} end
+  rounds, run.sent, run.turn = 0, sent, run.turn + 1
 end
 
 -- `service`: its members, which the handler may change.

@@ -208,7 +208,9 @@ local function new_flag(words)
   end, { words = words })
 end
 env.flag = new_flag()
-Type.__call = function(kind, no, yes, more)  -- flag("follower", "leader")
+Type.__call = function(kind, no, yes, more)  -- flag("follower", "leader"), log(5)
+  local sized = rawget(kind, "sized")
+  if sized then return sized(yes == nil and no) end
   if kind ~= env.flag or type(no) ~= "string" or type(yes) ~= "string" or more ~= nil then
     fail("only a flag takes strings, and exactly two: flag(NO, YES); accepted for more: one_of")
   end
@@ -277,8 +279,13 @@ end
 
 local function compare(site, a, b)
   local op = site.op
-  if type(a) == "string" and type(b) == "string" then require_known_word(site, a, b) end
+  local kind = type(a)
+  -- Most comparisons are of two numbers, or of two values of one kind, and need no further check.
+  local is_plain = kind == "number" and type(b) == kind
+                   or number_of[a] and getmetatable(a) == getmetatable(b)
+  if kind == "string" and type(b) == kind then require_known_word(site, a, b) end
   if op == "==" or op == "~=" then
+    if is_plain then return (a == b) == (op == "==") end
     if a == nil and b == nodes[0] and site.left or b == nil and a == nodes[0] and site.right then
       fail("the value is nil, which is not `none`; accepted: check the length of the list first")
     end
@@ -306,7 +313,9 @@ local function compare(site, a, b)
     end
     return (a == b) == (op == "==")
   end
-  if kind_of(a) ~= kind_of(b) then fail("%s is compared with %s", kind_of(a), kind_of(b)) end
+  if not is_plain and kind_of(a) ~= kind_of(b) then
+    fail("%s is compared with %s", kind_of(a), kind_of(b))
+  end
   local meta = getmetatable(a)
   if math.type(a) == nil and not (meta and meta.__lt) then fail("%s has no order", kind_of(a)) end
   if op == "<" then return a < b end
@@ -356,7 +365,6 @@ function run.ask(place, value)
   return value
 end
 
-function run.begin_notes(is_asked) run.notes = is_asked and {} end
 -- 0 for `needs`, -1 for `wants`. A decision takes what its own text asks: it may be in a function
 -- that another condition calls.
 local function note(place)

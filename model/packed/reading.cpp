@@ -6,11 +6,25 @@
 #include <utility>
 
 namespace scrutineer::kit {
+namespace {
+
+bool is_named(std::string_view name, std::span<const std::string_view> names) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+FieldSet members_named(std::span<const FieldPlace> fields,
+                       std::span<const std::string_view> names) {
+  FieldSet members;
+  for (const FieldPlace& field : fields) {
+    if (is_named(field.name, names)) members.insert(field);
+  }
+  return members;
+}
+
+}  // namespace
 
 Reading::Reading(const Tables& tables, std::span<const std::string_view> names) {
-  const auto has = [&](std::string_view name) {
-    return std::find(names.begin(), names.end(), name) != names.end();
-  };
+  const auto has = [&](std::string_view name) { return is_named(name, names); };
   const Protocol& protocol = tables.protocol();
   for (const BitLayout::Field& field : tables.layout().bits.fields()) {
     if (has(field.name == "record" ? protocol.record_name() : field.name)) add(field.place);
@@ -18,24 +32,19 @@ Reading::Reading(const Tables& tables, std::span<const std::string_view> names) 
     if (field.name == "seen" && is_read) add(field.place);
     if (field.name == "mark" && has(protocol.mark_name())) add(field.place);
   }
-  Value members = 0;  // of a node, those with these names
-  for (const FieldPlace& field : protocol.node_fields()) {
-    if (has(field.name)) members |= field.mask() << field.shift;
-  }
+  const FieldSet members = members_named(protocol.node_fields(), names);
   for (std::size_t k = 0; k < protocol.services().size(); ++k) {
-    Value read = 0;  // of the service
-    for (const FieldPlace& field : protocol.services()[k].fields) {
-      if (has(field.name)) read |= field.mask() << field.shift;
-    }
-    if (read == 0) continue;
+    const FieldSet read = members_named(protocol.services()[k].fields, names);
+    if (read.is_empty()) continue;
     std::vector<std::uint64_t> said;
-    for (const Value state : tables.service_states(k)) said.push_back(state & read);
+    for (const Value state : tables.service_states(k)) said.push_back(read.of(state));
     add(tables.layout().service[k], said);
   }
-  for (std::size_t i = 1; members != 0 && i <= static_cast<std::size_t>(tables.bounds().servers);
-       ++i) {
+  for (std::size_t i = 1;
+       !members.is_empty() && i <= static_cast<std::size_t>(tables.bounds().servers); ++i) {
     std::vector<std::uint64_t> read;
-    for (const Value node : tables.locals(static_cast<ServerId>(i))) read.push_back(node & members);
+    for (const Value node : tables.locals(static_cast<ServerId>(i)))
+      read.push_back(members.of(node));
     add(tables.layout().node[i], read);
   }
 }
@@ -63,24 +72,13 @@ void Reading::add(const BitField& node, const std::vector<std::uint64_t>& said) 
   }
 }
 
-namespace {
-
-bool is_named(std::string_view name, std::span<const std::string_view> names) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-}  // namespace
-
 std::vector<std::uint32_t> local_groups(const Tables& tables, ServerId i,
                                         std::span<const std::string_view> names) {
-  Value members = 0;
-  for (const FieldPlace& field : tables.protocol().node_fields()) {
-    if (is_named(field.name, names)) members |= field.mask() << field.shift;
-  }
+  const FieldSet members = members_named(tables.protocol().node_fields(), names);
   std::map<std::pair<Value, bool>, std::uint32_t> known;
   std::vector<std::uint32_t> groups;
   for (const Value node : tables.locals(i)) {
-    const std::pair read(node & members, tables.protocol().is_up(node));
+    const std::pair read(members.of(node), tables.protocol().is_up(node));
     const auto next = static_cast<std::uint32_t>(known.size());
     groups.push_back(known.try_emplace(read, next).first->second);
   }

@@ -22,7 +22,8 @@ unsigned parts_of_all(const Settings& s) {
 
 kit::ServedBounds bounds_of(const Settings& settings, unsigned parts) {
   kit::ServedBounds bounds;
-  bounds.extent = {settings.servers, settings.max_term, parts};
+  bounds.extent = {settings.servers, settings.max_term, parts,
+                   std::max(settings.max_entries, kit::Entries::usual_room)};
   bounds.guards = {guard_keys, guards_off(settings.guards)};
   bounds.records = static_cast<unsigned>(settings.max_term);
   bounds.record_name = "elected";

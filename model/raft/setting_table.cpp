@@ -99,7 +99,7 @@ Setting part(std::string_view key, bool Settings::*member, std::string_view sent
 std::vector<Setting> further_table() {
   using S = Settings;
   std::vector<Setting> all = {
-      integer("max_entries", &S::max_entries, 0, kit::Entries::size_max,
+      integer("max_entries", &S::max_entries, 0, log_entries_max,
               "entries of a server's log, at most; 0: no logs"),
       integer("max_transfers", &S::max_transfers, 0, 7,
               "transfers of leadership in one behaviour, at most"),

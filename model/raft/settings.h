@@ -15,6 +15,9 @@ namespace scrutineer::raft {
 using kit::terms_max;
 using scrutineer::servers_max;
 
+/// An action names a place in the log, and its amount has three bits (see kit::Input).
+inline constexpr int log_entries_max = 7;
+
 using kit::CutKind;
 using kit::CutMessages;
 using kit::Network;

@@ -93,7 +93,7 @@ struct LogNews {
             .quiet()
             .where(part::logs)
             .only_of(request_vote, request_pre_vote),
-        kit::number("last_index", &LogNews::last_index, kit::Entries::size_max)
+        kit::log_index("last_index", &LogNews::last_index)
             .called("of")
             .quiet()
             .where(part::logs)
@@ -102,7 +102,7 @@ struct LogNews {
             .quiet()
             .where(part::forced)
             .only_of(request_vote),
-        kit::number("prev", &LogNews::prev, kit::Entries::size_max)
+        kit::log_index("prev", &LogNews::prev)
             .called("after")
             .quiet()
             .where(part::logs)
@@ -113,14 +113,8 @@ struct LogNews {
             .where(part::logs)
             .only_of(heartbeat),
         kit::entries("entries", &LogNews::entries).quiet().where(part::logs).only_of(heartbeat),
-        kit::number("commit", &LogNews::commit, kit::Entries::size_max)
-            .quiet()
-            .where(part::logs)
-            .only_of(heartbeat),
-        kit::number("match", &LogNews::match, kit::Entries::size_max)
-            .quiet()
-            .where(part::logs)
-            .only_of(append_reply),
+        kit::log_index("commit", &LogNews::commit).quiet().where(part::logs).only_of(heartbeat),
+        kit::log_index("match", &LogNews::match).quiet().where(part::logs).only_of(append_reply),
         kit::term("call", &LogNews::call).called("for").quiet().where(part::calls).only_of(vote));
   }
 };
@@ -156,15 +150,14 @@ struct Replica {
   std::uint8_t last_vote = no_server;  // whom it last voted for, in any term; on disk
   auto operator<=>(const Replica&) const = default;
   static constexpr auto fields() {
-    return std::tuple(
-        kit::entries("log", &Replica::log).where(part::logs),
-        kit::number("commit", &Replica::commit, kit::Entries::size_max).where(part::logs),
-        kit::counts("match", &Replica::match).where(part::logs),
-        kit::server("target", &Replica::target).aside().where(part::targets),
-        kit::server("last_vote", &Replica::last_vote)
-            .aside()
-            .called("last vote")
-            .where(part::last_votes));
+    return std::tuple(kit::entries("log", &Replica::log).where(part::logs),
+                      kit::log_index("commit", &Replica::commit).where(part::logs),
+                      kit::counts("match", &Replica::match).where(part::logs),
+                      kit::server("target", &Replica::target).aside().where(part::targets),
+                      kit::server("last_vote", &Replica::last_vote)
+                          .aside()
+                          .called("last vote")
+                          .where(part::last_votes));
   }
 };
 
@@ -176,9 +169,7 @@ struct Decided {
   std::uint8_t by = 0;
   static constexpr auto fields() {
     return std::tuple(kit::entries("entry", &Decided::entry).where(part::logs),
-                      kit::number("index", &Decided::index, kit::Entries::size_max)
-                          .called("at")
-                          .where(part::logs),
+                      kit::log_index("index", &Decided::index).called("at").where(part::logs),
                       kit::term("by", &Decided::by).called("in").where(part::logs));
   }
 };

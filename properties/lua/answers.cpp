@@ -24,16 +24,6 @@ std::vector<kit::FieldPlace> places_among(const std::vector<kit::FieldPlace>& pl
   return all;
 }
 
-void push_numbers_in(lua_State* state, const std::vector<kit::FieldPlace>& places,
-                     kit::Value value) {
-  lua_createtable(state, static_cast<int>(places.size()), 0);
-  lua_Integer place = 0;
-  for (const kit::FieldPlace& field : places) {
-    lua_pushinteger(state, static_cast<lua_Integer>(field.number_in(value)));
-    lua_rawseti(state, -2, ++place);
-  }
-}
-
 // For members of another protocol, whose parts say nothing of choices in a file.
 Configuration configuration_without_choices(kit::Extent extent) {
   if (extent.parts != kit::all_parts) extent.parts = 0;
@@ -45,13 +35,12 @@ Configuration configuration_without_choices(kit::Extent extent) {
 Answers::Answers(const std::shared_ptr<const Script>& script, const kit::Extent& extent,
                  std::optional<MemberPlaces> places, bool has_truths)
     : extent_(extent),
-      interpreter_(script,
-                   places ? configuration_without_choices(extent) : configuration_of(extent)),
-      said_(declarations_of(interpreter_)),
-      node_(places ? std::move(places->node)
-                   : places_of("a node", said_.node, extent, script->places.file)),
+      interpreters_(script,
+                    places ? configuration_without_choices(extent) : configuration_of(extent)),
+      said_(declarations_of(*interpreters_.borrow())),
+      node_(places ? std::move(places->node) : places_of(said_.node, extent)),
       message_(places ? places_among(places->message, said_.message)
-                      : places_of("a message", said_.message, extent, script->places.file)) {
+                      : places_of(said_.message, extent)) {
   for (const OwnProperty& property : said_.properties) {
     read_.push_back(read_of(property));
     tells_names_.emplace_back(false);
@@ -65,9 +54,9 @@ Answers::Read Answers::read_of(const OwnProperty& property) const {
   const auto reads = [&](std::string_view name) {
     return std::find(property.reads.begin(), property.reads.end(), name) != property.reads.end();
   };
-  Read read{reads(said_.history) ? ~std::uint32_t{0} : 0, 0};
+  Read read{reads(said_.history) ? ~std::uint32_t{0} : 0, kit::FieldSet()};
   for (const kit::FieldPlace& field : node_) {
-    if (reads(field.name)) read.node |= field.mask() << field.shift;
+    if (reads(field.name)) read.node->insert(field);
   }
   return read;
 }
@@ -87,12 +76,11 @@ void Answers::rehearse(const char* function) const {
     for (std::size_t type = 0; type < said_.types.size(); ++type) {
       const auto to = static_cast<std::uint64_t>(std::min(extent_.servers, 2));
       const std::array<std::uint64_t, 3> numbers = {type, 1, to};
-      question.message = 0;
-      for (std::size_t k = 0; k < numbers.size(); ++k) {
-        question.message |= (numbers.at(k) ^ message_[k].made) << message_[k].shift;
-      }
+      kit::ValueEditor message;
+      for (std::size_t k = 0; k < numbers.size(); ++k) message.set(message_[k], numbers.at(k));
+      question.message = message.value();
       try {
-        if (call(function, question)) lua_pop(interpreter_.state(), 1);
+        call(*interpreters_.borrow(), function, question);
       } catch (const kit::RuleFault& fault) {
         throw kit::RuleFault(
             fmt::format("{} (evaluated on a {} with default members, which may never be sent; "
@@ -123,9 +111,9 @@ Reading Answers::read(std::size_t place, const kit::Cluster& cluster,
     for (int k = 0; k < property.parameters; ++k) {
       about.push_back(fmt::format("n{}", question.seen.at(static_cast<std::size_t>(k)).id));
     }
-    const std::unique_lock lock(running_);
-    lua_State* const state = interpreter_.state();
-    if (!call("value", question)) {
+    const InterpreterPool::Loan lua = interpreters_.borrow();
+    lua_State* const state = lua->state();
+    if (!call(*lua, "value", question)) {
       about.emplace_back("beyond the bounds");
       texts.push_back(fmt::format("{}", fmt::join(about, " ")));
       return true;
@@ -135,7 +123,6 @@ Reading Answers::read(std::size_t place, const kit::Cluster& cluster,
     reading.is_true = reading.is_true || is_true;
     if (!is_truth || about.empty()) about.emplace_back(is_truth ? "true" : lua_tostring(state, -1));
     if (!is_truth || is_true) texts.push_back(fmt::format("{}", fmt::join(about, " ")));
-    lua_pop(state, 1);
     return true;
   });
   const std::string_view nothing = property.has_message ? "none" : "nobody";
@@ -213,7 +200,8 @@ Answers::Question Answers::read_by(const Question& question, std::size_t nodes) 
   asked.message = question.message;
   for (std::size_t k = 0; k < nodes; ++k) {
     const Seen& one = question.seen.at(k);
-    asked.seen.at(k) = {one.id, one.records & read.records, one.node & read.node};
+    asked.seen.at(k) = {one.id, one.records & read.records,
+                        read.node ? read.node->of(one.node) : one.node};
   }
   return asked;
 }
@@ -244,19 +232,14 @@ bool Answers::is_so(const Question& question) const {
 }
 
 Answers::Run Answers::run(const Question& question) const {
-  const std::unique_lock lock(running_);
+  const InterpreterPool::Loan lua = interpreters_.borrow();
   const auto noted = [&](const char* name) {
-    interpreter_.push(name);
-    const bool is_so = lua_toboolean(interpreter_.state(), -1) != 0;
-    lua_pop(interpreter_.state(), 1);
-    return is_so;
+    lua->push(name);
+    return lua_toboolean(lua->state(), -1) != 0;
   };
   Run done;
   try {
-    if (call("holds", question)) {
-      done.answer = lua_toboolean(interpreter_.state(), -1) != 0;
-      lua_pop(interpreter_.state(), 1);
-    }
+    if (call(*lua, "holds", question)) done.answer = lua_toboolean(lua->state(), -1) != 0;
   } catch (const kit::RuleFault& fault) {
     std::vector<std::string> nodes;
     for (std::size_t k = 0; k < question.size; ++k) {
@@ -270,27 +253,27 @@ Answers::Run Answers::run(const Question& question) const {
   return done;
 }
 
-bool Answers::call(const char* function, const Question& question) const {
-  lua_State* const state = interpreter_.state();
+bool Answers::call(Interpreter& lua, const char* function, const Question& question) const {
+  lua_State* const state = lua.state();
   for (std::size_t k = 0; k < question.size; ++k) {
     const Seen& one = question.seen.at(k);
-    interpreter_.push("show_node");
+    lua.push("show_node");
     lua_pushinteger(state, static_cast<lua_Integer>(k) + 1);
     lua_pushinteger(state, one.id);
     lua_pushboolean(state, node_.back().number_in(one.node) != 0 ? 1 : 0);
     lua_pushinteger(state, one.records);
-    push_numbers_in(state, node_, one.node);
-    (void)interpreter_.call(5, 0);
+    push_numbers(state, node_, one.node);
+    (void)lua.call(5, 0);
   }
   if (said_.properties[question.place].has_message) {
-    interpreter_.push("show_message");
-    push_numbers_in(state, message_, question.message);
-    (void)interpreter_.call(1, 0);
+    lua.push("show_message");
+    push_numbers(state, message_, question.message);
+    (void)lua.call(1, 0);
   }
-  interpreter_.push(function);
+  lua.push(function);
   lua_pushinteger(state, static_cast<lua_Integer>(question.place) + 1);
   lua_pushinteger(state, static_cast<lua_Integer>(question.links));
-  return interpreter_.call(2, 1);
+  return lua.call(2, 1);
 }
 
 Property<kit::Cluster> text_of(const OwnProperty& own) {

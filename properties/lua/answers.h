@@ -13,7 +13,6 @@
 #include <atomic>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <unordered_map>
 #include <vector>
@@ -85,9 +84,9 @@ class Answers {
   };
   enum class Answer : std::uint8_t { no, yes, needs_others };  // more than the nodes it is about
   using Known = std::unordered_map<Question, Answer, boost::hash<Question>>;
-  struct Read {  // the bits that a property may read
+  struct Read {  // what a property may read
     std::uint32_t records = ~std::uint32_t{0};
-    kit::Value node = ~kit::Value{0};
+    std::optional<kit::FieldSet> node = {};  // none: every member
   };
   struct Run {
     bool answer = false;
@@ -111,11 +110,10 @@ class Answers {
   [[nodiscard]] Question read_by(const Question& question, std::size_t nodes) const;
   [[nodiscard]] Run run(const Question& question) const;
   // Leaves the answer on the stack, if there is one: of "holds" true or false, of "value" any.
-  bool call(const char* function, const Question& question) const;
+  bool call(Interpreter& lua, const char* function, const Question& question) const;
 
   kit::Extent extent_;
-  mutable std::mutex running_;
-  mutable Interpreter interpreter_;
+  mutable InterpreterPool interpreters_;
   Declarations said_;
   std::vector<kit::FieldPlace> node_;
   std::vector<kit::FieldPlace> message_;  // type, from, to, and the members in their order

@@ -48,9 +48,9 @@ class KnownMessages {
   }
 
  private:
-  using Key = std::tuple<int, int, unsigned>;
+  using Key = std::tuple<int, int, unsigned, int>;
   static Key key_of(const kit::Extent& extent) {
-    return {extent.servers, extent.terms, extent.parts};
+    return {extent.servers, extent.terms, extent.parts, extent.entries};
   }
   mutable std::mutex noting_;
   std::map<Key, MessageMembers> known_;

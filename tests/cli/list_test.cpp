@@ -70,7 +70,7 @@ const std::array<Row, 54> specified = {{
     {"mitigations.max_removals", "an integer from 0 to 7", "0"},
     {"mitigations.max_repairs", "an integer from 0 to 3", "0"},
     {"mitigations.repair_rule", "one of lowest-term, highest-term", "lowest-term"},
-    {"max_entries", "an integer from 0 to 3", "0"},
+    {"max_entries", "an integer from 0 to 7", "0"},
     {"max_transfers", "an integer from 0 to 7", "0"},
     {"pre_vote", "true or false", "false"},
     {"check_quorum", "true or false", "false"},

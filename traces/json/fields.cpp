@@ -49,10 +49,9 @@ Json number_json(const kit::FieldText& field, std::uint64_t number) {
 
 namespace {
 
-std::uint64_t read_entries(const JsonPlace& place, const kit::Extent& extent) {
-  const std::string accepted =
-      fmt::format("an array of at most {} entries", kit::Entries::size_max);
-  if (place.size(accepted) > std::size_t{kit::Entries::size_max}) place.reject(accepted);
+std::uint64_t read_entries(const JsonPlace& place, std::uint64_t room, const kit::Extent& extent) {
+  const std::string accepted = fmt::format("an array of at most {} entries", room);
+  if (place.size(accepted) > room) place.reject(accepted);
   kit::Entries entries;
   for (std::size_t k = 0; k < place.size(accepted); ++k) {
     const JsonPlace entry = place.element(k);
@@ -64,12 +63,12 @@ std::uint64_t read_entries(const JsonPlace& place, const kit::Extent& extent) {
   return entries.mask();
 }
 
-std::uint64_t read_counts(const JsonPlace& place, const kit::Extent& extent) {
+std::uint64_t read_counts(const JsonPlace& place, int most, const kit::Extent& extent) {
   kit::Counts counts;
   place.for_each_sorted("an array of servers with counts", [&](const JsonPlace& element) {
     element.allow_members(std::vector<std::string_view>{"server", "count"});
     const ServerId i = element.member("server").integer(1, extent.servers);
-    counts.set(i, element.member("count").integer(1, kit::Counts::most));
+    counts.set(i, element.member("count").integer(1, most));
     return i;
   });
   return counts.mask();
@@ -82,6 +81,7 @@ std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
   const auto integer = [](const JsonPlace& at, int min, int max) {
     return static_cast<std::uint64_t>(at.integer(min, max));
   };
+  const auto most = static_cast<int>(field.most_in(extent));
   switch (field.kind) {
     case FieldKind::flag: return place.boolean() ? 1 : 0;
     case FieldKind::choice: return place.choice(field.words_in(extent));
@@ -100,9 +100,9 @@ std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
       return set.mask();
     }
     case FieldKind::peer: return integer(place, 1, extent.servers);
-    case FieldKind::number: return integer(place, 0, static_cast<int>(field.most));
-    case FieldKind::entries: return read_entries(place, extent);
-    case FieldKind::counts: return read_counts(place, extent);
+    case FieldKind::number: return integer(place, 0, most);
+    case FieldKind::entries: return read_entries(place, field.most_in(extent), extent);
+    case FieldKind::counts: return read_counts(place, most, extent);
     case FieldKind::term: break;
   }
   return integer(place, 0, extent.terms);

@@ -40,7 +40,7 @@ std::size_t read_name(const JsonPlace& place, std::span<const std::string_view> 
 kit::Value read_members(std::span<const kit::FieldPlace> fields, const JsonPlace& place,
                         const Settings& settings, std::vector<std::string_view> others) {
   const kit::Extent extent = extent_of(settings);
-  kit::Value value = 0;
+  kit::ValueEditor editor;
   std::uint64_t type = 0;
   for (const kit::FieldPlace& field : fields) {
     if (!field.is_of(static_cast<unsigned>(type))) continue;
@@ -50,11 +50,11 @@ kit::Value read_members(std::span<const kit::FieldPlace> fields, const JsonPlace
                                      ? read_name(member, field.words_in(extent), settings)
                                      : read_number(member, field, extent);
     if (is_type) type = number;
-    value |= (number ^ field.made) << field.shift;
+    editor.set(field, number);
     others.push_back(field.name);
   }
   place.allow_members(others);
-  return value;
+  return editor.value();
 }
 
 Json links_json(const kit::LinkSet& links, int servers) {

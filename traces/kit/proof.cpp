@@ -19,27 +19,37 @@
 namespace scrutineer::served {
 namespace {
 
-// What a server has to do with the property: the members of its state that matter, as a mask.
+// A member of a server's state, with all its parts.
+struct Member {
+  std::span<const kit::FieldPlace> fields;
+  bool is_read = false;  // the property may read it
+
+  // The struct with this member from `node`, and all others from `rest`.
+  [[nodiscard]] kit::Value of(kit::Value node, kit::Value rest = 0) const {
+    kit::ValueEditor editor(rest);
+    for (const kit::FieldPlace& field : fields) editor.set(field, field.number_in(node));
+    return editor.value();
+  }
+  bool operator==(const Member& other) const { return fields.data() == other.fields.data(); }
+};
+
+// What a server has to do with the property: the members of its state that matter.
 struct Lasting {
   ServerId server;
-  kit::Value members;
+  std::vector<Member> members;
+  bool is_whole = false;  // no member matters by itself, so `members` has them all
 };
 
-struct Member {
-  kit::Value mask = 0;  // of all its parts
-  bool is_read = false;
-};
-
-// Those of a server's state. `is_read`: the property may read it.
 std::vector<Member> members_for(const Trial& trial) {
   const std::vector<std::string_view>& reads = trial.property().reads;
   std::vector<Member> members;
   std::string_view last;
   for (const kit::FieldPlace& field : trial.machine().protocol().node_fields()) {
-    if (field.member.empty() || field.member != last) members.emplace_back();
+    if (field.member.empty() || field.member != last) members.push_back({{&field, std::size_t{0}}});
     last = field.member;
-    members.back().mask |= field.mask() << field.shift;
-    members.back().is_read |=
+    Member& member = members.back();
+    member.fields = {member.fields.data(), &field + 1};
+    member.is_read |=
         reads.empty() || std::find(reads.begin(), reads.end(), field.name) != reads.end();
   }
   return members;
@@ -49,26 +59,25 @@ std::vector<Member> members_for(const Trial& trial) {
 // is to blame and `or_changed`, all that ever changed. Of a server's members those that matter by
 // themselves; all if none does.
 std::vector<Lasting> deciding(const Trial& trial, const WorldPath& path, bool or_changed) {
-  constexpr kit::Value all = ~kit::Value{0};
   const State& end = state_after(path, path.steps.size());
-  const auto matters = [&](ServerId i, kit::Value members) {
+  const auto matters = [&](ServerId i, kit::Value instead) {
     State other = end;
-    kit::Value& node = other.node[at(i)];
-    node = (node & ~members) | (path.initial.node[at(i)] & members);
+    other.node[at(i)] = instead;
     return !trial.decides(state_after(path, path.steps.size() - 1), other);
   };
   const std::vector<Member> all_members = members_for(trial);
   std::vector<Lasting> alone;
   std::vector<Lasting> changed;
   for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
-    if (end.node[at(i)] == path.initial.node[at(i)]) continue;
-    changed.push_back({i, all});
-    if (!matters(i, all)) continue;
-    kit::Value members = 0;
+    const kit::Value initial = path.initial.node[at(i)];
+    if (end.node[at(i)] == initial) continue;
+    changed.push_back({i, all_members, true});
+    if (!matters(i, initial)) continue;
+    std::vector<Member> members;
     for (const Member& member : all_members) {
-      if (matters(i, member.mask)) members |= member.mask;
+      if (matters(i, member.of(initial, end.node[at(i)]))) members.push_back(member);
     }
-    alone.push_back({i, members == 0 ? all : members});
+    alone.push_back(members.empty() ? changed.back() : Lasting{i, members});
   }
   return alone.empty() && or_changed ? changed : alone;
 }
@@ -76,7 +85,7 @@ std::vector<Lasting> deciding(const Trial& trial, const WorldPath& path, bool or
 // A member of a server's state that the last step changed.
 struct Turn {
   ServerId server;
-  kit::Value member;  // as a mask
+  Member member;
 };
 
 // The changes without which the last step would not decide the property. Of a property about steps
@@ -88,14 +97,15 @@ std::vector<Turn> deciding_turns(const Trial& trial, const WorldPath& path) {
   std::vector<Turn> alone;
   std::vector<Turn> all;
   for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
-    const kit::Value changed = before.node[at(i)] ^ end.node[at(i)];
-    for (const auto& [member, is_read] : members) {
-      if ((changed & member) == 0 || !is_read) continue;
+    const kit::Value old = before.node[at(i)];
+    const kit::Value next = end.node[at(i)];
+    for (const Member& member : members) {
+      if (member.of(old) == member.of(next) || !member.is_read) continue;
       all.push_back({i, member});
       State earlier = before;
       State later = end;
-      earlier.node[at(i)] ^= changed & member;
-      later.node[at(i)] ^= changed & member;
+      earlier.node[at(i)] = member.of(next, old);
+      later.node[at(i)] = member.of(old, next);
       const bool matters = !trial.decides(before, later) || !trial.decides(earlier, end);
       if (matters) alone.push_back(all.back());
     }
@@ -109,10 +119,11 @@ std::vector<Lasting> without_turns(std::vector<Lasting> standings, const std::ve
   for (Lasting& one : standings) {
     for (const Turn& turn : turns) {
       if (one.server != turn.server) continue;
-      one.members = one.members == ~kit::Value{0} ? 0 : one.members & ~turn.member;
+      if (one.is_whole) one.members.clear();
+      std::erase(one.members, turn.member);
     }
   }
-  std::erase_if(standings, [](const Lasting& one) { return one.members == 0; });
+  std::erase_if(standings, [](const Lasting& one) { return one.members.empty(); });
   return standings;
 }
 
@@ -120,7 +131,7 @@ std::vector<Lasting> without_turns(std::vector<Lasting> standings, const std::ve
 std::vector<Turn> beside(std::vector<Turn> turns, const std::vector<Lasting>& standings) {
   std::erase_if(turns, [&](const Turn& turn) {
     return std::any_of(standings.begin(), standings.end(), [&](const Lasting& one) {
-      return one.server == turn.server && (one.members & turn.member) != 0;
+      return one.server == turn.server && std::ranges::count(one.members, turn.member) > 0;
     });
   });
   return turns;
@@ -208,16 +219,16 @@ class Teller {
   // that came ReceiveAnswer(n2>n1) at step 6, which n2 sent at step 3."
   [[nodiscard]] Sentence sentence_on(const Lasting& standing) {
     constexpr std::size_t earlier_max = 2;  // a longer list is the table again
-    const auto [i, members] = standing;
-    const auto members_after = [&, i = i, members = members](std::size_t k) {
-      return state_after(path_, k).node[at(i)] & members;
+    const ServerId i = standing.server;
+    std::vector<kit::FieldPlace> fields;  // those that matter
+    for (const Member& member : standing.members) {
+      std::ranges::copy_if(member.fields, std::back_inserter(fields), &kit::FieldPlace::limit);
+    }
+    const auto members_after = [&](std::size_t k) {
+      return kit::numbers_in(fields, state_after(path_, k).node[at(i)]);
     };
     std::size_t since = path_.steps.size();
     while (since > 1 && members_after(since) == members_after(since - 1)) --since;
-    std::vector<kit::FieldPlace> fields;  // those that matter
-    for (const kit::FieldPlace& field : trial_.machine().protocol().node_fields()) {
-      if (((field.mask() << field.shift) & members) != 0) fields.push_back(field);
-    }
     Citations cite(&numbers_);
     std::string text = fmt::format("{} since {}, {}", lasting_text(standing, fields, since),
                                    cite.step(since), cause_text(since, false, cite));
@@ -236,14 +247,14 @@ class Teller {
   // ReceiveRequestVote(t1 n1>n2), which n1 sent at step 1."
   [[nodiscard]] Sentence sentence_on(const Turn& turn) {
     const auto value_after = [&](std::size_t k) {
-      return state_after(path_, k).node[at(turn.server)] & turn.member;
+      return turn.member.of(state_after(path_, k).node[at(turn.server)]);
     };
     const std::size_t last = path_.steps.size();
     std::size_t since = last - 1;
     while (since > 0 && value_after(since) == value_after(since - 1)) --since;
     const State& before = state_after(path_, last - 1);
     State after = before;
-    after.node[at(turn.server)] ^= value_after(last - 1) ^ value_after(last);
+    after.node[at(turn.server)] = turn.member.of(value_after(last), before.node[at(turn.server)]);
     const kit::Change change = kit::changes_between(trial_.machine(), before, after).at(0);
     // "The term of n1", and of "whether n1 is up" the name.
     const bool is_up = change.what.starts_with("whether");

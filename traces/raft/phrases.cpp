@@ -32,8 +32,7 @@ kit::Value with_number(const kit::Protocol& rules, kit::Value node, std::string_
                        std::uint64_t (*number)(std::uint64_t)) {
   for (const kit::FieldPlace& field : rules.node_fields()) {
     if (field.name != member) continue;
-    node &= ~(field.mask() << field.shift);
-    node |= (number(field.number_in(node)) ^ field.made) << field.shift;
+    node = kit::ValueEditor(node).set(field, number(field.number_in(node))).value();
   }
   return node;
 }

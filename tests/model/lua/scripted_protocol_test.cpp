@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <deque>
+#include <thread>
 
 #include "model/kit/condition.h"
+#include "model/kit/texts.h"
 #include "model/packed/tables.h"
 #include "tests/run_program.h"
 
@@ -98,17 +100,74 @@ return f, t, #t >= 2 or nil
   CHECK(std::count(result.text.begin(), result.text.end(), '\n') == 6);
 }
 
-TEST_CASE("script: a member that would not fit is refused, not cut off") {
-  const std::string text = R"(
+TEST_CASE("script: many threads get the outcomes and the faults that one thread gets") {
+  const auto script = read_script("x.lua", R"(
 protocol("t", "t")
-volatile { a = up_to(255), b = up_to(255), c = up_to(255), d = up_to(255), e = up_to(255),
-           f = up_to(255), g = up_to(255), h = up_to(255) }
-function input.X(me) end
-reachable("r", "r", function(a) return a.up end)
-)";
-  CHECK_THROWS_WITH_AS((void)ScriptedProtocol(read_script("x.lua", text), {}),
-                       "x.lua: a node needs 65 bits; accepted: 64, so fewer or smaller members",
-                       kit::RuleFault);
+volatile { n = up_to(255), past = list_of(up_to(255), 12) }
+message "Tell" { past = list_of(up_to(255), 12) }
+function input.X(me)
+  me.past = me.past + me.n + 2 * me.n
+  broadcast(Tell { past = me.past })
+end
+function receive.Tell(me, m) end
+function signal(me) return 2 * me.n end
+)");
+  const auto answers_of = [](const ScriptedProtocol& rules) {
+    std::vector<std::string> answers;
+    for (std::uint64_t n = 0; n < 512; ++n) {
+      const kit::Value node = kit::ValueEditor().set(rules.node_fields()[0], n % 256).value();
+      try {
+        const kit::Outcome outcome = rules.turn(1, node, {});
+        answers.push_back(std::to_string(outcome.node) + " " + std::to_string(outcome.sent.at(0)));
+      } catch (const kit::RuleFault& fault) {
+        answers.emplace_back(fault.what());
+      }
+      try {
+        answers.push_back(std::to_string(rules.signal(node)));
+      } catch (const kit::RuleFault& fault) {
+        answers.emplace_back(fault.what());
+      }
+    }
+    return answers;
+  };
+  const ScriptedProtocol shared(script, {2, 1, {}, {}});
+  std::array<std::vector<std::string>, 6> all;
+  {
+    std::vector<std::jthread> threads;
+    threads.reserve(all.size());
+    for (auto& answers : all) threads.emplace_back([&] { answers = answers_of(shared); });
+  }
+  const std::vector<std::string> alone = answers_of(ScriptedProtocol(script, {2, 1, {}, {}}));
+  for (const auto& answers : all) CHECK(answers == alone);
+  CHECK(alone[255] == "255");
+  CHECK(alone[256].starts_with("x.lua:6: 256 is beyond"));
+  CHECK(alone[257].starts_with("x.lua:10: a signal is"));
+  CHECK(std::equal(alone.begin(), alone.begin() + 512, alone.begin() + 512));
+}
+
+TEST_CASE("script: an endless loop runs once for all turns that agree in what it read") {
+  const ScriptedProtocol rules(read_script("x.lua", R"(
+protocol("t", "t")
+volatile { stuck = flag, a = up_to(255), b = up_to(255) }
+function input.X(me)
+  while me.stuck do end
+  me.a = me.b
+end
+)"),
+                               {});
+  // A million rounds for each of these 4,096 nodes would take a quarter of an hour.
+  for (std::uint64_t k = 0; k < 4096; ++k) {
+    const auto node = [&](std::uint64_t stuck, std::uint64_t a) {
+      return kit::value_of(rules.node_fields(), std::array<std::uint64_t, 4>{stuck, a, k % 256, 1});
+    };
+    const std::string fault =
+        "x.lua:5: this takes more than a million rounds; does it end?, in: while me.stuck do end "
+        "(" +
+        kit::describe(rules, 1, node(1, k / 256)) + ", X)";
+    REQUIRE_THROWS_WITH_AS((void)rules.turn(1, node(1, k / 256), {}), fault.c_str(),
+                           kit::RuleFault);
+    REQUIRE(rules.turn(1, node(0, k / 256), {}).node == node(0, k % 256));
+  }
 }
 
 }  // namespace scrutineer::script
