@@ -252,16 +252,6 @@ LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQu
                                 visit_of(prepared));
 }
 
-WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
-                                 const SimulationOptions& options) const {
-  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
-  const Path<Model> way = path_after(Model(here), start_);
-  auto found = scrutineer::simulate(model_after(here, way), rulebook_.chosen(choice, here), options,
-                                    rulebook_.constraints(here));
-  auto checked = with_traces(here, way, std::move(found.properties));
-  return {static_cast<SimulationSummary&&>(found), std::move(checked)};
-}
-
 // ---- what a result is worth
 
 void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,

@@ -41,15 +41,6 @@ Outcome<ReadableModel> check(const ReadableModel& model,
   return run(asked, options);
 }
 
-SimulationOutcome<ReadableModel> simulate(const ReadableModel& model,
-                                          const std::vector<Property<Cluster>>& properties,
-                                          const SimulationOptions& options,
-                                          const std::vector<Property<Cluster>>& within) {
-  PackedCheck asked = packed(model, properties);
-  asked.within = within;
-  return walk(asked, options);
-}
-
 namespace {
 
 using kit::Cluster;

@@ -40,11 +40,6 @@ void require_narrow(const kit::Tables& tables);
     const CheckOptions& options = {}, const ReductionNames& reductions = {},
     const std::vector<Property<kit::Cluster>>& within = {});
 
-/// Walks at random over the same. A state outside of `within` is a dead end. Throws as `check`.
-[[nodiscard]] SimulationOutcome<kit::ReadableModel> simulate(
-    const kit::ReadableModel& model, const std::vector<Property<kit::Cluster>>& properties,
-    const SimulationOptions& options, const std::vector<Property<kit::Cluster>>& within = {});
-
 // -------------------------------------------------------------------------------------------------
 // What a search of any protocol of the kit leaves out, by name: see
 // `model/reduction/represented_model.h`.

@@ -86,19 +86,6 @@ Outcome<kit::ReadableModel> run_of_width(const PackedCheck& check, const CheckOp
   return outcome;
 }
 
-template <std::size_t Count>
-SimulationOutcome<kit::ReadableModel> walk_of_width(const PackedCheck& check,
-                                                    const SimulationOptions& options) {
-  kit::PackedModel<Count> packed(check.tables);
-  const auto within = on_packed<Count>(check.tables, nullptr, check.within);
-  if (!within.empty()) {
-    packed.constrain([&within](const Words<Count>& state) { return holds_all(within, state); });
-  }
-  const auto unpack = [&check](const auto& thing) { return kit::unpack(*check.tables, thing); };
-  return simulate_translated(packed, asked_of_packed<Count>(check), check.model,
-                             on_worlds(check.properties), unpack, options);
-}
-
 }  // namespace
 
 template std::vector<Property<Words<kit::state_words_max>>> on_packed<kit::state_words_max>(
@@ -114,13 +101,6 @@ Outcome<kit::ReadableModel> run(const PackedCheck& check, const CheckOptions& op
   if (words <= 4) return run_of_width<4>(check, options);
   return words <= 8 ? run_of_width<8>(check, options)
                     : run_of_width<kit::state_words_max>(check, options);
-}
-
-SimulationOutcome<kit::ReadableModel> walk(const PackedCheck& check,
-                                           const SimulationOptions& options) {
-  const bool is_narrow = check.tables->layout().bits.word_count() <= 4;
-  return is_narrow ? walk_of_width<4>(check, options)
-                   : walk_of_width<kit::state_words_max>(check, options);
 }
 
 PackedSpace::PackedSpace(const std::shared_ptr<const kit::Tables>& tables,

@@ -45,10 +45,6 @@ struct PackedCheck {
 [[nodiscard]] Outcome<kit::ReadableModel> run(const PackedCheck& check,
                                               const CheckOptions& options);
 
-/// Walks at random. REQUIRES and throws as `run`.
-[[nodiscard]] SimulationOutcome<kit::ReadableModel> walk(const PackedCheck& check,
-                                                         const SimulationOptions& options);
-
 // -------------------------------------------------------------------------------------------------
 // The packed states of a protocol, of one width for all, for what is done after a search.
 //
