@@ -69,6 +69,8 @@ class KitSubject final : public Subject {
                                               const ReductionNames& in_force) const override;
   [[nodiscard]] WalkOutcome simulate(const Values& values, const PropertyChoice& choice,
                                      const SimulationOptions& options) const override;
+  [[nodiscard]] HuntOutcome hunt(const Values& values, const PropertyChoice& choice,
+                                 const SearchOptions& options) const override;
 
   void check_vacuity(const Check& check, const CheckOptions& options,
                      CheckOutcome& outcome) const override;

@@ -249,6 +249,11 @@ class OwnSubject final : public Subject {
     return own_.model(values)->simulate(choice, options);
   }
 
+  [[nodiscard]] HuntOutcome hunt(const Settings&, const PropertyChoice&,
+                                 const SearchOptions&) const override {
+    refuse("a hunt");
+  }
+
   void check_vacuity(const Check&, const CheckOptions&, CheckOutcome& outcome) const override {
     if (outcome.stop != StopReason::exhausted) return;
     for (const CheckedProperty& one : outcome.properties) {

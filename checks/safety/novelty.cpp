@@ -4,7 +4,6 @@
 #include <array>
 #include <exception>
 
-#include "explorer/hunt/novelty_search.h"
 #include "model/kit/texts.h"
 
 namespace scrutineer {
@@ -22,63 +21,71 @@ std::uint64_t hash_of_surroundings(const kit::World& world) {
   return joined(hash, (world.seen * 256U + world.crashes) * 256U + world.cuts);
 }
 
-// Lists the features of a step at one width: see the header.
-struct KitFeatures {
-  const kit::Machine& machine;
-  int width;
-
-  void operator()(const kit::World* before, const kit::Action* action, const kit::World& state,
-                  Features& out) const {
-    const ServerId actor = action == nullptr ? no_server : machine.actor_of(*action);
-    const std::uint64_t surroundings = hash_of_surroundings(state);
-    std::array<std::uint64_t, servers_max + 1> local{};
-    ServerSet moved;
-    std::uint64_t cluster = surroundings;
-    for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-      const std::size_t k = at(i);
-      local[k] = joined(joined(detail::hash_seed + k, state.node[k]), state.records[k]);
-      cluster = joined(cluster, local[k]);
-      if (before == nullptr || i == actor || before->node[k] != state.node[k]) moved.insert(i);
-    }
-    if (width >= novelty_width_max) {
-      for (const kit::Value mark : state.marks) cluster = joined(cluster, mark);
-      cluster = joined(cluster, state.marks.size());
-      for (const kit::Value message : state.messages) cluster = joined(cluster, message);
-      return out.push_back(cluster);
-    }
-    out.push_back(surroundings);
-    if (width >= 4) out.push_back(cluster);
-    for (const kit::Value mark : state.marks) out.push_back(joined(detail::hash_seed, ~mark));
-    for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-      if (!moved.contains(i)) continue;
-      out.push_back(local[at(i)]);
-      for (ServerId j = 1; width >= 3 && j <= machine.bounds().servers; ++j) {
-        if (j != i) out.push_back(local[at(i)] + local[at(j)]);
-      }
-      if (width < 2) continue;
-      for (const kit::Value message : state.messages) out.push_back(joined(local[at(i)], message));
-    }
-    // Messages keep their order, so one pass tells the old ones from the new ones.
-    std::span<const kit::Value> old;
-    if (before != nullptr) old = before->messages;
-    for (const kit::Value message : state.messages) {
-      const auto found = std::find(old.begin(), old.end(), message);
-      const bool is_new = found == old.end();
-      if (!is_new) old = {found + 1, old.end()};
-      if (!is_new && width >= 2) continue;
-      const ServerId to = machine.protocol().envelope(message).to;
-      if (is_new || moved.contains(to)) out.push_back(joined(local[at(to)], message));
-    }
-  }
-};
+std::uint64_t hash_of_node(const kit::World& world, std::size_t k) {
+  return joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k]);
+}
 
 }  // namespace
+
+std::uint64_t hash_without_messages(const kit::World& world) {
+  std::uint64_t hash = hash_of_surroundings(world);
+  for (std::size_t k = 1; k <= servers_max; ++k) hash += hash_of_node(world, k);
+  for (const kit::Value mark : world.marks) hash = joined(hash, mark);
+  return hash;
+}
+
+void list_features(const kit::Machine& machine, int width, const kit::World* before,
+                   const kit::Action* action, const kit::World& state, Features& out) {
+  if (width >= novelty_width_max) {
+    std::uint64_t hash = ~hash_without_messages(state);
+    for (const kit::Value message : state.messages) hash = joined(hash, message);
+    return out.push_back(hash);
+  }
+  const ServerId actor = action == nullptr ? no_server : machine.actor_of(*action);
+  const int servers = machine.bounds().servers;
+  std::uint64_t context = hash_of_surroundings(state);
+  out.push_back(context);
+  for (const kit::Value mark : state.marks) {
+    out.push_back(joined(detail::hash_seed, ~mark));
+    context += out.back();
+  }
+  std::array<std::uint64_t, servers_max + 1> local{};
+  ServerSet moved;
+  for (ServerId i = 1; i <= servers; ++i) {
+    const std::size_t k = at(i);
+    local[k] = hash_of_node(state, k) + (width >= 4 ? context : 0);
+    if (before == nullptr || i == actor || before->node[k] != state.node[k]) moved.insert(i);
+  }
+  const bool has_all_messages = width == 2 || width == 3;
+  if (width == 5) out.push_back(hash_without_messages(state));
+  for (ServerId i = 1; i <= servers; ++i) {
+    if (!moved.contains(i)) continue;
+    out.push_back(local[at(i)]);
+    for (ServerId j = 1; (width == 3 || width == 4) && j <= servers; ++j) {
+      if (j != i) out.push_back(local[at(i)] + local[at(j)]);
+    }
+    if (!has_all_messages) continue;
+    for (const kit::Value message : state.messages) out.push_back(joined(local[at(i)], message));
+  }
+  // Messages keep their order, so one pass tells the old ones from the new ones.
+  std::span<const kit::Value> old;
+  if (before != nullptr) old = before->messages;
+  for (const kit::Value message : state.messages) {
+    const auto found = std::find(old.begin(), old.end(), message);
+    const bool is_new = found == old.end();
+    if (!is_new) old = {found + 1, old.end()};
+    if (!is_new && has_all_messages) continue;
+    const ServerId to = machine.envelope_of(message).to;
+    if (is_new || moved.contains(to)) out.push_back(joined(local[at(to)], message));
+  }
+}
 
 bool visit_novel(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
                  std::uint64_t states_max, Workers& workers, FunctionRef<void()> poll,
                  FunctionRef<void(const kit::World&)> see) {
-  const kit::ReadableModel model(machine);
-  NoveltySearch<kit::ReadableModel> search(model, seeds, KitFeatures{machine, width}, workers);
+  const kit::ReadableModel model(machine.remembering());
+  const auto list = [&](auto&&... step) { list_features(model.machine(), width, step...); };
+  NoveltySearch<kit::ReadableModel> search(model, seeds, list, workers);
   const auto keep = [&](const kit::World*, const kit::World& state) {
     if (search.kept() > states_max) return false;
     see(state);

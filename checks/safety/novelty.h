@@ -1,25 +1,33 @@
 // The search by novelty for any protocol of the kit. It runs the handlers and needs no tables.
 //
-// The width says which features count as new. Each width has those of the widths below it.
+// The width says which features count as new:
 //   1  a local state; a message with its receiver's local state; a mark; the state of the services,
 //      the links and the counters of faults
-//   2  the local state of the node that moved, with each message in flight
-//   3  two local states
-//   4  all local states together
-//   5  the whole state
+//   2  width 1, and the local state of the node that moved with each message in flight
+//   3  width 2, and two local states
+//   4  width 1 and two local states, each anew for every state of the marks, services and faults
+//   5  like width 4, but all local states together instead of two
+//   6  the whole state
+// Widths 4 and 5 serve the bugs that need a decision or a crash first. With the feature of width 2
+// they grow much larger, and find these bugs later.
 #pragma once
 
 #include <cstdint>
 #include <span>
 
-#include "explorer/base/workers.h"
-#include "model/function_ref.h"
+#include "explorer/hunt/novelty_search.h"
 #include "model/kit/machine.h"
 
 namespace scrutineer {
 
 /// The last width, which keeps every state.
-inline constexpr int novelty_width_max = 5;
+inline constexpr int novelty_width_max = 6;
+
+/// Appends the features of a step at this width, as NoveltySearch::Lister asks.
+void list_features(const kit::Machine& machine, int width, const kit::World* before,
+                   const kit::Action* action, const kit::World& state, Features& out);
+
+[[nodiscard]] std::uint64_t hash_without_messages(const kit::World& world);
 
 /// Calls `see` in order, from the calling thread, with the seeds and with each state that the
 /// search keeps, up to `states_max` states. A state whose handler throws (kit::RuleFault,

@@ -26,13 +26,12 @@ SimulationOutcome<Told> simulate_translated(
     const Told& told, const std::vector<Property<typename Told::State>>& properties,
     const Translate& translate, const SimulationOptions& options) {
   const auto begin = std::chrono::steady_clock::now();
+  const ShorteningLimits limits = limits_from_now(options.stop_requested, options.time_max);
   const SimulationResult result = simulate_walks(walked, walked_properties, options);
   SimulationOutcome<Told> outcome;
   outcome.stop = result.stop;
   outcome.statistics = result.statistics;
   for (const auto kind : walked.action_kinds()) outcome.action_kinds.emplace_back(kind);
-  ShorteningLimits limits;
-  limits.stop_requested = options.stop_requested;
   for (std::size_t p = 0; p < properties.size(); ++p) {
     PropertyOutcome<Told> one{summary_of(properties[p])};
     std::optional<WalkEvidence> evidence;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -56,6 +57,19 @@ struct StartPoint {
   auto operator<=>(const StartPoint&) const = default;
 };
 
+/// What a hunt found. The verdict is violated or incomplete, and no trace is proved shortest. Of
+/// the counts only `distinct` is set: the sum of the states that each width kept.
+struct HuntOutcome : CheckOutcome {
+  struct Width {
+    std::uint64_t states;
+    bool is_over;
+  };
+  std::vector<Width> widths;  // from width 1 on
+  std::vector<int> found_at;  // by property: the width that found its trace
+};
+/// The time limit of a hunt, unless the user sets one.
+inline constexpr std::chrono::minutes usual_hunt_time{1};
+
 /// Immutable; any thread. A subject lives as long as the program, since settings refer to it.
 class Subject : public Catalogue {
  public:
@@ -91,6 +105,10 @@ class Subject : public Catalogue {
                                                       const ReductionNames& in_force) const = 0;
   [[nodiscard]] virtual WalkOutcome simulate(const Settings& values, const PropertyChoice& choice,
                                              const SimulationOptions& options) const = 0;
+  /// Searches by novelty (`checks/safety/novelty.h`). The `level` of its progress is the width.
+  /// Throws kit::RuleFault, also for a model that is not of the kit.
+  [[nodiscard]] virtual HuntOutcome hunt(const Settings& values, const PropertyChoice& choice,
+                                         const SearchOptions& options) const = 0;
 
   // ---- what a result is worth
 

@@ -136,6 +136,11 @@ void conclude(const SuiteRun& run, RunResult& result, bool is_deadline, bool is_
 
 }  // namespace
 
+std::string length_text(const PropertyExpectation& expected) {
+  if (!expected.length) return "";
+  return (expected.is_length_bound ? " in at most " : " in ") + steps_text(*expected.length);
+}
+
 std::string_view status_name(RunStatus status) {
   switch (status) {
     case RunStatus::passed: return "passed";
@@ -157,7 +162,7 @@ RunResult judged_result(const SuiteRun& run, CheckOutcome outcome, const Reducti
   CheckOptions judging;
   judging.seeks_actions = true;
   judging.search.stop_requested = options.stop_requested;
-  judge_outcome(check, judging, outcome);
+  if (!run.is_hunt) judge_outcome(check, judging, outcome);
   result.outcome = std::move(outcome);
   result.comparisons = compare(run.expectation, *result.outcome);
   result.remarks = result.outcome->remarks;
@@ -178,10 +183,6 @@ const One* find(const CheckOutcome& outcome, const std::string& property) {
   const auto one = std::find_if(outcome.properties.begin(), outcome.properties.end(),
                                 [&](const One& other) { return other.name == property; });
   return one == outcome.properties.end() ? nullptr : &*one;
-}
-
-std::string with_length(std::string_view verdict, std::uint64_t length) {
-  return fmt::format("{} in {}", verdict, steps_text(static_cast<std::size_t>(length)));
 }
 
 std::string violations_text(const CheckOutcome& outcome) {
@@ -242,12 +243,15 @@ Comparison compare_property(const PropertyExpectation& expected, const One* one)
   result.what = expected.property;
   result.is_property = true;
   const std::string_view verdict = verdict_name(expected.verdict);
-  result.expected = expected.length ? with_length(verdict, *expected.length) : std::string(verdict);
+  result.expected = std::string(verdict) + length_text(expected);
   const PropertyVerdict found = one == nullptr ? PropertyVerdict::undecided : one->verdict;
   result.found = verdict_name(found);
-  if (one != nullptr && one->trace) result.found = with_length(result.found, one->length());
-  const bool is_length_met =
-      !expected.length || (one != nullptr && one->trace && one->length() == *expected.length);
+  bool is_length_met = !expected.length;
+  if (one != nullptr && one->trace) {
+    result.found += fmt::format(" in {}", steps_text(one->length()));
+    is_length_met = is_length_met || one->length() == *expected.length ||
+                    (expected.is_length_bound && one->length() < *expected.length);
+  }
   if (found == expected.verdict && is_length_met) return result;
   const bool is_open = found == PropertyVerdict::undecided && found != expected.verdict;
   result.status = is_open ? RunStatus::undecided : RunStatus::failed;

@@ -28,7 +28,11 @@ struct PropertyExpectation {
   std::string property;
   PropertyVerdict verdict = PropertyVerdict::holds;
   std::optional<std::uint64_t> length;  // of the shortest counterexample, or way to a witness
+  bool is_length_bound = false;         // a shorter trace meets the expectation too
 };
+
+/// " in 6 steps", " in at most 6 steps", or nothing.
+[[nodiscard]] std::string length_text(const PropertyExpectation& expected);
 
 /// Without anything in it: that the check holds.
 struct Expectation {
@@ -61,6 +65,7 @@ struct SuiteRun {
   SettingPlaces places;            // of those that a settings file gives, and the suite leaves so
   PropertyChoice properties;       // with the protocol's witnesses_for(properties)
   std::vector<std::string> shown;  // expressions that traces tell, see `report/text.h`
+  bool is_hunt = false;  // a hunt has no reductions or remarks, and the cache does not keep it
   bool continue_after_violation = false;
   std::optional<ReductionNames> reductions;  // asked for; none: all that there are
   Limits budget;

@@ -82,9 +82,9 @@ class SuiteSearch {
 
   void search(std::size_t k, const SuiteRun& run, bool is_first) {
     Check check = run.check();
-    plan_reductions(check, run.reductions);
+    if (!run.is_hunt) plan_reductions(check, run.reductions);
     const ReductionPlan plan = check.reductions;
-    if (is_first && options_.recall) {
+    if (is_first && options_.recall && !run.is_hunt) {
       std::unique_lock lock(mutex_);
       auto known = options_.recall(run, plan);
       lock.unlock();
@@ -103,7 +103,10 @@ class SuiteSearch {
                                       is_first ? "it started" : "it finished")));
       return;
     }
-    CheckOutcome outcome = run_searches(check, search_options(run, *limits, is_first));
+    const CheckOptions options = search_options(run, *limits, is_first);
+    CheckOutcome outcome = run.is_hunt
+                               ? run.protocol->hunt(run.settings, run.properties, options.search)
+                               : run_searches(check, options);
     const auto& states_max = run.budget.states_max;
     if (is_first && outcome.stop == StopReason::state_limit &&
         (!states_max || *states_max > options_.small_states)) {
@@ -112,7 +115,7 @@ class SuiteSearch {
       return;
     }
     const bool is_as_planned = check.reductions.in_force == plan.in_force;
-    if (!is_limit(outcome.stop) && options_.keep && is_as_planned) {
+    if (!is_limit(outcome.stop) && options_.keep && is_as_planned && !run.is_hunt) {
       const std::lock_guard lock(mutex_);
       options_.keep(run, plan, outcome);
     }

@@ -18,6 +18,7 @@
   COMMAND(possible) \
   COMMAND(settle) \
   COMMAND(resume) \
+  COMMAND(hunt) \
   COMMAND(simulate) \
   COMMAND(grow) \
   COMMAND(suite) \

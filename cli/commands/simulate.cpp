@@ -1,10 +1,11 @@
-// `scrutineer simulate`: random walks, where a search would be too large.
+// `scrutineer hunt` and `scrutineer simulate`: they look for bugs where a check would be too large.
 #include <filesystem>
 #include <ostream>
 #include <random>
 
 #include <fmt/format.h>
 
+#include "checks/report/hunt.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
@@ -14,6 +15,7 @@
 #include "cli/options/target.h"
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
+#include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "cli/system/streams.h"
 #include "cli/terminal/progress_report.h"
@@ -21,6 +23,20 @@
 
 namespace scrutineer::cli {
 namespace {
+
+constexpr CommandHelp hunt_help = {
+    .name = "hunt",
+    .summary = "Hunt for deep bugs in a model that is too large to check",
+    .notes = R"(
+The hunt keeps a state only if it shows something new, and widens until a limit ends it.)",
+    .examples = R"(
+  {0} hunt --time-limit 10s --trace found.json)",
+    .ending = R"(
+Exit status:
+  1 violated; the trace is shortened, but not proved shortest
+  2 incomplete: the hunt met no violation, which proves nothing; never 0
+  64 usage   65 bad configuration   70 internal error   74 output not written
+  130, 143 after SIGINT, SIGTERM; the report is written first)"};
 
 constexpr CommandHelp simulate_help = {
     .name = "simulate",
@@ -39,22 +55,16 @@ std::string progress_text(const SimulationProgress& progress, std::uint64_t walk
                      count_text(progress.walks), count_text(walks_max), count_text(progress.steps));
 }
 
-class SimulateCommand : public Command {
+// The steps that both commands share.
+class PartialSearchCommand : public Command {
  public:
-  SimulateCommand() : Command(simulate_help) {
+  PartialSearchCommand(const CommandHelp& help, const char* called, const std::string& start_help)
+      : Command(help), called_(called) {
     add_target_options(*this, target_);
     add_property_options(*this, properties_);
-    add_start_options(*this, target_, "start each walk with this trace file, under its settings");
-    add(option::keep_going, &options_.continue_after_violation,
+    add_start_options(*this, target_, start_help);
+    add(option::keep_going, &keeps_going_,
         "continue after a violation, to find a counterexample for each property");
-    add(option::seed, &options_.seed);
-    add(option::walks, &options_.walks_max);
-    add(option::depth, &options_.depth_max);
-    add(option::threads, &options_.threads);
-    add(option::time_limit, &options_.time_max);
-    add(option::trace, &trace_);
-    add(option::quiet, &is_quiet_);
-    add_view_options(*this, view_);
   }
 
   [[nodiscard]] bool is_search() const override { return true; }
@@ -67,26 +77,39 @@ class SimulateCommand : public Command {
     take_properties(properties_, check);
     const PropertyChoice& properties = check.properties;
     if (!properties.liveness.empty()) {
-      throw UsageError(
-          fmt::format("random walks cannot decide '{}'; accepted: check, or another --property",
-                      properties.liveness.front().name()));
+      throw UsageError(fmt::format("{} cannot decide '{}'; accepted: check, or another --property",
+                                   called_, properties.liveness.front().name()));
     }
     check.shown = shown_expressions(view_.shown, check);
     parse_values();
-    // A 32-bit number is random enough for a seed, and short enough to be typed again.
-    if (!was_typed(option::seed)) options_.seed = std::random_device{}();
     require_separate_outputs();
     require_usable_outputs({{"--trace", trace_}}, view_, check, streams);
 
     const SignalWatch signals;
-    options_.stop_requested = &signals.stop_requested();
-    const WalkOutcome outcome = walk(check, streams);
+    const Found outcome = search(check, signals.stop_requested(), streams);
     write_report(check, outcome, streams);
     write_traces(trace_, view_, check,
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(outcome.verdict);
   }
+
+ protected:
+  struct Found {
+    Verdict verdict;
+    std::vector<CheckedProperty> properties;
+    std::string verdict_line;
+    std::function<std::string(const std::vector<Story>&, const RenderOptions&)> report;
+  };
+  virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;
+
+  void add_output_options() {
+    add(option::trace, &trace_);
+    add(option::quiet, &is_quiet_);
+    add_view_options(*this, view_);
+  }
+  [[nodiscard]] bool keeps_going() const { return keeps_going_; }
+  [[nodiscard]] bool is_quiet() const { return is_quiet_; }
 
  private:
   // Stricter than `require_different_files`: it also refuses hard links and a shared device.
@@ -105,23 +128,12 @@ class SimulateCommand : public Command {
     }
   }
 
-  WalkOutcome walk(const Check& check, const Streams& streams) {
-    ProgressLine progress(streams.err, streams.is_err_terminal);
-    if (!is_quiet_) {
-      options_.on_progress = [&](const SimulationProgress& one) {
-        progress.show_text(progress_text(one, options_.walks_max));
-      };
-      options_.progress_interval = progress.interval();
-    }
-    return check.protocol->simulate(check.settings, check.properties, options_);
-  }
-
   // With something for programs on standard output, the report for people goes beside it.
-  void write_report(const Check& check, const WalkOutcome& outcome, const Streams& streams) const {
+  void write_report(const Check& check, const Found& outcome, const Streams& streams) const {
     const bool is_beside = trace_ == "-" || is_view_printed(view_);
     std::ostream& out = is_beside ? streams.err : streams.out;
     if (is_quiet_) {
-      out << simulation_verdict(check, options_, outcome) << std::flush;
+      out << outcome.verdict_line << std::flush;
       return;
     }
     std::vector<Story> stories;
@@ -129,20 +141,96 @@ class SimulateCommand : public Command {
     const Terminal terminal = is_beside ? file_beside(streams.out_terminal) : streams.out_terminal;
     const RenderOptions view =
         render_options(view_, terminal, check.protocol->lanes(check.settings));
-    const std::string text = simulation_text(check, options_, outcome, stories, view);
+    const std::string text = outcome.report(stories, view);
     out << fitted(text, terminal.is_terminal ? view.columns : 0, view.use_color) << std::flush;
   }
 
+  const char* called_;
   Target target_;
   PropertyWords properties_;
   std::string trace_;
+  bool keeps_going_ = false;
   bool is_quiet_ = false;
   ViewOptions view_;
+};
+
+class HuntCommand final : public PartialSearchCommand {
+ public:
+  HuntCommand() : PartialSearchCommand(hunt_help, "a hunt", "") {
+    add(option::threads, &options_.threads);
+    add(option::max_states, &options_.limits.states_max);
+    add(option::max_memory, &options_.limits.memory_bytes_max,
+        "stop as incomplete at this much memory: 512M, 4G; default: 90% of the machine's");
+    add(option::time_limit, &options_.limits.time_max,
+        "stop as incomplete after this time: 30s, 10m, 1h; default: 1m");
+    add_output_options();
+  }
+
+ private:
+  Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) override {
+    Limits& limits = options_.limits;
+    if (!limits.time_max) limits.time_max = usual_hunt_time;
+    check.limits = limits;
+    if (!limits.memory_bytes_max) limits.memory_bytes_max = default_memory_limit(options_.threads);
+    options_.stop_requested = &stop;
+    options_.continue_after_violation = keeps_going();
+    ProgressLine progress(streams.err, streams.is_err_terminal);
+    options_.progress_interval = progress.interval();
+    options_.on_progress = [&](const Progress& one) {
+      if (!is_quiet()) progress.show_text(hunt_progress_text(one));
+    };
+    const HuntOutcome outcome = check.protocol->hunt(check.settings, check.properties, options_);
+    check.peak_memory_bytes = peak_memory_bytes();
+    const std::string verdict = hunt_verdict(check, outcome);
+    const auto report = [&check, end = hunt_details(check, outcome) + verdict](
+                            const std::vector<Story>& stories, const RenderOptions& view) {
+      return report_head(check, stories, view) + end;
+    };
+    return {outcome.verdict, outcome.properties, verdict, report};
+  }
+
+  SearchOptions options_;
+};
+
+class SimulateCommand final : public PartialSearchCommand {
+ public:
+  SimulateCommand()
+      : PartialSearchCommand(simulate_help, "random walks",
+                             "start each walk with this trace file, under its settings") {
+    add(option::seed, &options_.seed);
+    add(option::walks, &options_.walks_max);
+    add(option::depth, &options_.depth_max);
+    add(option::threads, &options_.threads);
+    add(option::time_limit, &options_.time_max);
+    add_output_options();
+  }
+
+ private:
+  Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) override {
+    // A 32-bit number is random enough for a seed, and short enough to be typed again.
+    if (!was_typed(option::seed)) options_.seed = std::random_device{}();
+    options_.stop_requested = &stop;
+    options_.continue_after_violation = keeps_going();
+    ProgressLine progress(streams.err, streams.is_err_terminal);
+    options_.progress_interval = progress.interval();
+    options_.on_progress = [&](const SimulationProgress& one) {
+      if (!is_quiet()) progress.show_text(progress_text(one, options_.walks_max));
+    };
+    const auto outcome = check.protocol->simulate(check.settings, check.properties, options_);
+    const auto report = [this, &check, outcome](const std::vector<Story>& stories,
+                                                const RenderOptions& view) {
+      return simulation_text(check, options_, outcome, stories, view);
+    };
+    return {outcome.verdict, outcome.properties, simulation_verdict(check, options_, outcome),
+            report};
+  }
+
   SimulationOptions options_;
 };
 
 }  // namespace
 
+std::unique_ptr<Command> make_hunt_command() { return std::make_unique<HuntCommand>(); }
 std::unique_ptr<Command> make_simulate_command() { return std::make_unique<SimulateCommand>(); }
 
 }  // namespace scrutineer::cli

@@ -13,6 +13,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "checks/report/hunt.h"
 #include "checks/subject/exit_status.h"
 #include "checks/suite/reports/suite_report.h"
 #include "checks/suite/suite_search.h"
@@ -285,6 +286,7 @@ class SuiteCommand : public Command {
     };
     if (!is_quiet_) {
       options.on_progress = [&](const SuiteRun& run, const Progress& one) {
+        if (run.is_hunt) return progress.show_text(run.name + "  " + hunt_progress_text(one));
         progress.show(one, run.name);
       };
       options.progress_interval = progress.interval();

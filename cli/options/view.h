@@ -1,4 +1,4 @@
-// How a trace is shown and where it goes: the options that `check`, `simulate` and `show` share.
+// How a trace is shown and where it goes: the options that `show` and the searches share.
 #pragma once
 
 #include <string>

@@ -20,8 +20,8 @@ namespace scrutineer::cli {
 namespace {
 
 const std::vector<std::string_view> keys_of_any = {
-    "protocol", "properties", "continue",    "reductions", "budget",
-    "allow",    "guards",     "mitigations", "within",     "show"};
+    "protocol", "properties",  "continue", "reductions", "budget", "allow",
+    "guards",   "mitigations", "within",   "show",       "search"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
 
 // What every run has a copy of, or is compared with, must not be as long as the file may be.
@@ -217,6 +217,14 @@ class SuiteReader {
       run.continue_after_violation = node->as_boolean()->get();
     }
     if (const toml::node* node = value(table, "budget")) take_budget(run.budget, *node);
+    if (const toml::node* node = value(table, "search")) {
+      const std::string search = scalar_text(path_, "search", *node);
+      run.is_hunt = search == "hunt";
+      if (!run.is_hunt && search != "check") {
+        reject_node(path_, *node, fmt::format("search is '{}'; accepted: check, hunt", search));
+      }
+    }
+    if (run.is_hunt && !run.budget.time_max) run.budget.time_max = usual_hunt_time;
     if (defaults_ != nullptr) take_allowed(run, *defaults_);
     take_allowed(run, table);
     return run;
@@ -264,7 +272,11 @@ class SuiteReader {
     } catch (const kit::RuleFault& error) {
       reject_question(table, error, cell);
     }
-    run.properties.witnesses = run.protocol->witnesses_for(run.properties);
+    if (!run.is_hunt) run.properties.witnesses = run.protocol->witnesses_for(run.properties);
+    if (!run.is_hunt || run.properties.liveness.empty()) return;
+    reject_node(path_, node != nullptr ? *node : table,
+                fmt::format("a hunt cannot decide '{}'; accepted: search = \"check\"",
+                            run.properties.liveness.front().name()));
   }
 
   void take_shown(SuiteRun& run, const toml::table& table, const SuiteCell& cell) const {

@@ -22,6 +22,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <unordered_map>
@@ -40,7 +41,27 @@ struct ShorteningLimits {
   /// States expanded for trials, in all; the same in every run.
   std::uint64_t expansions_max = 20'000'000;
   const std::atomic<bool>* stop_requested = nullptr;
+  std::optional<std::chrono::steady_clock::time_point> deadline = {};
 };
+
+/// The limits for the findings of a search that begins now. They add half a second to its time.
+[[nodiscard]] inline ShorteningLimits limits_from_now(
+    const std::atomic<bool>* stop_requested, std::optional<std::chrono::milliseconds> time_max) {
+  ShorteningLimits limits{.stop_requested = stop_requested};
+  const auto later = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
+  if (time_max) limits.deadline = later + *time_max;
+  return limits;
+}
+
+/// Whether `state`, or the step to it from `before`, violates the property or is its witness.
+template <class State>
+[[nodiscard]] bool is_decided(const Property<State>& property, const State* before,
+                              const State& state) {
+  if (property.kind == PropertyKind::step_invariant) {
+    return before != nullptr && !property.holds_on_step(*before, state);
+  }
+  return property.holds(state) == (property.kind == PropertyKind::reachable);
+}
 
 template <class Model>
 struct Shortened {
@@ -96,21 +117,14 @@ class Shortening {
   }
   [[nodiscard]] bool is_over() const {
     return expansions_ >= limits_.expansions_max ||
+           (limits_.deadline && std::chrono::steady_clock::now() >= *limits_.deadline) ||
            (limits_.stop_requested != nullptr &&
             limits_.stop_requested->load(std::memory_order_relaxed));
   }
 
-  // Whether the property is decided in `after`, or by the step to it from `before`.
-  [[nodiscard]] bool is_decided(const State* before, const State& after) const {
-    if (property_.kind == PropertyKind::step_invariant) {
-      return before != nullptr && !property_.holds_on_step(*before, after);
-    }
-    return property_.holds(after) == (property_.kind == PropertyKind::reachable);
-  }
-
   void cut_after_decision() {
     for (std::size_t k = 0; k <= size(); ++k) {
-      if (!is_decided(k == 0 ? nullptr : &state(k - 1), state(k))) continue;
+      if (!is_decided(property_, k == 0 ? nullptr : &state(k - 1), state(k))) continue;
       path_.steps.resize(k);
       return;
     }
@@ -126,12 +140,16 @@ class Shortening {
       const Action& wanted = path_.steps[k].first;
       std::optional<State> next;
       ++expansions_;
-      visit_successors(model_, now, [&](const Action& action, const State& successor) {
-        if (!next && action == wanted) next = successor;
-      });
+      if constexpr (requires { next = model_.after(now, wanted); }) {
+        next = model_.after(now, wanted);
+      } else {
+        visit_successors(model_, now, [&](const Action& action, const State& successor) {
+          if (!next && action == wanted) next = successor;
+        });
+      }
       if (!next || is_same_state(*next, now)) continue;
       steps.emplace_back(wanted, *next);
-      if (is_decided(&now, *next)) return steps;
+      if (is_decided(property_, &now, *next)) return steps;
       now = *std::move(next);
     }
     return std::nullopt;

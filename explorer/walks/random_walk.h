@@ -101,21 +101,24 @@ class RandomWalk {
 
   /// Takes a step that changes the state; false if there is none.
   bool advance() {
-    steps_.clear();
+    std::size_t count = 0;
     std::uint64_t total = 0;
     visit_successors(model_, state_, [&](const Action& action, const State& next) {
       const std::size_t kind = model_.kind(action);
       ++enabled_[kind];
-      if (is_same_state(next, state_)) return;
+      if (&next == &state_ || is_same_state(next, state_)) return;
       total += weights_[kind];
-      steps_.emplace_back(action, next);
+      if (count == steps_.size()) steps_.emplace_back(action, next);
+      steps_[count].first = action;
+      steps_[count++].second = next;  // an assignment reuses the state's memory
     });
-    if (steps_.empty()) return false;
+    if (count == 0) return false;
     std::uint64_t place = random_.below(total);
     auto chosen = steps_.begin();
     for (; place >= weight_of(*chosen); ++chosen) place -= weight_of(*chosen);
     ++taken_[model_.kind(chosen->first)];
-    before_ = std::exchange(state_, chosen->second);
+    before_ = state_;
+    state_ = chosen->second;
     action_ = chosen->first;
     return true;
   }
@@ -144,7 +147,7 @@ class RandomWalk {
   std::vector<State> initial_;
   RandomSource random_;
   std::vector<std::uint64_t> weights_;  // by kind, of this walk
-  std::vector<Step> steps_;             // that can be chosen from
+  std::vector<Step> steps_;             // the first ones can be chosen
   State state_{};
   State before_{};
   Action action_{};

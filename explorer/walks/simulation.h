@@ -18,6 +18,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <optional>
 #include <stdexcept>
@@ -26,6 +27,7 @@
 
 #include "explorer/base/workers.h"
 #include "explorer/path.h"
+#include "explorer/paths/shortening.h"
 #include "explorer/search/distinct_estimate.h"
 #include "explorer/walks/random_walk.h"
 #include "model/transition_system.h"
@@ -38,6 +40,13 @@ struct SimulationProgress {
   std::uint64_t walks = 0;
   std::uint64_t steps = 0;
   std::chrono::duration<double> elapsed{};
+};
+
+/// Where a property was decided first: after `step` steps of this walk (0: in its initial state).
+struct WalkFinding {
+  std::uint64_t walk = 0;
+  std::uint64_t step = 0;
+  bool operator==(const WalkFinding&) const = default;
 };
 
 struct SimulationOptions {
@@ -56,6 +65,8 @@ struct SimulationOptions {
   /// Called from the calling thread between rounds, at most once per `progress_interval`.
   std::function<void(const SimulationProgress&)> on_progress;
   std::chrono::milliseconds progress_interval{1000};
+  /// Is told where the first walk stood whose step threw, before the walks throw the same.
+  std::function<void(const WalkFinding&)> on_failure;
 };
 
 enum class SimulationStop : std::uint8_t {
@@ -64,13 +75,6 @@ enum class SimulationStop : std::uint8_t {
   decided,     // a violation or a witness was found of every property
   time_limit,
   interrupted,
-};
-
-/// Where a property was decided first: after `step` steps of this walk (0: in its initial state).
-struct WalkFinding {
-  std::uint64_t walk = 0;
-  std::uint64_t step = 0;
-  bool operator==(const WalkFinding&) const = default;
 };
 
 struct WalkStatistics {
@@ -139,7 +143,9 @@ namespace detail {
 struct WalkSlab {
   WalkStatistics statistics;
   std::vector<std::optional<WalkFinding>> findings;  // by property
-  bool is_stopped = false;  // by a violation, or because every property is decided
+  bool is_stopped = false;     // by a violation, or because every property is decided
+  WalkFinding place;           // of the last attempt to take a step
+  std::exception_ptr failure;  // that stopped the slab
 };
 
 template <TransitionSystem Model>
@@ -175,7 +181,7 @@ class Simulation {
   static constexpr std::size_t slabs_per_round = 64;
   static constexpr std::uint64_t slab_steps = 16'384;
   static constexpr std::uint64_t slab_walks_max = 256;
-  static constexpr std::uint64_t steps_between_looks = 1'024;  // at the clock
+  static constexpr std::uint64_t steps_between_looks = 64;  // at the clock
 
   // Returns the walk after the last one of the round.
   std::uint64_t walk_round(std::uint64_t from, std::uint64_t slab) {
@@ -185,13 +191,20 @@ class Simulation {
     first_stopped_.store(slabs.size());
     workers_.for_each_index(slabs.size(), true, [&](std::size_t k) {
       const std::uint64_t begin = from + k * slab;
-      walk_slab(k, begin, std::min(begin + slab, end), slabs[k]);
+      try {
+        walk_slab(k, begin, std::min(begin + slab, end), slabs[k]);
+      } catch (...) {
+        slabs[k].failure = std::current_exception();
+        slabs[k].is_stopped = true;
+      }
       if (!slabs[k].is_stopped) return;
       std::size_t first = first_stopped_.load();
       while (k < first && !first_stopped_.compare_exchange_weak(first, k)) {
       }
     });
     for (const WalkSlab& one : slabs) {
+      if (one.failure && options_.on_failure) options_.on_failure(one.place);
+      if (one.failure) std::rethrow_exception(one.failure);
       merge(one);
       if (one.is_stopped) break;
     }
@@ -223,11 +236,13 @@ class Simulation {
 
   void walk_one(std::size_t k, RandomWalk<Model>& walk, std::uint64_t index, WalkSlab& slab) {
     walk.begin(index);
+    slab.place = {index, 0};
     slab.statistics.distinct.see(state_hash(walk.state()));
     bool is_over = see(slab, index, 0, walk.state(), nullptr);
     std::uint64_t step = 0;
     for (; step < options_.depth_max && !is_over; ++step) {
       if ((step + 1) % steps_between_looks == 0 && is_to_leave(k)) break;
+      slab.place.step = step;
       if (!walk.advance()) {
         ++slab.statistics.dead_ends;
         break;
@@ -249,20 +264,12 @@ class Simulation {
     bool is_found = false;
     bool is_stopped = false;
     for (std::size_t p = 0; p < properties_.size(); ++p) {
-      if (slab.findings[p] || !is_decided(properties_[p], state, before)) continue;
+      if (slab.findings[p] || !is_decided(properties_[p], before, state)) continue;
       slab.findings[p] = WalkFinding{walk, step};
       is_found = true;
       is_stopped |= stops(p);
     }
     return is_stopped || (is_found && is_all_decided(slab.findings));
-  }
-
-  [[nodiscard]] static bool is_decided(const Property<State>& property, const State& state,
-                                       const State* before) {
-    if (property.kind == PropertyKind::step_invariant) {
-      return before != nullptr && !property.holds_on_step(*before, state);
-    }
-    return property.holds(state) == (property.kind == PropertyKind::reachable);
   }
 
   // Whether a finding of this property ends the walks.

@@ -1,6 +1,7 @@
 #include "model/kit/machine.h"
 
 #include <algorithm>
+#include <atomic>
 #include <bit>
 #include <stdexcept>
 
@@ -97,6 +98,53 @@ World Machine::initial() const {
   return world;
 }
 
+Machine Machine::remembering() const {
+  static std::atomic<std::uint64_t> last{0};
+  Machine other = *this;
+  other.memory_ = ++last;
+  return other;
+}
+
+// A step asks for its envelope several times, and a protocol in C++ unpacks the whole message.
+Envelope Machine::envelope_of(Value message) const {
+  if (memory_ == 0) return protocol_->envelope(message);
+  struct Known {
+    std::uint64_t memory;
+    Value message;
+    Envelope envelope;
+  };
+  thread_local std::array<Known, 1024> all{};
+  Known& known = all[(message * 0x9e3779b97f4a7c15) >> 54U];
+  if (known.memory != memory_ || known.message != message) {
+    known = {memory_, message, protocol_->envelope(message)};
+  }
+  return known.envelope;
+}
+
+// The result lasts until this thread's next call.
+const Outcome& Machine::remembered_turn(const NodeEvent& what, Value node) const {
+  struct Row {
+    std::uint64_t memory = 0;
+    Value node = 0;
+    NodeEvent what{};
+    Outcome outcome;
+  };
+  constexpr unsigned bits = 13;
+  thread_local std::vector<Row> rows(std::size_t{1} << bits);
+  const Event& event = what.event;
+  const int small = ((event.amount * 8 + event.peer) * 8 + what.node) * 8 + int(event.kind);
+  std::uint64_t hash = event.number + (static_cast<std::uint64_t>(small) << 8U);
+  for (const Value word : {event.service, event.message, node}) {
+    hash = (hash ^ hash >> 32U ^ word) * 0x9e3779b97f4a7c15;
+  }
+  Row& row = rows[hash >> (64 - bits)];
+  if (row.memory != memory_ || row.node != node || row.what.node != what.node ||
+      row.what.event != event) {
+    row = {memory_, node, what, protocol_->turn(what.node, node, event)};
+  }
+  return row.outcome;
+}
+
 std::vector<Action> Machine::all_inputs() const {
   std::vector<Action> all;
   for (unsigned kind = 0; kind < kinds_.count; ++kind) {
@@ -114,7 +162,7 @@ World Machine::with_faults_spent(World world) const {
 
 // From where to where, in the order of links. To services no link leads.
 std::pair<ServerId, ServerId> Machine::way_of(Value message) const {
-  const Envelope envelope = protocol_->envelope(message);
+  const Envelope envelope = envelope_of(message);
   if (is_post(message)) return {servers_max + 1, no_server};
   return {envelope.from, envelope.to};
 }
@@ -123,7 +171,7 @@ std::pair<ServerId, ServerId> Machine::way_of(Value message) const {
 // somebody who is down does not begin.
 bool Machine::is_lost(const World& world, Value message) const {
   if (is_post(message)) return false;
-  const Envelope envelope = protocol_->envelope(message);
+  const Envelope envelope = envelope_of(message);
   const bool is_refused =
       bounds_.network == Network::rpc && !protocol_->is_up(world.node[at(envelope.to)]);
   const bool loses = bounds_.cut_messages == CutMessages::lost;
@@ -169,7 +217,7 @@ std::vector<Value> Machine::next_messages(const World& world) const {
 void Machine::hang_up(World& world, ServerId i) const {
   if (!bounds_.are_messages_lost_in_crash()) return;
   std::erase_if(world.messages, [&](Value message) {
-    const Envelope envelope = protocol_->envelope(message);
+    const Envelope envelope = envelope_of(message);
     return !is_post(message) && (envelope.from == i || envelope.to == i);
   });
 }
@@ -216,7 +264,7 @@ const InputText* Machine::common_input(const Action& action) const {
 }
 
 ServerId Machine::actor_of(const Action& action) const {
-  if (kinds_.is_delivery(action.kind)) return protocol_->envelope(action.message).to;
+  if (kinds_.is_delivery(action.kind)) return envelope_of(action.message).to;
   return action.server;  // nobody, where there is none
 }
 
@@ -228,7 +276,7 @@ Machine::Events Machine::events_of(const World& world, const Action& action) con
   if (kinds_.is_delivery(action.kind)) {
     event.kind = action.kind == kinds_.torn ? Kind::torn : Kind::delivery;
     event.message = action.message;
-    const Envelope envelope = protocol_->envelope(action.message);
+    const Envelope envelope = envelope_of(action.message);
     event.hears = protocol_->listens(envelope.type) && heard_by(world, envelope.to) != no_server;
   } else if (kinds_.is_fault(action.kind)) {
     event.kind = action.kind == kinds_.crash ? Kind::crash : Kind::restart;
@@ -267,7 +315,7 @@ Machine::Events Machine::events_of(const World& world, const Action& action) con
 int Machine::service_in(const NodeEvent& what) const {
   const Event& event = what.event;
   if (event.kind == Event::Kind::delivery && is_post(event.message)) {
-    return protocol_->service_of(protocol_->envelope(event.message).type);
+    return protocol_->service_of(envelope_of(event.message).type);
   }
   if (event.kind != Event::Kind::input) return -1;
   const InputText& input = protocol_->inputs()[event.number];
@@ -277,7 +325,7 @@ int Machine::service_in(const NodeEvent& what) const {
 // Whether what surrounds the nodes has nothing against it; the handlers have a say of their own.
 bool Machine::is_allowed(const World& world, const Action& action) const {
   if (kinds_.is_delivery(action.kind)) {
-    const Envelope envelope = protocol_->envelope(action.message);
+    const Envelope envelope = envelope_of(action.message);
     if (action.kind == kinds_.torn &&
         (!protocol_->tears(envelope.type) || world.crashes >= bounds_.max_crashes)) {
       return false;
@@ -328,7 +376,11 @@ void Machine::take(const World& world, const Action& action, World& scratch, Sin
   Draft next(world, scratch);
   bool is_wanted = false;
   for (const NodeEvent& what : events_of(world, action)) {
-    const Outcome outcome = protocol_->turn(what.node, world.node[at(what.node)], what.event);
+    const Value node = world.node[at(what.node)];
+    std::optional<Outcome> fresh;
+    const Outcome& outcome = memory_ != 0
+                                 ? remembered_turn(what, node)
+                                 : fresh.emplace(protocol_->turn(what.node, node, what.event));
     if (!outcome.is_possible) return;
     is_wanted = is_wanted || outcome.is_wanted;
     apply(what, outcome, next);
@@ -373,8 +425,8 @@ void Machine::for_each_step(const World& world, Sink sink) const {
   const auto deliver = [&](bool to_services) {
     for (const Value message : next) {
       if (is_post(message) != to_services) continue;
-      take(world, {kinds_.delivery_of(protocol_->envelope(message).type), no_server, message},
-           scratch, sink);
+      take(world, {kinds_.delivery_of(envelope_of(message).type), no_server, message}, scratch,
+           sink);
     }
   };
   deliver(false);

@@ -1,7 +1,7 @@
 // A protocol in its network, one step at a time: the judge's machine.
 //
-// Handlers run on the state as it is: no table, no packing, no reduction, nothing remembered. So it
-// is slow and plain, and what a search finds can be held against it. The meaning of the network and
+// Handlers run on the state as it is: no table, no packing, no reduction. So it is slow and plain,
+// and what a search finds can be held against it. The meaning of the network and
 // of faults is that of Election.tla (`Receive`, `Carry`, `Crash`, `Restart`, `Partition`).
 #pragma once
 
@@ -61,6 +61,8 @@ class Machine {
   [[nodiscard]] const Bounds& bounds() const { return bounds_; }
   [[nodiscard]] const ActionKinds& kinds() const { return kinds_; }
   [[nodiscard]] World initial() const;
+  /// The same machine for searches without tables: each thread remembers its recent turns.
+  [[nodiscard]] Machine remembering() const;
 
   /// Calls sink(action, next) for every enabled action, in their order. `next` lasts only for that
   /// call, and it may be `world` itself if the action changes nothing.
@@ -83,6 +85,7 @@ class Machine {
   [[nodiscard]] std::vector<Action> all_of(unsigned input_kind) const;
   /// The same of all inputs.
   [[nodiscard]] std::vector<Action> all_inputs() const;
+  [[nodiscard]] Envelope envelope_of(Value message) const;
   /// The node at which it happens; `no_server` if it is not one alone.
   [[nodiscard]] ServerId actor_of(const Action& action) const;
   /// The input of all nodes that an action is; null for any other.
@@ -106,13 +109,14 @@ class Machine {
 
   [[nodiscard]] bool is_allowed(const World& world, const Action& action) const;
   void take(const World& world, const Action& action, World& scratch, Sink sink) const;
+  [[nodiscard]] const Outcome& remembered_turn(const NodeEvent& what, Value node) const;
   void apply(const NodeEvent& what, const Outcome& outcome, Draft& next) const;
   void put_in_flight(Draft& next, Value message) const;
   void cut(const World& world, const Action& action, World& scratch, Sink sink) const;
   [[nodiscard]] bool is_lost(const World& world, Value message) const;
   [[nodiscard]] bool is_post(Value message) const {
     return kinds_.first_post < kinds_.count &&
-           protocol_->service_of(protocol_->envelope(message).type) >= 0;
+           protocol_->service_of(envelope_of(message).type) >= 0;
   }
   [[nodiscard]] std::pair<ServerId, ServerId> way_of(Value message) const;
   [[nodiscard]] int signal_in(const World& world, ServerId i) const;
@@ -124,6 +128,7 @@ class Machine {
   ActionKinds kinds_;
   std::vector<Action> shared_;  // of inputs from the first on that is not a node's alone
   std::vector<Action> cuts_;    // changes of links
+  std::uint64_t memory_ = 0;    // marks this machine's remembered turns; 0 if it remembers none
 };
 
 }  // namespace scrutineer::kit

@@ -53,9 +53,9 @@ RaftSimulation simulate(const Settings& settings, const PropertyChoice& properti
   require_available(properties, settings);
   const served::Settings walked =
       served_services().rulebook().configured(values_of(settings), properties.names);
-  auto outcome =
-      scrutineer::simulate(kit::ReadableModel(*walked.machine),
-                           served_services().rulebook().chosen(properties, walked), options);
+  auto outcome = scrutineer::simulate(
+      kit::ReadableModel(*walked.machine),
+      on_worlds(served_services().rulebook().chosen(properties, walked)), options);
   auto told = readable_properties(settings, properties, std::move(outcome.properties));
   return {std::move(outcome), std::move(told)};
 }

@@ -1,6 +1,7 @@
 #include "traces/kit/rulebook.h"
 
 #include <algorithm>
+#include <charconv>
 #include <numeric>
 #include <set>
 
@@ -64,7 +65,92 @@ Tokens essence_of(std::string_view words, const kit::ActionKinds& kinds) {
   return tokens;
 }
 
-// Every action that there may be under these settings, in the order of their kinds.
+// A message of this type from n1 to n2, in the first term.
+kit::Value sample_message(const kit::Protocol& rules, unsigned type) {
+  kit::ValueEditor message;
+  for (const kit::FieldPlace& field : rules.message_fields()) {
+    if (!field.is_of(type)) continue;
+    if (field.name == "type") message.set(field, type);
+    if (field.name == "from" || (field.name == "term" && field.limit > 0)) message.set(field, 1);
+    if (field.name != "to") continue;
+    message.set(field, rules.service_of(type) >= 0 || rules.servers() == 1 ? 1 : 2);
+  }
+  return message.value();
+}
+
+// The values that a member may have in these words. Large members are read from the words.
+std::set<std::uint64_t> values_to_try(const kit::FieldPlace& field, const Tokens& typed,
+                                      const kit::Extent& extent) {
+  const auto number = [&](std::size_t k) {
+    int found = 0;
+    std::from_chars(typed[k].data(), typed[k].data() + typed[k].size(), found);
+    return found;
+  };
+  const bool is_of_pairs =
+      field.kind == kit::FieldKind::entries || field.kind == kit::FieldKind::counts;
+  std::set<std::uint64_t> values;
+  const bool is_peer =
+      field.kind == kit::FieldKind::peer || field.name == "from" || field.name == "to";
+  for (std::uint64_t one = is_peer ? 1 : 0; one < (is_of_pairs ? 1 : 256); ++one)
+    values.insert(one);
+  for (std::size_t first = 0; first < typed.size(); ++first) {
+    if (field.kind == kit::FieldKind::number) values.insert(static_cast<unsigned>(number(first)));
+    kit::Entries entries;
+    kit::Counts counts;
+    for (std::size_t k = first; is_of_pairs && k + 2 < typed.size() && typed[k + 1] == ":";
+         k += 3) {
+      const bool is_log = field.kind == kit::FieldKind::entries;
+      const int server = number(is_log ? k + 2 : k);
+      const int amount = number(is_log ? k : k + 2);
+      if (server < 1 || server > extent.servers || entries.size() == kit::Entries::size_max ||
+          amount > (is_log ? extent.terms : kit::Counts::most)) {
+        break;
+      }
+      entries.push_back({static_cast<std::uint8_t>(amount), static_cast<std::uint8_t>(server)});
+      counts.set(server, amount);
+      values.insert(is_log ? entries.mask() : counts.mask());
+    }
+  }
+  values.erase(values.upper_bound(field.limit), values.end());
+  return values;
+}
+
+// Sets the members of a delivery's message one by one, and keeps the messages whose text agrees
+// longest with the words. So only kit::describe knows how a message is written.
+Action nearest_delivery(Action action, const Tokens& typed, const Settings& settings) {
+  constexpr std::size_t kept_max = 12;
+  const kit::Protocol& rules = *settings.rules;
+  const unsigned type = rules.envelope(action.message).type;
+  const bool is_post = rules.service_of(type) >= 0;
+  const auto fields = rules.message_fields();
+  const auto to = std::ranges::find(fields, "to", &kit::FieldPlace::name);
+  std::vector<std::pair<std::ptrdiff_t, kit::Value>> kept = {{0, action.message}};
+  for (const kit::FieldPlace& field : fields) {
+    if (!field.is_of(type) || field.name == "type" || (is_post && field.name == "to")) continue;
+    const std::set<std::uint64_t> values = values_to_try(field, typed, rules.extent());
+    std::set<Tokens> texts;  // a value that no text shows stays as it is
+    for (const auto& [score, before] : std::exchange(kept, {})) {
+      std::vector<std::uint64_t> tried = {field.number_in(before)};
+      tried.insert(tried.end(), values.begin(), values.end());
+      for (const std::uint64_t value : tried) {
+        kit::ValueEditor message(before);
+        if (is_post && field.name == "from") message.set(*to, value);
+        action.message = message.set(field, value).value();
+        const Tokens text = essence_of(describe(action, settings), settings.machine->kinds());
+        const auto [mine, theirs] =
+            std::mismatch(text.begin() + 1, text.end(), typed.begin() + 1, typed.end());
+        if (mine == text.end() && theirs == typed.end()) return action;
+        if (texts.insert(text).second) kept.emplace_back(text.begin() - mine, action.message);
+      }
+    }
+    std::ranges::sort(kept);
+    kept.resize(std::min(kept.size(), kept_max));
+  }
+  return action;
+}
+
+// Every action under these settings, in the order of their kinds. One delivery stands for all
+// deliveries of its type.
 std::vector<Action> all_actions(const Settings& settings) {
   const kit::Machine& machine = *settings.machine;
   const kit::ActionKinds& kinds = machine.kinds();
@@ -75,17 +161,13 @@ std::vector<Action> all_actions(const Settings& settings) {
       for (const Action& action : machine.all_of(kind)) all.push_back(action);
     }
   };
-  const auto tables = kit::tables_of(machine);
-  const auto add_deliveries = [&](bool to_services) {
-    for (const kit::Letter& letter : tables->messages()) {
-      if ((letter.service >= 0) != to_services) continue;
-      all.push_back({kinds.delivery_of(letter.envelope.type), no_server, letter.value});
-    }
-  };
-  const auto add_torn = [&] {
-    for (const kit::Letter& letter : tables->messages()) {
-      if (!settings.rules->tears(letter.envelope.type)) continue;
-      all.push_back({kinds.torn, no_server, letter.value});
+  const kit::Protocol& rules = *settings.rules;
+  const auto add_deliveries = [&](bool to_services, bool is_torn = false) {
+    for (unsigned type = 0; type < rules.types().size(); ++type) {
+      if (!rules.is_used(type) || (rules.service_of(type) >= 0) != to_services) continue;
+      if (is_torn && !rules.tears(type)) continue;
+      all.push_back(
+          {is_torn ? kinds.torn : kinds.delivery_of(type), no_server, sample_message(rules, type)});
     }
   };
   add_inputs(0, kinds.first_delivery);
@@ -105,7 +187,7 @@ std::vector<Action> all_actions(const Settings& settings) {
   }
   add_inputs(kinds.first_shared, kinds.first_post);
   add_deliveries(true);
-  add_torn();
+  add_deliveries(false, true);
   return all;
 }
 
@@ -304,11 +386,11 @@ Action action_of_words(std::string_view words, const Settings& settings) {
   const std::string name = typed.empty() ? "" : typed.front();
   const std::vector<Action> all = all_actions(settings);
   std::string example;
-  for (const Action& action : all) {
+  for (Action action : all) {
     if (!is_name_of(kinds, action.kind, name)) continue;
-    const std::string text = describe(action, settings);
-    if (example.empty()) example = text;
-    const std::vector<std::string> known = essence_of(text, kinds);
+    if (example.empty()) example = describe(action, settings);
+    if (kinds.is_delivery(action.kind)) action = nearest_delivery(action, typed, settings);
+    const std::vector<std::string> known = essence_of(describe(action, settings), kinds);
     if (std::equal(typed.begin() + 1, typed.end(), known.begin() + 1, known.end())) return action;
   }
   if (!example.empty()) {

@@ -92,9 +92,13 @@ std::string comparisons_text(const RunResult& result) {
   return text + "</table>\n";
 }
 
-std::string search_text(const RunResult& result) {
+std::string search_text(const SuiteRun& run, const RunResult& result) {
   if (!result.outcome) return "";
   const CheckOutcome& outcome = *result.outcome;
+  if (run.is_hunt) {
+    return fmt::format("<h2>The hunt</h2>\n<p>{} states; {:.2f} s.</p>\n",
+                       count_text(outcome.distinct), outcome.seconds);
+  }
   std::string text = fmt::format(
       "<h2>The search</h2>\n<p>{} states, {} transitions, depth {}; {:.2f} s{}.</p>\n<table>\n"
       "<tr><th>action</th><th>taken</th></tr>\n",
@@ -171,7 +175,7 @@ std::string run_page(const SuiteReport& report, const SuiteRun& run, const RunRe
                   markup_text(run.variant), markup_text(run.description),
                   markup_text(bounds_line(run, result))) +
           comparisons_text(result) + remark_list(result) + bugs_text(report, result, page_name) +
-          search_text(result));
+          search_text(run, result));
 }
 
 // Above a long table: what a reader came for.

@@ -21,6 +21,9 @@ Json outcome_json(const SuiteRun& run, const RunResult& result) {
   Json json = Json::parse(report_json(run.check(result.reductions), *result.outcome, told));
   json.erase("seconds");
   json.erase("memory_bytes");
+  for (const char* count : {"generated", "expanded", "depth", "levels", "actions", "storage"}) {
+    if (run.is_hunt) json[count] = nullptr;
+  }
   return json;
 }
 
@@ -44,6 +47,7 @@ Json run_json(const SuiteReport& report, const SuiteRun& run, const RunResult& r
                             {"fingerprint", bug.fingerprint},
                             {"standing", standing_name(bug.standing, report.has_baseline)}});
   }
+  json["search"] = run.is_hunt ? "hunt" : "check";
   json["result"] = outcome_json(run, result);
   json["is_cached"] = result.is_cached;
   json["seconds"] = result.outcome ? result.outcome->seconds : 0;

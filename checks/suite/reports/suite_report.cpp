@@ -117,8 +117,7 @@ std::string expected_line(const SuiteRun& run) {
     if (one.verdict != PropertyVerdict::violated) {
       text += fmt::format(" {}", verdict_name(one.verdict));
     }
-    if (one.length) text += fmt::format(" in {}", steps_text(*one.length));
-    parts.push_back(std::move(text));
+    parts.push_back(text + length_text(one));
   }
   const std::string_view verdict = verdict_name(expected_verdict(run.expectation));
   return parts.empty() ? std::string(verdict)
@@ -150,8 +149,9 @@ std::string_view standing_name(BugStanding standing, bool has_baseline) {
 
 std::string bounds_line(const SuiteRun& run, const RunResult& result) {
   const ReductionNames& names = result.reductions.in_force;
-  return fmt::format("{}; reductions {}", run.protocol->bounds_text(run.settings),
-                     names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")));
+  return fmt::format("{}; reductions {}{}", run.protocol->bounds_text(run.settings),
+                     names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")),
+                     run.is_hunt ? "; a hunt, so no trace is proved shortest" : "");
 }
 
 std::string bug_trace(const Bug& bug) {

@@ -1,0 +1,271 @@
+// The searches of a kit protocol that need no tables: the hunt, and random walks. Both run the
+// handlers on readable states, so they begin at once at any size.
+#include <algorithm>
+#include <deque>
+#include <exception>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "checks/safety/novelty.h"
+#include "checks/safety/simulation.h"
+#include "model/zeroed.h"
+#include "properties/cluster_view.h"
+
+namespace scrutineer::served {
+namespace {
+
+using HuntClock = std::chrono::steady_clock;
+
+// Most steps change only messages, and most properties read none. So each thread keeps the answers
+// by a hash of the rest. The judge asks the property itself, so a collision cannot invent a bug.
+std::vector<Property<State>> with_kept_answers(std::vector<Property<State>> properties) {
+  static std::atomic<std::uint64_t> last{0};
+  const auto answer = [](std::uint64_t hash, FunctionRef<bool()> ask) {
+    thread_local Zeroed<std::uint64_t, 1U << 16U> known;  // the lowest bit is the answer
+    const std::uint64_t key = state_hash(hash);
+    std::uint64_t& slot = known[(key >> 1U) % known.size()];
+    if ((slot | 1U) != (key | 1U)) slot = (key & ~std::uint64_t{1}) | (ask() ? 1U : 0U);
+    return (slot & 1U) != 0;
+  };
+  for (Property<State>& one : properties) {
+    if (one.reads_messages) continue;
+    const std::uint64_t own = state_hash(++last);
+    if (one.holds) {
+      one.holds = [=, holds = one.holds](const State& state) {
+        return answer(own + hash_without_messages(state), [&] { return holds(state); });
+      };
+    }
+    if (!one.holds_on_step) continue;
+    one.holds_on_step = [=, holds = one.holds_on_step](const State& before, const State& after) {
+      const std::uint64_t from = hash_without_messages(before);
+      const std::uint64_t to = hash_without_messages(after);
+      return from == to ||
+             answer(own + state_hash(from) + to, [&] { return holds(before, after); });
+    };
+  }
+  return properties;
+}
+
+// The rules as both searches see them. They begin after `way`, and end at the constraint.
+class Terrain : public kit::ReadableModel {
+ public:
+  Terrain(const Settings& here, const Path<Model>& way)
+      : ReadableModel(kit::Machine(here.rules, here.machine->bounds(), end_of(way)).remembering()),
+        plain(kit::Machine(here.rules, here.machine->bounds(), end_of(way))),
+        way_(way),
+        within_(with_kept_answers(on_worlds(here.rulebook->constraints(here)))) {}
+
+  const kit::ReadableModel plain;  // for the judge
+
+  void for_each_successor(const State& state, kit::Machine::Sink sink) const {
+    if (is_within(state)) machine().for_each_step(state, sink);
+  }
+  [[nodiscard]] std::optional<State> after(const State& state, const Action& action) const {
+    return is_within(state) ? machine().after(state, action) : std::nullopt;
+  }
+
+  // Throws kit::RuleFault with the steps if a handler fails at the end of the path. Else returns.
+  void report_fault(const Path<Terrain>& path, const ShorteningLimits& limits) const {
+    Property<State> has_no_fault;
+    has_no_fault.holds = [&](const State& state) { return fault_in(state).empty(); };
+    if (has_no_fault.holds(state_after(path, path.steps.size()))) return;
+    const Path<Terrain> shorter = shorten(*this, has_no_fault, path, limits).path;
+    std::vector<std::string> steps;
+    for (const auto& step : way_.steps) steps.push_back(describe(step.first));
+    for (const auto& step : shorter.steps) steps.push_back(describe(step.first));
+    throw kit::RuleFault(
+        fmt::format("{}; {}{}", fault_in(state_after(shorter, shorter.steps.size())),
+                    steps.empty() ? "it happens in the initial state" : "a way there: ",
+                    fmt::join(steps, ", ")));
+  }
+
+ private:
+  [[nodiscard]] bool is_within(const State& state) const {
+    return std::ranges::all_of(within_, [&](const auto& one) { return one.holds(state); });
+  }
+  [[nodiscard]] std::string fault_in(const State& state) const {
+    try {
+      for_each_successor(state, [](const Action&, const State&) {});
+    } catch (const kit::RuleFault& error) {
+      return error.what();
+    } catch (const kit::OutOfRange& error) {
+      return fmt::format("a rule is at fault: {}", error.what());
+    }
+    return "";
+  }
+
+  const Path<Model>& way_;
+  std::vector<Property<State>> within_;
+};
+
+// One search for each width. They take turns, so that an endless width cannot starve the next one.
+// Turns are counted in states, never in time, so the result is the same for any number of threads.
+class Hunt {
+ public:
+  Hunt(const Terrain& terrain, const std::vector<Property<State>>& properties,
+       const SearchOptions& options)
+      : terrain_(terrain), asked_(with_kept_answers(properties)), options_(options) {
+    for (const Property<State>& one : properties) found.push_back({summary_of(one)});
+    outcome.found_at.resize(found.size());
+    for (int width = 1; width <= novelty_width_max; ++width) {
+      searches_.emplace_back(terrain, seeds_, lister(width), workers_);
+    }
+    try {
+      outcome.stop = run();
+    } catch (const std::bad_alloc&) {
+      outcome.stop = StopReason::memory_limit;
+    }
+    for (const Search& one : searches_) outcome.widths.push_back({one.kept(), one.is_over()});
+    outcome.search_bytes = bytes();
+    searches_.clear();
+    for (std::size_t p = 0; p < found.size(); ++p) {
+      if (found[p].trace) judge(terrain.plain, properties[p], *found[p].trace);
+    }
+    outcome.seconds = std::chrono::duration<double>(HuntClock::now() - begin_).count();
+  }
+
+  HuntOutcome outcome;  // without its properties
+  std::vector<PropertyOutcome<kit::ReadableModel>> found;
+
+ private:
+  using Search = NoveltySearch<Terrain>;
+  static constexpr std::uint64_t states_per_turn = 4096;
+
+  // A step that decides a property has one more feature, so the search keeps it.
+  [[nodiscard]] Search::Lister lister(int width) const {
+    return [this, width](const State* before, const Action* action, const State& state,
+                         Features& out) {
+      list_features(terrain_.machine(), width, before, action, state, out);
+      for (std::size_t p = 0; p < asked_.size(); ++p) {
+        if (!found[p].trace && is_decided(asked_[p], before, state)) out.push_back(state_hash(p));
+      }
+    };
+  }
+
+  // Each width that is still open gets half as many states as the open width below it.
+  [[nodiscard]] std::size_t next_turn() const {
+    std::size_t next = searches_.size();
+    std::uint64_t least = UINT64_MAX;
+    for (std::size_t k = 0, rank = 0; k < searches_.size(); ++k) {
+      if (searches_[k].is_over()) continue;
+      const std::uint64_t cost = (searches_[k].kept() + 4 * states_per_turn) << rank++;
+      if (cost < least) next = k;
+      least = std::min(least, cost);
+    }
+    return next;
+  }
+
+  StopReason run() {
+    while (!searches_.back().is_over()) {
+      const std::size_t k = next_turn();
+      Search& search = searches_[k];
+      const auto keep = [&](const State* before, const State& state) {
+        return see(k, before, state);
+      };
+      const auto fail = [&](std::uint64_t number, const std::exception_ptr& failure) {
+        terrain_.report_fault(search.path_to(number), shortening_);
+        std::rethrow_exception(failure);
+      };
+      const std::uint64_t goal = search.expanded() + states_per_turn;
+      while (!search.is_over() && search.expanded() < goal) {
+        look_at_limits(k);
+        if (stop_ || !search.advance(goal - search.expanded(), keep, fail)) return *stop_;
+      }
+    }
+    return StopReason::exhausted;
+  }
+
+  bool see(std::size_t k, const State* before, const State& state) {
+    heap_of_state_ = 32 + sizeof(kit::Value) * (state.messages.size() + state.marks.size());
+    for (std::size_t p = 0; p < found.size(); ++p) {
+      if (found[p].trace || !is_decided(asked_[p], before, state)) continue;
+      const Path<Terrain> path = searches_[k].path_to(searches_[k].kept() - 1);
+      found[p].trace = {shorten(terrain_, asked_[p], path, shortening_).path};
+      outcome.found_at[p] = static_cast<int>(k) + 1;
+      const bool is_witness = found[p].kind == PropertyKind::reachable;
+      found[p].verdict = is_witness ? PropertyVerdict::holds : PropertyVerdict::violated;
+      if (!is_witness) outcome.verdict = Verdict::violated;
+      const bool is_last = std::ranges::all_of(found, [](auto& one) { return bool(one.trace); });
+      if (!is_witness && found[p].stops_search && !options_.continue_after_violation) {
+        stop_ = StopReason::violation;
+      } else if (is_last) {
+        const bool is_violated = outcome.verdict == Verdict::violated;
+        stop_ = is_violated ? StopReason::violation : StopReason::witnessed;
+      }
+    }
+    if (++outcome.distinct == options_.limits.states_max && !stop_) stop_ = StopReason::state_limit;
+    return !stop_;
+  }
+
+  [[nodiscard]] std::uint64_t bytes() const {
+    std::uint64_t sum = 0;
+    for (const Search& one : searches_) {
+      sum += one.bytes() + (one.kept() - one.expanded()) * heap_of_state_;
+    }
+    return sum;
+  }
+
+  void look_at_limits(std::size_t k) {
+    const Limits& limits = options_.limits;
+    const HuntClock::time_point now = HuntClock::now();
+    if (bytes() > limits.memory_bytes_max.value_or(UINT64_MAX)) stop_ = StopReason::memory_limit;
+    if (limits.time_max && now - begin_ >= *limits.time_max) stop_ = StopReason::time_limit;
+    if (options_.stop_requested != nullptr && *options_.stop_requested) {
+      stop_ = StopReason::interrupted;
+    }
+    if (!options_.on_progress || now - last_progress_ < options_.progress_interval) return;
+    last_progress_ = now;
+    Progress progress;
+    progress.distinct = outcome.distinct;
+    progress.level = static_cast<std::uint32_t>(k) + 1;
+    progress.memory_bytes = bytes();
+    progress.elapsed = now - begin_;
+    options_.on_progress(progress);
+  }
+
+  const Terrain& terrain_;
+  std::vector<Property<State>> asked_;
+  const SearchOptions& options_;
+  HuntClock::time_point begin_ = HuntClock::now();
+  HuntClock::time_point last_progress_ = begin_;
+  ShorteningLimits shortening_ = limits_from_now(options_.stop_requested, options_.limits.time_max);
+  Workers workers_{options_.threads};
+  std::vector<State> seeds_ = terrain_.initial_states();
+  std::deque<Search> searches_;
+  std::uint64_t heap_of_state_ = 0;  // of the last state; it stands for all in the frontiers
+  std::optional<StopReason> stop_;
+};
+
+}  // namespace
+
+HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
+                             const SearchOptions& options) const {
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+  const Path<Model> way = path_after(Model(here), start_);
+  const Terrain terrain(here, way);
+  Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
+  done.outcome.properties = with_traces(here, way, std::move(done.found));
+  return std::move(done.outcome);
+}
+
+WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
+                                 const SimulationOptions& options) const {
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+  const Path<Model> way = path_after(Model(here), start_);
+  const Terrain terrain(here, way);
+  const ShorteningLimits limits = limits_from_now(options.stop_requested, options.time_max);
+  SimulationOptions own = options;
+  own.on_failure = [&](const WalkFinding& place) {
+    terrain.report_fault(walked_path(terrain, options.seed, place), limits);
+  };
+  const auto asked = on_worlds(rulebook_.chosen(choice, here));
+  const auto as_it_is = [](const auto& value) -> const auto& { return value; };
+  auto found =
+      simulate_translated(terrain, with_kept_answers(asked), terrain.plain, asked, as_it_is, own);
+  auto checked = with_traces(here, way, std::move(found.properties));
+  return {static_cast<SimulationSummary&&>(found), std::move(checked)};
+}
+
+}  // namespace scrutineer::served

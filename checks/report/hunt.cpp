@@ -1,0 +1,59 @@
+#include "checks/report/hunt.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/report/text.h"
+#include "model/user_text.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer {
+
+std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
+  std::string text = outcome.properties.empty() ? "" : "properties\n";
+  for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
+    const CheckedProperty& one = outcome.properties[p];
+    const bool is_witness = one.kind == PropertyKind::reachable;
+    const std::string result =
+        one.trace ? fmt::format("{} {}; found at width {}",
+                                is_witness ? "witnessed after" : "violated in",
+                                steps_text(one.length()), outcome.found_at[p])
+                  : fmt::format("undecided: no {} was found", is_witness ? "witness" : "violation");
+    text += fmt::format("  {:<18} {}\n", printable(one.name), result);
+  }
+  for (std::size_t k = 0; k < outcome.widths.size(); ++k) {
+    const auto [states, is_over] = outcome.widths[k];
+    if (states == 0) continue;
+    text += fmt::format("width {:<5} {}{}\n", k + 1, count_text(states, "state", "states"),
+                        is_over ? "" : ", not finished");
+  }
+  return text + fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
+                            size_text(check.peak_memory_bytes));
+}
+
+std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
+  std::vector<std::string> violated;
+  for (const CheckedProperty& one : outcome.properties) {
+    if (one.verdict != PropertyVerdict::violated) continue;
+    violated.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
+  }
+  std::string end = stop_text(outcome, check.limits);
+  if (outcome.stop == StopReason::exhausted) end = "the last width ended, so try check";
+  if (outcome.stop == StopReason::witnessed) end = "every witness was found";
+  const std::string head =
+      violated.empty()
+          ? fmt::format("INCOMPLETE: the hunt met no violation; {}; nothing is proved", end)
+          : fmt::format("VIOLATED: {}; found by a hunt, not proved shortest{}",
+                        fmt::join(violated, ", "), is_limit(outcome.stop) ? "; " + end : "");
+  const std::string constraint = check.protocol->constraint;
+  return fmt::format("{}\n  within {}{}{}; no reductions\n", printable(head),
+                     check.protocol->bounds_text(check.settings), constraint.empty() ? "" : "; ",
+                     printable(constraint));
+}
+
+std::string hunt_progress_text(const Progress& progress) {
+  return fmt::format("{:.1f} s  width {}  {} states  {}", progress.elapsed.count(), progress.level,
+                     count_text(progress.distinct), size_text(progress.memory_bytes));
+}
+
+}  // namespace scrutineer

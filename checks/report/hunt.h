@@ -1,0 +1,16 @@
+// The outcome of a hunt as text. It never says that an invariant holds or a trace is shortest.
+#pragma once
+
+#include <string>
+
+#include "checks/subject/subject.h"
+
+namespace scrutineer {
+
+/// The lines between the counterexamples and the verdict: properties, widths and cost.
+[[nodiscard]] std::string hunt_details(const Check& check, const HuntOutcome& outcome);
+/// The verdict and the bounds. Ends with a newline.
+[[nodiscard]] std::string hunt_verdict(const Check& check, const HuntOutcome& outcome);
+[[nodiscard]] std::string hunt_progress_text(const Progress& progress);
+
+}  // namespace scrutineer
