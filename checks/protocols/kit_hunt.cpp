@@ -18,9 +18,27 @@ namespace {
 
 using HuntClock = std::chrono::steady_clock;
 
-// Most steps change only messages, and most properties read none. So each thread keeps the answers
-// by a hash of the rest. The judge asks the property itself, so a collision cannot invent a bug.
-std::vector<Property<State>> with_kept_answers(std::vector<Property<State>> properties) {
+// Returns the bits of a node that a property reads; all of them if that is not known.
+kit::Value members_read(const Property<State>& property, const kit::Protocol& rules) {
+  const auto fields = rules.node_fields();
+  if (property.reads.empty() || kit::is_wide(fields)) return ~kit::Value{0};
+  std::vector<std::string_view> names = property.reads;
+  names.emplace_back("up");  // a property need not name it
+  kit::FieldSet members;
+  for (const kit::FieldPlace& field : fields) {
+    if (std::ranges::count(names, field.name) > 0) members.insert(field);
+  }
+  const auto is_known = [&](std::string_view name) {
+    return name == rules.record_name() || name == rules.mark_name() ||
+           std::ranges::count(fields, name, &kit::FieldPlace::name) > 0;
+  };
+  return std::ranges::all_of(names, is_known) ? members.of(~kit::Value{0}) : ~kit::Value{0};
+}
+
+// Most steps change nothing that a property reads. So each thread keeps the answers by a hash of
+// that part. The judge asks the property itself, so a collision cannot invent a bug.
+std::vector<Property<State>> with_kept_answers(std::vector<Property<State>> properties,
+                                               const kit::Protocol& rules) {
   static std::atomic<std::uint64_t> last{0};
   const auto answer = [](std::uint64_t hash, FunctionRef<bool()> ask) {
     thread_local Zeroed<std::uint64_t, 1U << 16U> known;  // the lowest bit is the answer
@@ -32,15 +50,16 @@ std::vector<Property<State>> with_kept_answers(std::vector<Property<State>> prop
   for (Property<State>& one : properties) {
     if (one.reads_messages) continue;
     const std::uint64_t own = state_hash(++last);
+    const kit::Value members = members_read(one, rules);
     if (one.holds) {
       one.holds = [=, holds = one.holds](const State& state) {
-        return answer(own + hash_without_messages(state), [&] { return holds(state); });
+        return answer(own + hash_without_messages(state, members), [&] { return holds(state); });
       };
     }
     if (!one.holds_on_step) continue;
     one.holds_on_step = [=, holds = one.holds_on_step](const State& before, const State& after) {
-      const std::uint64_t from = hash_without_messages(before);
-      const std::uint64_t to = hash_without_messages(after);
+      const std::uint64_t from = hash_without_messages(before, members);
+      const std::uint64_t to = hash_without_messages(after, members);
       return from == to ||
              answer(own + state_hash(from) + to, [&] { return holds(before, after); });
     };
@@ -55,7 +74,7 @@ class Terrain : public kit::ReadableModel {
       : ReadableModel(kit::Machine(here.rules, here.machine->bounds(), end_of(way)).remembering()),
         plain(kit::Machine(here.rules, here.machine->bounds(), end_of(way))),
         way_(way),
-        within_(with_kept_answers(on_worlds(here.rulebook->constraints(here)))) {}
+        within_(with_kept_answers(on_worlds(here.rulebook->constraints(here)), *here.rules)) {}
 
   const kit::ReadableModel plain;  // for the judge
 
@@ -106,7 +125,9 @@ class Hunt {
  public:
   Hunt(const Terrain& terrain, const std::vector<Property<State>>& properties,
        const SearchOptions& options)
-      : terrain_(terrain), asked_(with_kept_answers(properties)), options_(options) {
+      : terrain_(terrain),
+        asked_(with_kept_answers(properties, terrain.machine().protocol())),
+        options_(options) {
     for (const Property<State>& one : properties) found.push_back({summary_of(one)});
     outcome.found_at.resize(found.size());
     for (int width = 1; width <= novelty_width_max; ++width) {
@@ -262,8 +283,8 @@ WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& cho
   };
   const auto asked = on_worlds(rulebook_.chosen(choice, here));
   const auto as_it_is = [](const auto& value) -> const auto& { return value; };
-  auto found =
-      simulate_translated(terrain, with_kept_answers(asked), terrain.plain, asked, as_it_is, own);
+  auto found = simulate_translated(terrain, with_kept_answers(asked, *here.rules), terrain.plain,
+                                   asked, as_it_is, own);
   auto checked = with_traces(here, way, std::move(found.properties));
   return {static_cast<SimulationSummary&&>(found), std::move(checked)};
 }

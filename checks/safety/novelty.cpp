@@ -21,15 +21,16 @@ std::uint64_t hash_of_surroundings(const kit::World& world) {
   return joined(hash, (world.seen * 256U + world.crashes) * 256U + world.cuts);
 }
 
-std::uint64_t hash_of_node(const kit::World& world, std::size_t k) {
-  return joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k]);
+std::uint64_t hash_of_node(const kit::World& world, std::size_t k,
+                           kit::Value members = ~kit::Value{0}) {
+  return joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k] & members);
 }
 
 }  // namespace
 
-std::uint64_t hash_without_messages(const kit::World& world) {
+std::uint64_t hash_without_messages(const kit::World& world, kit::Value members) {
   std::uint64_t hash = hash_of_surroundings(world);
-  for (std::size_t k = 1; k <= servers_max; ++k) hash += hash_of_node(world, k);
+  for (std::size_t k = 1; k <= servers_max; ++k) hash += hash_of_node(world, k, members);
   for (const kit::Value mark : world.marks) hash = joined(hash, mark);
   return hash;
 }

@@ -27,7 +27,9 @@ inline constexpr int novelty_width_max = 6;
 void list_features(const kit::Machine& machine, int width, const kit::World* before,
                    const kit::Action* action, const kit::World& state, Features& out);
 
-[[nodiscard]] std::uint64_t hash_without_messages(const kit::World& world);
+/// Of the nodes' values, only the bits in `members` count.
+[[nodiscard]] std::uint64_t hash_without_messages(const kit::World& world,
+                                                  kit::Value members = ~kit::Value{0});
 
 /// Calls `see` in order, from the calling thread, with the seeds and with each state that the
 /// search keeps, up to `states_max` states. A state whose handler throws (kit::RuleFault,
