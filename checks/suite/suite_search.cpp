@@ -104,9 +104,13 @@ class SuiteSearch {
       return;
     }
     const CheckOptions options = search_options(run, *limits, is_first);
-    CheckOutcome outcome = run.is_hunt
-                               ? run.protocol->hunt(run.settings, run.properties, options.search)
-                               : run_searches(check, options);
+    CheckOutcome outcome;
+    if (run.is_hunt) {
+      HuntOutcome found = run.protocol->hunt(run.settings, run.properties, options.search);
+      outcome = static_cast<CheckOutcome&&>(found);
+    } else {
+      outcome = run_searches(check, options);
+    }
     const auto& states_max = run.budget.states_max;
     if (is_first && outcome.stop == StopReason::state_limit &&
         (!states_max || *states_max > options_.small_states)) {

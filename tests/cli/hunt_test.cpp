@@ -117,6 +117,8 @@ invariant("few", "at most one question is open", function(a) return a.open <= 1 
     CHECK(has(result.err, "count-down.lua:9: "));
     CHECK(has(result.err, "; a way there: Ask(n1), ReceiveAsk(n1>n2), ReceiveAnswer(n2>n1)\n"));
   }
+  const auto typed = run_inside({"explore", file}, "Answer n2>n1\n");
+  CHECK(has(typed.out + typed.err, "(n2>n1) is not enabled: the message is not in flight\n"));
 }
 
 TEST_CASE("hunt: a suite takes a length as an upper bound, and nothing found is not decided") {
