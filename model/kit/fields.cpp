@@ -88,9 +88,9 @@ bool stays_in_value(const FieldPlace& field) {
 
 }  // namespace
 
-std::uint64_t detail::stored_word(Value name, unsigned word) {
-  const StoredWords& words = words_named(name);
-  return word <= words.size() ? words[word - 1] : 0;
+std::uint64_t FieldPlace::stored_word(Value value) const {
+  const StoredWords& all = words_named(value & name_mask);
+  return word <= all.size() ? all[word - 1] : 0;
 }
 
 void lay_out(std::span<FieldPlace> fields) {
@@ -142,9 +142,7 @@ Value ValueEditor::stored() const {
     found = wide_store().emplace(name, StoredWords(words.begin(), words.end())).first;
   }
   if (!std::ranges::equal(found->second, words)) {
-    throw std::runtime_error(
-        "two different values of more than 64 bits have the same hash; declare the members in "
-        "another order");
+    throw std::runtime_error("two wide structs have the same hash; reorder their members");
   }
   return (value_ & ~name_mask_) | name;
 }
@@ -160,34 +158,20 @@ Value value_of(std::span<const FieldPlace> fields, std::span<const std::uint64_t
   if (numbers.size() != fields.size()) {
     throw OutOfRange(fmt::format("{} numbers for {} members", numbers.size(), fields.size()));
   }
-  Value value = 0;
-  for (std::size_t k = 0; k < fields.size(); ++k) {
-    const FieldPlace& field = fields[k];
-    if (numbers[k] > field.limit) {
-      throw OutOfRange(
-          fmt::format("{} is {}, its bound is {}", field.name, numbers[k], field.limit));
-    }
-    value |= (numbers[k] ^ field.made) << field.shift;
-  }
-  if (!is_wide(fields)) return value;
   ValueEditor editor;
-  for (std::size_t k = 0; k < fields.size(); ++k) editor.set(fields[k], numbers[k]);
+  for (std::size_t k = 0; k < fields.size(); ++k) {
+    const FieldPlace& one = fields[k];
+    if (numbers[k] > one.limit) {
+      throw OutOfRange(fmt::format("{} is {}, its bound is {}", one.name, numbers[k], one.limit));
+    }
+    editor.set(one, numbers[k]);
+  }
   return editor.value();
 }
 
 void FieldSet::insert(const FieldPlace& field) {
   if (field.word == 0) in_value_ |= field.mask() << field.shift;
   if (field.word != 0) stored_.push_back(field);
-}
-
-bool FieldSet::agree(Value one, Value other) const {
-  return ((one ^ other) & in_value_) == 0 && numbers_in(stored_, one) == numbers_in(stored_, other);
-}
-
-Value FieldSet::with_stored(Value value, Value rest) const {
-  ValueEditor editor(rest);
-  for (const FieldPlace& field : stored_) editor.set(field, field.number_in(value));
-  return editor.value();
 }
 
 }  // namespace scrutineer::kit

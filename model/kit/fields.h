@@ -252,9 +252,8 @@ struct Field : FieldText {
   [[nodiscard]] constexpr Field with_last_words(unsigned count, unsigned for_part) const {
     return with(&FieldText::spare_words, count).with(&FieldText::spare_part, for_part);
   }
-  /// A number, entries or counts with this bound; with 0, the bound is the room of a log.
-  [[nodiscard]] constexpr Field up_to(std::uint64_t bound) const {
-    return with(&FieldText::most, bound).with(&FieldText::follows_log, bound == 0);
+  [[nodiscard]] constexpr Field following_log() const {
+    return with(&FieldText::follows_log, true);
   }
   using FieldText::called;
 
@@ -303,24 +302,18 @@ constexpr Field<Owner, ServerSet> servers(std::string_view name, ServerSet Owner
   return {name, member, FieldKind::servers};
 }
 
-/// `room`: at most Entries::size_max; 0 for the room of a log in the extent.
+/// The room of a log in the extent bounds these three kinds.
 template <class Owner>
-constexpr Field<Owner, Entries> entries(std::string_view name, Entries Owner::*member,
-                                        std::uint8_t room = 0) {
-  if (room > Entries::size_max) throw std::logic_error("a log has at most 10 entries");
-  return Field<Owner, Entries>{name, member, FieldKind::entries}.up_to(room);
+constexpr Field<Owner, Entries> entries(std::string_view name, Entries Owner::*member) {
+  return Field<Owner, Entries>{name, member, FieldKind::entries}.following_log();
 }
-/// `most`: at most Counts::most; 0 for the room of a log in the extent.
 template <class Owner>
-constexpr Field<Owner, Counts> counts(std::string_view name, Counts Owner::*member,
-                                      std::uint8_t most = 0) {
-  if (most > Counts::most) throw std::logic_error("a count is at most 15");
-  return Field<Owner, Counts>{name, member, FieldKind::counts}.up_to(most);
+constexpr Field<Owner, Counts> counts(std::string_view name, Counts Owner::*member) {
+  return Field<Owner, Counts>{name, member, FieldKind::counts}.following_log();
 }
-/// A number from 0 to the room of a log in the extent.
 template <class Owner>
 constexpr Field<Owner, std::uint8_t> log_index(std::string_view name, std::uint8_t Owner::*member) {
-  return number(name, member, 0).up_to(0);
+  return number(name, member, 0).following_log();
 }
 
 /// A member that is a struct with members of its own.
@@ -438,11 +431,6 @@ class OutOfRange : public std::logic_error {
   using std::logic_error::logic_error;
 };
 
-namespace detail {
-/// A word, from 1 on, of the stored members with this name.
-[[nodiscard]] std::uint64_t stored_word(Value name, unsigned word);
-}  // namespace detail
-
 /// Where a member is in the value of its struct.
 struct FieldPlace : FieldText {
   unsigned shift = 0;
@@ -454,10 +442,9 @@ struct FieldPlace : FieldText {
   [[nodiscard]] unsigned width() const { return static_cast<unsigned>(std::bit_width(limit)); }
   [[nodiscard]] std::uint64_t mask() const { return (std::uint64_t{1} << width()) - 1; }
   [[nodiscard]] std::uint64_t number_in(Value value) const {
-    if (word != 0) [[unlikely]]
-      value = detail::stored_word(value & name_mask, word);
-    return ((value >> shift) & mask()) ^ made;
+    return (((word == 0 ? value : stored_word(value)) >> shift) & mask()) ^ made;
   }
+  [[nodiscard]] std::uint64_t stored_word(Value value) const;
 };
 
 /// Gives each member of a struct its place. REQUIRES: `limit` is set.
@@ -500,17 +487,14 @@ class FieldSet {
   void insert(const FieldPlace& field);
   [[nodiscard]] bool is_empty() const { return in_value_ == 0 && stored_.empty(); }
 
-  /// The struct with these members from `value`, and all others from `rest`.
-  [[nodiscard]] Value of(Value value, Value rest = 0) const {
-    rest = (rest & ~in_value_) | (value & in_value_);
-    return stored_.empty() ? rest : with_stored(value, rest);
+  /// The struct with only these members; all others are as they are made.
+  [[nodiscard]] Value of(Value value) const {
+    ValueEditor editor(value & in_value_);
+    for (const FieldPlace& field : stored_) editor.set(field, field.number_in(value));
+    return editor.value();
   }
-  /// Whether two structs are equal in these members.
-  [[nodiscard]] bool agree(Value one, Value other) const;
 
  private:
-  [[nodiscard]] Value with_stored(Value value, Value rest) const;
-
   Value in_value_ = 0;
   std::vector<FieldPlace> stored_;
 };

@@ -139,9 +139,6 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> plain_wor
     {"attempt to index a nil value", "the value is nil, so it has no members"},
     {"attempt to call a nil value", "the value is nil, so it cannot be called"}};
 
-constexpr std::array<std::string_view, 3> limit_words = {"million rounds", "stack overflow",
-                                                         "not enough memory"};
-
 // A name that is unknown comes as a table: what it should be, the name, those that are accepted.
 std::string text_of_error(lua_State* state) {
   if (lua_type(state, -1) != LUA_TTABLE) return text_at(state, -1);
@@ -222,7 +219,6 @@ bool Interpreter::call(int arguments, int results) {
   lua_sethook(state_, nullptr, 0, 0);
   lua_remove(state_, place);
   if (status == LUA_OK) return true;
-  if (status == LUA_ERRMEM) worn_bytes_ = 0;  // the prelude may be left with half a value
   if (lua_type(state_, 1) == LUA_TTABLE) {
     push("withheld");
     const bool is_withheld = lua_rawequal(state_, -1, -2) != 0;
@@ -236,19 +232,18 @@ bool Interpreter::call(int arguments, int results) {
 }
 
 void Interpreter::fail() {
-  if (line_ == 0 && lua_type(state_, 1) == LUA_TTABLE) {  // the prelude knows it
+  if (lua_type(state_, 1) == LUA_TTABLE) {  // the prelude may know the line, of this failure only
     push("line");
-    line_ = static_cast<int>(lua_tointeger(state_, -1));
-    lua_pop(state_, 1);
-  }
-  if (lua_type(state_, 1) == LUA_TTABLE) {  // the next failure has its own line
+    if (line_ == 0) line_ = static_cast<int>(lua_tointeger(state_, -1));
     lua_pushnil(state_);
     lua_setfield(state_, 1, "line");
+    lua_pop(state_, 1);
   }
   std::string text = text_of_error(state_);
   lua_pop(state_, 1);
-  const bool is_at_limit = std::ranges::any_of(
-      limit_words, [&](std::string_view words) { return text.find(words) != std::string::npos; });
+  for (const char* limit : {"million rounds", "stack overflow", "not enough memory"}) {
+    if (text.find(limit) != std::string::npos) worn_bytes_ = 0;
+  }
   for (const auto& [lua, ours] : plain_words) {
     if (text.find(lua) != std::string::npos) text = ours;
   }
@@ -256,7 +251,6 @@ void Interpreter::fail() {
   const Places& places = script_->places;
   text = fmt::format("{}: {}", line_ == 0 ? places.file : places.of(line_), text);
   if (line_ != 0 && line_ <= places.lines) text += ", in: " + line_of(script_->text, line_);
-  if (is_at_limit) throw LimitFault(text);
   throw kit::RuleFault(text);
 }
 

@@ -19,7 +19,6 @@
 
 #include <lua.hpp>
 
-#include "model/kit/condition.h"
 #include "model/lua/rewriting.h"
 
 namespace scrutineer::script {
@@ -47,12 +46,6 @@ struct Configuration {
   int named = 0;                        // how many nodes have names, if that is more than there are
 };
 
-/// A function used up its rounds, its stack or its memory, which takes long.
-class LimitFault : public kit::RuleFault {
- public:
-  using RuleFault::RuleFault;
-};
-
 /// One thread at a time.
 class Interpreter {
  public:
@@ -73,6 +66,7 @@ class Interpreter {
   bool call(int arguments, int results);
   /// Whether a new interpreter should take its place. The prelude keeps every value that it has
   /// made, so the memory of a long run would otherwise reach the limit that is meant for one call.
+  /// A call that used up its rounds, its stack or its memory wears the interpreter at once.
   [[nodiscard]] bool is_worn() const { return bytes_ > worn_bytes_; }
 
  private:

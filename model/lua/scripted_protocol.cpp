@@ -145,8 +145,10 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
     outcome.is_possible = run_handler(*lua, me, node, event);
   } catch (const kit::RuleFault& fault) {
     // Notes take memory too, so a turn with notes says nothing of a turn without.
-    if (notes == nullptr && dynamic_cast<const LimitFault*>(&fault) != nullptr) {
-      note_runaway(*lua, {{}, {}, {}, me, node, event, fault.what()});
+    if (notes == nullptr && lua->is_worn()) {
+      const std::lock_guard lock(runaways_mutex_);
+      runaways_.push_back({members_read(*lua, node_), members_read(*lua, message_),
+                           members_read(*lua, service_in(event)), me, node, event, fault.what()});
     }
     throw kit::RuleFault(fmt::format("{} ({})", fault.what(), told(me, node, event)));
   }
@@ -171,23 +173,16 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
   return outcome;
 }
 
-void ScriptedProtocol::note_runaway(const Interpreter& lua, Runaway runaway) const {
-  runaway.of_node = members_read(lua, node_);
-  runaway.of_message = members_read(lua, message_);
-  runaway.of_service = members_read(lua, service_in(runaway.event));
-  const std::lock_guard lock(runaways_mutex_);
-  runaways_.push_back(std::move(runaway));
-}
-
 void ScriptedProtocol::refuse_runaway(ServerId me, kit::Value node, const kit::Event& event) const {
   const std::lock_guard lock(runaways_mutex_);
   for (const Runaway& known : runaways_) {
     kit::Event alike = event;
     alike.message = known.event.message;
     alike.service = known.event.service;
-    if (me == known.me && alike == known.event && known.of_node.agree(node, known.node) &&
-        known.of_message.agree(event.message, alike.message) &&
-        known.of_service.agree(event.service, alike.service)) {
+    if (me == known.me && alike == known.event &&
+        known.of_node.of(node) == known.of_node.of(known.node) &&
+        known.of_message.of(event.message) == known.of_message.of(alike.message) &&
+        known.of_service.of(event.service) == known.of_service.of(alike.service)) {
       throw kit::RuleFault(known.fault);
     }
   }

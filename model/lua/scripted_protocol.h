@@ -82,7 +82,6 @@ class ScriptedProtocol final : public kit::Protocol {
                                  kit::TurnNotes* notes) const;
   [[nodiscard]] bool run_handler(Interpreter& lua, ServerId me, kit::Value node,
                                  const kit::Event& event) const;
-  void note_runaway(const Interpreter& lua, Runaway runaway) const;
   void refuse_runaway(ServerId me, kit::Value node, const kit::Event& event) const;
   [[nodiscard]] std::span<const kit::FieldPlace> service_in(const kit::Event& event) const;
   void read_outcome(const Interpreter& lua, kit::Outcome& outcome) const;

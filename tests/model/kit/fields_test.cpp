@@ -93,9 +93,8 @@ TEST_CASE("fields: a wide struct has one value for each content, however it was 
       if (is_taken) editor.set(fields[k], one[k]);
     }
     REQUIRE(editor.value() == value_of(fields, mixed));
-    REQUIRE(some.of(first, second) == editor.value());
-    REQUIRE(some.agree(first, editor.value()));
-    REQUIRE(some.agree(first, second) == (mixed == other));
+    REQUIRE(some.of(first) == some.of(editor.value()));
+    REQUIRE((some.of(first) == some.of(second)) == (mixed == other));
   }
 }
 
