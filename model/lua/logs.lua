@@ -67,7 +67,9 @@ local function new_log(room)
   if not run.is_finished then longest = math.max(longest, room) end
   return new_type(7, log_of, function(value)
     local number = log_number(value)
-    if number >> 6 * room ~= 0 then fail("a log has %d entries; accepted here: %d", #value, room) end
+    if number >> 6 * room ~= 0 then
+      fail("a log has %d entries; accepted here: %d", #value, room)
+    end
     return number
   end, { most = room })
 end
