@@ -11,7 +11,7 @@
 namespace scrutineer::test {
 namespace {
 
-// With `most` 255 a node has 150 bits, a message 94 and the service 76. Runs use only the smallest
+// With `most` 255 a node has 136 bits, a message 88 and the service 76. Runs use only the smallest
 // numbers, and the guards of the handlers keep the tables as small.
 std::string gossip_protocol(int most) {
   return "local most = " + std::to_string(most) + R"(
