@@ -175,7 +175,8 @@ foreach(layer ${layers})
 endforeach()
 list(REMOVE_ITEM unsorted model/lua/compile_prelude.cpp)
 add_part(engine each_state
-  explorer/store/ explorer/graph/ explorer/ranks/ "model/(raft/)?reduction/" model/kit/machine)
+  explorer/store/ explorer/graph/ explorer/ranks/ "model/(raft/)?reduction/" model/kit/machine
+  model/packed/numbered_)
 add_part(search each_state checks/safety/packed_)
 add_part(steps each_state checks/safety/novelty checks/protocols/kit_hunt)
 add_part(reading each_state audit/reading/)  # runs for each line of a log

@@ -63,9 +63,7 @@ void search_as_planned(ReductionPlan& plan, const SearchOptions& options,
   });
   std::erase(reasons, "");
   if (reasons.empty()) return;
-  std::erase(plan.in_force, symmetry);
-  std::erase_if(plan.switched_off, [&](const auto& one) { return one.name.starts_with(symmetry); });
-  plan.switched_off.push_back({std::string(symmetry), reasons.front()});
+  plan.switch_off({{std::string(symmetry), reasons.front()}});
   search();
 }
 
@@ -76,6 +74,7 @@ LivenessResult search_liveness(const Check& check, const LivenessQuestion& quest
     answer = check.protocol->check_liveness(check.settings, question, options, plan.in_force);
   });
   answer.question = question;
+  plan.switch_off(answer.reductions.switched_off);
   answer.reductions = std::move(plan);
   return answer;
 }
@@ -113,9 +112,7 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   for (const LivenessQuestion& question : asked.liveness) {
     plans.push_back(is_alone ? check.reductions : plan_question(check, question, options));
   }
-  const auto time_left = [&] {
-    return is_alone || plans.empty() ? options : options.left_since(begin);
-  };
+  const auto time_left = [&] { return options.left_since(begin); };
 
   CheckOutcome outcome;
   outcome.verdict = Verdict::holds;
@@ -124,6 +121,7 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
       outcome =
           check.protocol->check(check.settings, asked, time_left(), check.reductions.in_force);
     });
+    check.reductions.switch_off(outcome.switched_off);
   }
   for (std::size_t k = 0; k < plans.size(); ++k) {
     LivenessResult answer;
@@ -136,9 +134,10 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
     }
     if (!asked.has_search()) outcome.distinct += answer.situations;
     if (!asked.has_search() && k == 0) check.reductions = answer.reductions;
-    outcome.seconds = std::chrono::duration<double>(Clock::now() - begin).count();
     add_answer(outcome, std::make_shared<const LivenessResult>(std::move(answer)));
   }
+  outcome.seconds =
+      outcome.seconds_before + std::chrono::duration<double>(Clock::now() - begin).count();
   return outcome;
 }
 

@@ -36,6 +36,8 @@ struct RankLoad {
 struct Progress {
   /// The states of a checkpoint are being read; only `distinct` and `restored` have their meaning.
   bool is_restoring = false;
+  /// Set while tables are made: their rows so far. No states are counted then.
+  std::optional<std::uint64_t> table_rows;
   bool is_requested = false;   // by `progress_requested`
   std::uint64_t restored = 0;  // states of the checkpoint that the search goes on from
   std::uint64_t distinct = 0;
@@ -68,6 +70,11 @@ struct SearchOptions {
   bool continue_after_violation = false;
   /// Set by another thread or a signal handler: the search ends soon, as interrupted.
   const std::atomic<bool>* stop_requested = nullptr;
+  /// Whether the model has had to leave out a step. The search then ends with its level, as
+  /// `outgrown`, and no checkpoint has that step's state as expanded. Asked between rounds.
+  std::function<bool()> is_outgrown;
+  /// The memory that the model takes; it counts towards the limit. Asked between rounds.
+  std::function<std::uint64_t()> model_bytes;
 
   // -- speed and reporting
   /// Do not take steps that are known to lead to what is found anyway (see `sleep_sets.h`); they
@@ -86,6 +93,8 @@ struct SearchOptions {
   /// Called from the searching thread between rounds, at most once per `progress_interval`.
   std::function<void(const Progress&)> on_progress;
   std::chrono::milliseconds progress_interval{1000};
+  /// How long the run has lasted before this search; progress reports add it.
+  std::chrono::duration<double> elapsed_before{};
   /// Set by another thread or a signal handler: progress is reported soon, and this is cleared.
   std::atomic<bool>* progress_requested = nullptr;
   /// Where a search of packed states writes itself down, and goes on from if it is there already

@@ -36,6 +36,7 @@ enum class StopReason : std::uint8_t {
   constraint,  // all is expanded but what is outside of the user's own constraint
   max_term,    // only states beyond the bound on terms could decide it
   disk_full,   // of a search that spills
+  outgrown,    // the search has left what the model's tables cover
 };
 
 [[nodiscard]] constexpr std::string_view verdict_name(Verdict verdict) {
@@ -66,6 +67,7 @@ enum class StopReason : std::uint8_t {
     case StopReason::state_limit: return "states";
     case StopReason::memory_limit: return "memory";
     case StopReason::disk_full: return "disk";
+    case StopReason::outgrown: return "tables";
     case StopReason::time_limit: return "time";
     case StopReason::witnessed: return "witnessed";
     case StopReason::constraint: return "constraint";

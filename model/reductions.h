@@ -38,6 +38,17 @@ struct SwitchedOff {
 struct ReductionPlan {
   ReductionNames in_force;
   std::vector<SwitchedOff> switched_off;
+
+  /// Takes these out of force, as far as they are in it.
+  void switch_off(const std::vector<SwitchedOff>& some) {
+    for (const SwitchedOff& one : some) {
+      if (std::erase(in_force, one.name) == 0) continue;
+      // A remark on a part of it, such as "symmetry in loops", goes with it.
+      std::erase_if(switched_off,
+                    [&](const auto& part) { return part.name.starts_with(one.name); });
+      switched_off.push_back(one);
+    }
+  }
 };
 
 }  // namespace scrutineer

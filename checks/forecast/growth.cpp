@@ -226,9 +226,11 @@ Forecast::Sample Forecast::at(double seconds) const {
 Outlook Forecast::look(const Progress& progress) {
   Outlook outlook;
   outlook.memory_bytes_max = memory_bytes_max_;
-  if (progress.is_restoring) return outlook;
+  if (progress.is_restoring || progress.table_rows) return outlook;
   const Sample now{progress.elapsed.count(), static_cast<double>(progress.distinct),
                    static_cast<double>(progress.expanded)};
+  // A search with fewer states than before is another one, such as the next round of a check.
+  if (!samples_.empty() && now.distinct < samples_.back().distinct) samples_ = {now};
   // The run began with what was restored; how long that took is not known here, hence the first
   // sample of a resumed search is its first progress.
   if (samples_.empty() && progress.restored == 0) samples_.push_back({});

@@ -6,6 +6,7 @@
 
 #include "checks/progress/short_ways.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/safety/learner.h"
 #include "explorer/graph/graph_checkpoint.h"
 #include "model/reduction/relative_terms.h"
 
@@ -242,12 +243,11 @@ std::unique_ptr<Combinations> combinations_for(const Asked& asked) {
   if (can_tell_links(machine) || !machine.protocol().services().empty()) return nullptr;
   if (machine.bounds().network != kit::Network::duplicating) return nullptr;
   try {
-    auto tables = kit::tables_of(machine);
-    const bool is_narrow = tables->layout().bits.word_count() <= kit::state_words_max;
-    if (!is_narrow || tables->may_stop_alone()) return nullptr;
+    // Combinations are of all local states, reachable or not, so no row may be missing.
+    auto tables = asked.options.learner->closure_of(machine);
+    if (tables == nullptr || tables->has_marks() || tables->may_stop_alone()) return nullptr;
+    (void)reductions_for(asked, asked.settings, tables);  // for the report
     return std::make_unique<Combinations>(asked, std::move(tables));
-  } catch (const kit::TooManyLocalStates&) {
-    return nullptr;
   } catch (const SettingError&) {
     return nullptr;
   }

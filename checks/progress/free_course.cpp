@@ -11,6 +11,7 @@
 #include "checks/progress/futures.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/safety/learner.h"
 #include "checks/safety/packed_check.h"
 #include "model/kit/orderly.h"
 #include "model/reduction/relative_terms.h"
@@ -18,19 +19,13 @@
 namespace scrutineer::served {
 namespace {
 
-std::shared_ptr<const kit::Tables> relative_tables(const Settings& settings) {
+std::shared_ptr<const kit::Tables> relative_tables(const Settings& settings, Learner& learner) {
   kit::require_copies(*settings.machine);
   kit::Bounds bounds = settings.machine->bounds();
   bounds.has_relative_terms = true;
-  try {
-    auto tables = kit::tables_of(kit::Machine(settings.rules, bounds));
-    if (tables->layout().bits.word_count() < kit::state_words_max) return tables;
-  } catch (const kit::TooManyLocalStates&) {
-    // The same advice.
-  }
-  throw SettingError("",
-                     "there are too many node states or messages to search for a loop with "
-                     "arbitrary delays; accepted: lower bounds, or the assumption fast");
+  auto tables = learner.tables_of(kit::Machine(settings.rules, bounds));
+  if (tables->layout().bits.word_count() < kit::state_words_max) return tables;
+  throw kit::TablesTooLarge("a state leaves no room to say who takes part");
 }
 
 // Whoever is chosen may be as far ahead as can be, and still has to stand for one term more.
@@ -67,10 +62,10 @@ class FreeCourse final : public Course {
         settings_(with_values(
             asked.settings,
             kit::with_last_term(asked.settings.values, kit::terms_for_span(calm_span_)))),
-        tables_(relative_tables(settings_)),
+        tables_(relative_tables(settings_, *asked.options.learner)),
         machine_(tables_->machine()),
         terms_(tables_),
-        reduced_(find_reductions(tables_, asked.reductions)),
+        reduced_(reductions_for(asked, settings_, tables_)),
         space_(tables_),
         hearing_(machine_, asked.terms),
         demands_(machine_, question_),
@@ -236,6 +231,7 @@ class FreeCourse final : public Course {
     Packed words = space_.pack(moved(rules, std::move(state), machine_.protocol()));
     for (ServerId i = 1; i <= rules.servers(); ++i) {
       const kit::Effect& crash = tables_->of_crash(i)[0];
+      if (down.contains(i) && crash.is_marked()) tables_->meet(crash, {});
       if (down.contains(i) && crash.is_possible())
         tables_->layout().node[at(i)].write(words, crash.next);
     }

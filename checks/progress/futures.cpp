@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "checks/safety/kit_check.h"
+#include "checks/safety/learner.h"
+#include "model/kit/condition.h"
 #include "model/reduction/relative_terms.h"
 #include "properties/lua/question_text.h"
 
@@ -36,13 +38,6 @@ void require_span(int span) {
                                  kit::span_max));
 }
 
-// Of settings that a check would take: the question needs more terms than that.
-[[noreturn]] void refuse_size(const std::exception& error) {
-  throw SettingError(
-      "", fmt::format("with the terms that this question needs, {}; accepted: lower bounds",
-                      error.what()));
-}
-
 }  // namespace
 
 std::optional<StopReason> Effort::is_over() const {
@@ -63,7 +58,7 @@ std::optional<StopReason> Effort::operator()(std::size_t states, std::size_t byt
     progress.distinct = states;
     progress.level_sizes = {states};
     progress.memory_bytes = bytes;
-    progress.elapsed = told_ - begin_;
+    progress.elapsed = told_ - begin_ + options_.elapsed_before;
     options_.on_progress(progress);
   }
   return is_over();
@@ -139,15 +134,11 @@ bool has_majority(const kit::Machine& machine, const State& state) {
 State moved(const kit::Protocol& from, State state, const kit::Protocol& to) {
   using Fields = std::span<const kit::FieldPlace>;
   const auto move = [](Fields here, kit::Value& value, Fields there) {
-    kit::Value other = 0;
-    for (std::size_t k = 0; k < here.size(); ++k) {
-      const std::uint64_t number = here[k].number_in(value);
-      if (here.size() != there.size() || number > there[k].limit) {
-        throw PackedOverflow("a member is beyond the bounds");
-      }
-      other |= (number ^ there[k].made) << there[k].shift;
+    const std::vector<std::uint64_t> numbers = numbers_in(here, value);
+    if (!std::ranges::equal(numbers, there, std::less_equal(), {}, &kit::FieldPlace::limit)) {
+      throw PackedOverflow("a member is beyond the bounds");
     }
-    value = other;
+    value = value_of(there, numbers);
   };
   for (ServerId i = 1; i <= from.servers(); ++i) {
     move(from.node_fields(), state.node[at(i)], to.node_fields());
@@ -173,6 +164,15 @@ bool extend(const kit::Machine& machine, Path<Model>& path, const StepCondition&
 std::size_t last_fault(const kit::Machine& machine, const Path<Model>& path, std::size_t step) {
   while (step > 0 && !machine.kinds().is_fault(path.steps[step - 1].first.kind)) --step;
   return step;
+}
+
+kit::Reductions reductions_for(const Asked& asked, const Settings& settings,
+                               const std::shared_ptr<const kit::Tables>& tables,
+                               const kit::Withheld& withheld) {
+  kit::Reductions found =
+      find_reductions(tables, asked.reductions, {goal_of(settings, asked.question)}, withheld);
+  asked.options.learner->switch_off(found.switched_off);
+  return found;
 }
 
 // `docs/soundness.md` has the reason for each line.
@@ -237,6 +237,7 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
   const Settings settings =
       is_lowered ? lowering() : for_traps(check, kit::with_last_term(values, terms));
   require_askable(settings, question, is_relative);
+  if (is_lowered) kit::require_copies(*settings.machine);
   // A leader may need one term more; where the way has a bound, each step may begin a term.
   const auto widened = [&](const Settings& narrow) -> std::optional<Settings> {
     const int last = kit::max_term_of(narrow.values);
@@ -245,10 +246,14 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
     const scrutineer::Settings wide = kit::with_last_term(values, last + 1);
     try {
       check.subject.require_supported(wide);
+      Settings wider = for_traps(check, wide);
+      // A handler may fail in the further term, which the user has not asked about.
+      const auto tables = options.learner->tables_of(*wider.machine);
+      if (tables->is_learned() || !tables->has_marks()) return wider;
     } catch (const SettingError&) {
-      return std::nullopt;  // no search has room for it
+    } catch (const kit::TablesTooLarge&) {
     }
-    return for_traps(check, wide);
+    return std::nullopt;  // no search has room for it
   };
   // This too is a reduction, so it is off with all others.
   const bool may_combine = is_relative && question.kind == LivenessKind::possible &&
@@ -275,6 +280,74 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
   return found;
 }
 
+LivenessResult answer_once(const LivenessCheck& check, const Visit& visit) {
+  const LivenessQuestion& question = check.question;
+  if (!question.is_of_end()) return check_traps(check, visit);
+  if (!check.subject.start().empty()) {
+    throw SettingError("",
+                       "whether elections settle can only be checked from the initial state; "
+                       "accepted when starting from a trace: an 'always possible' question");
+  }
+  const int span = kit::span_of(check.values);
+  require_span(span);
+  const Settings settings = check.rulebook.configured(for_loops(check.values, question));
+  require_askable(settings, question, true);
+  return find_unrest({settings, question, check.options, check.reductions, span});
+}
+
+// A check of no property finds a shortest way to the failure, unless that needs lost messages or
+// more terms than the settings have.
+[[noreturn]] void refuse_fault(const LivenessCheck& check, Learner& learner) {
+  CheckOptions options = learner.options();
+  options.search.checkpoint = nullptr;
+  options.search.limits.states_max = 2'000'000;
+  const Settings settings = check.rulebook.configured(check.values);
+  const State start = end_of(path_after(Model(settings), check.subject.start()));
+  const kit::ReadableModel model(kit::Machine(settings.rules, settings.machine->bounds(), start));
+  (void)scrutineer::check(model, {}, options, check.reductions);
+  learner.throw_fault();
+}
+
+// A round that has met the edge of its tables lacks steps. So its answer is never believed, and
+// neither is its failure.
+LivenessResult answer_in_rounds(const LivenessCheck& check, const Visit& visit) {
+  Learner learner(check.options);
+  LivenessResult found;
+  std::optional<StopReason> stop;
+  for (auto lesson = Learner::Lesson::values; !stop && lesson != Learner::Lesson::none;) {
+    if (lesson == Learner::Lesson::fault) refuse_fault(check, learner);
+    const CheckOptions options = learner.options();
+    found = {};
+    found.stop = StopReason::outgrown;
+    stop = learner.run_round([&] {
+      try {
+        found = answer_once({check.subject, check.rulebook, check.values, check.question, options,
+                             check.reductions},
+                            visit);
+      } catch (const std::exception&) {
+        if (!learner.is_outgrown()) throw;
+      }
+    });
+    const bool is_users = is_limit(found.stop) && found.stop != StopReason::outgrown &&
+                          found.stop != StopReason::max_term;
+    if (!stop && options.search.ranks->any(is_users)) break;
+    if (!stop) stop = learner.limited([&] { lesson = learner.learn(found.situations); });
+  }
+  if (check.options.search.ranks->any(learner.is_outgrown()) || stop) {
+    LivenessResult open;
+    open.stop = stop.value_or(found.stop);
+    open.situations = found.situations;
+    open.settings = check.values;
+    if (stop == StopReason::outgrown) {
+      open.open_reason = fmt::format(
+          "a question about progress needs tables, and {}; lower the bounds", learner.obstacle());
+    }
+    found = std::move(open);
+  }
+  found.reductions.switched_off = learner.switched_off();
+  return found;
+}
+
 }  // namespace
 
 LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit) {
@@ -282,26 +355,7 @@ LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit) {
   if (check.rulebook.described.within) {
     throw SettingError("", "a question about progress covers all states; accepted: no --within");
   }
-  LivenessResult found;
-  if (!question.is_of_end()) {
-    try {
-      found = check_traps(check, visit);
-    } catch (const kit::TooManyLocalStates& error) {
-      refuse_size(error);
-    } catch (const StateTooWide& error) {
-      refuse_size(error);
-    }
-  } else if (check.subject.start().empty()) {
-    const int span = kit::span_of(check.values);
-    require_span(span);
-    const Settings settings = check.rulebook.configured(for_loops(check.values, question));
-    require_askable(settings, question, true);
-    found = find_unrest({settings, question, check.options, check.reductions, span});
-  } else {
-    throw SettingError("",
-                       "whether elections settle can only be checked from the initial state; "
-                       "accepted when starting from a trace: an 'always possible' question");
-  }
+  LivenessResult found = answer_in_rounds(check, visit);
   LivenessQuestion spelled = question;
   spelled.goal = asked_as(check.subject.properties, question.goal);
   found.sequel.question = spelled.spelled_out();

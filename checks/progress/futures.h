@@ -15,7 +15,12 @@
 #include "explorer/verdict.h"
 #include "model/kit/bounds.h"
 #include "model/kit/renaming.h"
+#include "model/reduction/local_steps.h"
 #include "traces/kit/rulebook.h"
+
+namespace scrutineer::kit {
+struct Reductions;
+}
 
 namespace scrutineer::served {
 
@@ -58,10 +63,16 @@ struct LivenessCheck {
 struct Asked {
   const Settings& settings;  // of traces; its machine begins where the user wants it
   const LivenessQuestion& question;
-  const CheckOptions& options;
+  const CheckOptions& options;  // with a learner
   const ReductionNames& reductions;
   int terms = 0;  // no later one has a state that is asked; or how far nodes may be apart, and one
 };
+
+/// Makes the reductions that the question and these tables allow, and tells the learner of the
+/// others. The goal is that of `settings`.
+[[nodiscard]] kit::Reductions reductions_for(const Asked& asked, const Settings& settings,
+                                             const std::shared_ptr<const kit::Tables>& tables,
+                                             const kit::Withheld& withheld = nullptr);
 
 /// Traps among the states that follow from the machine's first one; or among those that `visit`
 /// visits, if there is one. Terms are relative if the machine's are. Where the way to the goal

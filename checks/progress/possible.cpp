@@ -15,6 +15,7 @@
 #include "checks/progress/short_ways.h"
 #include "checks/progress/situations.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/safety/learner.h"
 #include "explorer/graph/grown_graph.h"
 #include "model/kit/condition.h"
 #include "traces/judge.h"
@@ -49,6 +50,7 @@ class TrapSearch {
         narrower == nullptr ? situations_.collect() : situations_.take_over(narrower->situations_);
     found.situations = situations_.all().size();
     if (found.stop != StopReason::exhausted) return found;
+    if (asked_.options.search.ranks->any(asked_.options.learner->is_outgrown())) return found;
     if (is_relative_) {
       ShiftedGoal(settings_, asked_.question).require_same(found.situations, [&](std::size_t k) {
         return situations_.space().unpack(situations_.all()[k]);

@@ -15,6 +15,7 @@
 
 #include "checks/progress/course.h"
 #include "checks/progress/judges.h"
+#include "checks/safety/learner.h"
 #include "explorer/graph/step_graph.h"
 #include "model/kit/bounds.h"
 #include "traces/judge.h"
@@ -24,6 +25,12 @@ namespace {
 
 using Node = StepGraph::Node;
 using Step = StepGraph::Step;
+
+bool has_wide_values(const kit::Protocol& rules) {
+  const auto is_wide_service = [](const kit::ServiceText& one) { return is_wide(one.fields); };
+  return is_wide(rules.node_fields()) || is_wide(rules.message_fields()) ||
+         is_wide(rules.mark_fields()) || std::ranges::any_of(rules.services(), is_wide_service);
+}
 
 class Settling {
  public:
@@ -43,7 +50,7 @@ class Settling {
     found.without_majority = course_->without_majority();
     found.situations = course_->begins().size() + found.without_majority;
     found.stop = stop.value_or(StopReason::exhausted);
-    if (stop) return found;
+    if (stop || asked_.options.learner->is_outgrown()) return found;
     const auto is_any = [](const std::vector<bool>& all) {
       return std::find(all.begin(), all.end(), true) != all.end();
     };
@@ -74,10 +81,16 @@ class Settling {
  private:
   std::optional<StopReason> find_graphs() {
     const Effort effort(asked_.options.search);
-    GraphCheckpoint saved(asked_.options.search);
+    // Readable states are stored as their values, and a wide value means nothing to a later run.
+    SearchOptions saving = asked_.options.search;
+    if (asked_.question.assumes(Assumption::fast) && has_wide_values(*asked_.settings.rules)) {
+      saving.checkpoint = nullptr;
+    }
+    GraphCheckpoint saved(saving);
     const auto limit = [&](std::size_t states, std::size_t bytes) {
       const std::optional<StopReason> stop = effort(states, bytes);
-      saved.write_if_due(stop.has_value());
+      // A checkpoint would forget that steps are missing.
+      if (!asked_.options.learner->is_outgrown()) saved.write_if_due(stop.has_value());
       return stop;
     };
     return course_->find(workers_, limit, saved);

@@ -6,6 +6,7 @@
 
 #include "checks/progress/judges.h"
 #include "checks/safety/kit_check.h"
+#include "checks/safety/learner.h"
 #include "checks/safety/packed_check.h"
 #include "explorer/base/state_index.h"
 
@@ -15,11 +16,14 @@ namespace {
 // A dead message can do nothing; but one whose effect the bound on terms withholds would do
 // something without the bound, so it stays alive, and amounts to no other.
 kit::Reductions reductions_at_bound(const std::shared_ptr<const kit::Tables>& tables,
-                                    const ReductionNames& names) {
+                                    const Asked& asked) {
   TermBound bound(tables->machine());
-  return find_reductions(tables, names, [&](ServerId to, kit::Value node, kit::Value message) {
-    return bound.stops(to, node, message);
-  });
+  const auto is_withheld = [&](ServerId to, kit::Value node, kit::Value message) {
+    bool stops = true;  // nobody knows what a handler that fails would do
+    (void)kit::fails([&] { stops = bound.stops(to, node, message); });
+    return stops;
+  };
+  return reductions_for(asked, asked.settings, tables, is_withheld);
 }
 
 // Lowers the terms before all else.
@@ -51,8 +55,8 @@ Situations::Situations(const Asked& asked, const Visit& visit)
       machine_(*asked.settings.machine),
       losses_max_(asked.settings.values["max_losses"]),
       keeps_messages_(losses_max_ == 0 || machine_.bounds().has_queues()),
-      tables_(kit::tables_of(machine_)),
-      reduced_((require_narrow(*tables_), reductions_at_bound(tables_, asked.reductions))),
+      tables_(asked.options.learner->tables_of(machine_)),
+      reduced_(reductions_at_bound(tables_, asked)),
       space_(tables_) {
   if (machine_.bounds().has_relative_terms) terms_.emplace(tables_);
 }
@@ -121,8 +125,10 @@ Outcome<kit::ReadableModel> Situations::search(
   const kit::Machine machine(asked_.settings.rules, bounds, machine_.initial());
   const bool is_own = bounds == machine_.bounds();
   PackedCheck check{kit::ReadableModel(machine), std::move(sought),
-                    is_own ? tables_ : kit::tables_of(machine)};
-  check.reductions = keeps_messages_ ? reduced_ : find_reductions(check.tables, asked_.reductions);
+                    is_own ? tables_ : options.learner->tables_of(machine)};
+  ReductionNames names = asked_.reductions;
+  if (reduced_.symmetry == nullptr) std::erase(names, "symmetry");
+  check.reductions = keeps_messages_ ? reduced_ : find_reductions(check.tables, names);
   if (terms_ && check.properties.empty()) {
     auto own = std::make_shared<Lowering>(check.tables, check.reductions);
     check.reductions = {};

@@ -10,6 +10,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
+#include "model/packed/known.h"
 #include "model/zeroed.h"
 #include "properties/cluster_view.h"
 
@@ -79,7 +80,12 @@ class Terrain : public kit::ReadableModel {
   const kit::ReadableModel plain;  // for the judge
 
   void for_each_successor(const State& state, kit::Machine::Sink sink) const {
-    if (is_within(state)) machine().for_each_step(state, sink);
+    if (!is_within(state)) return;
+    if (!machine().bounds().has_queues()) return machine().for_each_step(state, sink);
+    machine().for_each_step(state, [&](const Action& action, const State& next) {
+      for (const kit::Value message : next.messages) require_sound_message(machine(), message);
+      sink(action, next);
+    });
   }
   [[nodiscard]] std::optional<State> after(const State& state, const Action& action) const {
     return is_within(state) ? machine().after(state, action) : std::nullopt;

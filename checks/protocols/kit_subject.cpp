@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/safety/kit_check.h"
+#include "checks/safety/learner.h"
 #include "checks/vacuity/vacuity.h"
 #include "properties/lua/questions.h"
 #include "traces/kit/phrases.h"
@@ -111,24 +112,15 @@ void KitSubject::require_supported(const Values& values) const {
   if (has_representatives(values)) {
     return representatives_->require_supported(values, lowers_terms(values));
   }
-  const auto refusal = [&](const std::string& why) {
-    return SettingError("", why + (protocol.size_advice ? protocol.size_advice(values) : ""));
-  };
   try {
-    require_narrow(*kit::tables_of(*rulebook_.configured(values).machine));
-  } catch (const kit::TooManyLocalStates& error) {
-    const std::string advice = "; accepted: lower bounds, or members with fewer values";
-    throw refusal(error.what() + (protocol.file.empty() ? "" : advice));
-  } catch (const StateTooWide& error) {
-    throw refusal(error.what());
+    (void)rulebook_.configured(values);
   } catch (const SettingError& error) {
     if (!protocol.size_advice) throw;
-    throw refusal(error.what());
+    throw SettingError("", error.what() + protocol.size_advice(values));
   } catch (const kit::RuleFault& error) {
     const std::string why = error.what();
-    throw refusal(why.starts_with(protocol.file) ? why : fmt::format("{}: {}", protocol.file, why));
-  } catch (const kit::OutOfRange& error) {
-    throw refusal(fmt::format("a rule of {} is at fault: {}", name, error.what()));
+    throw SettingError(
+        "", why.starts_with(protocol.file) ? why : fmt::format("{}: {}", protocol.file, why));
   }
 }
 
@@ -223,17 +215,26 @@ CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choic
                                const CheckOptions& options, const ReductionNames& in_force) const {
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
-  const auto search = [&] {
-    if (has_representatives(values)) {
-      const auto users = questions_in(choice, values);
-      if (representatives_->plan(values, choice, users, in_force).in_force == in_force) {
-        return representatives_->search(values, choice, users, options, in_force);
-      }
+  const auto asked = rulebook_.chosen(choice, here);
+  const auto begin = std::chrono::steady_clock::now();
+  const bool is_relative = kit::has_relative_terms(values);
+  std::optional<Outcome<kit::ReadableModel>> own;
+  if (has_representatives(values) && (is_relative || !options.closure_rows_max)) {
+    const auto users = questions_in(choice, values);
+    if (representatives_->plan(values, choice, users, in_force).in_force == in_force) {
+      Learner learner(options);  // its own representatives need the closure, within the limits
+      const auto stop = learner.limited([&] {
+        own = representatives_->search(values, choice, users, learner.options(), in_force);
+      });
+      if (stop) own = not_begun(asked, *stop);
+      if (own && !stop) own->tables.emplace();
+      if (stop == StopReason::outgrown && !is_relative) own.reset();
     }
-    return scrutineer::check(model_after(here, way), rulebook_.chosen(choice, here), options,
-                             in_force, rulebook_.constraints(here));
-  };
-  Outcome<kit::ReadableModel> found = search();
+  }
+  Outcome<kit::ReadableModel> found =
+      own ? *std::move(own)
+          : scrutineer::check(model_after(here, way), asked, options.left_since(begin), in_force,
+                              rulebook_.constraints(here));
   auto checked = with_traces(here, way, std::move(found.properties));
   return {static_cast<OutcomeSummary&&>(found), std::move(checked)};
 }
@@ -262,7 +263,9 @@ void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,
 Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const WalkOutcome& outcome,
                                                  const std::atomic<bool>* stop) const {
   const PropertyChoice defaults = properties.empty() ? PropertyChoice() : choose(values, {});
-  WalkRemarks found{remarks_on_guards({*this, rulebook_, values, defaults, stop}), {}};
+  GuardQuestion question{*this, rulebook_, values, defaults, stop};
+  question.may_make_tables = false;
+  WalkRemarks found{remarks_on_guards(question), {}};
   const served::Settings here = rulebook_.configured(values);
   for (std::size_t kind = 0; kind < outcome.action_kinds.size(); ++kind) {
     found.is_expected.push_back(is_expected(here, kind));

@@ -7,8 +7,6 @@
 
 #include "checks/progress/judges.h"
 #include "checks/protocols/kit_subject.h"
-#include "checks/safety/kit_check.h"
-#include "checks/safety/kit_properties.h"
 #include "checks/safety/outlook.h"
 #include "properties/lua/questions.h"
 #include "traces/json/fields.h"
@@ -109,16 +107,10 @@ class KitTraceModel final : public TraceModel {
 
   [[nodiscard]] std::vector<Outlook> outlook(const TraceFile& trace,
                                              std::uint64_t states_max) const override {
-    const std::vector asked = {here_.rulebook->property(here_, trace.property)};
-    const auto tables = kit::tables_of(*here_.machine);
-    const ReductionPlan plan = plan_reductions(*here_.machine, asked, protocol.all_reductions());
-    const kit::Reductions reductions = find_reductions(tables, plan.in_force);
-    const PackedSpace space(tables, reductions);
-    std::vector<PackedSpace::State> moments = {space.pack(trace.path.initial.world)};
-    for (const auto& step : trace.path.steps) moments.push_back(space.pack(step.second.world));
-    constexpr std::size_t count = std::tuple_size_v<PackedSpace::State>;
-    return outlook_of(space, on_packed<count>(tables, reductions.symmetry, asked).at(0), moments,
-                      states_max);
+    std::vector<kit::World> moments = {trace.path.initial.world};
+    for (const auto& step : trace.path.steps) moments.push_back(step.second.world);
+    return outlook_of(*here_.machine, here_.rulebook->property(here_, trace.property),
+                      protocol.all_reductions(), moments, states_max);
   }
 
   [[nodiscard]] std::vector<std::vector<Reading>> evaluate(

@@ -117,6 +117,13 @@ Json remarks_json(const CheckOutcome& outcome) {
   return json;
 }
 
+Json tables_json(const TableSummary& tables) {
+  constexpr std::array forms = {"closure", "learned", "none"};
+  return {{"form", forms.at(static_cast<std::size_t>(tables.form))},
+          {"rounds", tables.rounds},
+          {"widest", tables.widest.empty() ? Json() : Json(tables.widest)}};
+}
+
 Json limits_json(const Limits& limits, StopReason stop) {
   Json seconds;
   if (limits.time_max) seconds = std::chrono::duration<double>(*limits.time_max).count();
@@ -147,6 +154,8 @@ std::string report_json(const Check& check, const CheckOutcome& outcome,
   json["expanded"] = outcome.expanded;
   json["depth"] = outcome.depth;
   json["levels"] = outcome.levels;
+  json["exact_depth"] = outcome.exact_depth();
+  json["tables"] = outcome.tables ? tables_json(*outcome.tables) : Json();
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
   json["limits"] = limits_json(check.limits, outcome.stop);

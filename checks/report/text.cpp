@@ -105,6 +105,33 @@ std::string property_line(const One& one, const CheckOutcome& outcome, std::size
   return fmt::format("  {:<18} {}\n", printable(one.name), printable(text));
 }
 
+// Nothing is said of a closure: it is the usual case, and it takes no time to speak of.
+std::string tables_text(const CheckOutcome& outcome) {
+  if (!outcome.tables || outcome.tables->form == TableSummary::Form::closure) return "";
+  const TableSummary& tables = *outcome.tables;
+  if (tables.form == TableSummary::Form::none) {
+    return fmt::format("tables      none: {}\n", tables.obstacle);
+  }
+  return fmt::format("tables      {} rows, learned in {} round{}\n", count_text(tables.rows),
+                     tables.rounds, tables.rounds == 1 ? "" : "s");
+}
+
+// What to do after a limit. Only the kit's protocols have tables, and only they can be hunted.
+std::string advice_text(const CheckOutcome& outcome) {
+  const StopReason stop = outcome.stop;
+  const bool is_too_large = stop == StopReason::state_limit || stop == StopReason::memory_limit ||
+                            stop == StopReason::time_limit || stop == StopReason::disk_full;
+  if (!is_too_large || !outcome.tables || outcome.verdict == Verdict::violated) return "";
+  std::string text;
+  if (!outcome.tables->widest.empty()) {
+    text = fmt::format(
+        "growth      is fastest in {}; lower their ranges, or the bounds on terms, entries and "
+        "servers\n",
+        printable(outcome.tables->widest));
+  }
+  return text + "next        the command hunt looks for violations in bounds that are too large\n";
+}
+
 std::string counts_text(const Check& check, const CheckOutcome& outcome) {
   std::vector<std::string> actions;
   for (const auto& [name, count] : outcome.actions) {
@@ -118,12 +145,17 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome) {
       count_text(outcome.distinct), check.reductions.in_force.empty() ? "" : " up to reductions",
       count_text(outcome.generated), outcome.depth, outcome.seconds,
       count_text(static_cast<std::uint64_t>(rate)), size_text(check.peak_memory_bytes));
+  if (outcome.distinct == 0) return text + tables_text(outcome) + advice_text(outcome);
   if (outcome.stop == StopReason::constraint) {
     text += "covered     every state within the constraint, and the first ones outside\n";
   } else if (outcome.stop != StopReason::exhausted) {
     text += fmt::format("covered     {} of the {} states were expanded\n",
                         count_text(outcome.expanded), count_text(outcome.distinct));
+    if (is_limit(outcome.stop)) {
+      text += fmt::format("levels      up to depth {} are exact\n", outcome.exact_depth());
+    }
   }
+  text += tables_text(outcome);
   text += fmt::format("actions     {}\n", fmt::join(actions, ", "));
   if (outcome.graph) {
     const GraphAnalysis analysis = analyse(*outcome.graph);
@@ -134,7 +166,7 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome) {
         count_text(outcome.graph->transitions.size()), count_text(analysis.strong_components),
         count_text(analysis.terminal_states));
   }
-  return text;
+  return text + advice_text(outcome);
 }
 
 std::string finding_text(const CheckOutcome& outcome, PropertyVerdict verdict,
@@ -245,6 +277,10 @@ std::string stop_text(const CheckOutcome& outcome, const Limits& limits, bool is
     case StopReason::interrupted: return "the search was interrupted";
     case StopReason::constraint: return "only states within the constraint were expanded";
     case StopReason::max_term: return open_text(outcome);
+    case StopReason::outgrown:
+      return has_search(outcome) && outcome.distinct == 0
+                 ? "relative terms need tables, and these would be too large; lower the bounds"
+                 : open_text(outcome);
     case StopReason::exhausted:
     case StopReason::witnessed:
     case StopReason::violation: break;
@@ -291,6 +327,18 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
     text += future_bounds(check, *one.liveness);
   }
   return text;
+}
+
+std::string tried_text(const CheckOutcome& outcome) {
+  if (!outcome.tables) return "";
+  if (outcome.tables->is_whole()) {
+    return "  tried every rule on every local state and event that might meet; none fails\n";
+  }
+  if (outcome.stop == StopReason::exhausted) {
+    return "  tried every rule wherever a run reaches it; none fails there\n";
+  }
+  return fmt::format("  tried the rules in all runs of up to {}; one may still fail later\n",
+                     steps_text(outcome.exact_depth()));
 }
 
 std::string remarks_text(const std::vector<Remark>& remarks) {

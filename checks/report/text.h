@@ -80,4 +80,7 @@ namespace scrutineer {
 void add_shown_values(Story& story, const TraceModel& model,
                       const std::vector<std::string>& expressions);
 
+/// Says in a line what the search of a dry run has tried; empty for a model without tables.
+[[nodiscard]] std::string tried_text(const CheckOutcome& outcome);
+
 }  // namespace scrutineer

@@ -5,9 +5,13 @@
 
 #include <fmt/format.h>
 
+#include "checks/safety/learner.h"
 #include "checks/safety/packed_check.h"
 #include "explorer/base/small_search.h"
+#include "explorer/checkpoint/checkpoint.h"
+#include "explorer/graph/graph_checkpoint.h"
 #include "properties/property.h"
+#include "traces/judge.h"
 
 namespace scrutineer {
 
@@ -16,29 +20,166 @@ using kit::ReadableModel;
 
 namespace {
 
-PackedCheck packed(const ReadableModel& model, const std::vector<Property<Cluster>>& properties) {
-  const auto tables = kit::tables_of(model.machine());
-  require_narrow(*tables);
-  return {model, properties, tables};
-}
+using Found = Outcome<ReadableModel>;
+
+// The rounds of one check, from its first tables to its result.
+class Rounds {
+ public:
+  Rounds(PackedCheck check, const CheckOptions& options, const ReductionNames& names)
+      : check_(std::move(check)), options_(options), names_(names), learner_(options) {}
+
+  Found run() {
+    // Large tables take seconds, in which a search without any may come to its end.
+    constexpr std::uint64_t states_without_tables = 250'000;
+    // The states in a checkpoint come from a search that is past this stage, or is learning in it.
+    const Checkpoint* const saved = options_.search.checkpoint;
+    const auto has_states = [&] { return saved != nullptr && saved->position().has_value(); };
+    const bool has_closure = has_states() && saved->learned().empty();
+    if (options_.may_lack_tables && !options_.table_rows_max && !has_closure) {
+      learner_.set_brief(true);
+      if (search_with_tables()) return result();
+      if (!has_states() && search_without_tables(states_without_tables)) return result();
+      learner_.set_brief(false);
+    }
+    if (!search_with_tables() && options_.may_lack_tables) search_without_tables(std::nullopt);
+    return result();
+  }
+
+ private:
+  // Returns false if the tables have become too large.
+  bool search_with_tables() {
+    std::optional<StopReason> stop;
+    while (!stop) {
+      std::optional<Found> found;
+      stop = learner_.run_round([&] {
+        check_.tables = nullptr;  // two sets of tables need not be in memory at once
+        check_.reductions = {};
+        check_.tables = learner_.tables_of(check_.model.machine());
+        check_.reductions = find_reductions(check_.tables, names_, asked());
+        found = scrutineer::run(check_, learner_.options());
+      });
+      if (stop || !found) break;
+      const kit::Tables& tables = *check_.tables;
+      using Form = TableSummary::Form;
+      found->tables = {tables.is_learned() ? Form::learned : Form::closure, learner_.rounds(),
+                       tables.rows(), tables.has_marks()};
+      found->switched_off = check_.reductions.switched_off;
+      const std::uint64_t states = found->distinct;
+      if (keep(*std::move(found))) return true;
+      Learner::Lesson lesson = Learner::Lesson::none;
+      stop = learner_.limited([&] { lesson = learner_.learn(states); });
+      if (lesson == Learner::Lesson::fault) return refuse_fault();
+    }
+    stop_ = stop.value_or(StopReason::interrupted);
+    return stop_ != StopReason::outgrown;
+  }
+
+  // Each rank searches alone. Returns false if `states_max` came before the check's own limits.
+  bool search_without_tables(std::optional<std::uint64_t> states_max) {
+    check_.tables = nullptr;
+    check_.reductions = {};
+    CheckOptions options = alone(learner_.options());
+    auto& own_max = options.search.limits.states_max;
+    const bool is_capped = states_max && *states_max < own_max.value_or(~std::uint64_t{0});
+    if (is_capped) own_max = states_max;
+    Found found = scrutineer::run(check_, options);
+    found.tables = {
+        TableSummary::Form::none, learner_.rounds(), 0, false,
+        states_max ? "they would be large, so the check begins without them" : learner_.obstacle()};
+    for (const std::string& name : names_)
+      found.switched_off.push_back({name, "there are no tables"});
+    const bool has_fault = found.stop == StopReason::outgrown;
+    const bool goes_on = is_capped && found.stop == StopReason::state_limit;
+    const bool has_ended = !is_limit(found.stop);
+    (void)keep(std::move(found));
+    Ranks& ranks = *options_.search.ranks;
+    if (!ranks.any(!has_fault)) return refuse_fault();
+    if (!ranks.any(!has_ended)) complete(options_.search);
+    if (!ranks.any(!goes_on)) return false;
+    if (goes_on || has_fault) stop_ = StopReason::interrupted;  // another rank's clock or signal
+    return true;
+  }
+
+  [[nodiscard]] static CheckOptions alone(CheckOptions options) {
+    options.search.ranks = &Ranks::alone();
+    options.search.checkpoint = nullptr;
+    return options;
+  }
+
+  [[nodiscard]] std::vector<Property<Cluster>> asked() const {
+    std::vector<Property<Cluster>> all = check_.properties;
+    all.insert(all.end(), check_.within.begin(), check_.within.end());
+    return all;
+  }
+
+  // Keeps the round that has come furthest. Returns whether the check ends with this round.
+  bool keep(Found found) {
+    stop_ = found.stop;
+    const auto reach = [](const Found& one) {
+      return std::tuple(one.verdict == Verdict::violated, one.exact_depth(), one.distinct);
+    };
+    const bool is_exact = !is_limit(stop_) || stop_ == StopReason::constraint;
+    if (is_exact || !furthest_ || reach(found) >= reach(*furthest_)) furthest_ = std::move(found);
+    return stop_ != StopReason::outgrown;
+  }
+
+  // A second search has the states in which a handler fails as its witnesses. It returns only if a
+  // limit comes first.
+  bool refuse_fault() {
+    PackedCheck seeking = check_;
+    seeking.seeks_fault = true;
+    seeking.properties.assign(1, {});
+    seeking.properties[0].name = "fault";
+    seeking.properties[0].kind = PropertyKind::reachable;
+    CheckOptions options = learner_.options();
+    options.search.checkpoint = nullptr;
+    options.search.continue_after_violation = false;
+    options.has_traces = true;
+    options.graph_states_max.reset();
+    if (check_.tables == nullptr) options = alone(options);
+    std::optional<Found> found;
+    const auto stop = learner_.limited([&] { found = scrutineer::run(seeking, options); });
+    if (found && found->properties[0].trace) {
+      throw_fault_after(check_.model.machine(), *found->properties[0].trace);
+    }
+    if (!stop && found && !is_limit(found->stop)) throw TraceRejected("no way leads to the fault");
+    stop_ = stop.value_or(found ? found->stop : StopReason::interrupted);
+    return true;
+  }
+
+  Found result() {
+    Found found = furthest_ ? *std::move(furthest_) : not_begun(check_.properties, stop_);
+    found.stop = stop_;
+    if (!is_limit(stop_) || stop_ == StopReason::constraint) return found;
+    if (!found.tables)
+      found.tables = {TableSummary::Form::none, 0, 0, false, "they were not finished"};
+    found.tables->widest = learner_.widest(check_.model.machine());
+    return found;
+  }
+
+  PackedCheck check_;
+  const CheckOptions& options_;
+  const ReductionNames& names_;
+  Learner learner_;
+  std::optional<Found> furthest_;
+  StopReason stop_ = StopReason::exhausted;
+};
 
 }  // namespace
 
-void require_narrow(const kit::Tables& tables) {
-  const BitLayout& bits = tables.layout().bits;
-  if (bits.word_count() <= kit::state_words_max) return;
-  throw StateTooWide(fmt::format("a state needs {} bits, at most {} are supported",
-                                 bits.bit_count(), kit::state_words_max * 64));
+Found not_begun(const std::vector<Property<Cluster>>& properties, StopReason stop) {
+  Found found;
+  found.stop = stop;
+  for (const Property<Cluster>& one : properties) found.properties.push_back({summary_of(one)});
+  return found;
 }
 
-Outcome<ReadableModel> check(const ReadableModel& model,
-                             const std::vector<Property<Cluster>>& properties,
-                             const CheckOptions& options, const ReductionNames& names,
-                             const std::vector<Property<Cluster>>& within) {
-  PackedCheck asked = packed(model, properties);
-  asked.reductions = find_reductions(asked.tables, names);
+Found check(const ReadableModel& model, const std::vector<Property<Cluster>>& properties,
+            const CheckOptions& options, const ReductionNames& names,
+            const std::vector<Property<Cluster>>& within) {
+  PackedCheck asked{model, properties};
   asked.within = within;
-  return run(asked, options);
+  return Rounds(std::move(asked), options, names).run();
 }
 
 namespace {
@@ -50,6 +191,12 @@ constexpr std::array<ReductionText, 3> reduction_texts = {
     ReductionText{"facts", "messages that amount to the same are one"},
     ReductionText{"symmetry", "states that differ in the numbering of the servers are kept once"}};
 
+// Empty if no property reads them.
+std::string why_messages_stay(const std::vector<Property<Cluster>>& properties) {
+  const auto reader = std::ranges::find_if(properties, &Property<Cluster>::reads_messages);
+  return reader == properties.end() ? "" : reader->name + " speaks of messages in flight";
+}
+
 // Why a property needs servers to keep their names, by the first states that there are: "" if none
 // does. (A search looks at all of them.)
 std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& symmetry,
@@ -60,6 +207,7 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
     const auto ask = [&](const Cluster& one, const Cluster& next) {
       return property.holds ? property.holds(next) : property.holds_on_step(one, next);
     };
+    if (property.is_symmetric) return true;
     const bool answer = ask(before, after);
     if (property.tells_names && !property.tells_names()) return true;
     for (std::size_t k = 1; k < symmetry.count(); ++k) {
@@ -71,13 +219,18 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
   };
   std::string found;
   SmallSearch<kit::World> search(machine.initial());
-  while (found.empty() && search.size() < states_max && search.next()) {
-    machine.for_each_step(search.state(), [&](const kit::Action&, const kit::World& next) {
-      if (!search.add(next)) return;
+  while (!properties.empty() && found.empty() && search.size() < states_max && search.next()) {
+    std::vector<kit::World> successors;
+    const auto add = [&](const kit::Action&, const kit::World& next) {
+      successors.push_back(next);
+    };
+    (void)kit::fails([&] { machine.for_each_step(search.state(), add); });  // the search tells it
+    for (const kit::World& next : successors) {
+      if (!search.add(next)) continue;
       for (const auto& one : properties) {
         if (!is_same(one, search.state(), next)) found = one.name + " tells servers apart";
       }
-    });
+    }
   }
   return found;
 }
@@ -85,19 +238,33 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
 }  // namespace
 
 kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables,
-                                const ReductionNames& names, const kit::Withheld& withheld) {
-  kit::Reductions reductions;
+                                const ReductionNames& names,
+                                const std::vector<Property<Cluster>>& properties,
+                                const kit::Withheld& withheld) {
+  kit::Reductions found;
+  const std::string watched = why_messages_stay(properties);
+  const auto decide = [&](const ReductionText& text, auto& reduction, std::string obstacle) {
+    if (obstacle.empty()) return;
+    reduction = nullptr;
+    found.switched_off.push_back({std::string(text.name), std::move(obstacle)});
+  };
   if (has_reduction(names, reduction_texts[0].name)) {
-    reductions.dead_messages = std::make_shared<const kit::DeadMessages>(*tables, withheld);
+    auto& dead = found.dead_messages;
+    if (watched.empty()) dead = std::make_shared<const kit::DeadMessages>(*tables, withheld);
+    decide(reduction_texts[0], dead, !dead || dead->is_any() ? watched : "no message ever dies");
   }
   if (has_reduction(names, reduction_texts[1].name)) {
-    reductions.facts = std::make_shared<const kit::Facts>(*tables, withheld);
-    if (!reductions.facts->obstacle().empty()) reductions.facts = nullptr;
+    if (watched.empty()) found.facts = std::make_shared<const kit::Facts>(*tables, withheld);
+    decide(reduction_texts[1], found.facts, found.facts ? found.facts->obstacle() : watched);
   }
   if (has_reduction(names, reduction_texts[2].name)) {
-    reductions.symmetry = std::make_shared<const kit::Symmetry>(tables, reductions.facts);
+    found.symmetry = std::make_shared<const kit::Symmetry>(tables, found.facts);
+    std::string obstacle = found.symmetry->obstacle();
+    if (obstacle.empty())
+      obstacle = name_dependence(tables->machine(), *found.symmetry, properties);
+    decide(reduction_texts[2], found.symmetry, std::move(obstacle));
   }
-  return reductions;
+  return found;
 }
 
 std::span<const ReductionText> kit_reductions() { return reduction_texts; }
@@ -106,32 +273,17 @@ ReductionPlan plan_reductions(const kit::Machine& machine,
                               const std::vector<Property<Cluster>>& properties,
                               const ReductionNames& names) {
   ReductionPlan plan;
-  if (names.empty()) return plan;
-  const auto tables = kit::tables_of(machine);
-  require_narrow(*tables);
-  const auto decide = [&](const ReductionText& text, std::string obstacle) {
-    if (obstacle.empty()) {
-      plan.in_force.emplace_back(text.name);
-    } else {
-      plan.switched_off.push_back({std::string(text.name), std::move(obstacle)});
-    }
-  };
-  const auto reader = std::find_if(properties.begin(), properties.end(),
-                                   [](const auto& one) { return one.reads_messages; });
-  const std::string watched =
-      reader == properties.end() ? "" : reader->name + " speaks of messages in flight";
-  if (has_reduction(names, reduction_texts[0].name)) {
-    const bool is_any = !watched.empty() || kit::DeadMessages(*tables).is_any();
-    decide(reduction_texts[0], is_any ? watched : "no message ever dies");
+  for (const ReductionText& text : reduction_texts) {
+    if (has_reduction(names, text.name)) plan.in_force.emplace_back(text.name);
   }
-  if (has_reduction(names, reduction_texts[1].name)) {
-    decide(reduction_texts[1], watched.empty() ? kit::Facts(*tables).obstacle() : watched);
+  if (const std::string why = why_messages_stay(properties); !why.empty()) {
+    plan.switch_off(
+        {{std::string(reduction_texts[0].name), why}, {std::string(reduction_texts[1].name), why}});
   }
-  if (has_reduction(names, reduction_texts[2].name)) {
-    const kit::Symmetry symmetry(tables);
-    std::string obstacle = symmetry.obstacle();
-    if (obstacle.empty()) obstacle = name_dependence(machine, symmetry, properties);
-    decide(reduction_texts[2], std::move(obstacle));
+  std::shared_ptr<const kit::Tables> tables;
+  // The search tells of a protocol that fails in its initial state.
+  if (!names.empty() && !kit::fails([&] { tables = quick_closure(machine); }) && tables) {
+    plan.switch_off(find_reductions(tables, names, properties).switched_off);
   }
   return plan;
 }

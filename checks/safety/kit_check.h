@@ -19,26 +19,21 @@
 
 namespace scrutineer {
 
-/// A state needs more bits than any search supports; `what()` says how many.
-class StateTooWide : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
-
-/// Throws StateTooWide if no search supports the states of these tables.
-void require_narrow(const kit::Tables& tables);
-
-/// Searches all states of `model`, up to exactly these reductions, and tells, for each property,
-/// the verdict and the tidiest of the shortest traces. The search runs on packed states, with sleep
-/// sets where nothing is reduced; the judge replays each trace with the handlers. Throws
-/// StateTooWide, TellsServersApart, kit::TooManyLocalStates, kit::OutOfRange for a member outside
-/// of its range, std::invalid_argument for a property without its function, TraceRejected, and what
-/// handlers and properties throw. States of which one of `within` is false are not expanded; if
-/// there were any, nothing is said to hold.
+/// Searches all states of `model`, up to those of these reductions that its tables allow, and
+/// tells, for each property, the verdict and the tidiest of the shortest traces. The search runs on
+/// packed states, with sleep sets where nothing is reduced; the judge replays each trace with the
+/// handlers. Throws kit::RuleFault, with a shortest way there, for a handler's failure that a run
+/// reaches; TellsServersApart, std::invalid_argument for a property without its function,
+/// TraceRejected, and what properties throw. States of which one of `within` is false are not
+/// expanded; if there were any, nothing is said to hold.
 [[nodiscard]] Outcome<kit::ReadableModel> check(
     const kit::ReadableModel& model, const std::vector<Property<kit::Cluster>>& properties,
     const CheckOptions& options = {}, const ReductionNames& reductions = {},
     const std::vector<Property<kit::Cluster>>& within = {});
+
+/// Returns the outcome of a search that has ended for this reason before its first state.
+[[nodiscard]] Outcome<kit::ReadableModel> not_begun(
+    const std::vector<Property<kit::Cluster>>& properties, StopReason stop);
 
 // -------------------------------------------------------------------------------------------------
 // What a search of any protocol of the kit leaves out, by name: see
@@ -46,13 +41,15 @@ void require_narrow(const kit::Tables& tables);
 
 [[nodiscard]] std::span<const ReductionText> kit_reductions();
 
-/// Those of these names, which leave alone what `withheld` says.
-[[nodiscard]] kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables,
-                                              const ReductionNames& names,
-                                              const kit::Withheld& withheld = nullptr);
+/// Makes the reductions of these names that are of use, and sound for these properties. They leave
+/// alone what `withheld` says.
+[[nodiscard]] kit::Reductions find_reductions(
+    const std::shared_ptr<const kit::Tables>& tables, const ReductionNames& names,
+    const std::vector<Property<kit::Cluster>>& properties = {},
+    const kit::Withheld& withheld = nullptr);
 
-/// Which of these are of use and sound in a check of these properties, and why others are not.
-/// Throws as `check`.
+/// Says which reductions `find_reductions` makes, and why it does not make the others. That needs
+/// tables. Where they take more than a moment, all stay in force, and the search switches them off.
 [[nodiscard]] ReductionPlan plan_reductions(const kit::Machine& machine,
                                             const std::vector<Property<kit::Cluster>>& properties,
                                             const ReductionNames& names);

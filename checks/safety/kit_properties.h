@@ -166,22 +166,17 @@ class Answers {
   std::size_t words_ = 0;  // that have any of them: one or two, unless messages are read
 };
 
-/// The answers to one property that names its variables, by their values. There are far fewer of
-/// those than `Answers` tells apart, so most of what is new there is known here. Any thread.
-template <class State>
-class KeyedAnswers {
+/// The answers to one property, by a key that has all that it reads of a state. Any thread.
+class KeptAnswers {
  public:
-  /// REQUIRES: read.has_keys().
-  KeyedAnswers(kit::Projection read, std::function<bool(const State&)> holds)
-      : read_(std::move(read)), holds_(std::move(holds)) {
+  KeptAnswers() {
     static std::atomic<std::uint64_t> last{0};
     number_ = ++last;
   }
-  bool operator()(const State& state) const {
-    thread_local Zeroed<Known, 16384> all;
-    const std::uint64_t key = read_.key_of(state);
-    Known& known = all[state_hash(Words<2>{number_, key}) % all.size()];
-    if (known.number != number_ || known.key != key) known = {number_, key, holds_(state)};
+  template <class Ask>
+  [[nodiscard]] bool answer(std::uint64_t key, const Ask& ask) const {
+    Known& known = place_for(key);
+    if (known.number != number_ || known.key != key) known = {number_, key, ask()};
     return known.answer;
   }
 
@@ -191,9 +186,11 @@ class KeyedAnswers {
     std::uint64_t key;
     bool answer;
   };
+  [[nodiscard]] Known& place_for(std::uint64_t key) const {
+    thread_local Zeroed<Known, 16384> all;
+    return all[state_hash(Words<2>{number_, key}) % all.size()];
+  }
 
-  kit::Projection read_;
-  std::function<bool(const State&)> holds_;
   std::uint64_t number_;  // in all of the program
 };
 
@@ -222,7 +219,12 @@ template <std::size_t Count>
     const bool names_variables = !reading.is_empty() && !one.reads_messages;
     if (one.holds && names_variables) {
       kit::Projection read(*tables, one.reads);
-      if (read.has_keys()) one.holds = KeyedAnswers<State>(std::move(read), one.holds);
+      // Its variables have far fewer values than `Answers` tells apart, so most are known here.
+      if (read.has_keys()) {
+        one.holds = [read, kept = KeptAnswers(), holds = one.holds](const State& state) {
+          return kept.answer(read.key_of(state), [&] { return holds(state); });
+        };
+      }
     }
     if (one.holds) {
       one.holds = [answers, asked, holds = std::move(one.holds)](const State& state) {

@@ -173,6 +173,7 @@ Outcome<Told> check_translated(const Searched& searched,
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - begin;
 
   Outcome<Told> outcome = detail::outcome_of<Told>(searched, result);
+  outcome.seconds_before = result.seconds_before;
   outcome.seconds = result.seconds_before + elapsed.count();
   const auto limits =
       detail::trace_limits<typename Searched::State>(options, search.drop_indices());

@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 
+#include "checks/safety/kit_check.h"
+#include "checks/safety/kit_properties.h"
+#include "checks/safety/learner.h"
 #include "explorer/base/state_index.h"
 #include "explorer/paths/shortest_path.h"
 
@@ -187,6 +191,38 @@ std::vector<Outlook> outlook_of(const PackedSpace& space, const Property<Packed>
     result.push_back(outlook_at(space, ahead, moments[k], moments.size() - 1 - k));
   }
   return result;
+}
+
+std::vector<Outlook> outlook_of(const kit::Machine& machine, const Property<kit::Cluster>& property,
+                                const ReductionNames& reductions,
+                                std::span<const kit::World> moments, std::uint64_t states_max) {
+  Learner learner({});
+  std::vector<Outlook> found;
+  const auto look = [&] {
+    const auto tables = learner.tables_of(machine);
+    const kit::Reductions reduced = find_reductions(tables, reductions, {property});
+    const PackedSpace space(tables, reduced);
+    std::vector<Packed> packed;
+    for (const kit::World& world : moments) packed.push_back(space.pack(world));
+    if (learner.is_outgrown()) return;
+    const auto asked = on_packed<kit::state_words_max>(tables, reduced.symmetry, {property});
+    found = outlook_of(space, asked.at(0), packed, states_max);
+  };
+  auto lesson = Learner::Lesson::values;
+  while (lesson == Learner::Lesson::values && !learner.run_round(look)) {
+    lesson = learner.learn(states_max);
+  }
+  if (lesson == Learner::Lesson::none) return found;
+  found.clear();
+  for (const kit::World& world : moments) {  // the trace itself is a way to the violation
+    std::set<kit::World> others;
+    const auto add = [&](const kit::Action&, const kit::World& next) { others.insert(next); };
+    (void)kit::fails([&] { machine.for_each_step(world, add); });
+    others.erase(world);
+    const auto steps_left = static_cast<std::uint32_t>(moments.size() - found.size() - 1);
+    found.push_back({steps_left, others.size(), 0, false});
+  }
+  return found;
 }
 
 }  // namespace scrutineer

@@ -37,4 +37,13 @@ namespace scrutineer {
                                               std::span<const PackedSpace::State> moments,
                                               std::uint64_t states_max);
 
+/// The outlook at these moments of a protocol of the kit, with those of the reductions that the
+/// property allows. It learns the tables that it needs. Where they are too large, or a handler
+/// fails ahead, no outlook is exact.
+[[nodiscard]] std::vector<Outlook> outlook_of(const kit::Machine& machine,
+                                              const Property<kit::Cluster>& property,
+                                              const ReductionNames& reductions,
+                                              std::span<const kit::World> moments,
+                                              std::uint64_t states_max);
+
 }  // namespace scrutineer

@@ -1,5 +1,4 @@
-// A whole check on packed states, compiled once for all protocols: search, traces, judge. And
-// random walks over the same.
+// One search of any protocol of the kit, compiled once for all: search, traces, judge.
 #pragma once
 
 #include <cstdint>
@@ -26,8 +25,8 @@ struct PackedCheck {
   /// A search keeps their answers (`checks/safety/kit_properties.h`); the judge asks anew.
   std::vector<Property<kit::Cluster>> properties = {};
 
-  std::shared_ptr<const kit::Tables> tables = {};  // of the model's machine
-  kit::Reductions reductions = {};                 // not of walks, which store nothing
+  std::shared_ptr<const kit::Tables> tables = {};  // of the model's machine; null: none
+  kit::Reductions reductions = {};
 
   /// Under which names the properties are asked; null: under those of the symmetry in force.
   std::shared_ptr<const kit::Symmetry> names = {};
@@ -37,13 +36,20 @@ struct PackedCheck {
   /// Representatives of states that differ in nothing but the names of servers. Null if nothing is
   /// known of that but the symmetry in force, if there is any.
   std::shared_ptr<const kit::Representatives> orbits = {};
+  /// The one property is a reachable one, and its witnesses are the states where a handler fails.
+  bool seeks_fault = false;
 };
 
 /// Searches and tells, for each property, the verdict and the tidiest of the shortest traces. With
-/// sleep sets where nothing is reduced. REQUIRES: no more than `kit::state_words_max` words. Throws
-/// TraceRejected on a fault of this program, and what rules and properties throw.
+/// sleep sets where nothing is reduced. It ends as `outgrown` with the first level that meets a
+/// marked row, or without tables a handler's failure. REQUIRES without tables: one rank and no
+/// checkpoint. Throws TraceRejected on a fault of this program, and what properties throw.
 [[nodiscard]] Outcome<kit::ReadableModel> run(const PackedCheck& check,
                                               const CheckOptions& options);
+
+/// Throws kit::RuleFault for the handler that fails at the end of this shortest way.
+[[noreturn]] void throw_fault_after(const kit::Machine& machine,
+                                    const Path<kit::ReadableModel>& way);
 
 // -------------------------------------------------------------------------------------------------
 // The packed states of a protocol, of one width for all, for what is done after a search.

@@ -31,27 +31,21 @@ Path<kit::ReadableModel> readable(const PackedSpace& space, const Path<PackedSpa
   return told;
 }
 
-}  // namespace
-
-TidiestTraces::TidiestTraces(const PackedCheck& check) : check_(check) {}
-TidiestTraces::~TidiestTraces() = default;
-
-ActionTerms<PackedSpace> TidiestTraces::terms_for(const PackedSpace& space,
-                                                  const Property<kit::Cluster>& property) const {
-  const kit::Machine& machine = check_.model.machine();
-  ActionTerms<PackedSpace> terms;
+// `readable_action` turns an action of the space into the machine's.
+template <class Space, class Readable>
+ActionTerms<Space> terms_of(const kit::Machine& machine, const Readable& readable_action) {
+  using Step = typename Space::Action;
+  ActionTerms<Space> terms;
   terms.actors = static_cast<std::size_t>(machine.bounds().servers);
-  terms.actor = [&](const PackedSpace::Action& action) {
-    return static_cast<Actor>(acting_in(machine, space.unpack(action)));
+  terms.actor = [&machine, readable_action](const Step& step) {
+    return static_cast<Actor>(acting_in(machine, readable_action(step)));
   };
-  terms.is_fault = [&](const PackedSpace::Action& action) {
-    return machine.kinds().is_fault(action.kind);
+  terms.is_fault = [&machine](const Step& step) { return machine.kinds().is_fault(step.kind); };
+  terms.kind = [&machine, readable_action](const Step& step) {
+    return step_kind(kit::describe(machine, readable_action(step)));
   };
-  terms.kind = [&](const PackedSpace::Action& action) {
-    return step_kind(kit::describe(machine, space.unpack(action)));
-  };
-  terms.others = [&](const PackedSpace::Action& packed) -> std::uint32_t {
-    const kit::Action action = space.unpack(packed);
+  terms.others = [&machine, readable_action](const Step& step) -> std::uint32_t {
+    const kit::Action action = readable_action(step);
     const std::uint32_t all = (2U << static_cast<unsigned>(machine.bounds().servers)) - 1;
     if (machine.common_input(action) != nullptr) return all;
     if (!machine.kinds().is_input(action.kind)) return 0;
@@ -59,6 +53,33 @@ ActionTerms<PackedSpace> TidiestTraces::terms_for(const PackedSpace& space,
         machine.protocol().inputs()[machine.kinds().input_of(action.kind)];
     return input.service >= 0 ? 1U : 0U;
   };
+  return terms;
+}
+
+}  // namespace
+
+std::optional<Shortest<kit::ReadableModel>> tidiest_readable(
+    const kit::ReadableModel& model, const Property<kit::Cluster>& property, std::size_t length,
+    const std::function<bool(std::size_t level, const kit::World&)>& contains,
+    const WalkLimits& limits) {
+  ShortestView<kit::ReadableModel> view{length, contains, {}};
+  if (property.kind == PropertyKind::step_invariant) {
+    view.is_last_step = [&](const kit::World& before, const kit::World& after) {
+      return !property.holds_on_step(before, after);
+    };
+  }
+  const auto terms = terms_of<kit::ReadableModel>(model.machine(), std::identity());
+  return shortest_of(model, view, terms, limits);
+}
+
+TidiestTraces::TidiestTraces(const PackedCheck& check) : check_(check) {}
+TidiestTraces::~TidiestTraces() = default;
+
+ActionTerms<PackedSpace> TidiestTraces::terms_for(const PackedSpace& space,
+                                                  const Property<kit::Cluster>& property) const {
+  ActionTerms<PackedSpace> terms =
+      terms_of<PackedSpace>(check_.model.machine(),
+                            [&space](const kit::PackedAction& step) { return space.unpack(step); });
   // A search under symmetry has compared the property's answers under all names.
   const bool is_known = check_.orbits != nullptr && property.is_symmetric;
   if (is_known || check_.reductions.symmetry != nullptr) add_renamings(space, terms);

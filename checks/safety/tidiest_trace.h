@@ -20,6 +20,13 @@ namespace scrutineer {
 template <class Model>
 struct ActionTerms;
 
+/// Finds the tidiest path on readable states, for a search without tables. `contains` and the
+/// result are as in TidiestTraces.
+[[nodiscard]] std::optional<Shortest<kit::ReadableModel>> tidiest_readable(
+    const kit::ReadableModel& model, const Property<kit::Cluster>& property, std::size_t length,
+    const std::function<bool(std::size_t level, const kit::World&)>& contains,
+    const WalkLimits& limits);
+
 /// For one check, which must outlive it. One call at a time.
 class TidiestTraces {
  public:

@@ -32,7 +32,7 @@ struct LivenessResult {
   LivenessQuestion question;  // that it answers
   Verdict verdict = Verdict::incomplete;
   StopReason stop = StopReason::exhausted;  // `violation`: another property's; it was not asked
-  ReductionPlan reductions = {};
+  ReductionPlan reductions = {};  // a search fills in only what its tables have switched off
   /// What the answer and the trace are about: those of the check, with what the question adds.
   Settings settings;
   /// The states that were asked, without what cannot matter to the answer.

@@ -10,6 +10,8 @@
 
 namespace scrutineer {
 
+class Learner;
+
 struct CheckOptions {
   SearchOptions search;
   /// Draw the reached graph, at most so many states of it (`Outcome::graph`). Not on several ranks.
@@ -21,11 +23,22 @@ struct CheckOptions {
   bool has_traces = true;
   /// The vacuity check seeks each action that a reduced search never took; each costs some 50 ms.
   bool seeks_actions = false;
+  /// For the kit: how many rows a closure may have, and learned tables. Without a value the
+  /// protocol decides. Tests set them to 0, to have all tables learned, or to have none.
+  std::optional<std::size_t> closure_rows_max;
+  std::optional<std::size_t> table_rows_max;
+  /// Whether a search by novelty guesses what learned tables will need. Only speed depends on it.
+  bool guesses = true;
+  /// Whether a search may go on without tables where they are too large.
+  bool may_lack_tables = true;
+  /// Within a round of a check: who has its tables (`checks/safety/learner.h`).
+  Learner* learner = nullptr;
 
   /// For a further search of a check that began then: with the time that is left, if it is limited.
   [[nodiscard]] CheckOptions left_since(std::chrono::steady_clock::time_point begin) const {
     using std::chrono::milliseconds;
     CheckOptions left = *this;
+    left.search.elapsed_before += std::chrono::steady_clock::now() - begin;
     if (auto& time_max = left.search.limits.time_max) {
       const auto spent = duration_cast<milliseconds>(std::chrono::steady_clock::now() - begin);
       time_max = std::max(*time_max - spent, milliseconds(1));

@@ -13,6 +13,7 @@
 #include "explorer/path.h"
 #include "explorer/verdict.h"
 #include "explorer/walks/simulation.h"
+#include "model/reductions.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
 #include "traces/explanation.h"
@@ -97,6 +98,20 @@ struct Remark {
   bool is_allowed = false;
 };
 
+/// On what a protocol of the kit was searched.
+struct TableSummary {
+  enum class Form : std::uint8_t { closure, learned, none };
+  Form form = Form::closure;
+  std::uint32_t rounds = 1;
+  std::uint64_t rows = 0;
+  bool has_marks = false;
+  std::string obstacle = {};  // why there are none
+  std::string widest = {};    // at a limit: the member and the message with the most values
+
+  /// Whether every handler was called on all that might ever reach it, and none has failed.
+  [[nodiscard]] bool is_whole() const { return form == Form::closure && !has_marks; }
+};
+
 /// What a search found, but for the properties.
 struct OutcomeSummary {
   Verdict verdict = Verdict::incomplete;
@@ -109,7 +124,8 @@ struct OutcomeSummary {
   std::vector<std::pair<std::string, std::uint64_t>> actions;  // by kind, in the model's order
   std::vector<Remark> remarks;
   std::uint64_t search_bytes = 0;  // states, index and successors in transit
-  double seconds = 0;              // of the search, wall clock, all its runs together
+  double seconds = 0;              // wall clock, all its runs together
+  double seconds_before = 0;       // the part of it that earlier runs took
   std::uint64_t file_bytes = 0;    // these four: see SearchResult
   std::uint64_t generated_before = 0;
   std::optional<std::size_t> full_rank;
@@ -118,6 +134,17 @@ struct OutcomeSummary {
   std::optional<ReachedGraph> graph;
   /// What `verdict` and `stop` were before answers about liveness were added: see `liveness.h`.
   std::optional<std::pair<Verdict, StopReason>> before_answers;
+  std::optional<TableSummary> tables;  // empty for other models than the kit's
+  /// Reductions that the plan has in force, and that the tables did not allow.
+  std::vector<SwitchedOff> switched_off;
+
+  /// The levels up to this depth are complete: the search has expanded all before it, and gone on.
+  [[nodiscard]] std::uint32_t exact_depth() const {
+    if (!is_limit(stop)) return depth;
+    std::uint32_t exact = 0;
+    for (std::uint64_t below = 0; exact < depth && (below += levels[exact]) < expanded;) ++exact;
+    return exact;
+  }
 };
 
 template <class Model>

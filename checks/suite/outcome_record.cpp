@@ -30,6 +30,16 @@ struct Record<OutcomeSummary> {
 };
 
 template <>
+struct Record<TableSummary> {
+  static void fields(auto& tables, const auto& field) {
+    field("form", tables.form);
+    field("rounds", tables.rounds);
+    field("rows", tables.rows);
+    field("obstacle", tables.obstacle);
+  }
+};
+
+template <>
 struct Record<ShortestCount> {
   static void fields(auto& count, const auto& field) {
     field("paths", count.paths);
@@ -113,6 +123,13 @@ CheckOutcome outcome_of(const Json& json, const SuiteRun& run) {
   CheckOutcome outcome;
   read_record<OutcomeSummary>(json, outcome);
   if (outcome.verdict > Verdict::expectation_not_met) throw NotARecord("a verdict is unknown");
+  for (const Json& one : json.value("reductions_off", Json::array())) {
+    read_record(one, outcome.switched_off.emplace_back());
+  }
+  if (json.contains("tables")) read_record(json.at("tables"), outcome.tables.emplace());
+  if (outcome.tables && outcome.tables->form > TableSummary::Form::none) {
+    throw NotARecord("a form of tables is unknown");
+  }
   if (!is_lasting(outcome)) throw NotARecord("the search met a limit");
   const std::vector<std::string_view> names = run.properties.names_and_witnesses();
   const Json& kept = json.at("properties");
@@ -153,6 +170,10 @@ std::string outcome_record(const std::string& key, const CheckOutcome& whole) {
   const auto answers = take_answers(outcome);
   Json json = {{"key", key}, {"properties", Json::array()}};
   json.update(write_record<OutcomeSummary>(outcome));
+  if (outcome.tables) json["tables"] = write_record(*outcome.tables);
+  for (const SwitchedOff& one : outcome.switched_off) {
+    json["reductions_off"].push_back(write_record(one));
+  }
   for (const CheckedProperty& one : outcome.properties) {
     Json& record = json["properties"].emplace_back(write_record<PropertySummary>(one));
     if (one.trace) record["trace"] = actions_of(*one.trace);

@@ -89,7 +89,9 @@ class SuiteSearch {
       auto known = options_.recall(run, plan);
       lock.unlock();
       if (known) {
-        RunResult result = judged_result(run, *std::move(known), plan, run.budget, false, options_);
+        check.reductions.switch_off(known->switched_off);
+        RunResult result =
+            judged_result(run, *std::move(known), check.reductions, run.budget, false, options_);
         result.is_cached = true;
         finish(k, std::move(result));
         return;
@@ -118,7 +120,9 @@ class SuiteSearch {
       states_[k] = State::large;
       return;
     }
-    const bool is_as_planned = check.reductions.in_force == plan.in_force;
+    ReductionPlan as_recorded = plan;
+    as_recorded.switch_off(outcome.switched_off);
+    const bool is_as_planned = check.reductions.in_force == as_recorded.in_force;
     if (!is_limit(outcome.stop) && options_.keep && is_as_planned && !run.is_hunt) {
       const std::lock_guard lock(mutex_);
       options_.keep(run, plan, outcome);

@@ -159,6 +159,7 @@ class Inquiry {
     const Likeness near = compare(twins, first_pairs, ways_in(off));
     const auto* const stop = question_.stop_requested;
     if (near != Likeness::unknown || (stop != nullptr && stop->load())) return near;
+    if (!question_.may_make_tables) return compare(twins, budget.pairs);
     const Parting parting =
         find_parting(twins, off.rules->turns_max() / budget.turns_divisor, budget.representatives);
     return parting.is_impossible ? Likeness::alike : compare(twins, budget.pairs, parting.ways);

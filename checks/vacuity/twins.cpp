@@ -9,6 +9,7 @@
 
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/safety/learner.h"
 #include "explorer/base/small_search.h"
 #include "model/kit/condition.h"
 #include "model/packed/tables.h"
@@ -56,7 +57,8 @@ std::vector<Pair> pairs_along(const Twins& twins, const std::vector<Way>& ways) 
     Pair last = initial;
     for (const Action& action : way) {
       const auto here = twins.one.machine.after(last.first, action);
-      const auto there = twins.other.machine.after(last.second, action);
+      std::optional<World> there;
+      (void)kit::fails([&] { there = twins.other.machine.after(last.second, action); });
       if (!here || !there) break;
       last = pairs.emplace_back(*here, *there);
     }
@@ -77,8 +79,13 @@ Likeness compare(const Twins& twins, std::size_t pairs_max, const std::vector<Wa
     const bool is_spent = done >= given && search.size() > pairs_max;
     if (is_spent || is_stopped) return Likeness::unknown;
     const Pair& before = search.state();
-    const Steps steps = steps_from(one, before.first);
-    Steps others = steps_from(twins.other.machine, before.second);
+    Steps steps;
+    Steps others;
+    // The check may have ended before it came to a handler that fails.
+    if (kit::fails([&] { steps = steps_from(one, before.first); })) return Likeness::unknown;
+    if (kit::fails([&] { others = steps_from(twins.other.machine, before.second); })) {
+      return Likeness::different;
+    }
     if (steps.size() != others.size()) return Likeness::different;
     for (std::size_t k = 0; k < steps.size(); ++k) {
       const Pair after{steps[k].second, std::move(others[k].second)};
@@ -116,6 +123,7 @@ class TwinProtocol final : public kit::Protocol {
         turns_max_(turns_max),
         fields_(one.node_fields().begin(), one.node_fields().end()) {
     if (!declare_the_same() || one.records() >= 32) throw CannotPair();
+    if (is_wide(fields_)) return;  // it has no room for copies
     unsigned bits = 0;
     for (const FieldPlace& field : fields_) bits = std::max(bits, field.shift + width_of(field));
     own_bits_ = bits < 64 ? (Value{1} << bits) - 1 : ~Value{0};
@@ -242,7 +250,7 @@ class TwinProtocol final : public kit::Protocol {
   std::size_t turns_max_;
   std::vector<FieldPlace> fields_;
   std::vector<Copy> copies_;
-  Value own_bits_ = 0;
+  Value own_bits_ = ~Value{0};
 };
 
 // The bits of a node in which the twins differ in some local state.
@@ -285,12 +293,13 @@ Property<kit::Cluster> agreement(const TwinProtocol& rules, const Property<kit::
   return same;
 }
 
-// The invariants of twins that are alike, but for those that the tables prove.
+// The invariants of twins that are alike, but for those that a closure proves. It may be null.
 std::vector<Property<kit::Cluster>> open_invariants(const Twins& twins, const TwinProtocol& rules,
-                                                    const kit::Tables& tables) {
+                                                    const kit::Tables* closure) {
   std::vector<Property<kit::Cluster>> open;
   const std::uint32_t parted = rules.parted();
-  if (std::ranges::count(tables.gains(), parted, &kit::Gain::records) > 0) {
+  const bool is_whole = closure != nullptr && !closure->has_marks();
+  if (!is_whole || std::ranges::count(closure->gains(), parted, &kit::Gain::records) > 0) {
     Property<kit::Cluster>& together = open.emplace_back();
     together.name = "together";
     together.is_symmetric = true;
@@ -298,7 +307,7 @@ std::vector<Property<kit::Cluster>> open_invariants(const Twins& twins, const Tw
       return std::ranges::none_of(state.records, [&](auto one) { return (one & parted) != 0; });
     };
   }
-  const Value bits = differing_bits(rules, tables);
+  const Value bits = is_whole ? differing_bits(rules, *closure) : ~Value{0};
   const kit::Protocol& first = twins.one.machine.protocol();
   // The properties of a protocol file read its guards through the parts.
   const bool reads_guards = first.extent().parts != twins.other.machine.protocol().extent().parts;
@@ -315,16 +324,19 @@ Parting search_twins(const Twins& twins, std::size_t turns_max, std::uint64_t st
   const auto rules = std::make_shared<const TwinProtocol>(
       twins.one.machine.protocol(), twins.other.machine.protocol(), turns_max);
   const kit::Machine machine(rules, twins.one.machine.bounds());
-  const auto invariants = open_invariants(twins, *rules, *kit::tables_of(machine));
-  if (invariants.empty()) return {true};
-  ReductionNames all;
-  for (const ReductionText& text : kit_reductions()) all.emplace_back(text.name);
   CheckOptions options;
   options.search.threads = 1;  // a suite asks this of several runs at once
   options.search.limits.states_max = states_max;
   options.search.stop_requested = twins.stop_requested;
-  const auto found = check(kit::ReadableModel(machine), invariants, options,
-                           plan_reductions(machine, invariants, all).in_force);
+  options.table_rows_max = turns_max / 4;  // they are made anew in each round
+  options.may_lack_tables = false;
+  const auto closure = Learner(options).closure_of(machine);
+  if (closure == nullptr) options.closure_rows_max = 0;
+  const auto invariants = open_invariants(twins, *rules, closure.get());
+  if (invariants.empty()) return {true};
+  ReductionNames all;
+  for (const ReductionText& text : kit_reductions()) all.emplace_back(text.name);
+  const auto found = check(kit::ReadableModel(machine), invariants, options, all);
   Parting parting{found.verdict == Verdict::holds};
   for (const auto& one : found.properties) {
     if (!one.trace) continue;
@@ -336,13 +348,12 @@ Parting search_twins(const Twins& twins, std::size_t turns_max, std::uint64_t st
 
 }  // namespace
 
-// The tables have turns that no behaviour takes, and the other rules may fail in those.
+// The other rules may fail where the checked ones do not.
 Parting find_parting(const Twins& twins, std::size_t turns_max, std::uint64_t states_max) {
   try {
     return search_twins(twins, turns_max, states_max);
   } catch (const CannotPair&) {
-  } catch (const kit::TooManyLocalStates&) {
-  } catch (const StateTooWide&) {
+  } catch (const WorkStopped&) {
   } catch (const TellsServersApart&) {
   } catch (const kit::RuleFault&) {
   } catch (const kit::OutOfRange&) {

@@ -57,9 +57,4 @@ struct Parting {
 [[nodiscard]] Parting find_parting(const Twins& twins, std::size_t turns_max,
                                    std::uint64_t states_max);
 
-/// Whether `turns_max` turns are enough for the tables of these rules.
-[[nodiscard]] inline bool has_small_tables(const kit::Machine& machine, std::size_t turns_max) {
-  return find_parting({{machine, {}}, {machine, {}}}, turns_max, 0).is_impossible;
-}
-
 }  // namespace scrutineer::served

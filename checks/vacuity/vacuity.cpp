@@ -1,16 +1,41 @@
 #include "checks/vacuity/vacuity.h"
 
 #include <algorithm>
+#include <condition_variable>
+#include <mutex>
+#include <thread>
 
 #include <fmt/format.h>
 
 #include "checks/safety/kit_check.h"
 #include "checks/vacuity/small_searches.h"
-#include "checks/vacuity/twins.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::served {
 namespace {
+
+// The small searches behind remarks heed a flag and no clock. This one sets a flag when the check's
+// time is over, or its own flag is set.
+class Alarm {
+ public:
+  Alarm(const std::atomic<bool>* stop_requested, std::chrono::milliseconds time_left)
+      : watcher_([=, this](const std::stop_token& is_done) {
+          const auto end = std::chrono::steady_clock::now() + time_left;
+          std::mutex mutex;
+          std::unique_lock lock(mutex);
+          std::condition_variable_any done;
+          while (!is_done.stop_requested() && !has_rung_) {
+            has_rung_ = std::chrono::steady_clock::now() >= end ||
+                        (stop_requested != nullptr && stop_requested->load());
+            done.wait_for(lock, is_done, std::chrono::milliseconds(20), [] { return false; });
+          }
+        }) {}
+  [[nodiscard]] const std::atomic<bool>& has_rung() const { return has_rung_; }
+
+ private:
+  std::atomic<bool> has_rung_{false};
+  std::jthread watcher_;
+};
 
 // The remarks on the search for safety properties.
 class SearchRemarks {
@@ -122,10 +147,12 @@ class SearchRemarks {
     try {
       const Settings next = rulebook_.configured(values);
       // An advice is not worth the seconds that large tables take.
-      if (!has_small_tables(*next.machine, next.rules->turns_max() / 128)) return false;
+      (void)kit::tables_of(*next.machine, {{next.rules->turns_max() / 128}});
       subject_.require_supported(values);
     } catch (const SettingError&) {
-      return false;  // no search has room for it
+      return false;
+    } catch (const kit::TablesTooLarge&) {
+      return false;
     }
     const ReductionPlan plan = subject_.plan(values, choice, subject_.all_reductions());
     const CheckOutcome found = subject_.check(values, choice, options, plan.in_force);
@@ -215,8 +242,18 @@ bool is_expected(const Settings& settings, std::size_t kind) {
   return has_links && bounds.max_cuts > 0 && is_of_groups == (bounds.cut == kit::CutKind::groups);
 }
 
-void check_vacuity(const Rulebook& rulebook, const Check& check, const CheckOptions& options,
+void check_vacuity(const Rulebook& rulebook, const Check& check, const CheckOptions& given,
                    CheckOutcome& outcome) {
+  CheckOptions options = given;
+  std::optional<Alarm> alarm;
+  if (const auto& time_max = given.search.limits.time_max) {
+    using std::chrono::milliseconds;
+    constexpr milliseconds grace(300);  // most guards show their effect in less
+    const std::chrono::duration<double> spent(outcome.seconds - outcome.seconds_before);
+    alarm.emplace(given.search.stop_requested,
+                  std::max(*time_max - duration_cast<milliseconds>(spent), grace));
+    options.search.stop_requested = &alarm->has_rung();
+  }
   const auto answers = take_answers(outcome);
   if (check.properties.has_search()) SearchRemarks(rulebook, check, options, outcome).add_all();
   for (const auto& one : answers) add_answer(outcome, one);

@@ -40,6 +40,7 @@ struct GuardQuestion {
   std::vector<std::string> holding = {};  // the properties that hold
   /// The actions of the check's counterexamples, along which a guard usually shows its effect.
   std::vector<std::vector<std::string>> traces = {};
+  bool may_make_tables = true;
 };
 
 /// At most one remark for each guard that is off, in the order of the settings. The answer is the

@@ -13,11 +13,13 @@
 #include "checks/check.h"
 #include "checks/report/json.h"
 #include "checks/report/text.h"
+#include "checks/safety/learner.h"
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/files/checkpoint_folder.h"
 #include "cli/files/output.h"
+#include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/launch/job.h"
 #include "cli/options/target.h"
@@ -27,6 +29,7 @@
 #include "cli/system/streams.h"
 #include "cli/terminal/progress_report.h"
 #include "explorer/store/level_log.h"
+#include "model/kit/bounds.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
 #include "properties/lua/question_text.h"
@@ -136,26 +139,58 @@ void require_searchable(const CheckArguments& arguments, const Check& check) {
   require_start_for_at(arguments.target);
 }
 
-// A protocol file may have a function for crashes, which other settings leave alone. (Where there
-// is no room for a crash, nothing is wrong with the file.)
-void try_crash(const Check& check) {
+bool is_cut_short(const CheckOutcome& outcome) {
+  return is_limit(outcome.stop) && outcome.stop != StopReason::state_limit &&
+         outcome.stop != StopReason::constraint;
+}
+
+// A closure without marks has tried every function on everything. Otherwise only a search can tell
+// whether a failure is reached, and a short one must do.
+CheckOutcome try_rules(const Subject& subject, Settings settings, CheckOptions options) {
+  constexpr std::uint64_t states_max = 50'000;
+  if (kit::has_relative_terms(settings)) assign_text(settings, "terms", "bounded");
+  const auto begin = std::chrono::steady_clock::now();
+  options.search.limits.states_max = 1;
+  CheckOutcome outcome = subject.check(settings, {}, options, {});
+  if (!outcome.tables || outcome.tables->is_whole()) return outcome;
+  if (outcome.stop != StopReason::state_limit) return outcome;
+  options = options.left_since(begin);
+  options.search.limits.states_max = states_max;
+  return subject.check(settings, {}, options,
+                       subject.plan(settings, {}, subject.all_reductions()).in_force);
+}
+
+// A protocol file may have a function for crashes, which other settings leave alone. What else
+// fails after a crash is no fault under these settings.
+std::string try_crash(const Check& check, const CheckOptions& options) {
   Settings settings = check.settings;
   const Setting* const crashes = find_setting(settings.table(), "max_crashes");
-  if (crashes == nullptr || settings.get(*crashes) > 0) return;
+  if (crashes == nullptr || settings.get(*crashes) > 0) return "";
+  if (!is_protocol_file(check.protocol->reference)) return "";
   settings.set(*crashes, 1);
   try {
-    check.protocol->require_supported(settings);
-  } catch (const SettingError& error) {
-    const std::string reason = error.what();
-    if (reason.starts_with(check.protocol->reference)) throw ConfigurationError(reason);
+    const bool is_cut = is_cut_short(try_rules(*check.protocol, settings, options));
+    return is_cut ? "  did not finish trying a crash\n" : "  tried the same with one crash\n";
+  } catch (const CrashFault&) {
+    throw;
+  } catch (const kit::RuleFault& fault) {
+    return fmt::format("  with one crash a rule would fail: {}\n", printable(fault.what()));
   }
 }
 
-// Making the subject has already run the protocol's other functions.
-int finish_dry_run(const Check& check, const Streams& streams) {
-  try_crash(check);
-  streams.out << fmt::format("{} can be checked\n  within {}\n", check.variant,
-                             check.protocol->bounds_text(check.settings));
+int finish_dry_run(const Check& check, const CheckOptions& options, const Streams& streams) {
+  const auto begin = std::chrono::steady_clock::now();
+  std::string tried;
+  try {
+    const CheckOutcome outcome = try_rules(*check.protocol, check.settings, options);
+    tried = tried_text(outcome);
+    tried += is_cut_short(outcome) ? fmt::format("  {}\n", stop_text(outcome, check.limits))
+                                   : try_crash(check, options.left_since(begin));
+  } catch (const kit::RuleFault& fault) {
+    throw ConfigurationError(fault.what());
+  }
+  streams.out << fmt::format("{} can be checked\n  within {}\n{}", check.variant,
+                             check.protocol->bounds_text(check.settings), tried);
   return exit_holds;
 }
 
@@ -173,28 +208,6 @@ void require_same_on_all_ranks(const CheckArguments& arguments, const Check& che
   identity += check.protocol->constraint;
   if (!start.empty()) identity += read_whole_file(start, ~std::uint32_t{0});
   require_same_check(ranks, identity);
-}
-
-CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals, Ranks& ranks) {
-  CheckOptions options;
-  options.search.limits = arguments.limits;
-  auto& time_max = options.search.limits.time_max;
-  if (time_max && !arguments.is_estimate) {  // which is about the search alone
-    const auto left = *time_max - std::chrono::duration_cast<std::chrono::milliseconds>(
-                                      std::chrono::steady_clock::now() - arguments.begun);
-    time_max = std::max(left, std::chrono::milliseconds(1));
-  }
-  options.search.continue_after_violation = arguments.continue_after_violation;
-  options.others_max = arguments.others_max;
-  options.seeks_actions = arguments.seeks_actions;
-  options.search.stop_requested = &signals.stop_requested();
-  options.search.threads = arguments.threads;
-  options.search.uses_sleep_sets = !arguments.is_without_sleep_sets;
-  options.search.level_folder = arguments.level_folder;
-  options.search.spills = !arguments.level_folder.empty();
-  options.search.ranks = &ranks;
-  share_machine(options.search);
-  return options;
 }
 
 CheckOutcome search(const CheckArguments& arguments, Check& check, CheckOptions options,
@@ -285,6 +298,28 @@ int status_after(int signal, int status) {
 
 }  // namespace
 
+CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals, Ranks& ranks) {
+  CheckOptions options;
+  options.search.limits = arguments.limits;
+  auto& time_max = options.search.limits.time_max;
+  if (time_max && !arguments.is_estimate) {  // which is about the search alone
+    const auto left = *time_max - std::chrono::duration_cast<std::chrono::milliseconds>(
+                                      std::chrono::steady_clock::now() - arguments.begun);
+    time_max = std::max(left, std::chrono::milliseconds(1));
+  }
+  options.search.continue_after_violation = arguments.continue_after_violation;
+  options.others_max = arguments.others_max;
+  options.seeks_actions = arguments.seeks_actions;
+  options.search.stop_requested = &signals.stop_requested();
+  options.search.threads = arguments.threads;
+  options.search.uses_sleep_sets = !arguments.is_without_sleep_sets;
+  options.search.level_folder = arguments.level_folder;
+  options.search.spills = !arguments.level_folder.empty();
+  options.search.ranks = &ranks;
+  share_machine(options.search);
+  return options;
+}
+
 void require_places(const CheckArguments& arguments, const Check& check, const Streams& streams) {
   for (const LivenessQuestion& one : check.properties.liveness) {
     const std::string name = fmt::format("'{}'", one.name());
@@ -327,10 +362,12 @@ int CheckCommand::run(const Streams& streams) {
     require_one_rank(ranks, "--estimate");
     require_estimable(arguments, check.properties);
   }
-  if (arguments.is_dry_run) return finish_dry_run(check, streams);
-  require_searchable(arguments, check);
-
   const SignalWatch signals(true);
+  if (arguments.is_dry_run) {
+    const int status = finish_dry_run(check, options_of(arguments, signals, ranks), streams);
+    return status_after(signals.signal_number(), status);
+  }
+  require_searchable(arguments, check);
   if (arguments.is_estimate) {
     const int status =
         print_estimate(arguments, check, options_of(arguments, signals, ranks), streams);
@@ -338,8 +375,8 @@ int CheckCommand::run(const Streams& streams) {
   }
   std::optional<Checkpoint> checkpoint;
   if (!arguments.checkpoint.empty()) {
-    checkpoint.emplace(
-        begin_checkpoint(arguments.checkpoint, saved_check(arguments, check), ranks));
+    checkpoint.emplace(begin_checkpoint(arguments.checkpoint, saved_check(arguments, check),
+                                        options_of(arguments, signals, ranks)));
   }
   return carry_out_check(arguments, std::move(check), checkpoint ? &*checkpoint : nullptr, signals,
                          streams);
@@ -364,6 +401,8 @@ int carry_out_check(const CheckArguments& arguments, Check check, Checkpoint* ch
   judge_outcome(check, options, outcome);
 
   // 5. Report
+  const std::chrono::duration<double> whole = std::chrono::steady_clock::now() - arguments.begun;
+  outcome.seconds = outcome.seconds_before + whole.count();
   check.peak_memory_bytes = std::max(usage.peak_memory_bytes, peak_memory_bytes());
   write_results(arguments, check, outcome, folder, streams);
   streams.err << usage.notes;

@@ -31,6 +31,10 @@ class CheckCommand : public Command {
 /// UsageError and OutputError.
 void require_places(const CheckArguments& arguments, const Check& check, const Streams& streams);
 
+/// Returns the options of a search that begins now, with the time that the command has left.
+[[nodiscard]] CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& signals,
+                                      Ranks& ranks);
+
 /// Searches, judges and reports a planned check, and returns the exit status. If there is a
 /// checkpoint, the search continues from it and writes to it.
 int carry_out_check(const CheckArguments& arguments, Check check, Checkpoint* checkpoint,

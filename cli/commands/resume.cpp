@@ -52,15 +52,16 @@ class ResumeCommand final : public Command {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
     SavedCheck saved = check_of(checkpoint);
-    std::string obstacle = bring_up_to_date(saved);
-    if (checkpoint.is_obsolete()) obstacle = "they have format 1";
-    checkpoint.set_subject(saved_check_json(saved));
     arguments_.target.name = saved.check.variant;
     arguments_.limits = saved.check.limits;
     arguments_.others_max = saved.check.others_max;
     arguments_.checkpoint_interval = saved.checkpoint_interval;
     arguments_.continue_after_violation = saved.continue_after_violation;
     take_search_options(*this, arguments_);
+    const SignalWatch signals(true);
+    std::string obstacle = bring_up_to_date(saved, options_of(arguments_, signals, *streams.ranks));
+    if (checkpoint.is_obsolete()) obstacle = "they have format 1";
+    checkpoint.set_subject(saved_check_json(saved));
     saved.check.limits = arguments_.limits;
     saved.check.allowed.merge(allowed_words(arguments_.allowed));
     if (!arguments_.graph.empty() && !saved.check.reductions.in_force.empty()) {
@@ -71,7 +72,6 @@ class ResumeCommand final : public Command {
     saved.check.shown =
         shown_expressions(arguments_.view.shown, *saved.check.protocol, saved.check.settings);
     require_places(arguments_, saved.check, streams);
-    const SignalWatch signals(true);
     int status = 0;
     const auto search = [&]() -> std::string {
       try {

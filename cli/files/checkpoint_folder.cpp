@@ -8,6 +8,7 @@
 #include <boost/container_hash/hash.hpp>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/safety/learner.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
@@ -63,14 +64,16 @@ std::string resume_text(const std::string& folder) {
 
 }  // namespace
 
-Checkpoint begin_checkpoint(const std::string& folder, SavedCheck saved, Ranks& ranks) {
+Checkpoint begin_checkpoint(const std::string& folder, SavedCheck saved,
+                            const CheckOptions& options) {
+  Ranks& ranks = *options.search.ranks;
   if (ranks.is_first()) {
     const std::filesystem::path place = place_of(folder);
     std::error_code unknown;  // then it says itself what is wrong
     if (!std::filesystem::exists(place, unknown)) require_writable(place.string());
     if (is_checkpoint(folder)) refuse(folder, saved);
   }
-  saved.tables = tables_identity(saved);
+  saved.tables = tables_identity(saved, options);
   return Checkpoint::begin(folder, saved_check_json(saved), ranks);
 }
 
@@ -106,6 +109,8 @@ std::string CheckpointFolder::report(bool is_quiet, const std::string& spill_fol
 
 namespace {
 
+constexpr std::string_view learned_by = "learned by ";
+
 // Covers what each number stands for, where it lies in a state, and what each event does to it.
 class TablesDigest {
  public:
@@ -140,6 +145,7 @@ class TablesDigest {
     sum_.add({reinterpret_cast<char*>(&number), sizeof number});
   }
   void add_one(const kit::Effect& effect) {
+    if (effect.is_marked()) return add(effect.next, ~std::uint64_t{0});
     const kit::Gain& gain = tables_.gains()[effect.gain];
     add(effect.next, gain.sent, gain.marks, gain.records);
   }
@@ -147,6 +153,7 @@ class TablesDigest {
     add(static_cast<const kit::Effect&>(effect), effect.service, effect.is_wanted);
   }
   void add_one(const std::ranges::range auto& parts) {
+    if (parts.size() > 64) tables_.poll();
     add(parts.size());
     for (const auto& part : parts) add(part);
   }
@@ -173,13 +180,25 @@ std::uint64_t early_boost_hash(const std::string& text) {
 
 }  // namespace
 
-std::string tables_identity(const SavedCheck& saved) {
+std::string tables_identity(const SavedCheck& saved, const CheckOptions& options) {
   if (is_compiled_by_user(*saved.check.protocol)) return program_identity();
   const served::Settings settings =
       dynamic_cast<const served::KitSubject&>(*saved.check.protocol)
           .rulebook()
           .configured(saved.check.settings, saved.check.properties.names);
-  return fmt::format("{:016x}", TablesDigest(*kit::tables_of(*settings.machine)).value());
+  // The search meets the same clock and signal, so it cannot go on from states that this has not
+  // vouched for. That is not so of a limit on memory.
+  CheckOptions timed = options;
+  timed.search.limits.memory_bytes_max.reset();
+  Learner learner(timed);
+  learner.set_brief(true);
+  std::string identity;
+  const auto stop = learner.limited([&] {
+    const auto closure = learner.closure_of(*settings.machine);
+    identity = closure == nullptr ? std::string(learned_by) + program_identity()
+                                  : fmt::format("{:016x}", TablesDigest(*closure).value());
+  });
+  return stop ? "" : identity;
 }
 
 // Version 0.1.0 hashed the bytes of the file as they were, with the Boost of its system.
@@ -194,10 +213,13 @@ bool has_changed_file(const SavedCheck& stored) {
   return lacks(early_boost_hash(bytes)) && lacks(boost::hash<std::string>()(bytes));
 }
 
-std::string bring_up_to_date(SavedCheck& stored) {
+std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options) {
   const Subject& protocol = *stored.check.protocol;
   stored.program = identity_with(protocol);
-  const std::string tables = std::exchange(stored.tables, tables_identity(stored));
+  const std::string tables = stored.tables;
+  if (std::string today = tables_identity(stored, options); !today.empty()) {
+    stored.tables = std::move(today);
+  }
   ReductionPlan& plan = stored.check.reductions;
   if (!plan.in_force.empty()) {
     ReductionPlan today =
@@ -209,11 +231,11 @@ std::string bring_up_to_date(SavedCheck& stored) {
       return "they rest on a reduction that this program does not use for this check";
     }
   }
-  if (!is_compiled_by_user(protocol))
-    return tables.empty() || tables == stored.tables ? "" : "the tables of the model have changed";
-  return !tables.empty() && tables == stored.tables
-             ? ""
-             : "they come from another build, whose rules may differ";
+  const bool is_of_one_build =
+      is_compiled_by_user(protocol) || stored.tables.starts_with(learned_by);
+  if (tables.empty() ? !is_of_one_build : tables == stored.tables) return "";
+  return is_of_one_build ? "they come from another build, whose rules may differ"
+                         : "the tables of the model have changed";
 }
 
 }  // namespace scrutineer::cli

@@ -13,7 +13,7 @@ namespace scrutineer::cli {
 /// Begins a checkpoint for the check. Throws ConfigurationError if the folder holds one already,
 /// saying of what, and CheckpointError for any other folder that is neither new nor empty.
 [[nodiscard]] Checkpoint begin_checkpoint(const std::string& folder, SavedCheck saved,
-                                          Ranks& ranks);
+                                          const CheckOptions& options);
 
 /// What became of a check's checkpoints.
 class CheckpointFolder {
@@ -41,18 +41,23 @@ class CheckpointFolder {
 // checkpoint has a digest of these tables, and any build with the same tables can go on from it.
 // The search itself compares what tables do not hold (`explorer/search/search_checkpoint.h`).
 //
-// A checkpoint of format 2 without a digest has the tables of version 0.1.0. `tests/released` pins
-// their digests: whoever changes tables must make `bring_up_to_date` refuse such states.
+// Learned tables have no digest. The checkpoint has the values that they cover, and only the same
+// program makes the same tables of these.
+//
+// A checkpoint of format 2 without a digest has the closure of version 0.1.0, and its states are of
+// no use with learned tables. `tests/released` pins the digests of closures: whoever changes a
+// closure must make `bring_up_to_date` refuse such states.
 
-/// The digest of the model's tables. For a model that a user compiled into a program, it is the
-/// identity of that program: any of its functions may have changed with a build.
-[[nodiscard]] std::string tables_identity(const SavedCheck& saved);
+/// The digest of the model's closure, if that is small. For other tables, and for a model that a
+/// user compiled into a program, it has the identity of the program: any of its functions may have
+/// changed with a build. Empty if the time limit or a signal has come first.
+[[nodiscard]] std::string tables_identity(const SavedCheck& saved, const CheckOptions& options);
 
 /// Whether the check is of a protocol file whose text has changed since it was stored.
 [[nodiscard]] bool has_changed_file(const SavedCheck& stored);
 
 /// Gives a stored check the program, tables and reductions of today. Returns why its states cannot
 /// be used with these; empty if nothing here speaks against them.
-[[nodiscard]] std::string bring_up_to_date(SavedCheck& stored);
+[[nodiscard]] std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options);
 
 }  // namespace scrutineer::cli

@@ -133,7 +133,7 @@ inline constexpr Option property_of_trace{"--property", "NAME", checked,
     "which trace to take from a result of check --json; default: the first violated property",
     property_choices};
 inline constexpr Option dry_run{"--dry-run", "", checked,
-    "run every function of a protocol on each local state, but do not search"};
+    "try the functions of a protocol without a full search, and say what was tried"};
 inline constexpr Option keep_going{"--continue", "", checked,
     "continue after a violation, to find the shortest counterexample for each property"};
 inline constexpr Count another{count_up_to<9>, {"--another", "N", checked,

@@ -48,7 +48,7 @@ extern "C" void on_status_signal(int /*number*/) { is_status_requested.store(tru
 
 extern "C" void on_long_wait(int /*number*/) {
   constexpr std::string_view note =
-      "scrutineer: running every handler of the protocol once before the search begins...\n";
+      "scrutineer: reading the protocol before the search begins...\n";
   const int error = errno;
   [[maybe_unused]] const auto written = write(STDERR_FILENO, note.data(), note.size());
   errno = error;

@@ -32,7 +32,8 @@ std::string progress_json(const Progress& progress, const Outlook& outlook) {
                {"seconds", progress.elapsed.count()},
                {"restored", progress.restored},
                {"distinct", progress.distinct}};
-  if (progress.is_restoring) return json.dump();
+  if (progress.table_rows) json.update({{"phase", "tables"}, {"rows", *progress.table_rows}});
+  if (progress.is_restoring || progress.table_rows) return json.dump();
   const std::size_t next = std::size_t{progress.level} + 1;
   json["generated"] = progress.generated;
   json["expanded"] = progress.expanded;
@@ -133,6 +134,10 @@ std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
     parts.push_back({fmt::format("{} of {} states of the checkpoint are read",
                                  count_text(progress.distinct), count_text(progress.restored)),
                      0});
+    return parts;
+  }
+  if (progress.table_rows) {
+    parts.push_back({fmt::format("making tables: {} rows", count_text(*progress.table_rows)), 0});
     return parts;
   }
   parts.push_back({fmt::format("level {}", progress.level), 1});

@@ -177,6 +177,7 @@ void Checkpoint::forget_states() {
 void Checkpoint::begin_again() {
   if (position()) manifest_.has_second_name = !manifest_.has_second_name;
   manifest_.is_complete = false;
+  manifest_.learned.clear();
   forget_states();
 }
 

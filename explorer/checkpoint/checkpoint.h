@@ -97,7 +97,13 @@ class Checkpoint {
   /// Whether the last write found its files deleted, or others in their place.
   [[nodiscard]] bool is_lost() const { return is_lost_; }
 
-  /// These two change the folder only with the next write. `begin_again` gives up the position.
+  [[nodiscard]] const auto& learned() const { return manifest_.learned; }
+
+  /// These change the folder only with the next write. `begin_again` gives up the position, and
+  /// what was learned.
+  void set_learned(std::vector<std::vector<std::uint64_t>> all) {
+    manifest_.learned = std::move(all);
+  }
   void set_subject(std::string subject) { manifest_.subject = std::move(subject); }
   void begin_again();
 

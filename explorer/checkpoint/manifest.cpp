@@ -126,6 +126,7 @@ CheckpointManifest manifest_from(const Json& json) {
   manifest.is_obsolete = json.at("format") == 1;
   manifest.has_second_name = json.value("has_second_name", manifest.is_obsolete);
   if (manifest.is_obsolete) return manifest;
+  if (json.contains("learned")) json.at("learned").get_to(manifest.learned);
   json.at("is_complete").get_to(manifest.is_complete);
   json.at("states_bytes").get_to(manifest.states_bytes);
   for (const Json& checksum : json.at("states_checksums")) {
@@ -185,6 +186,7 @@ std::string manifest_text(const CheckpointManifest& manifest) {
   for (const auto& [end, ranks] : manifest.stretches)
     json["stretches"].push_back({{"end", end}, {"ranks", ranks}});
   json["position"] = manifest.position ? write_record(*manifest.position) : Json();
+  if (!manifest.learned.empty()) json["learned"] = manifest.learned;
   // A file's name may have any bytes; JSON has UTF-8 only.
   std::string body = json.dump(2, ' ', false, Json::error_handler_t::replace);
   body.resize(body.size() - 2);  // without the last "\n}"

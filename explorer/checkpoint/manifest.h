@@ -68,6 +68,8 @@ struct Stretch {
 struct CheckpointManifest {
   std::string version;  // of the program that wrote it
   std::string subject;  // what is checked: a JSON value, for whoever made it
+  /// What the model has learned, in numbers of its own; the states mean nothing without it.
+  std::vector<std::vector<std::uint64_t>> learned;
   bool is_complete = false;
   bool is_obsolete = false;  // it was read from format 1, of which only the subject can be used
   // The files of states have two names, so that a search can begin again beside its old files.

@@ -67,7 +67,7 @@ class SearchProgress {
     if (!progress.is_requested && now - last_ < options_.progress_interval) return std::nullopt;
     last_ = now;
     progress.restored = restored_;
-    progress.elapsed = now - begin_;
+    progress.elapsed = now - begin_ + options_.elapsed_before;
     return progress;
   }
 

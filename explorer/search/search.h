@@ -117,6 +117,7 @@ class Search {
   struct News {
     StopReason stop;  // that a signal or its clock asks for
     bool is_checkpoint_due;
+    bool is_outgrown;
     RankLoad load;
   };
 
@@ -239,7 +240,7 @@ class Search {
       store_.hand_in(round.own[k], *candidates[k]);
     });
 
-    std::uint64_t transit_bytes = 0;
+    std::uint64_t transit_bytes = options_.model_bytes ? options_.model_bytes() : 0;
     for (const auto& slab : slabs_) transit_bytes += slab->successors.bytes();
     if (const auto& max = options_.limits.states_max) round.states_max = *max;
     if (const auto& max = options_.limits.memory_bytes_max)
@@ -270,7 +271,8 @@ class Search {
     const std::vector<std::uint64_t> actions = result_.actions;
     for (auto& slab : slabs_) take_tally(*slab);
     Bytes own;
-    own.put(News{asked_stop(), saved_.is_due(progress_.elapsed()), loads_[ranks().rank()]});
+    own.put(News{asked_stop(), saved_.is_due(progress_.elapsed()),
+                 options_.is_outgrown && options_.is_outgrown(), loads_[ranks().rank()]});
     own.put(result_.expanded - expanded);
     for (std::size_t k = 0; k < actions.size(); ++k) own.put(result_.actions[k] - actions[k]);
     if constexpr (can_be_shared<Model>) found_.write(own);
@@ -282,6 +284,7 @@ class Search {
       const auto news = in.take<News>();
       if (asked_stop_ == StopReason::exhausted) asked_stop_ = news.stop;
       if (r == 0) is_checkpoint_due_ = news.is_checkpoint_due;
+      is_outgrown_ = is_outgrown_ || news.is_outgrown;
       loads_[r] = news.load;
       result_.memory_bytes += news.load.memory_bytes;
       if (r == ranks().rank()) continue;
@@ -315,6 +318,7 @@ class Search {
   // Takes what was found in the level, and decides whether the search stops for it.
   void close_level() {
     take_findings();
+    if (is_outgrown_ && may_go_on()) result_.stop = StopReason::outgrown;
     if (options_.continue_after_violation || !may_go_on()) return;
     const auto reason = reason_to_stop(result_, properties_, static_cast<std::uint32_t>(level()));
     if (reason) result_.stop = *reason;
@@ -332,7 +336,7 @@ class Search {
   // Between two rounds: what a checkpoint would have, and one if it is due.
   void note_position(std::size_t current, std::uint64_t from) {
     if constexpr (can_be_saved<Model>) {
-      if (!saved_.is_on()) return;
+      if (!saved_.is_on() || is_outgrown_) return;
       saved_.note(store_, current, from, result_, found_);
       if (is_checkpoint_due_) saved_.write(store_, progress_.elapsed());
       saved_.reserve_disk(store_);
@@ -370,6 +374,7 @@ class Search {
   std::vector<RankLoad> loads_ = std::vector<RankLoad>(ranks().count());
   StopReason asked_stop_ = StopReason::exhausted;
   bool is_checkpoint_due_ = false;
+  bool is_outgrown_ = false;
 };
 
 }  // namespace scrutineer

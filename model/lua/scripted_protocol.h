@@ -33,7 +33,7 @@ class ScriptedProtocol final : public kit::Protocol {
   /// What the file says of its protocol under this configuration.
   [[nodiscard]] const Declarations& said() const { return said_; }
 
-  [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 20U; }
+  [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 19U; }
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
   [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return said_.inputs; }
   [[nodiscard]] std::span<const kit::ServiceText> services() const override { return services_; }

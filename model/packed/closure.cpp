@@ -1,10 +1,21 @@
-// The closure that a protocol's tables are made of: local states and messages are found by the
-// turns of those found before. They are numbered as they are found, and put in order at the end.
+// Fills a protocol's tables. In a closure each value that a row leads to gets rows of its own; in
+// learned tables a row that leads to a value which is not known is marked.
+//
+// Workers call the handlers for a batch of rows, and one thread then numbers the results. Values
+// are numbered as they are found, and put in order at the end, so the order of calls does not
+// matter.
 #include <algorithm>
-#include <map>
+#include <deque>
 #include <numeric>
 #include <random>
+#include <set>
 
+#include <fmt/format.h>
+#include <boost/container_hash/hash.hpp>
+
+#include "model/kit/renaming.h"
+#include "model/packed/encounters.h"
+#include "model/packed/table_work.h"
 #include "model/packed/tables.h"
 
 namespace scrutineer::kit {
@@ -18,369 +29,527 @@ constexpr std::uint32_t number_seed = SCRUTINEER_NUMBER_SEED;
 constexpr std::uint32_t number_seed = 0;
 #endif
 
+// Rows that are not possible, before `place_rows` gives each mark its number.
+constexpr Effect outside_row = {Effect::none, 1};
+constexpr Effect fault_row = {Effect::none, 2};
+constexpr Effect unasked_row = {Effect::none, 3};
+
 }  // namespace
 
 class Tables::Survey {
  public:
-  explicit Survey(Tables& tables)
+  Survey(Tables& tables, const TableBudget& budget)
       : tables_(tables),
         protocol_(tables.protocol()),
-        inputs_(tables.kinds().first_delivery),
-        own_events_(inputs_ + 2 + protocol_.orders()) {
+        budget_(budget),
+        inputs_(tables.kinds().first_delivery) {
     gains_.emplace(Gain{}, 0);
-    const std::size_t shared = protocol_.inputs().size() - inputs_;
-    for (Node& one : tables_.nodes_) one.shared.resize(shared);
-    tables_.service_turns_.resize(shared);
+    tables_.nodes_[no_server].values = {0};  // a service takes its own turns as this "node"
+    for (ServerId i = 1; i <= protocol_.servers(); ++i) add_own_events(i);
+    add_shared_inputs(0);
+    for (std::size_t k = 0; k < protocol_.services().size(); ++k) (void)service_state(k, 0);
+    for (ServerId i = 1; i <= protocol_.servers(); ++i) {
+      require_sound_node(protocol_, i, protocol_.initial(i));
+      (void)local(i, protocol_.initial(i));
+    }
   }
 
-  void run() {
-    for (std::size_t k = 0; k < protocol_.services().size(); ++k) (void)number(services_[k], 0);
-    for (ServerId i = 1; i <= protocol_.servers(); ++i) (void)local(i, protocol_.initial(i));
-    // Until no node has a local state or a message that it has not taken a turn with.
-    for (bool has_grown = true; has_grown;) {
-      has_grown = take_service_turns();
-      for (ServerId i = 1; i <= protocol_.servers(); ++i) {
-        has_grown |= take_turns(i);
-        has_grown |= take_shared_turns(i);
-      }
+  // A sample of the rows finds most values. So a closure that is too large shows that early.
+  void close() {
+    while (ask(sample_stride) || ask(1)) {
     }
-    finish();
+    number_values();
+    place_rows();
+  }
+
+  void cover(const Known& known) {
+    for (ServerId i = 1; i <= protocol_.servers(); ++i) {
+      for (const Value value : known.locals[at(i)]) (void)local(i, value);
+    }
+    for (std::size_t k = 0; k < protocol_.services().size(); ++k) {
+      for (const Value value : known.services[k]) (void)service_state(k, value);
+    }
+    for (const Value value : known.messages) (void)message(value);
+    for (const Value value : known.marks) (void)mark(value);
+    is_growing_ = false;
+    count_rows();
+    number_values();  // first, since it refuses a state that is too wide
+    (void)ask(1);
+    place_rows();
   }
 
  private:
-  using ServiceRanks = std::array<std::vector<std::uint32_t>, services_max>;
-  struct Grown {
-    std::vector<std::vector<Effect>> effects;  // by local state: own events, then by `inbox`
-    // Messages to this node, as they were found, in each way that they may go.
-    std::vector<std::pair<std::uint16_t, std::size_t>> inbox;
-    std::vector<std::pair<std::uint16_t, SharedEffects>> posts;  // from it to services
+  using Ranks = std::vector<std::uint32_t>;
+  static constexpr std::size_t sample_stride = 16;  // a power of two
+  static constexpr std::size_t batch_size = 4096;
+  // In the place of a number: the value is not known, or the protocol fails for it.
+  static constexpr std::uint32_t unknown = Effect::none;
+  static constexpr std::uint32_t unsound = Effect::none - 1;
+
+  struct GainHash {
+    std::size_t operator()(const Gain& gain) const {
+      std::size_t seed = boost::hash_range(gain.sent.begin(), gain.sent.end());
+      boost::hash_range(seed, gain.marks.begin(), gain.marks.end());
+      return seed + std::size_t{gain.records} * 8 + at(gain.node);
+    }
+  };
+
+  // One event with one state of its service. The lists are by local state.
+  struct Column {
+    std::vector<Effect> rows;
+    std::vector<std::pair<std::uint32_t, bool>> extras;  // what a SharedEffect has beside
+    std::size_t sampled = 0;
+    std::size_t asked = 0;
+  };
+  // One event of one node.
+  struct Group {
+    Machine::NodeEvent what;
+    bool is_shared = false;
+    std::size_t slot = 0;  // the way of a delivery or of a shared input
+    int service = -1;
+    std::vector<std::unique_ptr<Column>> by_service = {};
+  };
+  // How far the last pass over a node's events came.
+  struct Pass {
+    std::size_t states = 0;  // of the node and the services
+    std::size_t groups = 0;
+  };
+  struct Call {
+    const Group* group;
+    Column* column;
+    std::size_t service_state;
+    std::size_t local;
+    bool has_failed = false;
   };
 
   [[nodiscard]] Node& node(ServerId i) { return tables_.nodes_[at(i)]; }
-
-  bool take_turns(ServerId i) {
-    Grown& grown = nodes_[at(i)];
-    bool has_grown = false;
-    for (std::size_t k = 0; k < node(i).values.size(); ++k) {
-      if (grown.effects.size() == k) {
-        grown.effects.emplace_back();
-        if (const auto lower = tables_.lowered_node(node(i).values[k])) (void)local(i, *lower);
-      }
-      while (grown.effects[k].size() < own_events_ + grown.inbox.size()) {
-        const Event event = event_at(i, grown.effects[k].size());
-        const bool is_crash = event.kind == Event::Kind::crash || event.kind == Event::Kind::torn;
-        const bool may_be = !is_crash || tables_.bounds().max_crashes > 0;
-        const Effect effect = may_be ? effect_of(i, turn(i, k, event)) : Effect{};
-        grown.effects[k].push_back(effect);
-        has_grown = true;
-        if (is_crash || !effect.is_possible() || !protocol_.is_up(node(i).values[k])) continue;
-        tables_.may_stop_alone_ |= !protocol_.is_up(node(i).values[effect.next]);
-      }
-    }
-    return has_grown;
+  [[nodiscard]] std::size_t states_of(int service) const {
+    return service < 0 ? 1 : tables_.services_[at(service)].values.size();
   }
 
-  // Inputs in which others take part, with all that these may be, and messages to services.
-  bool take_shared_turns(ServerId i) {
-    bool has_grown = false;
-    for (std::size_t k = inputs_; k < protocol_.inputs().size(); ++k) {
+  // ---- events
+
+  void add_group(ServerId i, const Event& event, bool is_shared = false, std::size_t slot = 0) {
+    const int service = tables_.machine().service_in({i, event});
+    groups_[at(i)].push_back({{i, event}, is_shared, slot, service});
+    ++group_count_[at(i)][at(service + 1)];
+  }
+
+  // In the order of Tables::of.
+  void add_own_events(ServerId i) {
+    for (unsigned k = 0; k < inputs_; ++k) add_group(i, {Event::Kind::input, k});
+    add_group(i, {Event::Kind::crash});
+    add_group(i, {Event::Kind::restart});
+    for (unsigned k = 0; k < protocol_.orders(); ++k) add_group(i, {Event::Kind::order, k});
+  }
+
+  // Inputs in which others take part. One that chooses a node has events for each signal.
+  void add_shared_inputs(int signal) {
+    for (unsigned k = inputs_; k < protocol_.inputs().size(); ++k) {
       const InputText& input = protocol_.inputs()[k];
-      std::vector<SharedEffects>& all = node(i).shared[k - inputs_];
-      Event event;
-      event.number = static_cast<unsigned>(k);
+      if (signal > 0 && !(input.is_common && input.chooses_one)) continue;
       std::size_t ways = input.has_peer ? at(protocol_.servers()) : 1;
-      if (input.amounts > 0) ways = static_cast<std::size_t>(input.amounts);
-      if (input.is_common) ways = 2 * (at(input.chooses_one ? greatest_signal_ : 0) + 1);
-      if (all.size() < ways) all.resize(ways);
+      if (input.amounts > 0) ways = at(input.amounts);
+      if (input.is_common) ways = 2;
+      Event event{Event::Kind::input, k};
       for (std::size_t way = 0; way < ways; ++way) {
         if (input.has_peer) event.peer = static_cast<ServerId>(way) + 1;
-        event.amount = input.amounts > 0 ? static_cast<int>(way) : 0;
-        if (input.is_common) event.chosen = {way % 2 == 1, static_cast<int>(way / 2), 0};
-        has_grown |= complete(i, event, input.is_common ? -1 : input.service, all[way]);
+        if (input.amounts > 0) event.amount = static_cast<int>(way);
+        if (input.is_common) event.chosen = {way == 1, signal, 0};
+        const std::size_t slot = input.is_common ? place_of(event.chosen) : way;
+        for (ServerId i = 1; i <= protocol_.servers(); ++i) add_group(i, event, true, slot);
       }
-    }
-    Grown& grown = nodes_[at(i)];
-    for (std::size_t k = 0; k < grown.posts.size(); ++k) {
-      Event event;
-      event.kind = Event::Kind::delivery;
-      event.message = found_[grown.posts[k].first];
-      const int service = protocol_.service_of(protocol_.envelope(event.message).type);
-      SharedEffects effects = std::move(grown.posts[k].second);  // the list may grow meanwhile
-      has_grown |= complete(i, event, service, effects);
-      grown.posts[k].second = std::move(effects);
-    }
-    return has_grown;
-  }
-
-  // What an event does to every local state, with every state of the service that it has now.
-  bool complete(ServerId i, Event event, int service, SharedEffects& effects) {
-    bool has_grown = false;
-    const auto states = [&] { return service < 0 ? 1 : states_of(service).size(); };
-    for (std::size_t s = 0; s < states(); ++s) {
-      if (effects.size() == s) effects.emplace_back();
-      while (effects[s].size() < node(i).values.size()) {
-        if (service >= 0) event.service = states_of(service)[s];
-        const Outcome outcome = turn(i, effects[s].size(), event);
-        const Effect effect = effect_of(i, outcome);
-        effects[s].push_back({effect, service_after(service, outcome), outcome.is_wanted});
-        has_grown = true;
-      }
-    }
-    return has_grown;
-  }
-
-  // Of services in inputs of all nodes.
-  bool take_service_turns() {
-    bool has_grown = false;
-    for (std::size_t k = inputs_; k < protocol_.inputs().size(); ++k) {
-      const InputText& input = protocol_.inputs()[k];
       if (!input.is_common || input.service < 0) continue;
-      Event event;
-      event.number = static_cast<unsigned>(k);
-      for (int signal = 0; signal <= (input.chooses_one ? greatest_signal_ : 0); ++signal) {
-        for (int latest = 0; latest <= static_cast<int>(protocol_.records()); ++latest) {
-          event.chosen = {false, signal, latest};
-          has_grown |= complete_service(input.service, event);
-        }
+      for (int latest = 0; latest <= static_cast<int>(protocol_.records()); ++latest) {
+        event = {Event::Kind::input, k};
+        event.chosen = {false, signal, latest};
+        add_group(no_server, event, true, tables_.service_place(event.chosen));
       }
     }
-    return has_grown;
   }
 
-  bool complete_service(int service, Event event) {
-    auto& all = tables_.service_turns_[event.number - inputs_];
-    const std::size_t place = tables_.service_place(event.chosen);
-    if (all.size() <= place) all.resize(place + 1);
-    bool has_grown = false;
-    for (; all[place].size() < states_of(service).size(); has_grown = true) {
-      event.service = states_of(service)[all[place].size()];
-      const Outcome outcome = protocol_.turn(no_server, 0, event, nullptr);
-      const std::uint32_t after = service_after(service, outcome);
-      all[place].push_back({{outcome.is_possible ? 0 : Effect::none, 0}, after, outcome.is_wanted});
-    }
-    return has_grown;
-  }
-
-  [[nodiscard]] Event event_at(ServerId i, std::size_t place) const {
-    const auto number = static_cast<unsigned>(place);
-    Event event;
-    if (number < inputs_) {
-      event.number = number;
-    } else if (number == inputs_) {
-      event.kind = Event::Kind::crash;
-    } else if (number == inputs_ + 1) {
-      event.kind = Event::Kind::restart;
-    } else if (number < own_events_) {
-      event.kind = Event::Kind::order;
-      event.number = number - inputs_ - 2;
-    } else {
-      const auto& [message, way] = nodes_[at(i)].inbox[place - own_events_];
+  void add_deliveries(Value value) {
+    const Envelope envelope = protocol_.envelope(value);
+    Event event{Event::Kind::delivery, 0, value};
+    if (protocol_.service_of(envelope.type) >= 0) return add_group(envelope.to, event, true);
+    for (std::size_t way = 0; way < Way::count; ++way) {
+      if ((way & ~tables_.ways_in(envelope.type)) != 0) continue;
       event.kind = (way & Way::torn) == 0 ? Event::Kind::delivery : Event::Kind::torn;
       event.hears = (way & Way::hearing) != 0;
-      event.message = found_[message];
+      add_group(envelope.to, event, false, way);
     }
-    return event;
   }
 
-  Outcome turn(ServerId i, std::size_t local_number, const Event& event) {
-    if (++turns_ > protocol_.turns_max()) throw tables_.too_many(found_.size());
-    return protocol_.turn(i, node(i).values[local_number], event, nullptr);
+  // ---- values; each function returns a number, `unknown` or `unsound`
+
+  template <class Require, class OnNew>
+  std::uint32_t number(Numbered& all, Value value, const Require& require, const OnNew& on_new) {
+    if (const auto found = all.number.find(value); found != all.number.end()) return found->second;
+    if (is_growing_ && fails(require)) unsound_.emplace(&all, value);
+    if (unsound_.contains({&all, value})) return unsound;
+    if (!is_growing_) return unknown;
+    const auto next = static_cast<std::uint32_t>(all.values.size());
+    all.number.emplace(value, next);
+    all.values.push_back(value);
+    on_new();
+    return next;
   }
 
-  Effect effect_of(ServerId i, const Outcome& outcome) {
-    if (!outcome.is_possible) return {};
-    Gain gain{{}, {}, outcome.records == 0 ? no_server : i, outcome.records};
-    for (const Value message : outcome.sent) gain.sent.push_back(number_of(message));
-    for (const Value mark : outcome.marks) gain.marks.push_back(number_of_mark(mark));
-    const auto next = static_cast<std::uint32_t>(gains_.size());
-    return {local(i, outcome.node), gains_.try_emplace(std::move(gain), next).first->second};
-  }
-
-  static std::uint32_t number(Numbered& known, Value value) {
-    const auto [place, is_new] =
-        known.number.try_emplace(value, static_cast<std::uint32_t>(known.values.size()));
-    if (is_new) known.values.push_back(value);
-    return place->second;
-  }
+  // Where terms are relative, each row is compared with the rows of other terms. So a value comes
+  // with the same value in all terms.
   std::uint32_t local(ServerId i, Value value) {
-    const std::size_t known = node(i).values.size();
-    const std::uint32_t place = number(node(i), value);
-    if (place == known && protocol_.is_up(value)) {
-      greatest_signal_ = std::max(greatest_signal_, protocol_.signal(value));
-    }
-    return place;
-  }
-  [[nodiscard]] const std::vector<Value>& states_of(int service) const {
-    return services_[static_cast<std::size_t>(service)].values;
-  }
-  std::uint32_t service_after(int service, const Outcome& outcome) {
-    if (service < 0 || !outcome.is_possible) return 0;
-    return number(services_[static_cast<std::size_t>(service)], outcome.service);
-  }
-
-  std::uint16_t number_of(Value message) {
-    const auto number = static_cast<std::uint16_t>(found_.size());
-    const auto [place, is_new] = numbers_.try_emplace(message, number);
-    if (!is_new) return place->second;
-    found_.push_back(message);
-    const Envelope envelope = protocol_.envelope(message);
-    Grown& receiver = nodes_[at(envelope.to)];
-    if (protocol_.service_of(envelope.type) < 0) {
-      for (std::size_t way = 0; way < Way::count; ++way) {
-        if ((way & ~tables_.ways_in(envelope.type)) == 0) receiver.inbox.emplace_back(number, way);
+    const auto require = [&] { require_sound_node(protocol_, i, value); };
+    return number(node(i), value, require, [&] {
+      const int signal = protocol_.is_up(value) ? protocol_.signal(value) : 0;
+      while (greatest_signal_ < signal) add_shared_inputs(++greatest_signal_);
+      if (const auto lower = tables_.lowered_node(value)) (void)local(i, *lower);
+      const TermRange terms = terms_in(protocol_.node_fields(), value, {terms_max, 0});
+      if (terms.least >= least_relative_term && may_raise(terms.greatest)) {
+        (void)local(i, with_lower_terms(protocol_.node_fields(), value, -1));
       }
-    } else {
-      receiver.posts.emplace_back(number, SharedEffects{});
+    });
+  }
+  std::uint32_t message(Value value) {
+    const auto require = [&] { require_sound_message(tables_.machine(), value); };
+    return number(messages_, value, require, [&] {
+      require_room(messages_, "messages");
+      add_deliveries(value);
+      if (const auto lower = tables_.lowered_message(value)) (void)message(*lower);
+      const unsigned type = protocol_.envelope(value).type;
+      if (!may_raise(terms_in(protocol_.message_fields(), value, {}, type).greatest)) return;
+      const auto raised = [](int term) { return term < least_relative_term ? term : term + 1; };
+      (void)message(with_terms(protocol_.message_fields(), value, raised, type));
+    });
+  }
+  std::uint32_t mark(Value value) {
+    return number(
+        marks_, value, [] {}, [&] { require_room(marks_, "events of history"); });
+  }
+  std::uint32_t service_state(std::size_t k, Value value) {
+    return number(
+        tables_.services_[k], value, [] {}, [] {});
+  }
+
+  // A closure comes to the later terms by itself.
+  [[nodiscard]] bool may_raise(int greatest) const {
+    return tables_.is_learned_ && tables_.bounds().has_relative_terms &&
+           greatest >= least_relative_term && greatest < protocol_.extent().terms;
+  }
+
+  // Without queues each of these takes a bit of a state. With queues their numbers have 16 bits.
+  void require_room(const Numbered& all, std::string_view what) const {
+    const std::size_t most = tables_.bounds().has_queues() ? Layout::no_bit : state_words_max * 64;
+    if (all.values.size() <= most) return;
+    throw TablesTooLarge(fmt::format("there are more than {} {}", most, what));
+  }
+
+  // ---- rows
+
+  void count_rows() {
+    std::size_t rows = 0;
+    std::size_t locals = 0;
+    for (ServerId i = no_server; i <= protocol_.servers(); ++i) {
+      if (i != no_server) locals += node(i).values.size();
+      for (int service = -1; service < static_cast<int>(services_max); ++service) {
+        rows += group_count_[at(i)][at(service + 1)] * states_of(service) * node(i).values.size();
+      }
     }
-    if (const auto lower = tables_.lowered_message(message)) (void)number_of(*lower);
-    return number;
+    if (rows > budget_.rows_max || locals > budget_.locals_max) {
+      throw TablesTooLarge(fmt::format("the tables need more than {} rows", budget_.rows_max));
+    }
+    tables_.rows_ = rows;
   }
 
-  std::uint16_t number_of_mark(Value mark) {
-    const auto place = std::find(marks_.begin(), marks_.end(), mark);
-    if (place == marks_.end()) marks_.push_back(mark);
-    return static_cast<std::uint16_t>(std::find(marks_.begin(), marks_.end(), mark) -
-                                      marks_.begin());
+  // Asks every stride-th row that is open. Returns whether there was any. Where a node has no new
+  // state, only its new events have open rows; a long chain of states takes a pass for each.
+  bool ask(std::size_t stride) {
+    const std::size_t calls_before = call_count_;
+    for (ServerId i = no_server; i <= protocol_.servers(); ++i) {
+      std::size_t states = node(i).values.size();
+      for (const Numbered& service : tables_.services_) states += service.values.size();
+      Pass& last = passes_[at(i)][stride == 1 ? 0 : 1];
+      if (std::exchange(last.states, states) != states) last.groups = 0;
+      for (; last.groups < groups_[at(i)].size(); ++last.groups) {  // the list grows meanwhile
+        ask(groups_[at(i)][last.groups], stride, last.groups);
+      }
+    }
+    make_calls();
+    return call_count_ > calls_before;
   }
 
-  // The places of values in their order: of each, how many are below it.
-  template <class Number>
-  static std::vector<Number> ranks(const std::vector<Value>& values) {
-    std::vector<Number> by_value(values.size());
-    std::iota(by_value.begin(), by_value.end(), Number{0});
-    std::sort(by_value.begin(), by_value.end(),
-              [&](Number a, Number b) { return values[a] < values[b]; });
-    std::vector<Number> rank(values.size());
-    for (std::size_t k = 0; k < by_value.size(); ++k) rank[by_value[k]] = static_cast<Number>(k);
+  void ask(Group& group, std::size_t stride, std::size_t offset) {
+    const Event::Kind kind = group.what.event.kind;
+    const bool is_crash = kind == Event::Kind::crash || kind == Event::Kind::torn;
+    if (is_crash && tables_.bounds().max_crashes == 0) return;
+    if (kind == Event::Kind::input && !group.is_shared) stride = 1;
+    while (group.by_service.size() < states_of(group.service)) {
+      group.by_service.push_back(std::make_unique<Column>());
+    }
+    for (std::size_t s = 0; s < group.by_service.size(); ++s) {
+      Column& column = *group.by_service[s];
+      const std::size_t end = node(group.what.node).values.size();
+      std::size_t l = stride == 1 ? std::exchange(column.asked, end) : column.sampled;
+      column.sampled = end;
+      column.rows.resize(end, unasked_row);
+      if (group.is_shared) column.extras.resize(end);
+      for (; l < end; ++l) {
+        if (((l + offset + s) & (stride - 1)) != 0 || !is(column.rows[l], unasked_row)) continue;
+        calls_.push_back({&group, &column, s, l});
+        ++call_count_;
+        if (calls_.size() == batch_size) make_calls();
+      }
+    }
+  }
+
+  [[nodiscard]] static bool is(const Effect& row, const Effect& kind) {
+    return !row.is_possible() && row.gain == kind.gain;
+  }
+
+  void make_calls() {
+    constexpr std::size_t piece = 32;
+    const auto call_piece = [&](std::size_t p) {
+      for (std::size_t k = p * piece; k < std::min(calls_.size(), (p + 1) * piece); ++k) {
+        Call& call = calls_[k];
+        const ServerId i = call.group->what.node;
+        Event event = call.group->what.event;
+        const int service = call.group->service;
+        if (service >= 0) event.service = service_values(service)[call.service_state];
+        const Value before = found_locals(i)[call.local];
+        call.has_failed = fails([&] { outcomes_[k] = protocol_.turn(i, before, event); });
+      }
+    };
+    outcomes_.resize(std::max(outcomes_.size(), calls_.size()));
+    const std::size_t pieces = (calls_.size() + piece - 1) / piece;
+    TableWork* const work = TableWork::current();
+    if (work != nullptr) {
+      const bool are_many = calls_.size() >= protocol_.turns_max() / batch_size;
+      work->share(pieces, are_many && tables_.is_large(), call_piece);
+    }
+    for (std::size_t p = 0; work == nullptr && p < pieces; ++p) call_piece(p);
+    for (std::size_t k = 0; k < calls_.size(); ++k) {
+      calls_[k].column->rows[calls_[k].local] = row_of(calls_[k], outcomes_[k]);
+    }
+    calls_.clear();
+    count_rows();
+    tables_.poll(tables_.bytes());  // the rows are here a second time
+  }
+
+  [[nodiscard]] const std::vector<Value>& found_locals(ServerId i) const {
+    return tables_.nodes_[at(i)].values;
+  }
+  [[nodiscard]] const std::vector<Value>& service_values(int service) const {
+    return tables_.services_[at(service)].values;
+  }
+
+  Effect row_of(const Call& call, const Outcome& outcome) {
+    if (call.has_failed) return fault_row;
+    if (call.group->is_shared) call.column->extras[call.local].second = outcome.is_wanted;
+    if (!outcome.is_possible) return {};
+    const ServerId i = call.group->what.node;
+    bool is_outside = false;
+    bool is_fault = false;
+    const auto noted = [&](std::uint32_t number) {
+      is_outside |= number == unknown;
+      is_fault |= number == unsound;
+      return number;
+    };
+    auto next = static_cast<std::uint32_t>(call.local);
+    if (i != no_server && outcome.node != found_locals(i)[next]) {
+      next = noted(local(i, outcome.node));
+    }
+    if (const int service = call.group->service; service >= 0) {
+      call.column->extras[call.local].first = noted(service_state(at(service), outcome.service));
+    }
+    gain_.sent.clear();
+    gain_.marks.clear();
+    for (const Value one : outcome.sent) {
+      gain_.sent.push_back(static_cast<std::uint16_t>(noted(message(one))));
+    }
+    for (const Value one : outcome.marks) {
+      gain_.marks.push_back(static_cast<std::uint16_t>(noted(mark(one))));
+    }
+    if (is_fault || is_outside) return is_fault ? fault_row : outside_row;
+    gain_.records = outcome.records;
+    gain_.node = outcome.records == 0 ? no_server : i;
+    if (i == no_server || gain_ == Gain{}) return {next, 0};
+    return {next,
+            gains_.try_emplace(gain_, static_cast<std::uint32_t>(gains_.size())).first->second};
+  }
+
+  // ---- the final numbers
+
+  // For each value, how many are below it. `may_shuffle`: see `number_seed`.
+  static Ranks ranks_of(const std::vector<Value>& values, bool may_shuffle) {
+    Ranks by_value(values.size());
+    std::iota(by_value.begin(), by_value.end(), 0U);
+    std::ranges::sort(by_value, {}, [&](std::uint32_t k) { return values[k]; });
+    if (number_seed != 0 && may_shuffle) {
+      std::shuffle(by_value.begin() + 1, by_value.end(), std::mt19937(number_seed));
+    }
+    Ranks rank(values.size());
+    for (std::uint32_t k = 0; k < by_value.size(); ++k) rank[by_value[k]] = k;
     return rank;
   }
-  // Numbers the values in their order, the initial one first; returns the new numbers.
-  static std::vector<std::uint32_t> sort(Numbered& known) {
-    std::vector<std::uint32_t> rank = ranks<std::uint32_t>(known.values);
-    if constexpr (number_seed != 0) shuffle(rank);
-    std::vector<Value> values(known.values.size());
+  static void renumber(Numbered& all, const Ranks& rank) {
+    const std::vector<Value> values = all.values;
     for (std::size_t k = 0; k < rank.size(); ++k) {
-      values[rank[k]] = known.values[k];
-      known.number[known.values[k]] = rank[k];
+      all.values[rank[k]] = values[k];
+      all.number[values[k]] = rank[k];
     }
-    known.values = std::move(values);
-    return rank;
-  }
-  static void shuffle(std::vector<std::uint32_t>& rank) {
-    std::vector<std::uint32_t> other(rank.size());
-    std::iota(other.begin(), other.end(), 0U);
-    std::mt19937 random(number_seed);
-    std::shuffle(other.begin() + 1, other.end(), random);
-    for (std::uint32_t& number : rank) number = other[number];
   }
 
-  // Gives the final numbers, in the order of values, and puts effects side by side by event.
-  void finish() {
-    const std::vector<std::uint16_t> number = ranks<std::uint16_t>(found_);
-    tables_.messages_.resize(found_.size());
-    for (std::size_t k = 0; k < found_.size(); ++k) {
-      const Envelope envelope = protocol_.envelope(found_[k]);
-      tables_.messages_[number[k]] = {found_[k], envelope, protocol_.service_of(envelope.type)};
+  // Rows keep the numbers that values were found with, until `place_rows`.
+  void number_values() {
+    message_rank_ = ranks_of(messages_.values, false);
+    tables_.messages_.resize(messages_.values.size());
+    for (std::size_t k = 0; k < messages_.values.size(); ++k) {
+      const Envelope envelope = protocol_.envelope(messages_.values[k]);
+      tables_.messages_[message_rank_[k]] = {messages_.values[k], envelope,
+                                             protocol_.service_of(envelope.type)};
     }
-    tables_.delivery_.resize(found_.size());
-    tables_.posts_.resize(found_.size());
-    ServiceRanks service_rank;
+    tables_.marks_ = marks_.values;
+    std::ranges::sort(tables_.marks_);
+    tables_.lay_out();
+  }
+
+  void place_rows() {
     for (std::size_t k = 0; k < protocol_.services().size(); ++k) {
-      service_rank[k] = sort(services_[k]);
+      service_rank_[k + 1] = ranks_of(tables_.services_[k].values, true);
+      renumber(tables_.services_[k], service_rank_[k + 1]);
     }
-    for (ServerId i = 1; i <= protocol_.servers(); ++i) {
-      const Grown& grown = nodes_[at(i)];
-      for (std::size_t k = 0; k < grown.inbox.size(); ++k) {
-        const auto& [message, way] = grown.inbox[k];
-        tables_.delivery_[number[message]].at(way) = own_events_ + k;
-      }
-      const std::vector<std::uint32_t> rank = sort(node(i));
-      const std::size_t locals = rank.size();
-      node(i).effects.resize((own_events_ + grown.inbox.size()) * locals);
-      for (std::size_t k = 0; k < locals; ++k) {
-        for (std::size_t event = 0; event < grown.effects[k].size(); ++event) {
-          node(i).effects[event * locals + rank[k]] = renumbered(grown.effects[k][event], rank);
+    const std::size_t shared = protocol_.inputs().size() - inputs_;
+    for (ServerId i = no_server; i <= protocol_.servers(); ++i) {
+      local_rank_[at(i)] = ranks_of(node(i).values, true);
+      renumber(node(i), local_rank_[at(i)]);
+      node(i).shared.resize(shared);
+      node(i).effects.reserve(group_count_[at(i)][0] * node(i).values.size());
+    }
+    tables_.service_turns_.resize(shared);
+    tables_.delivery_.resize(messages_.values.size());
+    tables_.posts_.resize(messages_.values.size());
+    for (std::deque<Group>& groups : groups_) {
+      for (; !groups.empty(); groups.pop_front()) {
+        if (groups.front().is_shared) {
+          place_shared(groups.front());
+        } else {
+          place_own(groups.front());
         }
+        tables_.poll();
       }
-      finish_shared(i, rank, service_rank, number);
     }
-    finish_services(service_rank);
-    const std::vector<std::uint16_t> mark_number = ranks<std::uint16_t>(marks_);
-    tables_.marks_ = marks_;
-    std::sort(tables_.marks_.begin(), tables_.marks_.end());
+    const Ranks mark_rank = ranks_of(marks_.values, false);
     tables_.gains_.resize(gains_.size());
     for (const auto& [gain, place] : gains_) {
-      Gain& renumbered = tables_.gains_[place] = gain;
-      for (std::uint16_t& message : renumbered.sent) message = number[message];
-      for (std::uint16_t& mark : renumbered.marks) mark = mark_number[mark];
+      Gain& own = tables_.gains_[place] = gain;
+      for (std::uint16_t& one : own.sent) one = static_cast<std::uint16_t>(message_rank_[one]);
+      for (std::uint16_t& one : own.marks) one = static_cast<std::uint16_t>(mark_rank[one]);
     }
   }
 
-  template <class AnyEffect>
-  static AnyEffect renumbered(AnyEffect effect, const std::vector<std::uint32_t>& rank) {
-    if (effect.is_possible()) effect.next = rank[effect.next];
-    return effect;
+  // Calls put(number of the local state, row, its place in the column) for each row.
+  template <class Put>
+  void for_each_final_row(const Group& group, std::size_t s, const Put& put) {
+    const Ranks& rank = local_rank_[at(group.what.node)];
+    const std::vector<Effect>& rows = group.by_service[s]->rows;
+    const std::uint32_t first = marked_rows_;
+    for (std::size_t l = 0; l < rows.size(); ++l) {
+      Effect row = rows[l];
+      if (row.is_possible()) row.next = rank[row.next];
+      if (row.is_marked()) {
+        row.gain += 2 * (first + rank[l]);
+        marked_rows_ = first + static_cast<std::uint32_t>(rows.size());
+      }
+      put(rank[l], row, l);
+    }
+    if (marked_rows_ == first) return;
+    Machine::NodeEvent what = group.what;
+    if (group.service >= 0) {
+      what.event.service = service_values(group.service)[service_rank_[at(group.service + 1)][s]];
+    }
+    tables_.marked_events_.emplace_back(first, what);
   }
 
-  void finish_shared(ServerId i, const std::vector<std::uint32_t>& rank,
-                     const ServiceRanks& service_rank, const std::vector<std::uint16_t>& number) {
-    const auto in_order = [&](const SharedEffects& found, int service) {
-      SharedEffects all(found.size());
-      for (std::size_t s = 0; s < found.size(); ++s) {
-        const auto* const of_service =
-            service < 0 ? nullptr : &service_rank[static_cast<std::size_t>(service)];
-        std::vector<SharedEffect>& effects = all[of_service == nullptr ? s : (*of_service)[s]];
-        effects.resize(rank.size());
-        for (std::size_t k = 0; k < rank.size(); ++k) {
-          SharedEffect& effect = effects[rank[k]] = renumbered(found[s][k], rank);
-          if (of_service != nullptr) effect.service = (*of_service)[effect.service];
-        }
-      }
-      return all;
+  void place_own(const Group& group) {
+    const ServerId i = group.what.node;
+    const Event& event = group.what.event;
+    Node& own = node(i);
+    const std::size_t first = own.effects.size();
+    own.effects.resize(first + own.values.size());
+    if (event.kind == Event::Kind::delivery || event.kind == Event::Kind::torn) {
+      tables_.delivery_[*tables_.number_of(event.message)][group.slot] = first / own.values.size();
+    }
+    if (group.by_service.empty()) return;  // a crash, where there are none
+    const bool is_crash = event.kind == Event::Kind::crash || event.kind == Event::Kind::torn;
+    std::vector<bool>& is_up = is_up_[at(i)];
+    while (is_up.size() < own.values.size()) {
+      is_up.push_back(protocol_.is_up(own.values[is_up.size()]));
+    }
+    for_each_final_row(group, 0, [&](std::uint32_t l, const Effect& row, std::size_t) {
+      own.effects[first + l] = row;
+      tables_.may_stop_alone_ |= !is_crash && row.is_possible() && is_up[l] && !is_up[row.next];
+    });
+  }
+
+  void place_shared(const Group& group) {
+    const ServerId i = group.what.node;
+    const Event& event = group.what.event;
+    const Ranks& service_rank = service_rank_[at(group.service + 1)];
+    SharedEffects all(service_rank.size(), std::vector<SharedEffect>(node(i).values.size()));
+    for (std::size_t s = 0; s < all.size(); ++s) {
+      for_each_final_row(group, s, [&](std::uint32_t l, const Effect& row, std::size_t found) {
+        const auto [after, is_wanted] = group.by_service[s]->extras[found];
+        all[service_rank[s]][l] = {row, row.is_possible() ? service_rank[after] : 0,
+                                   is_wanted || row.is_marked()};
+      });
+    }
+    const auto slot_in = [&](auto& list) -> auto& {
+      if (list.size() <= group.slot) list.resize(group.slot + 1);
+      return list[group.slot];
     };
-    for (std::size_t k = 0; k < node(i).shared.size(); ++k) {
-      const InputText& input = protocol_.inputs()[inputs_ + k];
-      for (SharedEffects& effects : node(i).shared[k]) {
-        effects = in_order(effects, input.is_common ? -1 : input.service);
-      }
-    }
-    for (const auto& [message, effects] : nodes_[at(i)].posts) {
-      const std::uint16_t place = number[message];
-      tables_.posts_[place] = in_order(effects, tables_.messages_[place].service);
-    }
-  }
-
-  void finish_services(const ServiceRanks& service_rank) {
-    for (std::size_t k = 0; k < tables_.service_turns_.size(); ++k) {
-      const int service = protocol_.inputs()[inputs_ + k].service;
-      for (std::vector<SharedEffect>& effects : tables_.service_turns_[k]) {
-        const std::vector<std::uint32_t>& rank = service_rank[static_cast<std::size_t>(service)];
-        const std::vector<SharedEffect> found = effects;
-        for (std::size_t s = 0; s < found.size(); ++s) {
-          effects[rank[s]] = found[s];
-          effects[rank[s]].service = rank[found[s].service];
-        }
-      }
+    if (event.kind == Event::Kind::delivery) {
+      tables_.posts_[*tables_.number_of(event.message)] = std::move(all);
+    } else if (i != no_server) {
+      slot_in(node(i).shared[event.number - inputs_]) = std::move(all);
+    } else {
+      std::vector<SharedEffect>& turns = slot_in(tables_.service_turns_[event.number - inputs_]);
+      for (const std::vector<SharedEffect>& one : all) turns.push_back(one.front());
     }
   }
 
   Tables& tables_;
   const Protocol& protocol_;
+  TableBudget budget_;
   unsigned inputs_;  // before the first that is not a node's alone
-  std::size_t own_events_;
+  bool is_growing_ = true;
   int greatest_signal_ = 0;
-  std::array<Grown, servers_max + 1> nodes_;
-  std::array<Numbered, services_max>& services_ = tables_.services_;
-  std::vector<Value> found_;  // messages
-  std::vector<Value> marks_;
-  std::unordered_map<Value, std::uint16_t> numbers_;
-  std::map<Gain, std::uint32_t> gains_;
-  std::size_t turns_ = 0;
+  std::array<std::deque<Group>, servers_max + 1> groups_;
+  std::array<std::array<Pass, 2>, servers_max + 1> passes_{};  // by node: whole, and sampled
+  std::size_t call_count_ = 0;
+  // By node, then by service; the first is for none.
+  std::array<std::array<std::size_t, services_max + 1>, servers_max + 1> group_count_{};
+  std::vector<Call> calls_;
+  std::deque<Outcome> outcomes_;  // by call
+  Numbered messages_;
+  Numbered marks_;
+  std::set<std::pair<const Numbered*, Value>> unsound_;
+  Gain gain_;  // of the row at hand; kept for its memory
+  std::unordered_map<Gain, std::uint32_t, GainHash> gains_;
+  Ranks message_rank_;
+  std::array<Ranks, servers_max + 1> local_rank_;
+  std::array<Ranks, services_max + 1> service_rank_ = {Ranks{0}};  // the first is for none
+  std::array<std::vector<bool>, servers_max + 1> is_up_;
+  std::uint32_t marked_rows_ = 0;  // all rows of the columns that have a mark
 };
 
-Tables::Tables(Machine machine) : machine_(std::move(machine)), cut_code_(bounds()) {
-  Survey(*this).run();
-  lay_out();
+Tables::Tables(Machine machine, const TableBudget& budget, const Known* known)
+    : machine_(std::move(machine)), cut_code_(bounds()), is_learned_(known != nullptr) {
+  Survey survey(*this, budget);
+  if (known != nullptr) {
+    survey.cover(*known);
+  } else {
+    survey.close();
+  }
+  if (is_learned_ || has_marks()) encounters_ = std::make_shared<Encounters>();
 }
 
 }  // namespace scrutineer::kit

@@ -101,6 +101,13 @@ class PackedModel {
   // one of its words was stored.
   static constexpr bool is_in_vectors = Count > 2 && Count % 2 == 0;
 
+  // Whether the step can be taken. REQUIRES: nothing but its row can forbid it.
+  __attribute__((always_inline)) bool may_take(const Effect& effect, const State& s) const {
+    if (effect.is_possible()) return true;
+    if (effect.is_marked()) tables_->meet(effect, s);
+    return false;
+  }
+
   // The state after an effect on node i.
   __attribute__((always_inline)) State after(const State& s, std::size_t i, std::uint32_t local,
                                              const Effect& effect, const State& lost) const {
@@ -238,7 +245,7 @@ PackedModel<Count>::PackedModel(std::shared_ptr<const Tables> tables)
       has_calls_(tables_->bounds().network == Network::rpc),
       has_queues_(tables_->bounds().has_queues()),
       has_sights_(!tables_->protocol().sights().empty()),
-      has_faults_(false) {
+      has_faults_(tables_->has_marks()) {  // a crash may be marked
   const Layout& layout = tables_->layout();
   if (layout.bits.word_count() > Count) throw std::logic_error("PackedModel: too few words");
   const std::span<const Letter> messages = tables_->messages();
@@ -345,8 +352,8 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
         tables_->bounds().needs_suspicion && input_texts_[k].waits_for_isolation;
     for (std::size_t i = 1; i <= servers_; ++i) {
       const Effect& effect = inputs_[k][i][p.local[i]];
-      if (!effect.is_possible() || (waits && hears(s, p, i))) continue;
-      if (is_together && !is_isolated(s, p, i)) continue;
+      if ((!effect.is_possible() && !effect.is_marked()) || (waits && hears(s, p, i))) continue;
+      if ((is_together && !is_isolated(s, p, i)) || !may_take(effect, s)) continue;
       sink(action_of(k, i), seen(moved(s, i, p.local[i], effect, p.lost)));
     }
   }
@@ -386,14 +393,14 @@ void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) con
   const bool may_crash = count < static_cast<std::uint64_t>(tables_->bounds().max_crashes);
   for (std::size_t i = 1; may_crash && i <= servers_; ++i) {
     const Effect& effect = tables_->of_crash(id(i))[p.local[i]];
-    if (!effect.is_possible()) continue;
+    if (!may_take(effect, s)) continue;
     State next = seen(moved(s, i, p.local[i], effect, p.lost));
     crashes.write(next, count + 1);
     sink(action_of(tables_->kinds().crash, i), next);
   }
   for (std::size_t i = 1; i <= servers_; ++i) {
     const Effect& effect = tables_->of_restart(id(i))[p.local[i]];
-    if (!effect.is_possible()) continue;
+    if (!may_take(effect, s)) continue;
     sink(action_of(tables_->kinds().restart, i), seen(moved(s, i, p.local[i], effect, p.lost)));
   }
 }
@@ -410,7 +417,7 @@ void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, AnySin
     const bool hears_any = tables_->protocol().listens(envelope.type) && hears(s, p, to);
     const std::size_t way = Way::torn | (hears_any ? Way::hearing : 0);
     const Effect& effect = tables_->of_delivery(message, way)[p.local[to]];
-    if (!effect.is_possible()) return;
+    if (!may_take(effect, s)) return;
     State next = seen(moved(taken, to, p.local[to], effect, p.lost));
     crashes.write(next, count + 1);
     sink(action_of(tables_->kinds().torn, message), next);
@@ -496,7 +503,7 @@ void PackedModel<Count>::index_shared() {
         for (const std::vector<SharedEffect>& effects : by_service) {
           for (std::size_t l = 0; l < effects.size(); ++l) {
             const bool matters = effects[l].is_possible() && (effects[l].is_wanted || !is_common);
-            if (matters) may_share_[i][l] |= bit_of_input(kind);
+            if (matters || effects[l].is_marked()) may_share_[i][l] |= bit_of_input(kind);
           }
         }
       }
@@ -504,7 +511,8 @@ void PackedModel<Count>::index_shared() {
     const int service = tables_->protocol().inputs()[input].service;
     for (const std::vector<SharedEffect>& effects : tables_->all_service_turns(input)) {
       for (std::size_t s = 0; s < effects.size(); ++s) {
-        const bool matters = effects[s].is_possible() && effects[s].is_wanted;
+        const bool matters =
+            effects[s].is_possible() ? effects[s].is_wanted : effects[s].is_marked();
         if (matters) may_want_[static_cast<std::size_t>(service)][s] |= bit_of_input(kind);
       }
     }
@@ -546,7 +554,7 @@ void PackedModel<Count>::shared(const State& s, const Parent& p, std::size_t i, 
   const BitField place =
       service < 0 ? BitField{} : tables_->layout().service[static_cast<std::size_t>(service)];
   const SharedEffect& effect = effects[place.read(s)][p.local[i]];
-  if (!effect.is_possible()) return;
+  if (!may_take(effect, s)) return;
   State next = moved(s, i, p.local[i], effect, p.lost);
   if (service >= 0) place.write(next, effect.service);
   sink(action, seen(next));
@@ -569,8 +577,9 @@ void PackedModel<Count>::common_input(const State& s, const Parent& p, unsigned 
   for (std::size_t i = 1; i <= servers_; ++i) {
     const std::span<const SharedEffects> all = tables_->of_shared(input, id(i));
     const std::uint64_t bit = std::uint64_t{1} << (i - 1);
-    if (!text.chosen.empty() && all[1][0][p.local[i]].is_possible()) may |= bit;
-    if (!all[0][0][p.local[i]].is_possible()) must |= bit;
+    const bool tries_all = tables_->has_marks();  // as the machine does, so that both meet the same
+    if (!text.chosen.empty() && (tries_all || all[1][0][p.local[i]].is_possible())) may |= bit;
+    if (!tries_all && !all[0][0][p.local[i]].is_possible()) must |= bit;
   }
   for (std::uint64_t chosen = 0;; chosen = (chosen - may) & may) {
     if ((must & ~chosen) == 0) {
@@ -588,7 +597,7 @@ void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned 
   for (std::size_t i = 1; i <= servers_; ++i) {
     const std::size_t way = Tables::place_of({chosen.contains(id(i)), signal, 0});
     const SharedEffect& effect = tables_->of_shared(input, id(i))[way][0][p.local[i]];
-    if (!effect.is_possible()) return;
+    if (!may_take(effect, s)) return;
     is_wanted = is_wanted || effect.is_wanted;
     next = moved(next, i, p.local[i], effect, p.lost);
   }
@@ -599,7 +608,7 @@ void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned 
     while (latest > 0 && layout.record[static_cast<std::size_t>(latest) - 1].read(s) == 0) --latest;
     const BitField& place = layout.service[static_cast<std::size_t>(service)];
     const SharedEffect& effect = tables_->of_service(input, {false, signal, latest})[place.read(s)];
-    if (!effect.is_possible()) return;
+    if (!may_take(effect, s)) return;
     is_wanted = is_wanted || effect.is_wanted;
     place.write(next, effect.service);
   }
@@ -700,7 +709,7 @@ void PackedModel<Count>::queue_deliveries(const State& s, const Parent& p, Sink&
     const Effect* const hearing = has_listeners_ ? effects_hearing(head.message) : nullptr;
     const Effect& effect =
         effect_of(s, p, {0, 0, to, tables_->of_delivery(head.message).data(), hearing});
-    if (!effect.is_possible()) continue;  // its receiver is down
+    if (!may_take(effect, s)) continue;  // its receiver is down
     sink(action_of(tables_->kinds().delivery_of(envelope.type), head.message),
          seen(moved(without_head(s, head), to, p.local[to], effect, p.lost)));
   }
@@ -727,7 +736,7 @@ void PackedModel<Count>::deliveries(const State& s, const Parent& p, Sink& sink)
     const Delivery& delivery = delivery_at_bit_[bit];
     const std::uint32_t here = p.local[delivery.to];
     const Effect& effect = IsPlain ? delivery.effects[here] : effect_of(s, p, delivery);
-    if (!effect.is_possible()) continue;  // its receiver is down
+    if (!may_take(effect, s)) continue;  // its receiver is down
     if (!is_duplicating_) {
       if constexpr (Count % 2 == 0) {
         consumed = StateBits<Count>(s).flip_bit(bit).words();

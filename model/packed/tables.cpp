@@ -6,10 +6,16 @@
 
 #include <fmt/format.h>
 
-#include "model/kit/condition.h"
 #include "model/kit/renaming.h"
+#include "model/packed/encounters.h"
+#include "model/packed/table_work.h"
 
 namespace scrutineer::kit {
+namespace {
+
+thread_local bool is_fault_met = false;
+
+}  // namespace
 
 std::optional<Value> Tables::lowered_node(Value node) const {
   if (!bounds().has_relative_terms) return std::nullopt;
@@ -38,20 +44,24 @@ std::optional<std::uint16_t> Tables::lowered(std::size_t message) const {
   return lower ? number_of(*lower) : std::nullopt;
 }
 
-// It names what there is most of.
-TooManyLocalStates Tables::too_many(std::size_t messages) const {
-  std::vector<std::pair<std::size_t, std::string>> all = {
-      {messages, "there are more than {} messages"}};
-  for (ServerId k = 1; k <= protocol().servers(); ++k) {
-    all.emplace_back(locals(k).size(), "a node has more than {} local states");
-  }
-  for (std::size_t k = 0; k < protocol().services().size(); ++k) {
-    const std::string_view name = protocol().services()[k].name;
-    all.emplace_back(service_states(k).size(),
-                     fmt::format("the service {} has more than {{}} states", name));
-  }
-  const auto& [count, text] = *std::max_element(all.begin(), all.end());
-  return TooManyLocalStates(fmt::format(fmt::runtime(text), count - 1));
+void Tables::poll(std::uint64_t more_bytes) const {
+  TableWork* const work = TableWork::current();
+  if (work != nullptr && is_large()) work->poll(rows_, bytes() + more_bytes);
+}
+
+void Tables::meet(const Effect& row, std::span<const std::uint64_t> state) const {
+  is_fault_met = is_fault_met || row.is_fault();
+  encounters_->add(row.gain, state);
+}
+
+bool Tables::has_met_fault() { return std::exchange(is_fault_met, false); }
+
+std::pair<Value, Machine::NodeEvent> Tables::row_with(std::uint32_t mark) const {
+  const std::uint32_t row = (mark - 1) / 2;
+  const auto after =
+      std::ranges::upper_bound(marked_events_, row, {}, [](const auto& one) { return one.first; });
+  const auto& [first, what] = *std::prev(after);
+  return {locals(what.node)[row - first], what};
 }
 
 // What one server has is side by side; a message is one bit, in the order of messages, so that
@@ -81,6 +91,9 @@ void Tables::lay_out() {
     if (has_bit) add("message", static_cast<int>(id), 1);
   }
   bits.finish();
+  if (bits.word_count() > state_words_max) {
+    throw TablesTooLarge(fmt::format("a state needs more than {} bits", state_words_max * 64));
+  }
   find_places();
 }
 
@@ -91,11 +104,6 @@ void Tables::add_queues(BitLayout& bits) {
   for (std::size_t id = 0; id < messages_.size(); ++id) {
     if (messages_[id].service >= 0) continue;
     const Envelope& envelope = messages_[id].envelope;
-    if (envelope.from == envelope.to) {
-      throw RuleFault(fmt::format(
-          "n{} sends {} to itself, and has no queue to itself; accepted: a network other than fifo",
-          envelope.from, protocol().types()[envelope.type]));
-    }
     const auto link = std::find(links.begin(), links.end(), std::pair{envelope.from, envelope.to});
     const auto k = static_cast<std::uint16_t>(link - links.begin());
     std::vector<std::uint16_t>& known = layout_.queue.at(k).message;
@@ -107,7 +115,7 @@ void Tables::add_queues(BitLayout& bits) {
     queue.code_bits = static_cast<unsigned>(bits_for(queue.message.size()));
     const unsigned width = queue.code_bits * static_cast<unsigned>(bounds().max_queue);
     if (width > 63) {
-      throw TooManyLocalStates(
+      throw TablesTooLarge(
           fmt::format("a queue of {} messages, out of {} different ones, needs more than 63 bits",
                       bounds().max_queue, queue.message.size()));
     }
@@ -197,18 +205,25 @@ std::optional<std::uint32_t> Tables::service_state_of(std::size_t k, Value value
   return number_in(services_[k], value);
 }
 
-std::shared_ptr<const Tables> tables_of(const Machine& machine) {
+std::shared_ptr<const Tables> tables_of(const Machine& machine, std::optional<TableBudget> budget) {
+  if (!budget) budget = {machine.protocol().turns_max()};
   static std::mutex keeping;
   static std::shared_ptr<const Tables> last;
   const auto is_same = [&](const Machine& other) {
     return &other.protocol() == &machine.protocol() && other.bounds() == machine.bounds() &&
            other.initial() == machine.initial();
   };
+  const auto fits = [&](const Tables& tables) {
+    std::size_t locals = 0;
+    for (ServerId i = 1; i <= machine.bounds().servers; ++i) locals += tables.locals(i).size();
+    return tables.rows() <= budget->rows_max && locals <= budget->locals_max;
+  };
   {
     const std::lock_guard lock(keeping);
-    if (last != nullptr && is_same(last->machine())) return last;
+    if (last != nullptr && is_same(last->machine()) && fits(*last)) return last;
   }
-  auto made = std::make_shared<const Tables>(machine);
+  auto made = std::make_shared<const Tables>(machine, *budget);
+  if (made->has_marks()) return made;  // each search needs encounters of its own
   const std::lock_guard lock(keeping);
   last = made;
   return made;

@@ -1,17 +1,20 @@
 // What every event does to every local state of a protocol, computed once.
 //
 // Idea: a handler reads its node and a message, nothing else. A node has few local states, some
-// dozens of all the values that its members could have, and few messages travel. So both are found
-// by closure: from the initial states, under every input, message and fault, as if all of them
-// could happen at any time. That is more than can be reached, and all that is needed. A local state
-// is then a small number, and a turn is a look-up: some thousand calls of handlers serve a search
-// of billions of steps. Messages are numbered in the order of their values, and a state has a bit
-// for each one that may be in flight.
+// dozens of all the values that its members could have, and few messages travel. A local state is
+// then a small number, and a turn is a look-up: some thousand calls of handlers serve a search of
+// billions of steps. Messages are numbered in the order of their values, and a state has a bit for
+// each one that may be in flight.
+//
+// The values come from one of two sources. A *closure* begins with the initial states, and takes
+// every input, message and fault as if all could happen at any time. *Learned* tables cover the
+// values that are known (`known.h`). A row is *marked* if it leads outside of them, or if its
+// handler fails. No step takes a marked row, but a search notes that it has met one
+// (`encounters.h`). A search that meets none is exact.
 //
 // The anchor is LTSmin (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability",
-// CAV 2010): cached partial transitions. Rejected: filling the tables while searching. It is needed
-// where local states are too many to be closed over (a log); for an election the closure takes less
-// than a millisecond, and it makes all numbers a function of the protocol alone.
+// CAV 2010): cached partial transitions. Rejected: filling the tables while searching. Reductions
+// need whole tables, and numbers would depend on the order of the search.
 #pragma once
 
 #include <array>
@@ -27,6 +30,7 @@
 #include "model/bit_layout.h"
 #include "model/kit/machine.h"
 #include "model/kit/protocol.h"
+#include "model/packed/known.h"
 
 namespace scrutineer::kit {
 
@@ -34,9 +38,12 @@ namespace scrutineer::kit {
 struct Effect {
   static constexpr std::uint32_t none = ~std::uint32_t{0};
   std::uint32_t next = none;  // the node's local state after it; `none`: the event is not possible
-  std::uint32_t gain = 0;     // of Tables::gains()
+  std::uint32_t gain = 0;     // of Tables::gains(); where it is not possible, a mark or 0
 
   [[nodiscard]] bool is_possible() const { return next != none; }
+  /// Each marked row has a mark of its own: an odd one if it leads outside, else it is a fault.
+  [[nodiscard]] bool is_marked() const { return next == none && gain != 0; }
+  [[nodiscard]] bool is_fault() const { return is_marked() && gain % 2 == 0; }
 };
 
 /// The same of an event in which others take part: what it does to a service, and whether an input
@@ -101,17 +108,54 @@ struct Layout {
   std::vector<std::pair<std::uint16_t, std::uint16_t>> place_in_queue;
 };
 
-/// A protocol has more local states than can be closed over; `what()` says so.
-class TooManyLocalStates : public std::runtime_error {
+/// Tables would exceed their budget, or a packed state would be too wide; `what()` says which.
+class TablesTooLarge : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-/// Immutable; any thread.
+/// Counts, never times, so that a protocol has the same tables in every run.
+struct TableBudget {
+  std::size_t rows_max = 0;
+  std::size_t locals_max = ~std::size_t{0};  // of all nodes together
+};
+
+/// Rules that may take no more turns than this are interpreted, and a hundred times as slow as
+/// compiled ones.
+inline constexpr std::size_t slow_turns = std::size_t{1} << 20U;
+/// The rows of a closure that takes a second or two.
+[[nodiscard]] inline std::size_t brief_rows(const Protocol& protocol) {
+  return protocol.turns_max() / (protocol.turns_max() <= slow_turns ? 4 : 1);
+}
+
+class Encounters;
+
+/// Immutable but for its encounters; any thread.
 class Tables {
  public:
-  /// Throws TooManyLocalStates.
-  explicit Tables(Machine machine);
+  /// Makes the closure, or with `known` the tables of these values. Throws TablesTooLarge, and what
+  /// the thread's TableWork throws.
+  Tables(Machine machine, const TableBudget& budget, const Known* known = nullptr);
+  explicit Tables(const Machine& machine) : Tables(machine, {machine.protocol().turns_max()}) {}
+
+  [[nodiscard]] bool is_learned() const { return is_learned_; }
+  [[nodiscard]] bool has_marks() const { return !marked_events_.empty(); }
+  [[nodiscard]] std::size_t rows() const { return rows_; }
+  [[nodiscard]] std::uint64_t bytes() const { return rows_ * sizeof(Effect); }
+  /// Small tables take milliseconds, so they need no workers and heed no limits.
+  [[nodiscard]] bool is_large() const { return rows_ > protocol().turns_max() / 256; }
+  /// A long loop over the tables calls this, with the memory that it has taken. It throws what the
+  /// thread's TableWork throws.
+  void poll(std::uint64_t more_bytes = 0) const;
+
+  /// Notes that a marked row was reached in this packed state. The state may be empty.
+  __attribute__((cold)) void meet(const Effect& row, std::span<const std::uint64_t> state) const;
+  /// Whether this thread has met a fault since it last asked.
+  [[nodiscard]] static bool has_met_fault();
+  /// Null for a closure without marks.
+  [[nodiscard]] Encounters* encounters() const { return encounters_.get(); }
+  /// Returns the local state and the event of the row with this mark.
+  [[nodiscard]] std::pair<Value, Machine::NodeEvent> row_with(std::uint32_t mark) const;
 
   [[nodiscard]] const Machine& machine() const { return machine_; }
   [[nodiscard]] const Protocol& protocol() const { return machine_.protocol(); }
@@ -210,7 +254,6 @@ class Tables {
   [[nodiscard]] static std::optional<std::uint32_t> number_in(const Numbered& known, Value value);
   [[nodiscard]] std::optional<Value> lowered_node(Value node) const;
   [[nodiscard]] std::optional<Value> lowered_message(Value message) const;
-  [[nodiscard]] TooManyLocalStates too_many(std::size_t messages) const;
   void lay_out();
   void add_queues(BitLayout& bits);
   void find_places();
@@ -219,6 +262,8 @@ class Tables {
 
   Machine machine_;
   CutCode cut_code_;
+  bool is_learned_;
+  std::size_t rows_ = 0;
   std::array<Node, servers_max + 1> nodes_;
   std::array<Numbered, services_max> services_;
   std::vector<Letter> messages_;
@@ -229,12 +274,15 @@ class Tables {
   std::vector<Gain> gains_;
   bool may_stop_alone_ = false;
   Layout layout_;
+  // The events that have marked rows, each with the number of its first row among all of these.
+  std::vector<std::pair<std::uint32_t, Machine::NodeEvent>> marked_events_;
+  std::shared_ptr<Encounters> encounters_;
 };
 
-/// Those of a machine. A check needs them to see whether it can be done, to plan it, and to do it;
-/// where handlers are slow, as in a protocol file, they take longer than the search. So the last
-/// ones are kept, for a machine with the same protocol object, bounds and beginning. Throws as
-/// their constructor.
-[[nodiscard]] std::shared_ptr<const Tables> tables_of(const Machine& machine);
+/// Returns the closure of a machine. A check needs it for its plan, its checkpoint and its search,
+/// and a protocol file takes longer to close than to search. So the last closure without marks is
+/// kept, for a machine with the same protocol object, bounds and beginning. Throws as Tables.
+[[nodiscard]] std::shared_ptr<const Tables> tables_of(const Machine& machine,
+                                                      std::optional<TableBudget> budget = {});
 
 }  // namespace scrutineer::kit

@@ -3,6 +3,8 @@
 #include <bit>
 #include <string>
 
+#include "model/packed/encounters.h"
+
 namespace scrutineer::kit {
 
 void pack(const Tables& tables, const World& world, std::span<std::uint64_t> words) {
@@ -11,11 +13,17 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
     if (value > field.mask()) throw PackedOverflow(std::string(name) + " is outside of its bound");
     if (field.width != 0) field.write(words, value);
   };
+  // Learned tables note what they lack, and whatever is done with this state is then done again.
+  const auto is_known = [&](const auto& number, Value value, const char* fault) {
+    if (!number && !tables.is_learned()) throw PackedOverflow(fault);
+    if (!number) tables.encounters()->add(value, world);
+    return number.has_value();
+  };
   for (std::size_t i = 1; i <= static_cast<std::size_t>(tables.bounds().servers); ++i) {
     const auto local = tables.local_of(static_cast<ServerId>(i), world.node[i]);
-    if (!local)
-      throw PackedOverflow("a server is in a state that it never reaches within the bounds");
-    write(layout.node[i], *local, "a server");
+    is_known(local, world.node[i],
+             "a server is in a state that it never reaches within the bounds");
+    write(layout.node[i], local.value_or(0), "a server");
     for (std::size_t k = 0; k < layout.record.size(); ++k) {
       const std::uint64_t bit = (world.records[i] >> k) & 1U;
       layout.record[k].write(words, layout.record[k].read(words) | bit << (i - 1));
@@ -23,9 +31,9 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
   }
   for (std::size_t k = 0; k < tables.protocol().services().size(); ++k) {
     const auto state = tables.service_state_of(k, world.service[k]);
-    if (!state)
-      throw PackedOverflow("a service is in a state that it never reaches within the bounds");
-    write(layout.service[k], *state, "a service");
+    is_known(state, world.service[k],
+             "a service is in a state that it never reaches within the bounds");
+    write(layout.service[k], state.value_or(0), "a service");
   }
   write(layout.seen, world.seen, "what was seen");
   write(layout.cut, tables.cut_code().encode(world.cut), "cut");
@@ -33,14 +41,15 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
   write(layout.cuts, world.cuts, "cuts");
   for (const Value mark : world.marks) {
     const auto number = tables.number_of_mark(mark);
-    if (!number)
-      throw PackedOverflow("the history has an event that never happens within the bounds");
+    if (!is_known(number, mark, "the history has an event that never happens within the bounds")) {
+      continue;
+    }
     const std::size_t bit = layout.mark_bit[*number];
     words[bit / 64] |= std::uint64_t{1} << (bit % 64);
   }
   for (const Value message : world.messages) {
     const auto number = tables.number_of(message);
-    if (!number) throw PackedOverflow("a message outside of the bounds is in flight");
+    if (!is_known(number, message, "a message outside of the bounds is in flight")) continue;
     const std::size_t bit = layout.message_bit[*number];
     if (bit == Layout::no_bit) {
       if (!enqueue(tables, *number, words))

@@ -21,7 +21,8 @@ struct PackedAction {
 inline constexpr unsigned peer_bits = 3;
 
 /// Writes `world`; throws PackedOverflow if it has something that no behaviour under these bounds
-/// has. REQUIRES: as many words as the layout has, all zero.
+/// has. Learned tables note a value that they lack instead. REQUIRES: as many words as the layout
+/// has, all zero.
 void pack(const Tables& tables, const World& world, std::span<std::uint64_t> words);
 [[nodiscard]] World unpack(const Tables& tables, std::span<const std::uint64_t> words);
 [[nodiscard]] Action unpack(const Tables& tables, const PackedAction& action);

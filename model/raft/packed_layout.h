@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <memory>
 #include <span>
-#include <stdexcept>
 #include <vector>
 
 #include "model/packed/tables.h"
@@ -14,16 +13,9 @@
 
 namespace scrutineer::raft {
 
-/// The settings need a wider state than any search supports, or more room for tables; `what()` says
-/// which bound to lower.
-class TooWide : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
-
 /// Immutable; any thread.
 struct PackedLayout {
-  /// Throws TooWide if the tables would be too large.
+  /// Throws kit::TablesTooLarge.
   explicit PackedLayout(const Settings& settings, const mitigations::History& history = {});
 
   Settings settings;
@@ -54,9 +46,8 @@ struct PackedLayout {
 /// Bits of the packed state under these settings.
 [[nodiscard]] int packed_bits(const Settings& settings);
 
-/// Words of the packed state under these settings; throws TooWide where more than `words_max`
-/// would be needed.
-[[nodiscard]] std::size_t packed_words(const Settings& settings, std::size_t words_max,
+/// Words of the packed state under these settings.
+[[nodiscard]] std::size_t packed_words(const Settings& settings,
                                        const mitigations::History& history = {});
 
 }  // namespace scrutineer::raft

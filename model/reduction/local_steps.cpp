@@ -13,6 +13,7 @@ NextLocals next_locals(const Tables& tables, ServerId i) {
   const ActionKinds& kinds = tables.kinds();
   NextLocals next(locals);
   const auto add = [&](const auto& effects) {
+    tables.poll();
     for (std::size_t l = 0; l < locals; ++l) {
       if (effects[l].is_possible() && effects[l].next != l) next[l].push_back(effects[l].next);
     }
@@ -38,6 +39,7 @@ NextLocals next_locals(const Tables& tables, ServerId i) {
     for (const SharedEffects& one : tables.of_shared(kinds.input_of(kind), i)) add_all(one);
   }
   for (auto& all : next) {
+    tables.poll();
     std::ranges::sort(all, {}, [&](std::uint32_t l) { return tables.locals(i)[l]; });
     all.erase(std::unique(all.begin(), all.end()), all.end());
   }

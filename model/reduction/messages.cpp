@@ -52,6 +52,7 @@ DeadMessages::DeadMessages(const Tables& tables, const Withheld& withheld)
       if (tables.messages()[m].envelope.to != id || tables.messages()[m].service >= 0) continue;
       const std::size_t bit = tables.layout().message_bit[m];
       const auto ways = tables.ways_of(m);
+      tables.poll();
       for (std::size_t l = 0; l < locals; ++l) {
         bool does_nothing =
             !withheld || !withheld(id, tables.locals(id)[l], tables.messages()[m].value);
@@ -59,7 +60,7 @@ DeadMessages::DeadMessages(const Tables& tables, const Withheld& withheld)
           // (The first of all gains is nothing.)
           const Effect& effect = tables.of_delivery(m, way)[l];
           const bool is_idle = effect.next == l && effect.gain == 0;
-          does_nothing = does_nothing && (!effect.is_possible() || is_idle);
+          does_nothing = does_nothing && (effect.is_possible() ? is_idle : !effect.is_marked());
         }
         if (does_nothing) {
           alive[l * word_count_ + bit / 64] &= ~(std::uint64_t{1} << (bit % 64));
@@ -68,6 +69,7 @@ DeadMessages::DeadMessages(const Tables& tables, const Withheld& withheld)
     }
     const NextLocals next = next_locals(tables, id);
     for (bool has_grown = true; has_grown;) {
+      tables.poll();
       has_grown = may_die && add_lowered(tables, id, alive);
       for (std::size_t l = 0; l < locals; ++l) {
         for (const std::uint32_t after : next[l]) {
@@ -143,6 +145,7 @@ class Facts::Finding {
   // What the deliveries of a message do, by local state of its receiver.
   [[nodiscard]] Signs signs_of(std::size_t message) const;
   [[nodiscard]] Sign sign_of(const Effect& effect, std::size_t local) const {
+    if (effect.is_marked()) return ~(effect.gain + Layout::no_bit);  // unlike that of any other row
     if (!effect.is_possible() || (effect.next == local && gain_class_[effect.gain] == 0)) return 0;
     return signs_.of({effect.next == local ? Effect::none : effect.next, gain_class_[effect.gain]});
   }
@@ -189,6 +192,7 @@ Signs Facts::Finding::signs_of(std::size_t message) const {
   const std::size_t known_ways = tables_.ways_of(message).back();  // all bits that there are
   const std::size_t locals = tables_.locals(tables_.messages()[message].envelope.to).size();
   Signs signs(locals);
+  tables_.poll();
   for (std::size_t l = 0; l < locals; ++l) {
     if (!has_ways_) {
       signs[l] = sign_of(tables_.of_delivery(message)[l], l);
@@ -317,6 +321,7 @@ std::optional<Facts::Finding::Covered> Facts::Finding::covered(ServerId i) const
   };
   std::unordered_map<Signs, std::uint32_t, boost::hash<Signs>> known;
   for (std::size_t l = 0; l < locals && bytes <= relation_bytes_max; ++l) {
+    tables_.poll(bytes);
     Signs here(count);  // numbered anew, since only equality matters
     std::unordered_map<Sign, Sign> renumbered = {{0, 0}};
     for (std::size_t k = 0; k < count; ++k) {
@@ -348,6 +353,7 @@ std::optional<Facts::Finding::Covered> Facts::Finding::covered(ServerId i) const
     };
     for (const std::uint32_t l : order) {
       if (bytes > relation_bytes_max) return std::nullopt;
+      tables_.poll(bytes);
       for (const std::uint32_t after : next[l]) meet(all.relation[l], all.relation[after]);
       const auto lower = tables_.lowered(i, l);
       if (!lower) continue;
@@ -363,10 +369,6 @@ Facts::Facts(const Tables& tables, const Withheld& withheld)
     : servers_(at(tables.bounds().servers)), node_(tables.layout().node) {
   if (tables.bounds().network != Network::duplicating) {
     obstacle_ = "messages are delivered once";
-    return;
-  }
-  if (tables.layout().bits.word_count() > state_words_max) {
-    obstacle_ = "its tables would be too large";
     return;
   }
   const Finding finding(tables, withheld);
@@ -394,6 +396,7 @@ Facts::Facts(const Tables& tables, const Withheld& withheld)
     for (const std::uint32_t relation : covered->relation) {
       const auto [row, is_new] = rows.emplace(relation, static_cast<std::uint32_t>(cell_count()));
       row_of_[i].push_back(row->second);
+      tables.poll();
       if (is_new) add_row(covered->relations[relation], bits, numbers);
     }
   }

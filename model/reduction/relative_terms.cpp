@@ -81,6 +81,7 @@ class RowCheck {
   template <class Effects, class Name>
   void compare(const Effects& effects, const Effects& lower, bool is_in_reach,
                const Name& name) const {
+    tables_.poll();
     for (const std::size_t l : by_value_) {
       const TermRange terms = terms_of(l);
       if (terms.least < least_relative_term) continue;
@@ -94,14 +95,26 @@ class RowCheck {
       }
       const auto before = tables_.lowered(i_, l);
       if (!before || lower.empty() || (!is_in_reach && !effects[l].is_possible())) continue;
+      if (is_put_off(effects[l], lower[*before])) continue;
       if (!is_same(effects[l], lower[*before])) {
         refuse_terms(fmt::format("{} behaves differently one term earlier", row()));
       }
     }
   }
 
+  // A search that comes to a marked lower row is not believed, so that row needs no comparison yet.
+  // A higher row that leads outside is never searched, so it has to be learned to be compared.
+  [[nodiscard]] bool is_put_off(const Effect& effect, const Effect& lower) const {
+    if (lower.is_marked()) return true;
+    if (!effect.is_marked() || effect.is_fault()) return false;
+    tables_.meet(effect, {});
+    return true;
+  }
+
   [[nodiscard]] bool is_same(const Effect& effect, const Effect& lower) const {
-    if (!effect.is_possible() || !lower.is_possible()) return effect.next == lower.next;
+    if (!effect.is_possible() || !lower.is_possible()) {
+      return effect.next == lower.next && !effect.is_marked();
+    }
     std::set<std::optional<std::uint16_t>> sent;
     for (const std::uint16_t m : tables_.gains()[effect.gain].sent) sent.insert(tables_.lowered(m));
     const auto& others = tables_.gains()[lower.gain].sent;

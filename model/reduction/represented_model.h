@@ -12,6 +12,7 @@
 #include "model/reduction/representatives.h"
 #include "model/reduction/sleeping.h"
 #include "model/reduction/symmetry.h"
+#include "model/reductions.h"
 
 namespace scrutineer::kit {
 
@@ -21,6 +22,7 @@ struct Reductions {
   std::shared_ptr<const Facts> facts;
   std::shared_ptr<const Symmetry> symmetry;    // which knows the facts in force
   std::shared_ptr<const Representatives> own;  // then none of the others is
+  std::vector<SwitchedOff> switched_off;       // that were asked for, and are null
 
   [[nodiscard]] bool is_any() const {
     return dead_messages != nullptr || facts != nullptr || symmetry != nullptr || own != nullptr;

@@ -130,7 +130,7 @@ class EventSets : public Base {
     const bool may_hang_up = bounds.are_messages_lost_in_crash() && tables.may_stop_alone();
     return !bounds.needs_suspicion && !bounds.has_queues() && !may_hang_up &&
            tables.protocol().sights().empty() && kinds.first_shared == kinds.count &&
-           !tables.protocol().listens_to_any();
+           !tables.protocol().listens_to_any() && !tables.has_marks();
   }
 
  protected:

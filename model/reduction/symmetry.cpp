@@ -45,7 +45,6 @@ Symmetry::Symmetry(std::shared_ptr<const Tables> tables, std::shared_ptr<const F
     exchanges.push_back(*std::move(exchange));
   }
   find_all(exchanges);
-  if (tables_->layout().bits.word_count() > state_words_max) return;  // no such state is packed
   find_orders();
   find_classes();
   find_bits();
@@ -320,12 +319,13 @@ class Exchange {
 
   [[nodiscard]] bool is_same(ServerId i, const Effect& effect, const Effect& other) const {
     if (!effect.is_possible() || !other.is_possible()) {
-      return effect.is_possible() == other.is_possible();
+      return are_both_impossible(effect, other);
     }
     return renaming_.local[at(i)][effect.next] == other.next &&
            renamed_gain_[effect.gain] == gain_[other.gain];
   }
   [[nodiscard]] bool are_same(ServerId i, Tables::Effects effects, Tables::Effects others) const {
+    tables_.poll();
     for (std::size_t l = 0; l < effects.size(); ++l) {
       if (!is_same(i, effects[l], others[renaming_.local[at(i)][l]])) return false;
     }
@@ -404,9 +404,9 @@ class Exchange {
       for (std::size_t s = 0; s < effects.size(); ++s) {
         const SharedEffect& effect = effects[s];
         const SharedEffect& other = effects[service_after(service, s)];
-        if (effect.is_possible() != other.is_possible() || effect.is_wanted != other.is_wanted) {
-          return false;
-        }
+        const bool are_possible = effect.is_possible() && other.is_possible();
+        if (!are_possible && !are_both_impossible(effect, other)) return false;
+        if (effect.is_wanted != other.is_wanted) return false;
         if (effect.is_possible() && service_after(service, effect.service) != other.service) {
           return false;
         }
@@ -422,9 +422,9 @@ class Exchange {
       const Value other = others[renaming_.local[at(i)][l]];
       const Heed heed = protocol().heeds(i, node);
       const Heed heed_there = protocol().heeds(to(i), other);
-      if (protocol().signal(node) != protocol().signal(other) || heed.least != heed_there.least) {
-        return false;
-      }
+      const bool is_up = protocol().is_up(node);
+      if (is_up && protocol().signal(node) != protocol().signal(other)) return false;
+      if (heed.least != heed_there.least) return false;
       for (ServerId j = 1; j <= servers_; ++j) {
         if (heed.of.contains(j) != heed_there.of.contains(to(j))) return false;
       }

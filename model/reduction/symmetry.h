@@ -118,6 +118,12 @@ class Symmetry {
 // -------------------------------------------------------------------------------------------------
 // Whether two servers may be exchanged: whether a protocol's rules stay what they are.
 
+/// Where a marked row leads does not matter: a search that meets one is not believed.
+[[nodiscard]] inline bool are_both_impossible(const Effect& effect, const Effect& other) {
+  return !effect.is_possible() && !other.is_possible() && effect.is_marked() == other.is_marked() &&
+         effect.is_fault() == other.is_fault();
+}
+
 /// What exchanging servers a and a + 1 makes of all numbers; nothing if some rule tells them apart.
 /// `same`: the renaming that changes no name.
 [[nodiscard]] std::optional<Renaming> exchanged(const Tables& tables, const Renaming& same,

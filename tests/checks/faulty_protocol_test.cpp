@@ -70,8 +70,8 @@ template <class P>
 std::string fault_of() {
   const served::KitSubject services(serve<P>());
   try {
-    services.require_supported(services.variants.front().settings);
-  } catch (const SettingError& error) {
+    (void)services.check(services.variants.front().settings, {}, {}, {});
+  } catch (const kit::RuleFault& error) {
     return error.what();
   }
   return "";
@@ -94,8 +94,8 @@ CheckOutcome without(const Subject& protocol, const std::string& guard,
 TEST_CASE("a faulty protocol: a message to nobody, or in another's name, is refused") {
   CHECK(fault_of<Caller<0, 1>>().empty());
   CHECK(fault_of<Caller<0, 0>>() ==
-        "a rule of caller is at fault: n1 sends Call from n1 to n0; accepted: from itself to n1 to "
-        "n3");
+        "a rule is at fault: n1 sends Call from n1 to n0; accepted: from itself to n1 to n3; it "
+        "happens in the initial state");
   CHECK(fault_of<Caller<0, 4>>().find("from n1 to n4; accepted") != std::string::npos);
   CHECK(fault_of<Caller<2, 1>>().find("n1 sends Call from n2 to n1; acc") != std::string::npos);
 }

@@ -8,6 +8,7 @@
 
 #include "checks/protocols/raft/subject.h"
 #include "checks/safety/kit_check.h"
+#include "tests/checks/learned/forms.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
 #include "tests/explorer/reference_search.h"
@@ -155,15 +156,17 @@ TEST_CASE("all of Raft: an action is read by its name with logs and by that with
   }
 }
 
-TEST_CASE("all of Raft: the counts of the specification, with any number of threads" *
+TEST_CASE("all of Raft: the counts of the specification, in any form and number of threads" *
           doctest::test_suite("unsanitized")) {
-  Sample sample(2);
+  Sample sample(4);
   for (const Count& row : specified) {
-    for (const unsigned threads : {1U, 2U, 8U}) {
+    for (const unsigned threads : {1U, 2U, 8U, 0U, 3U}) {
       if (sample.skips()) continue;
       CAPTURE(row.settings);
       CAPTURE(threads);
       CheckOptions options;
+      if (threads == 0) options = all_learned();
+      if (threads == 3) options = without_tables();
       options.search.threads = threads;
       const CheckOutcome outcome = raft::subject().check(values(row.settings), {}, options, {});
       CHECK(outcome.distinct == row.distinct);
@@ -196,13 +199,15 @@ TEST_CASE("all of Raft: the lengths of the specification's counterexamples, redu
       const PropertyChoice choice = raft.choose(settings, std::vector<std::string>{property});
       const ReductionNames all = raft.plan(settings, choice, raft.all_reductions()).in_force;
       for (const auto& [reductions, threads] : {std::pair(all, 2U),
+                                                {all, 0U},  // with learned tables
                                                 {ReductionNames(), 1U},
                                                 {ReductionNames(), 2U},
                                                 {ReductionNames(), 8U}}) {
         // Without reductions the longer counterexamples take millions of states.
         const bool is_small = steps > 0 && steps <= 9 && threads == 2;
         if (reductions != all && !is_small && !runs_all()) continue;
-        CheckOptions options;
+        if (threads == 0 && steps > 11 && !runs_all()) continue;
+        CheckOptions options = threads == 0 ? all_learned() : CheckOptions();
         options.search.threads = threads;
         const CheckOutcome outcome = raft.check(settings, choice, options, reductions);
         REQUIRE(outcome.properties.size() == 1);

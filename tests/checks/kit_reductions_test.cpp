@@ -301,7 +301,7 @@ TEST_CASE("kit reductions: a protocol or a property that tells servers apart is 
   first.holds = [](const Cluster& cluster) { return cluster.node(1).role != raft::Role::leader; };
   const auto properties = on_clusters<raft::Server>({first}, extent);
   CHECK(reason(election, properties) == "not_the_first tells servers apart");
-  CHECK_THROWS_AS((void)check(election, properties, {}, {"symmetry"}), TellsServersApart);
+  CHECK(check(election, properties, {}, {"symmetry"}).switched_off.at(0).name == "symmetry");
 }
 
 }  // namespace scrutineer

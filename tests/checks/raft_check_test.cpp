@@ -66,7 +66,7 @@ TEST_CASE("raft check: packed states of every width give the same answer") {
     const RaftOutcome outcome = checked(settings, {"election_safety"});
     CHECK(outcome.verdict == Verdict::violated);
     CHECK(outcome.properties.at(0).length() == 2);
-    widths.insert(packed_words(settings, kit::state_words_max));
+    widths.insert(packed_words(settings));
   }
   for (const std::size_t width : {2U, 4U, 8U, 16U}) {
     CAPTURE(width);
@@ -74,7 +74,6 @@ TEST_CASE("raft check: packed states of every width give the same answer") {
     REQUIRE(widest != widths.begin());
     CHECK(*std::prev(widest) > width / 2);
   }
-  CHECK_THROWS_AS(require_narrow(test::settings_of("servers=7 max_term=7")), TooWide);
 }
 
 TEST_CASE("raft check: without --property a companion's violation does not hide the election's") {

@@ -105,7 +105,6 @@ const std::vector<BadWords> bad_settings = {
      {"unknown key 'server'", "did you mean 'servers'?", "list settings"}},
     {{"--set", "clear_votes=true"}, 65, {"did you mean 'guards.clear_votes'?"}},
     {{"--set", "a b=c=d"}, 65, {"unknown key 'a b'"}},
-    {{"--servers", "7", "--max-term", "7"}, 65, {"bits", "max_term to 4", "servers to 5"}},
     {{"--json", "/no-such-folder/result.json"}, 74, {"/no-such-folder/result.json", "No such"}},
     {{"--json", "/"}, 74, {"/ is a folder"}},
     {{"--graph", "/no-such-folder/states.dot"}, 74, {"/no-such-folder/states.dot", "No such"}},
@@ -206,15 +205,11 @@ TEST_CASE("cli: files that cannot be read are told as such") {
   expect_reason(denied, 65, {"/file.toml", "Permission denied"});
 }
 
-TEST_CASE("cli: the bounds that the refusal of too wide a state names do fit") {
-  for (const std::string bounds : {"--servers 7 --max-term 4", "--servers 5 --max-term 7"}) {
+TEST_CASE("cli: the widest bounds are no bad input") {
+  for (const std::string bounds : {"--servers 7 --max-term 4", "--servers 7 --max-term 5"}) {
     const ProgramResult result = run_line("check " + bounds + " --max-states 50 --quiet");
     CHECK(result.exit_status == 2);
     CHECK(has(result.out, "the limit of 50 states was reached"));
-  }
-  // They are the greatest that fit.
-  for (const std::string bounds : {"--servers 7 --max-term 5", "--servers 6 --max-term 7"}) {
-    CHECK(run_line("check " + bounds + " --max-states 50 --quiet").exit_status == 65);
   }
 }
 

@@ -115,11 +115,11 @@ TEST_CASE("cli: settings of the environment come from a file as well") {
             "'mitigations.leases'?"));
 }
 
-TEST_CASE("cli: an environment that makes states too wide is refused before the search") {
-  const ProgramResult result = run_line("check raft --servers 7 --max-term 7 " + leases);
-  CHECK(result.exit_status == 65);
-  CHECK(has(result.err, "servers 7, max_term 7: a state needs "));
-  CHECK(has(result.err, "lower max_term to 4 or servers to 5"));
+TEST_CASE("cli: an environment that makes packed states too wide is searched" *
+          doctest::test_suite("unsanitized")) {
+  const auto result = check_json("raft --servers 7 --max-term 7 --max-states 50 " + leases);
+  CHECK(result["distinct"] == 50);
+  CHECK(result["tables"]["form"] != "closure");
 }
 
 TEST_CASE("cli: --graph draws an election in its environment as it is") {

@@ -74,8 +74,8 @@ TEST_CASE("cli: wrong usage leaves existing files as they are") {
   const std::string json = folder.write("result.json", "old\n");
   const std::string graph = folder.write("states.dot", "old\n");
   const std::string outputs = " --json " + json + " --graph " + graph;
-  for (const std::string words : {"check nothing", "check --threads 0", "check --servers 9",
-                                  "check --property nothing", "check --servers 7 --max-term 7"}) {
+  for (const std::string words :
+       {"check nothing", "check --threads 0", "check --servers 9", "check --property nothing"}) {
     CAPTURE(words);
     CHECK(run_line(words + outputs).exit_status >= 64);
     CHECK(read_file(json) == "old\n");

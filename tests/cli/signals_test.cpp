@@ -190,7 +190,7 @@ TEST_CASE("cli: a long wait is told on standard error, once it is long") {
   dup2(error, STDERR_FILENO);
   close(file);
   close(error);
-  CHECK(read_file(said).starts_with("scrutineer: running every handler of the protocol"));
+  CHECK(read_file(said).starts_with("scrutineer: reading the protocol"));
   CHECK(is_default(SIGALRM));
   {
     const cli::NoteOfWait unwanted(false);

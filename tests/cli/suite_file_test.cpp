@@ -156,7 +156,6 @@ TEST_CASE("suite file: what is wrong is told with line, key and accepted values"
   starts(run + "servers = 9", "2: servers is 9; accepted: an integer from 1 to 7");
   starts(run + "servers = [2, '3']", "2: servers is a string; accepted: an integer");
   starts(run + "servers = []", "2: servers is an empty list");
-  starts(run + "\nservers = 7\nmax_term = 7", "1: ");
   starts(run + "guards = 'all'", "2: guards is a string; accepted: a table of guards, or \"each\"");
   starts(run + "guards.persist = true", "2: unknown key 'guards.persist'");
   starts(run + "properties = ['safety']", "2: unknown property 'safety'");

@@ -29,30 +29,6 @@ TEST_CASE("packed layout: three servers and two terms take 72 bits") {
   CHECK(packed_bits(test::settings_of("servers=3 max_term=2")) == 72);
 }
 
-TEST_CASE("packed layout: every configuration fits or is refused with a bound that fits") {
-  for (int servers = 1; servers <= servers_max; ++servers) {
-    for (int term = 1; term <= terms_max; term += servers > 5 ? 3 : 1) {
-      Settings settings = test::settings_of("max_crashes=7 max_cuts=7 cut=links");
-      settings.servers = servers;
-      settings.max_term = term;
-      CAPTURE(servers);
-      CAPTURE(term);
-      try {
-        const std::size_t words = packed_words(settings, 16);
-        CHECK(words * 64 >= static_cast<std::size_t>(packed_bits(settings)));
-      } catch (const TooWide& error) {
-        const std::string what = error.what();
-        const std::size_t at = what.find("lower max_term to ");
-        REQUIRE(at != std::string::npos);
-        settings.max_term = what[at + 18] - '0';
-        CHECK(packed_words(settings, 16) <= 16);
-        ++settings.max_term;
-        CHECK_THROWS_AS((void)packed_words(settings, 16), TooWide);
-      }
-    }
-  }
-}
-
 TEST_CASE("packed layout: a state that no behaviour within the bounds has throws") {
   const Settings settings = test::settings_of("servers=2 max_term=2");
   const PackedModel<1> model(settings);
@@ -90,16 +66,13 @@ TEST_CASE("packed layout: what stands around has its bounds too") {
   refused([](Environment& e) { e.writes[1] = {1, 1, 1}; });
 }
 
-TEST_CASE("packed layout: tables that would be too large are refused, with what to lower" *
+TEST_CASE("packed layout: there is none for a state that is too wide, or for too many rows" *
           doctest::test_suite("unsanitized")) {
-  const Settings settings = test::settings_of(
-      "servers=5 mitigations.leases=true mitigations.lease_ticks=7 mitigations.max_grants=7 "
-      "mitigations.max_drift=7 mitigations.fencing=expiring mitigations.token_ticks=7");
-  try {
-    (void)packed_words(settings, 16);
-    FAIL("accepted");
-  } catch (const TooWide& error) {
-    CHECK(std::string(error.what()).find("lower the numbers of grants") != std::string::npos);
+  for (const char* const text :
+       {"servers=7 max_term=7",
+        "servers=5 mitigations.leases=true mitigations.lease_ticks=7 mitigations.max_grants=7 "
+        "mitigations.max_drift=7 mitigations.fencing=expiring mitigations.token_ticks=7"}) {
+    CHECK_THROWS_AS((void)packed_words(test::settings_of(text)), kit::TablesTooLarge);
   }
 }
 

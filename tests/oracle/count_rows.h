@@ -9,6 +9,7 @@
 
 #include "checks/protocols/raft/subject.h"
 #include "model/raft/setting_table.h"
+#include "tests/checks/learned/forms.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
@@ -22,13 +23,14 @@ struct CountRow {
   std::uint32_t depth;
 };
 
-/// The unreduced state space has exactly these counts, for each number of threads.
+/// The unreduced state space has exactly these counts, for each number of threads; and with
+/// learned tables.
 inline void require_counts(const CountRow& row, const std::vector<unsigned>& thread_counts) {
   CAPTURE(row.settings);
-  for (const unsigned threads : thread_counts) {
-    CAPTURE(threads);
-    CheckOptions options;
-    options.search.threads = threads;
+  std::vector<CheckOptions> all = {all_learned()};
+  for (const unsigned threads : thread_counts) all.emplace_back().search.threads = threads;
+  for (const CheckOptions& options : all) {
+    CAPTURE(options.search.threads);
     const auto outcome = raft::subject().check(
         raft::values_of(settings_of(row.settings)),
         raft::choose_properties(std::vector<std::string>{"none"}), options, {});

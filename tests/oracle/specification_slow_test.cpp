@@ -59,6 +59,14 @@ void require_length(const LengthRow& row) {
     CHECK(first->initial == one.trace->initial);
     CHECK(first->steps == one.trace->steps);
   }
+  if (row.length < 0 && !runs_all()) return;
+  const Subject& subject = raft::subject();
+  const CheckOutcome learned =
+      subject.check(raft::values_of(settings_of(row.settings)), raft::choose_properties(names),
+                    all_learned(), subject.all_reductions());
+  const auto& one = learned.properties.at(0);
+  CHECK(learned.verdict == (row.length < 0 ? Verdict::holds : Verdict::violated));
+  CHECK((one.trace ? static_cast<int>(one.length()) : -1) == row.length);
 }
 
 TEST_CASE("specification: shortest counterexamples of every row, the same for all threads") {

@@ -26,7 +26,10 @@ struct Correction {
 };
 
 const std::string idle_guard = "count_voters_once is off and cannot matter";
+const std::string widest_check = "scrutineer check split-brain --servers 7 --max-term 7";
 const std::vector<Correction> corrections = {
+    // Size is no reason to refuse.
+    {"a373ca1", widest_check, 1, "VIOLATED: election_safety in 2 steps"},
     // Two suites expected "holds" of runs that are vacuous.
     {"007122b", "scrutineer suite examples/suites/incident-split-brain.toml --strict", 3,
      "vacuous"},

@@ -31,10 +31,17 @@ class Trial {
   [[nodiscard]] const kit::Machine& machine() const { return model_.machine(); }
   [[nodiscard]] const Property<kit::World>& property() const { return property_; }
 
-  /// The state that `action` leads to; empty if it is not enabled.
+  /// The state that `action` leads to; empty if it is not enabled, or if its handler fails.
+  /// Explanations try states that no run reaches, so such a failure is no fault of the rules.
   [[nodiscard]] std::optional<kit::World> successor(const kit::World& world,
                                                     const kit::Action& action) const {
-    return machine().after(world, action);
+    try {
+      return machine().after(world, action);
+    } catch (const kit::RuleFault&) {
+      return std::nullopt;
+    } catch (const kit::OutOfRange&) {
+      return std::nullopt;
+    }
   }
   /// Whether the step from `before` to `after` violates the property, or reaches its witness.
   [[nodiscard]] bool decides(const kit::World& before, const kit::World& after) const;

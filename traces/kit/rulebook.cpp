@@ -306,7 +306,7 @@ bool have_same_layout(const Settings& one, const Settings& other) {
   const auto are_same = [](std::span<const kit::FieldPlace> a, std::span<const kit::FieldPlace> b) {
     return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                       [](const kit::FieldPlace& x, const kit::FieldPlace& y) {
-                        return x.shift == y.shift && x.limit == y.limit;
+                        return x.word == y.word && x.shift == y.shift && x.limit == y.limit;
                       });
   };
   return are_same(one.rules->node_fields(), other.rules->node_fields()) &&
@@ -375,7 +375,7 @@ ServerSet recorded(const State& state, unsigned k) {
 
 kit::Value without_aside(const kit::Protocol& rules, kit::Value node) {
   for (const kit::FieldPlace& field : rules.node_fields()) {
-    if (field.is_aside) node &= ~(field.mask() << field.shift);
+    if (field.is_aside) node = kit::ValueEditor(node).set(field, field.made).value();
   }
   return node;
 }
@@ -464,6 +464,20 @@ std::string step_text(const kit::Machine& machine, const Action& action) {
   return text + "\n";
 }
 
+// A fingerprint is not worth large tables. Without a closure the states of the trace must tell.
+bool are_names_arbitrary(const kit::Machine& machine, const Path<Model>& path) {
+  try {
+    const auto tables = kit::tables_of(machine, {{brief_rows(machine.protocol())}});
+    return kit::Symmetry(tables).obstacle().empty();
+  } catch (const kit::TablesTooLarge&) {
+    bool is_same = true;
+    for (std::size_t k = 0; k < path.steps.size(); ++k) {
+      (void)kit::fails([&] { is_same &= has_symmetric_steps(machine, state_after(path, k)); });
+    }
+    return is_same;
+  }
+}
+
 std::string slice_text(const kit::Machine& machine, const std::vector<Action>& steps,
                        const kit::NewNames& to) {
   std::string text;
@@ -482,8 +496,7 @@ std::string canonical_slice(const kit::Machine& machine, const Path<Model>& path
   kit::NewNames names{};
   std::iota(names.begin(), names.end(), std::uint8_t{0});
   std::string least = slice_text(machine, steps, names);
-  const kit::Symmetry symmetry(kit::tables_of(machine));
-  if (!symmetry.obstacle().empty()) return least;
+  if (!are_names_arbitrary(machine, path)) return least;
   const auto end = names.begin() + machine.bounds().servers + 1;
   while (std::next_permutation(names.begin() + 1, end)) {
     least = std::min(least, slice_text(machine, steps, names));

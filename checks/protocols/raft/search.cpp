@@ -22,7 +22,7 @@ class Searched {
  public:
   // Nothing is asked of it yet.
   Searched(const Settings& settings, const mitigations::History& history)
-      : layout_(checked(settings, history), history) {
+      : layout_(settings, history) {
     check_.tables = layout_.tables;
     // (Whoever removed peers is no longer like the others.)
     if (settings.mitigations.max_removals > 0) return;
@@ -58,11 +58,6 @@ class Searched {
   [[nodiscard]] const PackedCheck& check() const { return check_; }
 
  private:
-  static const Settings& checked(const Settings& settings, const mitigations::History& history) {
-    (void)packed_words(settings, kit::state_words_max, history);
-    return settings;
-  }
-
   PackedLayout layout_;
   PackedCheck check_{kit::ReadableModel(kit::Machine(layout_.tables->machine()))};
 };
@@ -140,11 +135,6 @@ void require_comparable_terms(const Settings& settings) {
   if (settings.max_term < 2 || settings.max_term >= terms_max) {  // nobody could go on alone
     refuse(fmt::format("with max_term {}", settings.max_term));
   }
-}
-
-void require_narrow(const Settings& settings) {
-  const bool is_active = mitigations::is_active(settings.mitigations);
-  (void)packed_words(settings, kit::state_words_max, {is_active, is_active, is_active});
 }
 
 Outcome<kit::ReadableModel> search(const Settings& settings, const PropertyChoice& properties,

@@ -15,7 +15,7 @@
 namespace scrutineer::raft {
 
 /// Searches, with exactly these reductions. The traces have the history that the properties read.
-/// Throws TooWide if the settings need a wider state than any search supports, and
+/// Throws kit::TablesTooLarge if the closure is too large, or a packed state too wide, and
 /// std::invalid_argument for reductions that `plan_reductions` does not allow, and
 /// UnavailableProperty for a property that says nothing here, before anything is searched;
 /// TraceRejected and PackedOverflow on a fault of this program. REQUIRES of these settings:
@@ -27,9 +27,6 @@ namespace scrutineer::raft {
     const Settings& settings, const PropertyChoice& properties, const CheckOptions& options,
     const ReductionNames& reductions = {},
     const std::vector<Property<kit::Cluster>>& questions = {});
-
-/// Throws TooWide if no search supports such states, whichever properties are asked.
-void require_narrow(const Settings& settings);
 
 /// With room for the messages of old terms: settings of a search with relative terms, in which no
 /// server is `settings.max_term` behind another.

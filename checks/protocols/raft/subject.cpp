@@ -163,15 +163,7 @@ class Representatives final : public served::OwnRepresentatives {
   }
 
   void require_supported(const Values& values, bool may_lower_terms) const override {
-    const Settings settings = settings_of(values);
-    if (may_lower_terms) require_comparable_terms(settings);
-    try {
-      require_narrow(settings);
-    } catch (const TooWide& error) {
-      throw SettingError("", error.what());
-    } catch (const SettingError& error) {
-      throw SettingError("", error.what() + size_advice(values));
-    }
+    if (may_lower_terms) require_comparable_terms(settings_of(values));
   }
 
   // They say nothing of single messages, so a question about messages gets no reduction.

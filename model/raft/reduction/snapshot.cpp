@@ -63,9 +63,7 @@ void SnapshotCodec::index_servers() {
       const std::size_t number = static_cast<std::size_t>(found - known.begin());
       if (found == known.end()) known.push_back(own);
       if (number > std::numeric_limits<std::uint16_t>::max()) {
-        throw TooWide(
-            "servers have too many different lease and token states; lower "
-            "mitigations.lease_ticks");
+        throw kit::TablesTooLarge("servers have too many different lease and token states");
       }
       const ServerPart part = {static_cast<std::uint8_t>(s.role),
                                s.term,

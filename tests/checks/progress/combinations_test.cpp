@@ -204,11 +204,11 @@ reachable("leader", "some server leads", function(a) return a.role == "leader" e
   CHECK_MESSAGE(told.err.find("Win at n1") != std::string::npos, told.out << told.err);
 }
 
-TEST_CASE("possible: what is too large with the terms that it needs is refused" *
+TEST_CASE("possible: what has no closure with the terms that it needs is searched" *
           doctest::test_suite("unsanitized")) {
-  const ProgramResult told =
-      run_inside({"possible", "skip-log-check", "--servers", "4", "--set", "max_lag=2"});
-  CHECK_MESSAGE(told.exit_status == 65, told.err);
+  const ProgramResult told = run_inside({"possible", "skip-log-check", "--servers", "4", "--set",
+                                         "max_lag=2", "--max-states", "100"});
+  CHECK_MESSAGE(told.exit_status == 2, told.err);
 }
 
 }  // namespace scrutineer::test

@@ -1,0 +1,321 @@
+#include "checks/safety/learner.h"
+
+#include <algorithm>
+#include <new>
+#include <stdexcept>
+#include <utility>
+
+#include "checks/safety/novelty.h"
+#include "explorer/checkpoint/checkpoint.h"
+#include "model/packed/encounters.h"
+#include "model/packed/world.h"
+
+namespace scrutineer {
+namespace {
+
+constexpr std::size_t quick_divisor = 32;  // of the rows that a closure may have
+// A closure with so many times the local states that runs reach is mostly waste.
+constexpr std::size_t waste_factor = 8;
+constexpr std::size_t brief_learned_divisor = 16;  // each round makes the tables anew
+constexpr std::uint64_t guessed_states = 2048;
+constexpr int guess_width = 2;
+constexpr std::size_t symmetry_samples = 64;
+// Without guesses a round may learn as little as one value. The search without tables is then
+// faster than ever more rounds.
+constexpr std::uint64_t tight_rounds_max = 24;
+
+std::shared_ptr<const kit::Tables> closure_within(const kit::Machine& machine,
+                                                  const kit::TableBudget& budget) {
+  try {
+    return kit::tables_of(machine, budget);
+  } catch (const kit::TablesTooLarge&) {
+    return nullptr;
+  }
+}
+
+std::size_t value_count(const kit::Known& known) {
+  std::size_t count = known.local_count() + known.messages.size() + known.marks.size();
+  for (const auto& some : known.services) count += some.size();
+  return count;
+}
+
+}  // namespace
+
+std::shared_ptr<const kit::Tables> quick_closure(const kit::Machine& machine) {
+  if (machine.protocol().turns_max() <= kit::slow_turns) return nullptr;
+  return closure_within(machine, {machine.protocol().turns_max() / quick_divisor});
+}
+
+Learner::Learner(const CheckOptions& options)
+    : options_(options), workers_(options.search.threads) {
+  if (options.search.checkpoint != nullptr) read_checkpoint();
+}
+
+// ---- limits
+
+void Learner::require_time() const {
+  const SearchOptions& search = options_.search;
+  if (search.stop_requested != nullptr && search.stop_requested->load()) {
+    throw WorkStopped{StopReason::interrupted};
+  }
+  if (search.limits.time_max && Clock::now() - begin_ >= *search.limits.time_max) {
+    throw WorkStopped{StopReason::time_limit};
+  }
+}
+
+void Learner::share(std::size_t count, bool is_worth_threads, FunctionRef<void(std::size_t)> body) {
+  // Small tables are finished whatever the limit, unless their handlers are very slow.
+  constexpr std::chrono::milliseconds grace(500);
+  workers_.for_each_index(count, is_worth_threads, [&](std::size_t k) {
+    if (Clock::now() - begin_ > grace) require_time();
+    body(k);
+  });
+}
+
+void Learner::poll(std::uint64_t rows, std::uint64_t bytes) {
+  require_time();
+  const SearchOptions& search = options_.search;
+  if (search.limits.memory_bytes_max && bytes > *search.limits.memory_bytes_max) {
+    throw WorkStopped{StopReason::memory_limit};
+  }
+  if (!search.on_progress) return;
+  Progress progress;
+  progress.is_requested =
+      search.progress_requested != nullptr && search.progress_requested->exchange(false);
+  if (!progress.is_requested && Clock::now() - told_ < search.progress_interval) return;
+  told_ = Clock::now();
+  progress.table_rows = rows;
+  progress.memory_bytes = bytes;
+  progress.elapsed = told_ - begin_ + search.elapsed_before;
+  search.on_progress(progress);
+}
+
+CheckOptions Learner::options() {
+  CheckOptions left = options_.left_since(begin_);
+  left.learner = this;
+  return left;
+}
+
+// ---- tables
+
+Learner::Key Learner::key_of(const kit::Machine& machine) {
+  const kit::Extent& extent = machine.protocol().extent();
+  return {at(extent.servers), at(extent.terms), extent.parts};
+}
+
+std::shared_ptr<const kit::Tables> Learner::closure_of(const kit::Machine& machine) {
+  const std::pair asked(key_of(machine), machine.bounds());
+  if (std::ranges::count(not_closed_, asked) > 0) return nullptr;
+  kit::TableBudget budget{options_.closure_rows_max.value_or(machine.protocol().turns_max())};
+  auto tables = closure_within(machine, {budget.rows_max / quick_divisor});
+  if (tables == nullptr && budget.rows_max > 0) {
+    if (is_brief_) budget.rows_max = std::min(budget.rows_max, brief_rows(machine.protocol()));
+    Knowledge reached;
+    if (guess(machine, {machine.initial()}, guessed_states, reached)) {
+      budget.locals_max = waste_factor * reached.known.local_count();
+    }
+    tables = closure_within(machine, budget);
+  }
+  if (tables == nullptr) not_closed_.push_back(asked);
+  return tables;
+}
+
+std::shared_ptr<const kit::Tables> Learner::tables_of(const kit::Machine& machine) {
+  try {
+    auto tables = closure_of(machine);
+    if (tables == nullptr) tables = learned_tables(machine);
+    if (tables->encounters() != nullptr) in_use_.push_back(tables);
+    return tables;
+  } catch (const std::bad_alloc&) {
+    throw WorkStopped{StopReason::memory_limit};
+  }
+}
+
+Learner::Knowledge& Learner::knowledge_of(const kit::Machine& machine) {
+  Knowledge& knowledge = knowledge_[key_of(machine)];
+  if (knowledge.machine) return knowledge;
+  if (has_other_states_) throw UnusableStates("the tables of the model have changed");
+  if (knowledge.stored.empty()) {
+    knowledge.known.add(machine.protocol(), machine.initial());
+    (void)guess(machine, {machine.initial()}, guessed_states, knowledge);
+  } else if (!knowledge.known.read(machine.protocol(), std::exchange(knowledge.stored, {}))) {
+    throw UnusableStates("the learned values do not fit the model");
+  }
+  knowledge.machine = machine;
+  return knowledge;
+}
+
+std::shared_ptr<const kit::Tables> Learner::learned_tables(const kit::Machine& machine) {
+  Knowledge& knowledge = knowledge_of(machine);
+  if (knowledge.tight_rounds > tight_rounds_max) {
+    throw kit::TablesTooLarge("the tables keep growing at the edge of their room");
+  }
+  const std::size_t rows_max =
+      options_.table_rows_max.value_or(std::max(machine.protocol().turns_max(), kit::slow_turns) /
+                                       (is_brief_ ? brief_learned_divisor : 1));
+  const auto make = [&] {
+    kit::Known known = knowledge.known;
+    if (knowledge.looks_symmetric && !known.add_renamed(machine.protocol(), rows_max / 16)) {
+      throw kit::TablesTooLarge("the servers have too many states under all their names");
+    }
+    auto tables = std::make_shared<const kit::Tables>(machine, kit::TableBudget{rows_max}, &known);
+    knowledge.without_guess.reset();
+    tell_checkpoint();
+    return tables;
+  };
+  try {
+    return make();
+  } catch (const kit::TablesTooLarge&) {
+    if (!knowledge.without_guess || is_brief_) throw;
+  }
+  // The guess looks far ahead, and the search may end before it needs all of that.
+  knowledge.known = *std::exchange(knowledge.without_guess, std::nullopt);
+  knowledge.tight_rounds = 1;
+  return make();
+}
+
+// Returns whether the search by novelty came to its end.
+bool Learner::guess(const kit::Machine& machine, const std::vector<kit::World>& seeds,
+                    std::uint64_t states_max, Knowledge& knowledge) {
+  if (!options_.guesses) return false;
+  knowledge.without_guess = knowledge.known;
+  std::uint64_t count = 0;
+  const auto see = [&](const kit::World& world) {
+    knowledge.known.add(machine.protocol(), world);
+    if (++count % (states_max / symmetry_samples) != 1 || !knowledge.looks_symmetric) return;
+    (void)kit::fails([&] { knowledge.looks_symmetric = has_symmetric_steps(machine, world); });
+  };
+  return visit_novel(
+      machine, seeds, guess_width, states_max, workers_, [&] { poll(0, 0); }, see);
+}
+
+std::string Learner::widest(const kit::Machine& machine) const {
+  const auto found = knowledge_.find(key_of(machine));
+  return found == knowledge_.end() ? "" : found->second.known.widest(machine.protocol());
+}
+
+// ---- rounds
+
+std::optional<StopReason> Learner::run_round(FunctionRef<void()> work) {
+  in_use_.clear();
+  switched_off_.clear();
+  ++rounds_;
+  return limited(work);
+}
+
+std::optional<StopReason> Learner::limited(FunctionRef<void()> work) {
+  std::optional<StopReason> stop;
+  Ranks& ranks = *options_.search.ranks;
+  (void)ranks.together([&] {
+    try {
+      work();
+    } catch (const WorkStopped& stopped) {
+      stop = stopped.reason;
+    } catch (const kit::TablesTooLarge& error) {
+      obstacle_ = error.what();
+      stop = StopReason::outgrown;
+    }
+    return std::string();
+  });
+  return ranks.any(stop);
+}
+
+bool Learner::is_outgrown() const {
+  return std::ranges::any_of(in_use_, [](const auto& one) { return one->encounters()->is_any(); });
+}
+
+void Learner::switch_off(const std::vector<SwitchedOff>& reductions) {
+  switched_off_.insert(switched_off_.end(), reductions.begin(), reductions.end());
+}
+
+Learner::Lesson Learner::learn(std::uint64_t states) {
+  Ranks& ranks = *options_.search.ranks;
+  if (!ranks.any(is_outgrown())) return Lesson::none;
+  Lesson lesson = Lesson::none;
+  // A rank that has left its round early lacks the later tables.
+  const std::vector<std::size_t> counts = ranks.joined(std::vector{in_use_.size()});
+  in_use_.resize(std::ranges::min(counts));
+  for (std::size_t k = 0; k < in_use_.size() && lesson != Lesson::fault; ++k) {
+    lesson = std::max(lesson, learn_from(*in_use_[k], states));
+  }
+  if (lesson == Lesson::none) throw std::logic_error("a round met its edge and taught nothing");
+  if (lesson == Lesson::values && options_.search.checkpoint != nullptr) {
+    options_.search.checkpoint->begin_again();
+  }
+  return lesson;
+}
+
+Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t states) {
+  using Row = kit::Encounters::Row;
+  const kit::Machine& machine = tables.machine();
+  std::vector<Row> rows = options_.search.ranks->joined(tables.encounters()->rows());
+  std::ranges::sort(rows);
+  const auto have_one_mark = [](const Row& a, const Row& b) { return a.mark == b.mark; };
+  rows.erase(std::unique(rows.begin(), rows.end(), have_one_mark), rows.end());
+  std::vector<kit::World> seeds;
+  for (const auto& [lacking, world] : tables.encounters()->strays()) seeds.push_back(world);
+  if (!seeds.empty()) rows.clear();  // they may come from the states that stood in for these
+  for (const Row& row : rows) {
+    const kit::Effect marked{kit::Effect::none, static_cast<std::uint32_t>(row.mark)};
+    seeds.push_back(kit::unpack(tables, row.state));
+    if (!marked.is_fault()) continue;
+    fault_ = [machine, row = tables.row_with(marked.gain)] {
+      const auto& [node, event] = row.second;
+      const kit::Outcome outcome = machine.protocol().turn(node, row.first, event);
+      kit::require_sound_node(machine.protocol(), node, outcome.node);
+      for (const kit::Value message : outcome.sent) require_sound_message(machine, message);
+    };
+    return Lesson::fault;
+  }
+  if (seeds.empty()) return Lesson::none;
+  Knowledge& knowledge = knowledge_of(machine);
+  const std::size_t before = value_count(knowledge.known);
+  for (const kit::World& seed : seeds) knowledge.known.add(machine.protocol(), seed);
+  for (const Row& row : rows) {
+    const auto [node, what] = tables.row_with(static_cast<std::uint32_t>(row.mark));
+    knowledge.known.add(machine, node, what);
+  }
+  const bool has_grown = value_count(knowledge.known) > before;
+  if (knowledge.tight_rounds > 0) {
+    ++knowledge.tight_rounds;
+  } else {
+    // A state of the guess costs about as much as eight of the search.
+    std::ranges::sort(seeds);
+    seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
+    (void)guess(machine, seeds, guessed_states + 4 * seeds.size() + states / 8, knowledge);
+  }
+  return has_grown ? Lesson::values : Lesson::none;
+}
+
+void Learner::throw_fault() const {
+  fault_();
+  throw std::logic_error("a handler has failed once, and does not fail again");
+}
+
+// ---- checkpoints: for each extent its key, two numbers, and the known values
+
+void Learner::read_checkpoint() {
+  const Checkpoint& checkpoint = *options_.search.checkpoint;
+  has_other_states_ = checkpoint.position() && checkpoint.learned().empty();
+  for (const std::vector<std::uint64_t>& numbers : checkpoint.learned()) {
+    if (numbers.size() < 6) throw UnusableStates("the learned values do not fit the model");
+    Knowledge& knowledge = knowledge_[{numbers[0], numbers[1], numbers[2]}];
+    knowledge.looks_symmetric = numbers[3] != 0;
+    knowledge.tight_rounds = numbers[4];
+    knowledge.stored.assign(numbers.begin() + 5, numbers.end());
+  }
+}
+
+void Learner::tell_checkpoint() const {
+  if (options_.search.checkpoint == nullptr) return;
+  std::vector<std::vector<std::uint64_t>> all;
+  for (const auto& [key, knowledge] : knowledge_) {
+    std::vector<std::uint64_t>& numbers = all.emplace_back(key.begin(), key.end());
+    numbers.insert(numbers.end(), {knowledge.looks_symmetric ? 1U : 0U, knowledge.tight_rounds});
+    numbers.insert(numbers.end(), knowledge.stored.begin(), knowledge.stored.end());
+    if (knowledge.machine) knowledge.known.write(knowledge.machine->protocol(), numbers);
+  }
+  options_.search.checkpoint->set_learned(std::move(all));
+}
+
+}  // namespace scrutineer

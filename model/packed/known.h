@@ -1,0 +1,67 @@
+// The values that learned tables cover: local states, states of services, messages and marks.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <exception>
+#include <new>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/kit/machine.h"
+
+namespace scrutineer::kit {
+
+struct Known {
+  std::array<std::set<Value>, servers_max + 1> locals;
+  std::array<std::set<Value>, services_max> services;
+  std::set<Value> messages;
+  std::set<Value> marks;
+
+  void add(const Protocol& protocol, const World& world);
+  /// Adds what a turn leads to. The protocol may throw.
+  void add(const Machine& machine, Value node, const Machine::NodeEvent& what);
+  [[nodiscard]] std::size_t local_count() const;
+
+  /// Adds the images of all values under every renaming of the servers. Gives up, and returns
+  /// false, once there are more than `values_max`.
+  [[nodiscard]] bool add_renamed(const Protocol& protocol, std::size_t values_max);
+
+  /// Appends the values as numbers, for a checkpoint.
+  void write(const Protocol& protocol, std::vector<std::uint64_t>& numbers) const;
+  /// Adds the values that `write` wrote. Returns false if the numbers do not fit the protocol.
+  [[nodiscard]] bool read(const Protocol& protocol, std::span<const std::uint64_t> numbers);
+
+  /// Names the member and the type of message that have the most values: "the member log (214
+  /// values) and the message Append (3120 values)".
+  [[nodiscard]] std::string widest(const Protocol& protocol) const;
+};
+
+/// Whether the steps out of this state stay the same when two servers are exchanged. A guess about
+/// the whole protocol may rest on it; a reduction needs `Symmetry`, which compares every row.
+[[nodiscard]] bool has_symmetric_steps(const Machine& machine, const World& world);
+
+/// Whether the protocol fails in this call. Memory that runs out is not its failure.
+template <class Call>
+[[nodiscard]] bool fails(const Call& call) {
+  try {
+    call();
+    return false;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const std::exception&) {
+    return true;
+  }
+}
+
+/// Throws what the protocol throws for this local state, beside the events: its signal, for one.
+void require_sound_node(const Protocol& protocol, ServerId i, Value node);
+/// Throws RuleFault for a message that the network cannot carry.
+void require_sound_message(const Machine& machine, Value message);
+/// Asks both of all that a state has.
+void require_sound(const Machine& machine, const World& world);
+
+}  // namespace scrutineer::kit

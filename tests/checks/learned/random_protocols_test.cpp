@@ -1,0 +1,209 @@
+// Random small protocols, in every form of tables and under every reduction, against a plain search
+// on the judge's machine.
+#include <map>
+#include <random>
+#include <set>
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/check.h"
+#include "checks/protocols/kit_subject.h"
+#include "cli/files/protocols.h"
+#include "model/packed/known.h"
+#include "tests/checks/learned/forms.h"
+#include "tests/run_program.h"
+#include "tests/sizes.h"
+
+namespace scrutineer::test {
+namespace {
+
+// Writes the text of a protocol file. Its handlers may leave the range of a member, which is a
+// failure; whether a run reaches that is left to chance.
+class RandomProtocol {
+ public:
+  explicit RandomProtocol(unsigned seed) : random_(seed) {}
+
+  std::string text() {
+    const bool has_crash = below(4) == 0;
+    std::string text = fmt::format(
+        "protocol('random', 'made by chance')\n"
+        "usual {{ servers = {}, network = '{}', max_crashes = {}, max_cuts = {} }}\n"
+        "persistent {{ x = up_to(4), fuel = up_to(2) }}\n"
+        "volatile {{ y = flag, peer = node_or_none }}\n"
+        "service 'store' {{ count = up_to(2) }}\n"
+        "message 'A' {{ v = up_to(4) }}\n"
+        "message 'B' {{}}\n",
+        below(3) == 0 ? 3 : 2,
+        one_of({"duplicating", "duplicating", "at-most-once", "fifo", "rpc"}), has_crash ? 1 : 0,
+        !has_crash && below(5) == 0 ? 1 : 0);
+    text += fmt::format(
+        "function input.Go(me) needs(me.fuel < {} and {}) me.fuel = me.fuel + 1\n"
+        "  broadcast(A {{ v = me.x }}) {} end\n",
+        1 + below(2), one_of({"true", "true", "not me.y", "me.id ~= n2"}), change());
+    text +=
+        one_of({"function input.Put(me, store) needs(me.y and store.count < 2)\n"
+                "  store.count = store.count + 1 me.y = false end\n",
+                "function input.Put(me, store, peer) needs(me.peer == peer and store.count < 1)\n"
+                "  store.count = store.count + 1 me.x = me.x + 1 end\n",
+                "function input.Tick(me, late) wants(me.y) me.y = me.y and late end\n", ""});
+    text += fmt::format("function receive.A(me, m) if {} then {} {} else {} end end\n",
+                        one_of({"m.v > me.x", "m.v == me.x", "m.v >= me.x and not me.y"}), change(),
+                        one_of({"send(m.from, B {})", "me.peer = m.from", "me.x = m.v"}),
+                        one_of({"", "", "send(m.from, B {})"}));
+    text += fmt::format(
+        "function receive.B(me, m) if {} then {} end end\n",
+        one_of({"true", "me.y", "me.peer == m.from", "me.x < 2"}),
+        one_of({"me.fuel = me.fuel - 1 me.fuel = me.fuel + 1 me.y = true", "me.x = max(me.x, 3)",
+                "me.peer = none me.x = me.x + 1", "if me.x == 4 then me.x = 9 end me.y = false"}));
+    return text + fmt::format(
+                      "invariant('low', 'x is low', function(a, b) return a.x + b.x < {} end)\n"
+                      "reachable('met', 'peers meet', function(a, b) return a.peer == b.id and "
+                      "b.x == {} end)\n",
+                      3 + below(6), below(4));
+  }
+
+ private:
+  unsigned below(std::size_t count) { return static_cast<unsigned>(random_() % count); }
+  std::string one_of(std::initializer_list<const char*> texts) {
+    return texts.begin()[below(texts.size())];
+  }
+  std::string change() {
+    return one_of({"", "me.y = true", "me.x = min(me.x + 1, 4)", "me.x = min(me.x + 1, 2)",
+                   "me.y = not me.y", "me.x = me.fuel", "me.x = me.x + 2", "me.x = me.x + 3"});
+  }
+
+  std::mt19937 random_;
+};
+
+struct PlainAnswers {
+  std::vector<std::uint64_t> levels;
+  std::uint64_t generated = 0;
+  std::map<std::string, std::size_t> lengths;  // of the properties that a state decides
+  std::optional<std::size_t> steps_to_fault;
+};
+
+// Empty if there are more states than `states_max`.
+std::optional<PlainAnswers> plain_answers(const Check& check, std::size_t states_max) {
+  const auto& rulebook = dynamic_cast<const served::KitSubject&>(*check.protocol).rulebook();
+  const served::Settings settings = rulebook.configured(check.settings);
+  const auto properties = rulebook.chosen(check.properties, settings);
+  PlainAnswers answers;
+  std::vector<kit::World> level = {settings.machine->initial()};
+  std::set<kit::World> seen(level.begin(), level.end());
+  while (!level.empty() && !answers.steps_to_fault) {
+    std::vector<kit::World> next;
+    const auto add = [&](const kit::Action&, const kit::World& one) {
+      ++answers.generated;
+      if (seen.insert(one).second) next.push_back(one);
+    };
+    for (const kit::World& world : level) {
+      for (const auto& one : properties) {
+        const bool decides = one.holds(world) == (one.kind == PropertyKind::reachable);
+        if (decides) answers.lengths.emplace(one.name, answers.levels.size());
+      }
+      if (kit::fails([&] { settings.machine->for_each_step(world, add); })) {
+        answers.steps_to_fault = answers.levels.size();
+      }
+      if (seen.size() > states_max) return std::nullopt;
+    }
+    answers.levels.push_back(level.size());
+    level = std::move(next);
+  }
+  return answers;
+}
+
+void expect_fault(Check check, const CheckOptions& options, std::size_t steps) {
+  try {
+    (void)run_searches(check, options);
+    FAIL("no fault");
+  } catch (const kit::RuleFault& fault) {
+    const std::string text = fault.what();
+    INFO(text);
+    const std::size_t way = text.find("a shortest way there: ");
+    REQUIRE((way == std::string::npos) == (steps == 0));
+    if (steps == 0) return;
+    // Each action has one opening parenthesis.
+    const auto begin = text.begin() + static_cast<std::ptrdiff_t>(way);
+    CHECK(std::count(begin, text.end(), '(') == steps);
+  }
+}
+
+CheckOutcome expect_answers(Check check, const CheckOptions& options, const PlainAnswers& plain) {
+  CheckOutcome outcome = run_searches(check, options);
+  CHECK(outcome.stop == StopReason::exhausted);
+  if (check.reductions.in_force.empty()) {
+    CHECK(outcome.levels == plain.levels);
+    CHECK(outcome.generated == plain.generated);
+  }
+  std::map<std::string, std::size_t> found;
+  for (const CheckedProperty& one : outcome.properties) {
+    if (one.trace) found.emplace(one.name, one.length());
+  }
+  CHECK(found == plain.lengths);
+  return outcome;
+}
+
+struct RandomTally {
+  std::size_t faults = 0;
+  std::size_t unreached_faults = 0;
+  std::size_t reduced = 0;
+  std::uint32_t rounds_most = 0;
+};
+
+void expect_same_in_all_forms(Check check, const PlainAnswers& plain, RandomTally& tally) {
+  CheckOptions usual;
+  usual.search.continue_after_violation = true;
+  usual.search.threads = 1;
+  const std::vector<ReductionNames> choices = {
+      {}, {"dead-parts"}, {"facts"}, {"symmetry"}, check.protocol->all_reductions()};
+  for (const ReductionNames& names : choices) {
+    CAPTURE(fmt::format("{}", fmt::join(names, " ")));
+    check.reductions = {names, {}};
+    std::vector<CheckOptions> forms = {usual, all_learned(usual), all_learned(usual, false)};
+    if (names.empty()) forms.push_back(without_tables(usual));
+    for (CheckOptions& options : forms) {
+      if (plain.steps_to_fault) {
+        expect_fault(check, options, *plain.steps_to_fault);
+        continue;
+      }
+      const CheckOutcome outcome = expect_answers(check, options, plain);
+      const bool is_closure = outcome.tables->form == TableSummary::Form::closure;
+      REQUIRE(is_closure == !options.closure_rows_max);
+      if (is_closure && names.empty() && outcome.tables->has_marks) ++tally.unreached_faults;
+      if (!is_closure && outcome.levels != plain.levels) ++tally.reduced;
+      tally.rounds_most = std::max(tally.rounds_most, outcome.tables->rounds);
+      if (is_closure || names.size() == 1) continue;
+      options.search.threads = 3;
+      const CheckOutcome again = expect_answers(check, options, plain);
+      CHECK(again.levels == outcome.levels);
+      CHECK(again.tables->rounds == outcome.tables->rounds);
+    }
+  }
+  if (plain.steps_to_fault) ++tally.faults;
+}
+
+}  // namespace
+
+TEST_CASE("learned tables: random protocols have the answers of the plain search") {
+  const TemporaryFolder folder;
+  RandomTally tally;
+  for (unsigned seed = 1; seed <= sized(60U, 1500U); ++seed) {
+    const std::string text = RandomProtocol(seed).text();
+    CAPTURE(seed);
+    INFO(text);
+    Check check;
+    check.protocol = cli::find_protocol(folder.write(fmt::format("{}.lua", seed), text));
+    check.settings = check.protocol->variants.front().settings;
+    choose_properties(check, {});
+    const auto plain = plain_answers(check, sized(3'000U, 30'000U));
+    if (plain) expect_same_in_all_forms(check, *plain, tally);
+  }
+  CHECK(tally.faults >= 3);
+  CHECK(tally.unreached_faults >= 3);
+  CHECK(tally.reduced >= 20);
+  CHECK(tally.rounds_most >= 5);
+}
+
+}  // namespace scrutineer::test

@@ -1,0 +1,180 @@
+// Protocols whose closure is too large, or has failures that no run reaches.
+#include <doctest/doctest.h>
+
+#include "tests/cli/json_run.h"
+
+namespace scrutineer::test {
+namespace {
+
+std::string learned_file(const std::string& name) {
+  return SCRUTINEER_SOURCE_DIR "/tests/checks/learned/" + name + ".lua";
+}
+
+// In the duplicating network the one answer comes twice.
+const std::string answered_twice = learned_file("never-meets") + " --set network=duplicating";
+
+}  // namespace
+
+TEST_CASE("large protocols: few states with a huge closure hold") {
+  const auto result = check_json(learned_file("counters") + " --no-reduction");
+  CHECK(result["verdict"] == "holds");
+  CHECK(result["distinct"] == 969);
+  CHECK(result["tables"]["form"] == "learned");
+  const ProgramResult reduced = run_line("check " + learned_file("counters"));
+  CHECK(reduced.exit_status == 0);
+  CHECK(has(reduced.out, "rows, learned in "));
+  CHECK(has(reduced.out, "reductions symmetry (dead-parts off: "));
+}
+
+TEST_CASE("large protocols: a failure for a pair that never meets is nothing") {
+  CHECK(property_in(check_json(learned_file("never-meets")), "answered")["length"] == 3);
+  const auto result = check_json(learned_file("never-meets-members") +
+                                 " --set guards.no_campaign_while_unapplied=false --servers 3");
+  CHECK(result["stop"] == "exhausted");
+}
+
+TEST_CASE("large protocols: a failure that a run reaches has its line and a shortest way") {
+  const std::string asked = answered_twice + " --holds a.open<2";
+  for (const std::string& line :
+       {"check " + asked, "check --dry-run " + asked, "possible " + answered_twice}) {
+    CAPTURE(line);
+    const ProgramResult result = run_line(line);
+    CHECK(result.exit_status == 65);
+    CHECK(has(result.err, "never-meets.lua:8"));
+    CHECK(has(result.err,
+              "a shortest way there: Ask(n1), ReceiveAsk(n1>n2), ReceiveAnswer(n2>n1)\n"));
+  }
+}
+
+TEST_CASE("large protocols: no search carries a message that has no queue") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("self.lua", R"(
+protocol("self", "talks to itself")
+usual { network = "fifo" }
+volatile { heard = flag }
+message "Word" {}
+function input.Talk(me) send(me.id, Word {}) end
+function receive.Word(me, m) me.heard = true end
+invariant("deaf", "nobody hears", function(a) return not a.heard end)
+)");
+  for (const char* const command : {"check", "hunt", "simulate"}) {
+    const ProgramResult result = run_inside({command, file});
+    CHECK_MESSAGE(result.exit_status == 65, command);
+    CHECK(has(result.err, "has no queue to itself"));
+  }
+}
+
+TEST_CASE("large protocols: a dry run says what it tried") {
+  const auto tried = [](const std::string& words) {
+    const ProgramResult result = run_line("check --dry-run " + words);
+    CHECK(result.exit_status == 0);
+    return result.out;
+  };
+  CHECK(has(tried("raft"), "on every local state and event that might meet"));
+  CHECK(has(tried(learned_file("never-meets")), "wherever a run reaches it"));
+  CHECK(has(tried(learned_file("never-meets")), "with one crash a rule would fail: "));
+  CHECK(
+      has(tried("raft --servers 2 --max-term 7 --set max_entries=3"), "one may still fail later"));
+}
+
+TEST_CASE("large protocols: more than 65,535 messages do not wrap") {
+  const auto result = check_json(learned_file("many-messages") +
+                                 " --servers 2 --set network=fifo --set max_queue=1");
+  CHECK(property_in(result, "never")["length"] == 5);
+}
+
+TEST_CASE("large protocols: states of more than 1,024 bits are searched without tables" *
+          doctest::test_suite("unsanitized")) {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("flood.lua", R"(
+protocol("flood", "n1 may send any of 1,200 numbers, once")
+usual { servers = 2 }
+volatile { done = flag, last = flag }
+message "Say" { x = up_to(39), y = up_to(29) }
+function input.Say(me)
+  needs(me.id == n1 and not me.done)
+  me.done = true
+  for x = 0, 39 do for y = 0, 29 do send(n2, Say { x = x, y = y }) end end
+end
+function receive.Say(me, m) me.last = m.x == 39 and m.y == 29 end
+invariant("early", "nobody hears the last", function(a) return not a.last end)
+)");
+  const auto result = check_json(file + " --continue");
+  CHECK(result["tables"]["form"] == "none");
+  CHECK(result["levels"] == nlohmann::json{1, 1, 1});
+  CHECK(result["generated"] == 1 + 2 * 1200);
+  CHECK(result["reductions"].empty());
+  CHECK(property_in(result, "early")["length"] == 2);
+  const ProgramResult question = run_line("possible " + file + " --reaches a.last");
+  CHECK(question.exit_status == 2);
+  CHECK(has(question.out, "a question about progress needs tables, and there are more than 1024"));
+}
+
+TEST_CASE("large protocols: a check at a limit says what is exact, what grows and what to do" *
+          doctest::test_suite("unsanitized")) {
+  const std::string line = learned_file("slow-start-values") + " --max-states 3000";
+  const ProgramResult result = run_line("check " + line);
+  CHECK(result.exit_status == 2);
+  CHECK(has(result.out, "are exact\n"));
+  CHECK(has(result.out, "growth      is fastest in the member "));
+  CHECK(has(result.out, "the command hunt"));
+  const auto one = check_json(line + " --threads 1");
+  CHECK(one["distinct"] == 3000);
+  CHECK(one["exact_depth"] == one["depth"].get<int>() - 1);
+  CHECK(one["levels"] == check_json(line + " --threads 3")["levels"]);
+}
+
+TEST_CASE("large protocols: limits end the making of tables" * doctest::test_suite("unsanitized")) {
+  const std::string logs = "raft --set max_entries=2 --no-reduction";
+  for (const auto& [limit, stop] :
+       {std::pair(" --max-memory 1M", "memory"), {" --time-limit 1ms", "time"}}) {
+    const auto result = check_json(logs + limit);
+    CHECK(result["stop"] == stop);
+    CHECK(result["distinct"] == 0);
+    CHECK(result["seconds"] > 0);
+  }
+}
+
+TEST_CASE("large protocols: settings that cannot work are refused") {
+  const ProgramResult result =
+      run_line("possible " + learned_file("late-refusal") + " --servers 2 --set max_lag=3");
+  CHECK(result.exit_status == 65);
+  CHECK(has(result.err, "accepted: duplicating"));
+}
+
+TEST_CASE("large protocols: the widest rows of the specification are searched" *
+          doctest::test_suite("unsanitized")) {
+  for (const std::string row : {"--max-term 3 --set guards.check_log=last-index",
+                                "--max-term 5 --set guards.check_reply_term=false",
+                                "--max-term 3 --servers 5 --set guards.check_reply_term=false"}) {
+    CAPTURE(row);
+    const auto result = check_json("raft --set max_entries=2 --max-states 2000 " + row);
+    CHECK(result["stop"] == "states");
+    CHECK(result["distinct"] == 2000);
+  }
+}
+
+TEST_CASE("large protocols: checkpoints and the cache work on learned tables") {
+  const TemporaryFolder folder;
+  const std::string job = folder.path() + "/job";
+  const std::string file = folder.write("counters.lua", read_file(learned_file("counters")));
+  CHECK(run_line("check " + file + " --no-reduction --max-states 500 --checkpoint " + job)
+            .exit_status == 2);
+  const ProgramResult resumed = run_line("resume " + job + " --max-states none");
+  CHECK(resumed.exit_status == 0);
+  CHECK(has(resumed.out, "969 distinct"));
+  CHECK_FALSE(has(resumed.err, "cannot be used"));
+
+  const std::string suite = folder.write("gate.toml", "[[run]]\nprotocol = \"counters.lua\"\n");
+  const auto run = [&] {
+    const std::string cache = " --cache " + folder.path() + "/cache";
+    return parse_json(run_line("suite " + suite + cache + " --quiet --json -").out)["runs"][0];
+  };
+  const auto first = run();
+  const auto second = run();
+  CHECK(first["is_cached"] == false);
+  CHECK(second["is_cached"] == true);
+  CHECK(second["result"]["reductions"] == nlohmann::json{"symmetry"});
+}
+
+}  // namespace scrutineer::test
