@@ -168,7 +168,9 @@ TEST_CASE("large protocols: checkpoints and the cache work on learned tables") {
   const std::string suite = folder.write("gate.toml", "[[run]]\nprotocol = \"counters.lua\"\n");
   const auto run = [&] {
     const std::string cache = " --cache " + folder.path() + "/cache";
-    return parse_json(run_line("suite " + suite + cache + " --quiet --json -").out)["runs"][0];
+    const std::string json = folder.path() + "/suite.json";
+    CHECK(run_line("suite " + suite + cache + " --quiet --json " + json).exit_status == 0);
+    return parse_json(read_file(json))["runs"][0];
   };
   const auto first = run();
   const auto second = run();
