@@ -7,9 +7,9 @@
 // Both are found by trying, once for each local state and pair of events, on the tables; what is
 // left for a step are two masks.
 //
-// Faults are in no set of events, and neither are inputs about a peer or a number. After such an
-// input, a crash or a restart the other nodes' events are as they were. A cut takes messages away,
-// and where calls end with a crash, so does a crash: after it nothing is known.
+// Faults are in no set of events; after a crash or a restart the other nodes'
+// events are as they were. A cut takes messages away, and where calls end with a crash, so does a
+// crash: after it nothing is known.
 //
 // How a search uses it, and why nothing is lost: explorer/search/sleep_sets.h. Source: Godefroid,
 // "Partial-Order Methods for the Verification of Concurrent Systems", LNCS 1032, 1996, chapter 5.
@@ -38,8 +38,7 @@ namespace scrutineer::kit {
 // Idea: inputs and deliveries have an order, and a set of them is a bit for each. What a node may
 // do in a local state is such a set, so what is enabled in a state are a few masks. Faults are in
 // no set. Inputs that need a suspicion read all nodes, others change services or several nodes, and
-// queues keep the order of what is sent: there are no sets with them. Nor where deliveries listen,
-// nor with marked rows, which a search has to meet.
+// queues keep the order of what is sent: there are no sets with them. Nor where deliveries listen.
 
 /// Whether there are to be sets: their tables cost a small search more than they save.
 struct SetUse {
@@ -64,17 +63,14 @@ class EventSets : public Base {
         events_[event.index].effects = event.effects;
         for (std::size_t k = 0; k < locals(i); ++k) {
           if (!event.effects[k].is_possible()) continue;
-          const bool is_input = event.index < delivery(0);
-          add(is_input ? ready_[i][k].own : ready_[i][k].receives, event.index);
-          const bool is_idle = event.effects[k].next == k && event.effects[k].gain == 0;
-          if (!is_idle || !(is_input || this->is_duplicating_)) add(ready_[i][k].acts, event.index);
+          add(event.index < delivery(0) ? ready_[i][k].own : ready_[i][k].receives, event.index);
         }
       }
     }
   }
 
   [[nodiscard]] bool has_sets() const { return event_count_ != 0; }
-  /// The bit of an action in a set; nothing for the actions that are in none.
+  /// The bit of an action in a set; nothing for faults, which are in none.
   [[nodiscard]] std::optional<std::size_t> bit_of(const Action& action) const {
     const ActionKinds& kinds = this->tables().kinds();
     if (action.kind < kinds.first_delivery) return input(action.kind, action.parameter);
@@ -104,8 +100,7 @@ class EventSets : public Base {
     }
     return changes;
   }
-  /// Calls sink(action, next) for the steps by these events, and for every action that is in no
-  /// set.
+  /// Calls sink(action, next) for the steps by these events, and for every fault.
   template <class Sink>
   void for_each_change(const State& state, const Changes& changes, const Sink& sink) const {
     if (!has_sets()) return visit_successors<Base>(*this, state, sink);
@@ -126,7 +121,6 @@ class EventSets : public Base {
       }
     }
     if (this->has_faults_) this->all_faults(state, parent, sink);
-    if (has_shared_) this->shared_inputs(state, parent, sink);
   }
 
   // Whether an event reads and changes no more than its node and sets of messages.
@@ -134,12 +128,9 @@ class EventSets : public Base {
     const ActionKinds& kinds = tables.kinds();
     const Bounds& bounds = tables.bounds();
     const bool may_hang_up = bounds.are_messages_lost_in_crash() && tables.may_stop_alone();
-    const Protocol& protocol = tables.protocol();
-    const bool involves_others = !protocol.services().empty() || !protocol.sights().empty() ||
-                                 protocol.listens_to_any() ||
-                                 std::ranges::any_of(protocol.inputs(), &InputText::is_common);
-    return !bounds.needs_suspicion && !bounds.has_queues() && !may_hang_up && !involves_others &&
-           kinds.torn == kinds.count && !tables.has_marks();
+    return !bounds.needs_suspicion && !bounds.has_queues() && !may_hang_up &&
+           tables.protocol().sights().empty() && kinds.first_shared == kinds.count &&
+           !tables.protocol().listens_to_any() && !tables.has_marks();
   }
 
  protected:
@@ -150,7 +141,6 @@ class EventSets : public Base {
   struct Ready {
     State own{};
     State receives{};
-    State acts{};  // all events but those that never change a state
   };
   struct EventPlace {
     std::uint32_t node = 0;
@@ -213,7 +203,6 @@ class EventSets : public Base {
       event.action = this->action_of(this->tables().kinds().delivery_of(envelope.type), m);
       event.sender = static_cast<std::uint32_t>(envelope.from);
       if (this->is_duplicating_) continue;
-      add(takes_from_node_[event.sender], delivery(m));
       const std::size_t bit = this->tables().layout().message_bit[m];
       event.message_word = static_cast<std::uint32_t>(bit / 64);
       event.message_bit = std::uint64_t{1} << (bit % 64);
@@ -291,8 +280,6 @@ class EventSets : public Base {
   std::vector<Run> runs_;
   std::array<std::vector<Ready>, servers_max + 1> ready_;  // by local state
   std::array<State, servers_max + 1> events_of_node_{};
-  std::array<State, servers_max + 1> takes_from_node_{};  // deliveries that consume its messages
-  bool has_shared_ = this->tables().kinds().first_shared < this->tables().kinds().first_post;
   std::vector<KindMask> kinds_;
   std::vector<EventPlace> events_;
 };
@@ -451,18 +438,13 @@ class Sleeping : public EventSets<Base> {
     }
     awake_events(state, asleep, parent, enabled, sink);
     if (this->has_faults_) awake_faults(state, asleep, parent, enabled, counts, sink);
-    if (this->has_shared_) awake_shared(state, asleep, parent, enabled, counts, sink);
   }
 
   template <std::size_t Used, class Sink>
   void awake_events(const State& state, const State& asleep, const typename Base::Parent& p,
                     const Set<Used>& enabled, Sink& sink) const {
-    Set<Used> acting{};
-    for (std::size_t i = 1; i <= this->servers_; ++i) {
-      for (std::size_t w = 0; w < Used; ++w) acting[w] |= this->ready_[i][p.local[i]].acts[w];
-    }
     for (std::size_t w = 0; w < Used; ++w) {
-      for (std::uint64_t rest = enabled[w] & acting[w] & ~asleep[w]; rest != 0; rest &= rest - 1) {
+      for (std::uint64_t rest = enabled[w] & ~asleep[w]; rest != 0; rest &= rest - 1) {
         const auto bit = static_cast<std::size_t>(std::countr_zero(rest));
         const std::size_t e = w * 64 + bit;
         const EventPlace& event = this->events_[e];
@@ -501,26 +483,6 @@ class Sleeping : public EventSets<Base> {
       sink(next, asleep_next);
     };
     this->all_faults(state, p, see);
-  }
-
-  // Such an input may send again what an event of another node takes.
-  template <std::size_t Used, class Sink>
-  void awake_shared(const State& state, const State& asleep, const typename Base::Parent& p,
-                    const Set<Used>& enabled, std::span<std::uint64_t> counts, Sink& sink) const {
-    const auto see = [&](const Action& action, const State& next) {
-      ++counts[action.kind];
-      if (next == state) return;
-      const bool is_alone =
-          this->input_texts_[this->tables().kinds().input_of(action.kind)].is_alone();
-      const std::size_t i = is_alone ? action.parameter : action.parameter >> peer_bits;
-      State asleep_next{};
-      for (std::size_t k = 0; k < Used; ++k) {
-        asleep_next[k] =
-            (asleep[k] | enabled[k]) & ~this->events_of_node_[i][k] & ~this->takes_from_node_[i][k];
-      }
-      sink(next, asleep_next);
-    };
-    this->shared_inputs(state, p, see);
   }
 
   std::vector<std::uint32_t> first_step_;   // by event: of `steps_`, by the local state of its node
