@@ -54,4 +54,11 @@ class ServerSet {
   return x ^ (x >> 29U);
 }
 
+/// A bijection in which every bit affects all bits: the last steps of SplitMix64.
+[[nodiscard]] constexpr std::uint64_t scrambled(std::uint64_t bits) {
+  bits = (bits ^ bits >> 30U) * 0xbf58476d1ce4e5b9;
+  bits = (bits ^ bits >> 27U) * 0x94d049bb133111eb;
+  return bits ^ bits >> 31U;
+}
+
 }  // namespace scrutineer

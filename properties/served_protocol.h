@@ -93,8 +93,6 @@ struct ServedProtocol {
   std::function<void(const Settings&)> require_consistent = {};
   /// Throws UnavailableProperty for a property that says nothing under these settings.
   std::function<void(const PropertyChoice&, const Settings&)> require_available = {};
-  /// Returns what to add to the refusal of a check that is too large: "; lower servers".
-  std::function<std::string(const Settings&)> size_advice = {};
 
   // ---- what the check for vacuity cannot find out by itself; all of it is optional
 

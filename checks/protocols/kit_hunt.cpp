@@ -8,10 +8,10 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/safety/kit_properties.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
 #include "model/packed/known.h"
-#include "model/zeroed.h"
 #include "properties/cluster_view.h"
 
 namespace scrutineer::served {
@@ -40,29 +40,20 @@ kit::Value members_read(const Property<State>& property, const kit::Protocol& ru
 // that part. The judge asks the property itself, so a collision cannot invent a bug.
 std::vector<Property<State>> with_kept_answers(std::vector<Property<State>> properties,
                                                const kit::Protocol& rules) {
-  static std::atomic<std::uint64_t> last{0};
-  const auto answer = [](std::uint64_t hash, FunctionRef<bool()> ask) {
-    thread_local Zeroed<std::uint64_t, 1U << 16U> known;  // the lowest bit is the answer
-    const std::uint64_t key = state_hash(hash);
-    std::uint64_t& slot = known[(key >> 1U) % known.size()];
-    if ((slot | 1U) != (key | 1U)) slot = (key & ~std::uint64_t{1}) | (ask() ? 1U : 0U);
-    return (slot & 1U) != 0;
-  };
   for (Property<State>& one : properties) {
     if (one.reads_messages) continue;
-    const std::uint64_t own = state_hash(++last);
     const kit::Value members = members_read(one, rules);
     if (one.holds) {
-      one.holds = [=, holds = one.holds](const State& state) {
-        return answer(own + hash_without_messages(state, members), [&] { return holds(state); });
+      one.holds = [members, kept = KeptAnswers(), holds = one.holds](const State& state) {
+        return kept.answer(hash_without_messages(state, members), [&] { return holds(state); });
       };
     }
     if (!one.holds_on_step) continue;
-    one.holds_on_step = [=, holds = one.holds_on_step](const State& before, const State& after) {
+    one.holds_on_step = [members, kept = KeptAnswers(), holds = one.holds_on_step](
+                            const State& before, const State& after) {
       const std::uint64_t from = hash_without_messages(before, members);
       const std::uint64_t to = hash_without_messages(after, members);
-      return from == to ||
-             answer(own + state_hash(from) + to, [&] { return holds(before, after); });
+      return from == to || kept.answer(state_hash(from) + to, [&] { return holds(before, after); });
     };
   }
   return properties;
@@ -80,7 +71,7 @@ class Terrain : public kit::ReadableModel {
   const kit::ReadableModel plain;  // for the judge
 
   void for_each_successor(const State& state, kit::Machine::Sink sink) const {
-    if (!is_within(state)) return;
+    if (!holds_all(within_, state)) return;
     if (!machine().bounds().has_queues()) return machine().for_each_step(state, sink);
     machine().for_each_step(state, [&](const Action& action, const State& next) {
       for (const kit::Value message : next.messages) require_sound_message(machine(), message);
@@ -88,7 +79,7 @@ class Terrain : public kit::ReadableModel {
     });
   }
   [[nodiscard]] std::optional<State> after(const State& state, const Action& action) const {
-    return is_within(state) ? machine().after(state, action) : std::nullopt;
+    return holds_all(within_, state) ? machine().after(state, action) : std::nullopt;
   }
 
   // Throws kit::RuleFault with the steps if a handler fails at the end of the path. Else returns.
@@ -107,18 +98,9 @@ class Terrain : public kit::ReadableModel {
   }
 
  private:
-  [[nodiscard]] bool is_within(const State& state) const {
-    return std::ranges::all_of(within_, [&](const auto& one) { return one.holds(state); });
-  }
   [[nodiscard]] std::string fault_in(const State& state) const {
-    try {
-      for_each_successor(state, [](const Action&, const State&) {});
-    } catch (const kit::RuleFault& error) {
-      return error.what();
-    } catch (const kit::OutOfRange& error) {
-      return fmt::format("a rule is at fault: {}", error.what());
-    }
-    return "";
+    const auto take_steps = [&] { for_each_successor(state, [](const Action&, const State&) {}); };
+    return kit::fault_in(take_steps).value_or("");
   }
 
   const Path<Model>& way_;
@@ -288,9 +270,8 @@ WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& cho
     terrain.report_fault(walked_path(terrain, options.seed, place), limits);
   };
   const auto asked = on_worlds(rulebook_.chosen(choice, here));
-  const auto as_it_is = [](const auto& value) -> const auto& { return value; };
-  auto found = simulate_translated(terrain, with_kept_answers(asked, *here.rules), terrain.plain,
-                                   asked, as_it_is, own);
+  auto found =
+      simulate_judged(terrain, with_kept_answers(asked, *here.rules), terrain.plain, asked, own);
   auto checked = with_traces(here, way, std::move(found.properties));
   return {static_cast<SimulationSummary&&>(found), std::move(checked)};
 }

@@ -114,9 +114,6 @@ void KitSubject::require_supported(const Values& values) const {
   }
   try {
     (void)rulebook_.configured(values);
-  } catch (const SettingError& error) {
-    if (!protocol.size_advice) throw;
-    throw SettingError("", error.what() + protocol.size_advice(values));
   } catch (const kit::RuleFault& error) {
     const std::string why = error.what();
     throw SettingError(

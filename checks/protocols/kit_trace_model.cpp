@@ -37,14 +37,12 @@ class KitTraceModel final : public TraceModel {
     // The handler runs even on a message that is not there. No run reaches such a failure.
     const bool is_absent = here_.machine->kinds().is_delivery(action.step.kind) &&
                            std::ranges::count(state.world.messages, action.step.message) == 0;
-    try {
-      return kit::conditions_of(*here_.machine, state.world, action.step);
-    } catch (const kit::RuleFault&) {
-      if (!is_absent) throw;
-    } catch (const kit::OutOfRange&) {
-      if (!is_absent) throw;
-    }
-    return {{kit::told("the message is in flight", "the message is not in flight", false)}, {}};
+    const auto ask = [&] { return kit::conditions_of(*here_.machine, state.world, action.step); };
+    if (!is_absent) return ask();
+    kit::ActionConditions found = {
+        {kit::told("the message is in flight", "the message is not in flight", false)}, {}};
+    (void)kit::fault_in([&] { found = ask(); });
+    return found;
   }
 
   [[nodiscard]] std::vector<Property<State>> properties() const override {

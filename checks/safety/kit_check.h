@@ -7,7 +7,6 @@
 #include <stdexcept>
 #include <vector>
 
-#include "checks/safety/simulation.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
 #include "model/kit/texts.h"

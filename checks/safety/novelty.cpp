@@ -93,13 +93,7 @@ bool visit_novel(const kit::Machine& machine, std::span<const kit::World> seeds,
     return true;
   };
   const auto ignore_handlers = [](std::uint64_t, const std::exception_ptr& failure) {
-    try {
-      std::rethrow_exception(failure);
-    } catch (const kit::RuleFault&) {
-      return;
-    } catch (const kit::OutOfRange&) {
-      return;
-    }
+    (void)kit::fault_in([&] { std::rethrow_exception(failure); });
   };
   while (!search.is_over()) {
     poll();

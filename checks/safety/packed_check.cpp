@@ -247,19 +247,17 @@ void throw_fault_after(const kit::Machine& machine, const Path<kit::ReadableMode
   }
   const kit::World& last = state_after(way, way.steps.size());
   bool is_crash = true;
-  try {
+  const auto fault = kit::fault_in([&] {
     for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
       (void)machine.after(last, {machine.kinds().crash, i});
     }
     is_crash = false;
     take_all_steps(machine, last);
-  } catch (const kit::RuleFault& fault) {
-    if (is_crash) throw CrashFault(fmt::format("{}; {}", fault.what(), there));
-    throw kit::RuleFault(fmt::format("{}; {}", fault.what(), there));
-  } catch (const kit::OutOfRange& fault) {
-    throw kit::RuleFault(fmt::format("a rule is at fault: {}; {}", fault.what(), there));
-  }
-  throw TraceRejected("no handler fails at the end of the way to a fault");
+  });
+  if (!fault) throw TraceRejected("no handler fails at the end of the way to a fault");
+  const std::string text = fmt::format("{}; {}", *fault, there);
+  if (is_crash) throw CrashFault(text);
+  throw kit::RuleFault(text);
 }
 
 PackedSpace::PackedSpace(const std::shared_ptr<const kit::Tables>& tables,

@@ -16,15 +16,14 @@
 
 namespace scrutineer {
 
-/// Walks through `walked` and tells the outcome in the terms of `told`, another form of the same
-/// model: `translate(x)` maps states and actions of the first to the second. Both property lists
-/// are the same properties in the same order. Throws as `simulate_walks` does, and TraceRejected if
-/// the judge, working on `told`, does not accept a trace.
-template <TransitionSystem Walked, TransitionSystem Told, class Translate>
-SimulationOutcome<Told> simulate_translated(
+/// Walks through `walked`, which may keep answers, and has the judge replay each trace on `told`,
+/// which has the same states and actions. Both property lists are the same properties in the same
+/// order. Throws as `simulate_walks` does, and TraceRejected if the judge does not accept a trace.
+template <TransitionSystem Walked, TransitionSystem Told>
+SimulationOutcome<Told> simulate_judged(
     const Walked& walked, const std::vector<Property<typename Walked::State>>& walked_properties,
     const Told& told, const std::vector<Property<typename Told::State>>& properties,
-    const Translate& translate, const SimulationOptions& options) {
+    const SimulationOptions& options) {
   const auto begin = std::chrono::steady_clock::now();
   const ShorteningLimits limits = limits_from_now(options.stop_requested, options.time_max);
   const SimulationResult result = simulate_walks(walked, walked_properties, options);
@@ -38,7 +37,7 @@ SimulationOutcome<Told> simulate_translated(
     if (const auto& found = result.findings[p]) {
       const auto shortened =
           shorten(walked, walked_properties[p], walked_path(walked, options.seed, *found), limits);
-      one.trace = translate_path<Told>(shortened.path, translate);
+      one.trace = Path<Told>{shortened.path};
       judge(told, properties[p], *one.trace);
       evidence = {*found, shortened.is_single_minimal, shortened.is_pair_minimal};
       const bool is_witness = one.kind == PropertyKind::reachable;
@@ -58,8 +57,7 @@ template <TransitionSystem Model>
 SimulationOutcome<Model> simulate(const Model& model,
                                   const std::vector<Property<typename Model::State>>& properties,
                                   const SimulationOptions& options = {}) {
-  const auto as_it_is = [](const auto& value) -> const auto& { return value; };
-  return simulate_translated(model, properties, model, properties, as_it_is, options);
+  return simulate_judged(model, properties, model, properties, options);
 }
 
 }  // namespace scrutineer

@@ -217,7 +217,7 @@ class Inquiry {
         question_.subject.require_supported(next);
         return true;
       } catch (const SettingError&) {
-        return false;  // no search has room for it
+        return false;  // the protocol refuses these settings
       }
     };
     return advice_text(values, fewest_changes(values, changes, matters));

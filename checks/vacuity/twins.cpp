@@ -1,7 +1,6 @@
 #include "checks/vacuity/twins.h"
 
 #include <algorithm>
-#include <bit>
 #include <stdexcept>
 #include <utility>
 
@@ -125,17 +124,17 @@ class TwinProtocol final : public kit::Protocol {
     if (!declare_the_same() || one.records() >= 32) throw CannotPair();
     if (is_wide(fields_)) return;  // it has no room for copies
     unsigned bits = 0;
-    for (const FieldPlace& field : fields_) bits = std::max(bits, field.shift + width_of(field));
+    for (const FieldPlace& field : fields_) bits = std::max(bits, field.shift + field.width());
     own_bits_ = bits < 64 ? (Value{1} << bits) - 1 : ~Value{0};
     std::vector<FieldPlace> narrow_first = fields_;
-    std::ranges::stable_sort(narrow_first, {}, width_of);
+    std::ranges::stable_sort(narrow_first, {}, &FieldPlace::width);
     for (FieldPlace field : narrow_first) {
       // Renaming finds a member that each node has by its neighbours in the list.
-      if (field.limit == 0 || field.of_node != 0 || bits + width_of(field) > 64) continue;
+      if (field.limit == 0 || field.of_node != 0 || bits + field.width() > 64) continue;
       copies_.push_back({field.mask(), field.shift, bits});
       field.shift = bits;
       fields_.push_back(field);
-      bits += width_of(field);
+      bits += field.width();
     }
   }
 
@@ -214,10 +213,6 @@ class TwinProtocol final : public kit::Protocol {
     unsigned from;  // the shift of the member
     unsigned to;    // the shift of its copy
   };
-
-  static unsigned width_of(const FieldPlace& field) {
-    return static_cast<unsigned>(std::bit_width(field.limit));
-  }
 
   [[nodiscard]] Value paired(Value node, Value other) const {
     for (const Copy& copy : copies_) node |= ((other >> copy.from) & copy.mask) << copy.to;

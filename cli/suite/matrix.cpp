@@ -219,7 +219,7 @@ Cells with_mitigations(Cells cells, const std::string& path, const toml::table& 
                        own == nullptr ? nullptr : own->as_table());
 }
 
-void require_narrow(const std::string& path, const toml::table& run, const Cells& cells) {
+void require_supported_cells(const std::string& path, const toml::table& run, const Cells& cells) {
   for (const SuiteCell& cell : cells) {
     try {
       cell.protocol->require_supported(cell.settings);
@@ -258,7 +258,7 @@ std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
   cells = with_mitigations(std::move(cells), path, defaults, &run);
   cells = with_guards(with_settings(std::move(cells), path, "", run), path, run);
   cells = with_mitigations(std::move(cells), path, run);
-  require_narrow(path, run, cells);
+  require_supported_cells(path, run, cells);
   for (SuiteCell& cell : cells) {
     cell.description = description_of(*cell.base, cell.settings, file == nullptr);
   }

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "explorer/base/state_hash.h"
+#include "model/servers.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {
@@ -44,12 +45,12 @@ class RandomSource {
  public:
   /// The generator of walk `index` of `seed`.
   RandomSource(std::uint64_t seed, std::uint64_t index)
-      : state_(mixed(mixed(seed) + step * (index + 1))) {}
+      : state_(scrambled(scrambled(seed) + step * (index + 1))) {}
 
   /// 64 random bits.
   std::uint64_t bits() {
     state_ += step;
-    return mixed(state_);
+    return scrambled(state_);
   }
 
   /// 0 to count - 1. REQUIRES: count > 0, and far below 2^64: some numbers are more likely than
@@ -60,12 +61,6 @@ class RandomSource {
 
  private:
   static constexpr std::uint64_t step = 0x9e3779b97f4a7c15;
-
-  static constexpr std::uint64_t mixed(std::uint64_t x) {
-    x = (x ^ (x >> 30)) * 0xbf58476d1ce4e5b9;
-    x = (x ^ (x >> 27)) * 0x94d049bb133111eb;
-    return x ^ (x >> 31);
-  }
 
   std::uint64_t state_;
 };

@@ -11,10 +11,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "model/kit/fields.h"
 
 namespace scrutineer::kit {
 
@@ -74,5 +77,18 @@ class RuleFault : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
+
+/// Says where and why a rule fails in this call, if one does. Any other exception passes.
+template <class Call>
+[[nodiscard]] std::optional<std::string> fault_in(const Call& call) {
+  try {
+    call();
+  } catch (const RuleFault& fault) {
+    return fault.what();
+  } catch (const OutOfRange& fault) {
+    return std::string("a rule is at fault: ") + fault.what();
+  }
+  return std::nullopt;
+}
 
 }  // namespace scrutineer::kit

@@ -418,13 +418,6 @@ template <class T>
   return seed;
 }
 
-/// A bijection in which every bit affects all bits: the last steps of SplitMix64.
-[[nodiscard]] constexpr std::uint64_t scrambled(std::uint64_t bits) {
-  bits = (bits ^ bits >> 30U) * 0xbf58476d1ce4e5b9;
-  bits = (bits ^ bits >> 27U) * 0x94d049bb133111eb;
-  return bits ^ bits >> 31U;
-}
-
 /// A member outside of its range: a fault of the protocol, reported and never cut off.
 class OutOfRange : public std::logic_error {
  public:

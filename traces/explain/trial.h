@@ -35,13 +35,9 @@ class Trial {
   /// Explanations try states that no run reaches, so such a failure is no fault of the rules.
   [[nodiscard]] std::optional<kit::World> successor(const kit::World& world,
                                                     const kit::Action& action) const {
-    try {
-      return machine().after(world, action);
-    } catch (const kit::RuleFault&) {
-      return std::nullopt;
-    } catch (const kit::OutOfRange&) {
-      return std::nullopt;
-    }
+    std::optional<kit::World> next;
+    (void)kit::fault_in([&] { next = machine().after(world, action); });
+    return next;
   }
   /// Whether the step from `before` to `after` violates the property, or reaches its witness.
   [[nodiscard]] bool decides(const kit::World& before, const kit::World& after) const;

@@ -62,7 +62,7 @@ class Rulebook {
   const Phrases& phrases;
 
   /// `asked` names the properties that will be asked of its states, and `parts` what these states
-  /// must have. Throws SettingError for settings that the protocol's members cannot hold.
+  /// must have. Throws kit::RuleFault if a protocol file fails under these settings.
   [[nodiscard]] Settings configured(const scrutineer::Settings& values,
                                     std::vector<std::string_view> asked = {},
                                     unsigned parts = 0) const;

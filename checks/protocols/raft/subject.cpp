@@ -44,12 +44,6 @@ void require_consistent(const Values& values) {
                      "Raft's other extensions");
 }
 
-std::string size_advice(const Values& values) {
-  const bool has_queues = settings_of(values).network == Network::fifo;
-  return fmt::format("; lower max_entries, max_term or servers{}",
-                     has_queues ? "" : ", or set network to fifo");
-}
-
 void require_askable(const PropertyChoice& choice, const Values& values) {
   require_available(choice, settings_of(values));
   const bool needs_partition =
@@ -105,7 +99,6 @@ ServedProtocol described_raft() {
   protocol.table_variants = named_variants();
   protocol.require_consistent = require_consistent;
   protocol.require_available = require_askable;
-  protocol.size_advice = size_advice;
   protocol.rules = [](const Values& values, std::span<const std::string_view> asked,
                       unsigned parts) {
     const Settings settings = settings_of(values);
