@@ -65,8 +65,8 @@ using WideStore =
                                   std::allocator<std::pair<const Value, StoredWords>>>;
 
 WideStore& wide_store() {
-  static auto* const store = new WideStore{{0, {}}};  // workers may outlive static objects
-  return *store;
+  static WideStore store{{0, {}}};
+  return store;
 }
 
 const StoredWords& words_named(Value name) {

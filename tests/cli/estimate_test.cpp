@@ -48,8 +48,10 @@ TEST_CASE("estimate: it says how many ranks would hold the search" *
 
 TEST_CASE("estimate: a bound is lowered only as far as the properties still say something") {
   // Without entries there is nothing that its properties of logs could hold of.
-  const auto result = run_inside({"check", "raft", "--set", "max_entries=2", "--estimate",
-                                  "--time-limit", "1s", "--json", "-"});
+  // The time limit covers the tables, so one term keeps them small. Crashes keep the search large.
+  const auto result = run_line(
+      "check raft --set max_entries=2 --max-term 1 --set max_crashes=2 --no-reduction --estimate "
+      "--time-limit 1s --json -");
   CHECK(result.exit_status == 0);
   CHECK(parse_json(result.out).at("smaller_searches") > 0);
 }
