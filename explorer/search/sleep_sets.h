@@ -56,9 +56,13 @@ void expand_awake(const Model& model, const StateStore<typename Model::State>& s
   using State = typename Model::State;
   using Action = typename Model::Action;
   const bool watches_steps = slab.watch.watches_steps();
-  // No filter of repeats: few of these come twice.
+  // As a rule few of these come twice, and the filter of repeats costs more than it saves.
+  bool filters = false;
+  if constexpr (requires { model.repeats_successors(); }) filters = model.repeats_successors();
+  auto& recent = recent_states<State, RecentUse::candidates>();
+  if (filters) recent.clear(to - from);
   const auto send = [&](const State& next, const State& asleep) __attribute__((always_inline)) {
-    store.push(slab.successors, next, asleep);
+    if (!filters || !recent.note(next)) store.push(slab.successors, next, asleep);
   };
   std::uint64_t place = from;
   store.for_each_with_sleep(level, from, to, [&](const State& state, const State& asleep) {

@@ -156,8 +156,12 @@ class PackedModel {
   [[nodiscard]] State without_head(State s, const Head& head) const;
   template <class Sink>
   void queue_deliveries(const State& s, const Parent& p, Sink& sink) const;
+  /// The steps of this kind and all later ones. REQUIRES: it is `crash`, `partition`, or without
+  /// cuts a kind up to `first_post`.
+  template <class Sink>
+  void steps_from(unsigned kind, const State& s, const Parent& p, Sink& sink) const;
   /// Events in which others take part. These and the following are few, so they are compiled once.
-  void shared_inputs(const State& s, const Parent& p, AnySink sink) const;
+  void shared_inputs(unsigned first, const State& s, const Parent& p, AnySink sink) const;
   void shared(const State& s, const Parent& p, std::size_t i, int service,
               const SharedEffects& effects, const Action& action, AnySink sink) const;
   void common_input(const State& s, const Parent& p, unsigned input, AnySink sink) const;
@@ -166,9 +170,11 @@ class PackedModel {
   void post_deliveries(const State& s, const Parent& p, AnySink sink) const;
   /// Deliveries during which the receiver crashes.
   void torn_deliveries(const State& s, const Parent& p, AnySink sink) const;
-  /// Crashes, restarts, and links that fail or heal.
-  template <class Sink>
-  void all_faults(const State& s, const Parent& p, Sink& sink) const;
+  [[nodiscard]] bool may_crash(const State& s) const {
+    const auto count = static_cast<int>(tables_->layout().crashes.read(s));
+    return count < tables_->bounds().max_crashes;
+  }
+  /// Crashes and restarts.
   template <class Sink>
   void faults(const State& s, const Parent& p, Sink& sink) const;
   template <class Sink>
@@ -182,6 +188,12 @@ class PackedModel {
   }
   [[nodiscard]] static Action action_of(unsigned kind, std::size_t parameter) {
     return {static_cast<std::uint16_t>(kind), static_cast<std::uint16_t>(parameter)};
+  }
+  /// Of an input that is not common to all nodes; `way` is a place in Tables::of_shared.
+  [[nodiscard]] Action input_action(unsigned kind, std::size_t i, std::size_t way) const {
+    const InputText& text = input_texts_[tables_->kinds().input_of(kind)];
+    if (text.amounts > 0) return action_of(kind, i << peer_bits | way);
+    return action_of(kind, text.has_peer ? i << peer_bits | (way + 1) : i);
   }
 
   struct Delivery {
@@ -202,7 +214,8 @@ class PackedModel {
   std::size_t servers_;
   bool is_duplicating_, has_calls_, has_queues_, has_sights_, has_faults_;
   bool has_listeners_ = tables_->protocol().listens_to_any();
-  bool has_services_ = !tables_->protocol().services().empty();
+  bool has_posts_ = tables_->kinds().first_post < tables_->kinds().torn;
+  std::size_t services_ = tables_->protocol().services().size();
   std::array<NodePlace, servers_max + 1> places_{};
   std::vector<State> gains_;
   std::vector<std::array<const Effect*, servers_max + 1>> inputs_;
@@ -364,10 +377,24 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
   } else {
     deliveries<true>(s, p, sink);
   }
-  if (has_faults_) all_faults(s, p, sink);
-  if (tables_->kinds().first_shared < tables_->kinds().first_post) shared_inputs(s, p, sink);
-  if (has_services_) post_deliveries(s, p, sink);
-  if (tables_->kinds().torn < tables_->kinds().count) torn_deliveries(s, p, sink);
+  steps_from(tables_->kinds().crash, s, p, sink);
+}
+
+template <std::size_t Count>
+template <class Sink>
+__attribute__((always_inline)) inline void PackedModel<Count>::steps_from(unsigned kind,
+                                                                          const State& s,
+                                                                          const Parent& p,
+                                                                          Sink& sink) const {
+  const ActionKinds& kinds = tables_->kinds();
+  if (has_faults_ && kind <= kinds.crash) faults(s, p, sink);
+  if (tables_->bounds().max_cuts > 0) {
+    tables_->bounds().cut == CutKind::groups ? partitions(s, sink) : link_changes(s, sink);
+  }
+  kind = std::max(kind, kinds.first_shared);
+  if (kind < kinds.first_post) shared_inputs(kind, s, p, sink);
+  if (has_posts_) post_deliveries(s, p, sink);
+  if (kinds.torn < kinds.count) torn_deliveries(s, p, sink);
 }
 
 // -------------------------------------------------------------------------------------------------
@@ -375,23 +402,10 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
 
 template <std::size_t Count>
 template <class Sink>
-void PackedModel<Count>::all_faults(const State& s, const Parent& p, Sink& sink) const {
-  faults(s, p, sink);
-  if (tables_->bounds().max_cuts == 0) return;
-  if (tables_->bounds().cut == CutKind::groups) {
-    partitions(s, sink);
-  } else {
-    link_changes(s, sink);
-  }
-}
-
-template <std::size_t Count>
-template <class Sink>
 void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) const {
   const BitField& crashes = tables_->layout().crashes;
   const auto count = crashes.read(s);
-  const bool may_crash = count < static_cast<std::uint64_t>(tables_->bounds().max_crashes);
-  for (std::size_t i = 1; may_crash && i <= servers_; ++i) {
+  for (std::size_t i = 1, last = may_crash(s) ? servers_ : 0; i <= last; ++i) {
     const Effect& effect = tables_->of_crash(id(i))[p.local[i]];
     if (!may_take(effect, s)) continue;
     State next = seen(moved(s, i, p.local[i], effect, p.lost));
@@ -409,7 +423,7 @@ template <std::size_t Count>
 void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, AnySink sink) const {
   const BitField& crashes = tables_->layout().crashes;
   const auto count = crashes.read(s);
-  if (count >= static_cast<std::uint64_t>(tables_->bounds().max_crashes)) return;
+  if (!may_crash(s)) return;
   const auto tear = [&](std::uint16_t message, const State& taken) {
     const Envelope& envelope = tables_->messages()[message].envelope;
     if (!tables_->protocol().tears(envelope.type)) return;
@@ -491,12 +505,12 @@ void PackedModel<Count>::link_changes(const State& s, Sink& sink) const {
 template <std::size_t Count>
 void PackedModel<Count>::index_shared() {
   const ActionKinds& kinds = tables_->kinds();
-  for (std::size_t k = 0; k < tables_->protocol().services().size(); ++k) {
+  for (std::size_t k = 0; k < services_; ++k) {
     may_want_[k].resize(tables_->service_states(k).size());
   }
   for (unsigned kind = kinds.first_shared; kind < kinds.first_post; ++kind) {
     const unsigned input = kinds.input_of(kind);
-    const bool is_common = tables_->protocol().inputs()[input].is_common;
+    const bool is_common = input_texts_[input].is_common;
     for (std::size_t i = 1; i <= servers_; ++i) {
       may_share_[i].resize(tables_->locals(id(i)).size());
       for (const SharedEffects& by_service : tables_->of_shared(input, id(i))) {
@@ -508,7 +522,7 @@ void PackedModel<Count>::index_shared() {
         }
       }
     }
-    const int service = tables_->protocol().inputs()[input].service;
+    const int service = input_texts_[input].service;
     for (const std::vector<SharedEffect>& effects : tables_->all_service_turns(input)) {
       for (std::size_t s = 0; s < effects.size(); ++s) {
         const bool matters =
@@ -520,28 +534,31 @@ void PackedModel<Count>::index_shared() {
 }
 
 template <std::size_t Count>
-void PackedModel<Count>::shared_inputs(const State& s, const Parent& p, AnySink sink) const {
+void PackedModel<Count>::shared_inputs(unsigned first, const State& s, const Parent& p,
+                                       AnySink sink) const {
   const ActionKinds& kinds = tables_->kinds();
   std::uint64_t possible = 0;
-  for (std::size_t k = 0; k < tables_->protocol().services().size(); ++k) {
+  for (std::size_t k = 0; k < services_; ++k) {
     possible |= may_want_[k][tables_->layout().service[k].read(s)];
   }
   for (std::size_t i = 1; i <= servers_; ++i) possible |= may_share_[i][p.local[i]];
-  for (unsigned kind = kinds.first_shared; kind < kinds.first_post; ++kind) {
+  for (unsigned kind = first; kind < kinds.first_post; ++kind) {
     if ((possible & bit_of_input(kind)) == 0) continue;
     const unsigned input = kinds.input_of(kind);
-    const InputText& text = tables_->protocol().inputs()[input];
+    const InputText& text = input_texts_[input];
     if (text.is_common) {
       common_input(s, p, input, sink);
       continue;
     }
+    const std::size_t service =
+        text.service < 0 ? 0 : tables_->layout().service[at(text.service)].read(s);
     for (std::size_t i = 1; i <= servers_; ++i) {
       if ((may_share_[i][p.local[i]] & bit_of_input(kind)) == 0) continue;
       const std::span<const SharedEffects> all = tables_->of_shared(input, id(i));
       for (std::size_t way = 0; way < all.size(); ++way) {
-        std::size_t parameter = text.has_peer ? i << peer_bits | (way + 1) : i;
-        if (text.amounts > 0) parameter = i << peer_bits | way;
-        shared(s, p, i, text.service, all[way], action_of(kind, parameter), sink);
+        const Effect& effect = all[way][service][p.local[i]];
+        if (!effect.is_possible() && !effect.is_marked()) continue;
+        shared(s, p, i, text.service, all[way], input_action(kind, i, way), sink);
       }
     }
   }
@@ -563,7 +580,7 @@ void PackedModel<Count>::shared(const State& s, const Parent& p, std::size_t i, 
 template <std::size_t Count>
 void PackedModel<Count>::common_input(const State& s, const Parent& p, unsigned input,
                                       AnySink sink) const {
-  const InputText& text = tables_->protocol().inputs()[input];
+  const InputText& text = input_texts_[input];
   if (text.chooses_one) {
     for (std::size_t k = 1; k <= servers_; ++k) {
       const int signal = signal_[k][p.local[k]];
@@ -601,7 +618,7 @@ void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned 
     is_wanted = is_wanted || effect.is_wanted;
     next = moved(next, i, p.local[i], effect, p.lost);
   }
-  const int service = tables_->protocol().inputs()[input].service;
+  const int service = input_texts_[input].service;
   if (service >= 0) {
     const Layout& layout = tables_->layout();
     int latest = static_cast<int>(layout.record.size());

@@ -7,9 +7,9 @@
 // Both are found by trying, once for each local state and pair of events, on the tables; what is
 // left for a step are two masks.
 //
-// Faults are in no set of events; after a crash or a restart the other nodes'
-// events are as they were. A cut takes messages away, and where calls end with a crash, so does a
-// crash: after it nothing is known.
+// Crashes, restarts and inputs about a peer or a number are such events too, except that two
+// crashes share one budget. After any other action nothing is known: a cut takes messages away, and
+// so does a crash where calls end with it.
 //
 // How a search uses it, and why nothing is lost: explorer/search/sleep_sets.h. Source: Godefroid,
 // "Partial-Order Methods for the Verification of Concurrent Systems", LNCS 1032, 1996, chapter 5.
@@ -21,6 +21,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -35,10 +36,11 @@ namespace scrutineer::kit {
 // -------------------------------------------------------------------------------------------------
 // Sets of events as bits: which events a state has, and which of them may change something.
 //
-// Idea: inputs and deliveries have an order, and a set of them is a bit for each. What a node may
-// do in a local state is such a set, so what is enabled in a state are a few masks. Faults are in
-// no set. Inputs that need a suspicion read all nodes, others change services or several nodes, and
-// queues keep the order of what is sent: there are no sets with them. Nor where deliveries listen.
+// Idea: actions have an order, and a set has a bit for each of the first ones, the *events*. What a
+// node may do in a local state is such a set, so what is enabled in a state are a few masks. The
+// events end at the first kind of action that involves more than one node and sets of messages.
+// There are no sets where an input or a delivery does: with suspicions, listeners, sights or
+// queues. Nor with marked rows, which a search has to meet.
 
 /// Whether there are to be sets: their tables cost a small search more than they save.
 struct SetUse {
@@ -56,26 +58,25 @@ class EventSets : public Base {
   template <class... Args>
   explicit EventSets(SetUse use, Args&&... args) : Base(std::forward<Args>(args)...) {
     if (!use.is_on || !are_events_apart(this->tables()) || !place_events()) return;
-    event_count_ = events_.size();
-    for (std::size_t i = 1; i <= this->servers_; ++i) {
-      ready_[i].resize(locals(i));
-      for (const Event& event : events_of(i)) {
-        events_[event.index].effects = event.effects;
-        for (std::size_t k = 0; k < locals(i); ++k) {
-          if (!event.effects[k].is_possible()) continue;
-          add(event.index < delivery(0) ? ready_[i][k].own : ready_[i][k].receives, event.index);
-        }
+    for (std::size_t i = 1; i <= this->servers_; ++i) ready_[i].resize(locals(i));
+    for (std::size_t e = 0; e < events_.size(); ++e) {
+      const Event& event = events_[e];
+      for (std::size_t k = 0; k < ready_[event.node].size(); ++k) {
+        const Effect& effect = event.effects[k];
+        if (!effect.is_possible()) continue;
+        Ready& ready = ready_[event.node][k];
+        add(event.sender == 0 ? ready.own : ready.receives, e);
+        if (effect.next != k || effect.gain != 0 || event.addend != 0) add(ready.acts, e);
       }
     }
   }
 
-  [[nodiscard]] bool has_sets() const { return event_count_ != 0; }
-  /// The bit of an action in a set; nothing for faults, which are in none.
+  [[nodiscard]] bool has_sets() const { return !events_.empty(); }
+  /// The bit of an action in a set; nothing for an action that is no event.
   [[nodiscard]] std::optional<std::size_t> bit_of(const Action& action) const {
-    const ActionKinds& kinds = this->tables().kinds();
-    if (action.kind < kinds.first_delivery) return input(action.kind, action.parameter);
-    if (kinds.is_delivery(action.kind)) return delivery(action.parameter);
-    return std::nullopt;
+    const auto found = std::ranges::find(events_, action, &Event::action);
+    if (found == events_.end()) return std::nullopt;
+    return static_cast<std::size_t>(found - events_.begin());
   }
 
   /// By node and local state: the events that may change some variables.
@@ -88,19 +89,20 @@ class EventSets : public Base {
     const Reading reading(this->tables(), names);
     for (std::size_t i = 1; i <= this->servers_; ++i) {
       changes.of[i].resize(locals(i));
-      for (const Event& event : events_of(i)) {
+      for (const std::size_t e : events_of(i)) {
+        const Event& event = events_[e];
         for (std::uint32_t k = 0; k < locals(i); ++k) {
           if (!event.effects[k].is_possible()) continue;
           State before{};
           before[this->places_[i].word] = std::uint64_t{k} << this->places_[i].shift;
           const State next = this->after(before, i, k, event.effects[k], State{});
-          if (!reading.is_same(before, next)) add(changes.of[i][k], event.index);
+          if (!reading.is_same(before, next)) add(changes.of[i][k], e);
         }
       }
     }
     return changes;
   }
-  /// Calls sink(action, next) for the steps by these events, and for every fault.
+  /// Calls sink(action, next) for the steps by these events, and for all that are no events.
   template <class Sink>
   void for_each_change(const State& state, const Changes& changes, const Sink& sink) const {
     if (!has_sets()) return visit_successors<Base>(*this, state, sink);
@@ -114,23 +116,22 @@ class EventSets : public Base {
     for (std::size_t w = 0; w < word_count; ++w) {
       for (std::uint64_t rest = enabled[w] & wanted[w]; rest != 0; rest &= rest - 1) {
         const std::size_t e = w * 64 + static_cast<std::size_t>(std::countr_zero(rest));
-        const EventPlace& event = events_[e];
+        const Event& event = events_[e];
         const std::uint32_t local = parent.local[event.node];
         sink(event.action, this->after(taken(state, event), event.node, local, event.effects[local],
                                        parent.lost));
       }
     }
-    if (this->has_faults_) this->all_faults(state, parent, sink);
+    this->steps_from(end_of_events_, state, parent, sink);
   }
 
   // Whether an event reads and changes no more than its node and sets of messages.
   [[nodiscard]] static bool are_events_apart(const Tables& tables) {
-    const ActionKinds& kinds = tables.kinds();
     const Bounds& bounds = tables.bounds();
     const bool may_hang_up = bounds.are_messages_lost_in_crash() && tables.may_stop_alone();
     return !bounds.needs_suspicion && !bounds.has_queues() && !may_hang_up &&
-           tables.protocol().sights().empty() && kinds.first_shared == kinds.count &&
-           !tables.protocol().listens_to_any() && !tables.has_marks();
+           tables.protocol().sights().empty() && !tables.protocol().listens_to_any() &&
+           !tables.has_marks();
   }
 
  protected:
@@ -141,14 +142,16 @@ class EventSets : public Base {
   struct Ready {
     State own{};
     State receives{};
+    State acts{};  // the possible events that may change a state
   };
-  struct EventPlace {
-    std::uint32_t node = 0;
-    std::uint32_t sender = 0;  // 0 without a message
-    std::uint32_t message_word = 0;
-    std::uint64_t message_bit = 0;  // that the event takes away; 0 for none
+  struct Event {
     Action action;
+    std::uint32_t node = 0;           // 0 for a message to a service, which only keeps its place
     const Effect* effects = nullptr;  // by the local state of its node
+    std::uint32_t sender = 0;         // 0 without a message
+    // Added to that word of a state, it takes the message away or counts the crash.
+    std::uint32_t word = 0;
+    std::uint64_t addend = 0;
   };
   // Messages side by side in a word of a state, and where their deliveries are in a set.
   struct Run {
@@ -157,23 +160,14 @@ class EventSets : public Base {
     unsigned width = 0;
     std::uint64_t mask = 0;  // `width` bits
     std::size_t event = 0;
-    bool crosses = false;  // into the next word of the set
   };
   struct KindMask {
     std::size_t kind;
     State events{};
   };
-  // One event by local state of its node; what the tables are made of.
-  struct Event {
-    std::size_t index = 0;
-    const Effect* effects = nullptr;
-  };
 
   static void add(State& set, std::size_t event) {
     set[event / 64] |= std::uint64_t{1} << (event % 64);
-  }
-  [[nodiscard]] std::size_t input(std::size_t k, std::size_t i) const {
-    return k * this->servers_ + i - 1;
   }
   [[nodiscard]] std::size_t delivery(std::size_t message) const {
     return this->inputs_.size() * this->servers_ + message;
@@ -182,41 +176,95 @@ class EventSets : public Base {
     return this->tables().locals(Base::id(i)).size();
   }
 
-  // Says which event has which bit; false if they do not fit.
+  // Says which event has which bit; false if not even inputs and deliveries fit.
   [[nodiscard]] bool place_events() {
-    const std::span<const Letter> messages = this->tables().messages();
-    const std::size_t count = delivery(messages.size());
-    if (count > word_count * 64 || messages.empty()) return false;
+    const Tables& tables = this->tables();
+    const ActionKinds& kinds = tables.kinds();
+    if (tables.messages().empty() || delivery(tables.messages().size()) > word_count * 64) {
+      return false;
+    }
+    for (unsigned kind = 0; kind < kinds.first_delivery; ++kind) {
+      add_events(kind, [&](std::size_t i) { return this->inputs_[kind][i]; });
+    }
+    add_deliveries();
+    end_of_events_ = kinds.crash;
+    std::size_t fitting = events_.size();
+    const auto extends_to = [&](unsigned end) {
+      if (events_.size() > word_count * 64) return false;
+      fitting = events_.size();
+      end_of_events_ = end;
+      return true;
+    };
+    if (!this->has_calls_) add_faults();
+    bool goes_on =
+        !this->has_calls_ && extends_to(kinds.partition) && tables.bounds().max_cuts == 0;
+    for (unsigned kind = kinds.first_shared; goes_on && kind < kinds.first_post; ++kind) {
+      goes_on = add_shared_input(kind) && extends_to(kind + 1);
+    }
+    events_.resize(fitting);
+    for (std::size_t e = 0; e < events_.size(); ++e) {
+      const std::size_t kind = events_[e].action.kind;
+      add(events_of_node_[events_[e].node], e);
+      if (kind == kinds.crash) add(crashes_, e);
+      if (kinds_.empty() || kinds_.back().kind != kind) kinds_.push_back({kind});
+      add(kinds_.back().events, e);
+    }
     place_messages();
-    events_.resize(count);
-    for (std::size_t k = 0; k < this->inputs_.size(); ++k) {
-      for (std::size_t i = 1; i <= this->servers_; ++i) {
-        place(input(k, i), i, k);
-        events_[input(k, i)].action = this->action_of(static_cast<unsigned>(k), i);
-      }
-    }
-    for (std::size_t m = 0; m < messages.size(); ++m) {
-      const Envelope& envelope = messages[m].envelope;
-      place(delivery(m), static_cast<std::size_t>(envelope.to),
-            this->tables().kinds().delivery_of(envelope.type));
-      EventPlace& event = events_[delivery(m)];
-      event.action = this->action_of(this->tables().kinds().delivery_of(envelope.type), m);
-      event.sender = static_cast<std::uint32_t>(envelope.from);
-      if (this->is_duplicating_) continue;
-      const std::size_t bit = this->tables().layout().message_bit[m];
-      event.message_word = static_cast<std::uint32_t>(bit / 64);
-      event.message_bit = std::uint64_t{1} << (bit % 64);
-    }
     return true;
   }
 
-  void place(std::size_t event, std::size_t i, std::size_t kind) {
-    events_[event].node = static_cast<std::uint32_t>(i);
-    add(events_of_node_[i], event);
-    auto of = std::find_if(kinds_.begin(), kinds_.end(),
-                           [&](const KindMask& one) { return one.kind == kind; });
-    if (of == kinds_.end()) of = kinds_.insert(of, KindMask{kind, {}});
-    add(of->events, event);
+  template <class Rows>
+  void add_events(unsigned kind, const Rows& rows_of, Event event = {}) {
+    for (event.node = 1; event.node <= this->servers_; ++event.node) {
+      event.action = this->action_of(kind, event.node);
+      event.effects = rows_of(event.node);
+      events_.push_back(event);
+    }
+  }
+
+  void add_deliveries() {
+    const Tables& tables = this->tables();
+    for (std::size_t m = 0; m < tables.messages().size(); ++m) {
+      const Envelope& envelope = tables.messages()[m].envelope;
+      Event& event = events_.emplace_back();
+      event.action = this->action_of(tables.kinds().delivery_of(envelope.type), m);
+      if (tables.messages()[m].service >= 0) continue;
+      event.node = static_cast<std::uint32_t>(envelope.to);
+      event.effects = tables.of_delivery(m).data();
+      event.sender = static_cast<std::uint32_t>(envelope.from);
+      if (this->is_duplicating_) continue;
+      const std::uint32_t bit = tables.layout().message_bit[m];
+      event.word = bit / 64;
+      event.addend = 0 - (std::uint64_t{1} << (bit % 64));
+    }
+  }
+
+  void add_faults() {
+    const Tables& tables = this->tables();
+    const BitField& count = tables.layout().crashes;
+    if (tables.bounds().max_crashes > 0) {
+      add_events(tables.kinds().crash,
+                 [&](std::size_t i) { return tables.of_crash(Base::id(i)).data(); },
+                 {{}, 0, nullptr, 0, count.word, std::uint64_t{1} << count.shift});
+    }
+    if (!this->has_faults_) return;  // then no node is ever down
+    add_events(tables.kinds().restart,
+               [&](std::size_t i) { return tables.of_restart(Base::id(i)).data(); });
+  }
+
+  // Returns false for an input in which a service or other nodes take part.
+  [[nodiscard]] bool add_shared_input(unsigned kind) {
+    const unsigned input = this->tables().kinds().input_of(kind);
+    if (this->input_texts_[input].is_common || this->input_texts_[input].service >= 0) return false;
+    for (std::uint32_t i = 1; i <= this->servers_; ++i) {
+      const std::span<const SharedEffects> ways = this->tables().of_shared(input, Base::id(i));
+      for (std::size_t way = 0; way < ways.size(); ++way) {
+        shared_rows_.push_back(
+            std::make_shared<const std::vector<Effect>>(ways[way][0].begin(), ways[way][0].end()));
+        events_.push_back({this->input_action(kind, i, way), i, shared_rows_.back()->data()});
+      }
+    }
+    return true;
   }
 
   void place_messages() {
@@ -226,35 +274,34 @@ class EventSets : public Base {
       const unsigned shift = bits[m] % 64U;
       const bool goes_on = !runs_.empty() && runs_.back().word == word &&
                            runs_.back().shift + runs_.back().width == shift;
-      if (!goes_on) runs_.push_back({word, shift, 0, 0, delivery(m), false});
+      if (!goes_on) runs_.push_back({word, shift, 0, 0, delivery(m)});
       Run& run = runs_.back();
       ++run.width;
       run.mask = run.mask << 1U | 1U;
-      run.crosses = run.event % 64 + run.width > 64;
     }
   }
 
-  [[nodiscard]] std::vector<Event> events_of(std::size_t i) const {
-    std::vector<Event> events;
-    for (std::size_t k = 0; k < this->inputs_.size(); ++k) {
-      events.push_back({input(k, i), this->inputs_[k][i]});
+  [[nodiscard]] std::vector<std::size_t> events_of(std::size_t i) const {
+    std::vector<std::size_t> own;
+    for (std::size_t e = 0; e < events_.size(); ++e) {
+      if (events_[e].node == i) own.push_back(e);
     }
-    for (std::size_t m = 0; m < this->tables().messages().size(); ++m) {
-      if (events_[delivery(m)].node != i) continue;
-      events.push_back({delivery(m), this->tables().of_delivery(m).data()});
-    }
-    return events;
+    return own;
   }
 
   template <std::size_t Used>
-  [[nodiscard]] Set<Used> enabled_in(const State& state, const typename Base::Parent& p) const {
+  [[nodiscard]] __attribute__((always_inline)) Set<Used> enabled_in(
+      const State& state, const typename Base::Parent& p) const {
     // The messages, moved to where their deliveries are in a set.
     Set<Used> flying{};
     for (const Run& run : runs_) {
       const std::uint64_t bits = ((state[run.word] & ~p.failed[run.word]) >> run.shift) & run.mask;
-      const std::size_t w = run.event / 64;
-      flying[w] |= bits << (run.event % 64);
-      if (Used > 1 && run.crosses) flying[w + 1] |= bits >> (64 - run.event % 64);
+      const std::uint64_t low = bits << (run.event % 64);
+      const std::uint64_t high = bits >> 1U >> (63 - run.event % 64);
+      for (std::size_t w = 0; w < Used; ++w) {  // no computed index, so the set stays in registers
+        flying[w] |=
+            (Used == 1 || w == run.event / 64 ? low : 0) | (w == run.event / 64 + 1 ? high : 0);
+      }
     }
     Set<Used> enabled{};
     for (std::size_t i = 1; i <= this->servers_; ++i) {
@@ -263,25 +310,26 @@ class EventSets : public Base {
         enabled[w] |= ready.own[w] | (flying[w] & ready.receives[w]);
       }
     }
+    if (this->has_faults_ && !this->may_crash(state)) {
+      for (std::size_t w = 0; w < Used; ++w) enabled[w] &= ~crashes_[w];
+    }
     return enabled;
   }
 
-  // The state without the message that an event takes away.
-  __attribute__((always_inline)) static State taken(State state, const EventPlace& event) {
-    for (std::size_t k = 0; k < word_count; ++k) {
-      state[k] &= ~(k == event.message_word ? event.message_bit : 0);
-    }
+  // The state without the message that an event takes away, or with its crash counted.
+  __attribute__((always_inline)) static State taken(State state, const Event& event) {
+    for (std::size_t k = 0; k < word_count; ++k) state[k] += k == event.word ? event.addend : 0;
     return state;
   }
 
-  void forget_sets() { event_count_ = 0; }
-
-  std::size_t event_count_ = 0;  // 0: no sets
+  std::vector<Event> events_;   // by bit; empty: no sets
+  unsigned end_of_events_ = 0;  // the first kind of action that is no event
+  State crashes_{};
+  std::vector<std::shared_ptr<const std::vector<Effect>>> shared_rows_;  // events point there
   std::vector<Run> runs_;
   std::array<std::vector<Ready>, servers_max + 1> ready_;  // by local state
   std::array<State, servers_max + 1> events_of_node_{};
   std::vector<KindMask> kinds_;
-  std::vector<EventPlace> events_;
 };
 
 /// `Base`, a PackedModel, with sleep sets (see HasSleepSets and R8). Immutable; any thread.
@@ -289,7 +337,6 @@ template <class Base>
 class Sleeping : public EventSets<Base> {
   using Sets = EventSets<Base>;
   using typename Sets::Event;
-  using typename Sets::EventPlace;
   using typename Sets::KindMask;
   template <std::size_t Used>
   using Set = Words<Used>;
@@ -305,9 +352,13 @@ class Sleeping : public EventSets<Base> {
   explicit Sleeping(SetUse use, Args&&... args) : Sets(use, std::forward<Args>(args)...) {
     if (!this->has_sets()) return;
     if (table_bytes() > table_bytes_max) {
-      this->forget_sets();
+      this->events_.clear();
       return;
     }
+    const ActionKinds& kinds = this->tables().kinds();
+    has_others_ = this->tables().bounds().max_cuts > 0 ||
+                  (this->has_faults_ && this->end_of_events_ == kinds.crash) ||
+                  std::max(this->end_of_events_, kinds.first_shared) < kinds.count;
     first_step_.resize(this->events_.size());
     first_again_.resize(this->events_.size());
     sent_again_.push_back(State{});  // of events without a message
@@ -317,16 +368,18 @@ class Sleeping : public EventSets<Base> {
   /// The bits that sets of actions may have; none if there are no sets under these bounds.
   [[nodiscard]] State sleep_bits() const {
     State bits{};
-    for (std::size_t e = 0; e < this->event_count_; ++e) Sets::add(bits, e);
+    for (std::size_t e = 0; e < this->events_.size(); ++e) Sets::add(bits, e);
     return bits;
   }
+  /// A crash forgets what tells states apart, so many of them have the same successor.
+  [[nodiscard]] bool repeats_successors() const { return this->crashes_ != State{}; }
   /// See R8. REQUIRES: counts.size() is the number of action kinds.
   template <class Sink>
   void for_each_awake(const State& state, const State& asleep, std::span<std::uint64_t> counts,
                       Sink&& sink) const {
-    if (this->event_count_ == 0) {
+    if (!this->has_sets()) {
       take_all(state, counts, sink);
-    } else if (this->event_count_ <= 64) {
+    } else if (this->events_.size() <= 64) {
       awake<1>(state, asleep, counts, sink);
     } else {
       awake<word_count>(state, asleep, counts, sink);
@@ -346,7 +399,7 @@ class Sleeping : public EventSets<Base> {
 
   [[nodiscard]] std::size_t table_bytes() const {
     std::size_t bytes = 0;
-    for (const EventPlace& event : this->events_) {
+    for (const Event& event : this->events_) {
       bytes += this->locals(event.node) * sizeof(Step);
       if (event.sender != 0) bytes += this->locals(event.sender) * sizeof(State);
     }
@@ -355,7 +408,7 @@ class Sleeping : public EventSets<Base> {
 
   // The events that may be taken before or after `event` in this local state of their node, with
   // the same outcome.
-  [[nodiscard]] State commuting(const std::vector<Event>& events, const Event& event,
+  [[nodiscard]] State commuting(const std::vector<std::size_t>& events, const Event& event,
                                 std::size_t local) const {
     const auto sent = [&](const Effect& first, const Effect& second) {
       State all = this->gains_[first.gain];
@@ -364,28 +417,33 @@ class Sleeping : public EventSets<Base> {
     };
     State same{};
     const Effect& one = event.effects[local];
-    for (const Event& other : events) {
+    for (const std::size_t e : events) {
+      const Event& other = this->events_[e];
       const Effect& two = other.effects[local];
       if (&other == &event || !two.is_possible()) continue;
       const Effect& then = other.effects[one.next];
       const Effect& before = event.effects[two.next];
       if (!then.is_possible() || !before.is_possible() || then.next != before.next) continue;
-      if (sent(one, then) == sent(two, before)) Sets::add(same, other.index);
+      if (sent(one, then) == sent(two, before)) Sets::add(same, e);
     }
     return same;
   }
 
   void index_node(std::size_t i) {
-    const std::vector<Event> events = this->events_of(i);
+    const std::vector<std::size_t> events = this->events_of(i);
     const bool are_few = this->locals(i) * events.size() * events.size() <= pairs_max;
-    for (const Event& event : events) {
-      first_step_[event.index] = static_cast<std::uint32_t>(steps_.size());
+    for (const std::size_t e : events) {
+      const Event& event = this->events_[e];
+      const bool is_crash = event.action.kind == this->tables().kinds().crash;
+      first_step_[e] = static_cast<std::uint32_t>(steps_.size());
       for (std::size_t k = 0; k < this->locals(i); ++k) {
         Step& step = steps_.emplace_back();
         step.effect = event.effects[k];
         if (!step.effect.is_possible()) continue;
         if (are_few) step.kept = commuting(events, event, k);
-        for (std::size_t w = 0; w < word_count; ++w) step.kept[w] |= ~this->events_of_node_[i][w];
+        for (std::size_t w = 0; w < word_count; ++w) {
+          step.kept[w] |= ~(this->events_of_node_[i][w] | (is_crash ? this->crashes_[w] : 0));
+        }
         // A message that is sent again is no longer the one that was taken.
         for (const std::uint16_t m : sent_again(step.effect)) {
           step.kept[this->delivery(m) / 64] &= ~(std::uint64_t{1} << (this->delivery(m) % 64));
@@ -393,6 +451,11 @@ class Sleeping : public EventSets<Base> {
       }
     }
     index_sent_again(i, events);
+    for (std::size_t e = 0; e < this->events_.size(); ++e) {
+      const Event& event = this->events_[e];
+      if (event.node != i && (event.sender != i || this->is_duplicating_))
+        Sets::add(apart_from_[i], e);
+    }
   }
 
   // The messages that an effect puts back where a delivery takes them away.
@@ -402,19 +465,37 @@ class Sleeping : public EventSets<Base> {
   }
 
   // For each message of this node, its events that send it.
-  void index_sent_again(std::size_t i, const std::vector<Event>& events) {
+  void index_sent_again(std::size_t i, const std::vector<std::size_t>& events) {
     for (std::size_t m = 0; m < this->tables().messages().size(); ++m) {
       if (this->events_[this->delivery(m)].sender != i) continue;
       first_again_[this->delivery(m)] = static_cast<std::uint32_t>(sent_again_.size());
       for (std::size_t k = 0; k < this->locals(i); ++k) {
         State again{};
-        for (const Event& event : events) {
-          const auto sent = sent_again(event.effects[k]);
-          if (std::find(sent.begin(), sent.end(), m) != sent.end()) Sets::add(again, event.index);
+        for (const std::size_t e : events) {
+          const auto sent = sent_again(this->events_[e].effects[k]);
+          if (std::find(sent.begin(), sent.end(), m) != sent.end()) Sets::add(again, e);
         }
         sent_again_.push_back(again);
       }
     }
+  }
+
+  // The events that sleep on after an action that is no event.
+  [[nodiscard]] State kept_by(const Action& action) const {
+    const ActionKinds& kinds = this->tables().kinds();
+    if (this->has_calls_ || kinds.is_of_links(action.kind) || kinds.is_delivery(action.kind))
+      return {};
+    if (kinds.is_fault(action.kind)) return apart_from_[action.parameter];
+    const InputText& input = this->input_texts_[kinds.input_of(action.kind)];
+    if (input.is_common) return {};
+    return apart_from_[action.parameter >> (input.has_peer || input.amounts > 0 ? peer_bits : 0)];
+  }
+
+  // Unlike ==, it calls no library.
+  [[nodiscard]] __attribute__((always_inline)) static bool is_same(const State& a, const State& b) {
+    std::uint64_t change = 0;
+    for (std::size_t k = 0; k < word_count; ++k) change |= a[k] ^ b[k];
+    return change == 0;
   }
 
   // Every step, and nothing asleep after it.
@@ -437,25 +518,40 @@ class Sleeping : public EventSets<Base> {
       counts[of.kind] += static_cast<std::uint64_t>(count);
     }
     awake_events(state, asleep, parent, enabled, sink);
-    if (this->has_faults_) awake_faults(state, asleep, parent, enabled, counts, sink);
+    if (has_others_) awake_others(state, asleep, parent, enabled, counts, sink);
+  }
+
+  template <std::size_t Used, class Sink>
+  void awake_others(const State& state, const State& asleep, const typename Base::Parent& parent,
+                    const Set<Used>& enabled, std::span<std::uint64_t> counts, Sink& sink) const {
+    const auto others = [&](const Action& action, const State& next) {
+      ++counts[action.kind];
+      if (is_same(next, state)) return;
+      State asleep_next = kept_by(action);
+      for (std::size_t k = 0; k < Used; ++k) asleep_next[k] &= asleep[k] | enabled[k];
+      sink(next, asleep_next);
+    };
+    this->steps_from(this->end_of_events_, state, parent, others);
   }
 
   template <std::size_t Used, class Sink>
   void awake_events(const State& state, const State& asleep, const typename Base::Parent& p,
                     const Set<Used>& enabled, Sink& sink) const {
     for (std::size_t w = 0; w < Used; ++w) {
-      for (std::uint64_t rest = enabled[w] & ~asleep[w]; rest != 0; rest &= rest - 1) {
+      std::uint64_t acting = this->is_duplicating_ ? 0 : enabled[w];  // else deliveries take away
+      for (std::size_t i = 1; this->is_duplicating_ && i <= this->servers_; ++i) {
+        acting |= this->ready_[i][p.local[i]].acts[w];
+      }
+      for (std::uint64_t rest = enabled[w] & acting & ~asleep[w]; rest != 0; rest &= rest - 1) {
         const auto bit = static_cast<std::size_t>(std::countr_zero(rest));
         const std::size_t e = w * 64 + bit;
-        const EventPlace& event = this->events_[e];
+        const Event& event = this->events_[e];
         const std::uint32_t local = p.local[event.node];
         const Step& step = steps_[first_step_[e] + local];
         const State& again = sent_again_[first_again_[e] + p.local[event.sender]];
         const State next =
             this->after(Sets::taken(state, event), event.node, local, step.effect, p.lost);
-        std::uint64_t change = 0;
-        for (std::size_t k = 0; k < word_count; ++k) change |= next[k] ^ state[k];
-        if (change == 0) continue;
+        if (is_same(next, state)) continue;
         State asleep_next{};
         for (std::size_t k = 0; k < Used; ++k) {
           const std::uint64_t before = k < w    ? ~std::uint64_t{0}
@@ -468,26 +564,11 @@ class Sleeping : public EventSets<Base> {
     }
   }
 
-  template <std::size_t Used, class Sink>
-  void awake_faults(const State& state, const State& asleep, const typename Base::Parent& p,
-                    const Set<Used>& enabled, std::span<std::uint64_t> counts, Sink& sink) const {
-    const ActionKinds& kinds = this->tables().kinds();
-    const auto see = [&](const Action& action, const State& next) {
-      ++counts[action.kind];
-      if (next == state) return;
-      State asleep_next{};
-      if (!this->has_calls_ && (action.kind == kinds.crash || action.kind == kinds.restart)) {
-        const State& own = this->events_of_node_[action.parameter];
-        for (std::size_t k = 0; k < Used; ++k) asleep_next[k] = (asleep[k] | enabled[k]) & ~own[k];
-      }
-      sink(next, asleep_next);
-    };
-    this->all_faults(state, p, see);
-  }
-
   std::vector<std::uint32_t> first_step_;   // by event: of `steps_`, by the local state of its node
   std::vector<std::uint32_t> first_again_;  // of `sent_again_`, by that of its message's sender
   std::vector<Step> steps_;
+  bool has_others_ = false;                          // some actions are no events
+  std::array<State, servers_max + 1> apart_from_{};  // the events that commute with all of a node
   std::vector<State> sent_again_;  // the events of a message's sender that send it once more
 };
 

@@ -11,29 +11,31 @@
 #include <doctest/doctest.h>
 
 #include "tests/configurations.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::raft {
 namespace {
 
-using Model = SleepingModel<2>;
-using Words2 = Model::State;
+using Model = kit::Sleeping<kit::PackedModel<4>>;
+using Words4 = Model::State;
 
 struct Counts {
   std::size_t states = 0, taken = 0, asleep = 0;
+  std::set<std::string> kinds_asleep;
 };
 
-bool has(const Words2& set, std::size_t bit) { return ((set[bit / 64] >> (bit % 64)) & 1U) != 0; }
+bool has(const Words4& set, std::size_t bit) { return ((set[bit / 64] >> (bit % 64)) & 1U) != 0; }
 
-std::vector<std::pair<Model::Action, Words2>> successors(const Model& model, const Words2& state) {
-  std::vector<std::pair<Model::Action, Words2>> all;
-  model.for_each_successor(state, [&](const Model::Action& action, const Words2& next) {
+std::vector<std::pair<Model::Action, Words4>> successors(const Model& model, const Words4& state) {
+  std::vector<std::pair<Model::Action, Words4>> all;
+  model.for_each_successor(state, [&](const Model::Action& action, const Words4& next) {
     all.emplace_back(action, next);
   });
   return all;
 }
 
 // The state after the action with this bit; nothing if it is not enabled.
-std::optional<Words2> after(const Model& model, const Words2& state, std::size_t bit) {
+std::optional<Words4> after(const Model& model, const Words4& state, std::size_t bit) {
   for (const auto& [action, next] : successors(model, state)) {
     if (model.bit_of(action) == bit) return next;
   }
@@ -41,26 +43,27 @@ std::optional<Words2> after(const Model& model, const Words2& state, std::size_t
 }
 
 // One state with what is asleep in it, its awake successors with theirs added to `found`.
-void require_r8(const Model& model, const Words2& state, const Words2& asleep, Counts& counts,
-                std::vector<std::pair<Words2, Words2>>& found) {
-  std::vector<std::pair<Words2, Words2>> awake;
+void require_r8(const Model& model, const Words4& state, const Words4& asleep, Counts& counts,
+                std::vector<std::pair<Words4, Words4>>& found) {
+  std::vector<std::pair<Words4, Words4>> awake;
   std::vector<std::uint64_t> by_kind(model.action_kinds().size()), expected(by_kind);
-  model.for_each_awake(state, asleep, by_kind, [&](const Words2& next, const Words2& asleep_next) {
+  model.for_each_awake(state, asleep, by_kind, [&](const Words4& next, const Words4& asleep_next) {
     awake.emplace_back(next, asleep_next);
   });
   std::size_t k = 0;
-  Words2 before = asleep;
+  Words4 before = asleep;
   for (const auto& [action, next] : successors(model, state)) {
     ++expected[model.kind(action)];
     const auto bit = model.bit_of(action);
     if (bit && has(asleep, *bit)) {
       ++counts.asleep;
+      counts.kinds_asleep.insert(model.tables().kinds().names[action.kind]);
     } else if (next != state) {
       ++counts.taken;
       REQUIRE(k < awake.size());
       REQUIRE(awake[k].first == next);
-      const Words2& set = awake[k++].second;
-      for (std::size_t a = 0; a < 128; ++a) {
+      const Words4& set = awake[k++].second;
+      for (std::size_t a = 0; a < 256; ++a) {
         if (!has(set, a)) continue;
         REQUIRE(has(before, a));
         const auto then = after(model, next, a);
@@ -81,14 +84,19 @@ void require_r8(const Model& model, const Words2& state, const Words2& asleep, C
   found.insert(found.end(), awake.begin(), awake.end());
 }
 
-// Walks breadth first over up to `states_max` states, as a search does.
-Counts walk(const Settings& settings, std::size_t states_max) {
+std::shared_ptr<const kit::Tables> closure_for(const Settings& settings, bool is_full) {
+  if (!is_full) return PackedLayout(settings).tables;
+  return kit::tables_of(kit::Machine(full_protocol_of(settings), surroundings_of(settings)));
+}
+
+// Walks breadth first over up to `states_max` states, as a search does. `is_full`: all of Raft.
+Counts walk(const Settings& settings, std::size_t states_max, bool is_full = false) {
   CAPTURE(differences_from_default(settings));
-  const Model model(settings);
+  const Model model(closure_for(settings, is_full));
   Counts counts;
-  std::set<Words2> known = {model.initial_states()[0]};
-  std::deque<std::pair<Words2, Words2>> queue = {{model.initial_states()[0], Words2{}}};
-  std::vector<std::pair<Words2, Words2>> found;
+  std::set<Words4> known = {model.initial_states()[0]};
+  std::deque<std::pair<Words4, Words4>> queue = {{model.initial_states()[0], Words4{}}};
+  std::vector<std::pair<Words4, Words4>> found;
   for (; !queue.empty() && counts.states < states_max; queue.pop_front(), ++counts.states) {
     found.clear();
     require_r8(model, queue.front().first, queue.front().second, counts, found);
@@ -125,6 +133,30 @@ TEST_CASE("sleeping model: what is asleep commutes over random configurations") 
   }
 }
 
+TEST_CASE("sleeping model: what is asleep commutes with logs, transfers and mitigations") {
+  std::set<std::string> kinds;
+  for (unsigned seed = 0; seed < test::sized(100U, 600U); ++seed) {
+    CAPTURE(seed);
+    const bool is_full = seed % 2 == 0;
+    Settings settings =
+        is_full ? test::random_full_settings(seed) : test::random_mitigated_settings(seed);
+    settings.network = seed % 4 < 2 ? kit::Network::duplicating : kit::Network::at_most_once;
+    if (closure_for(settings, is_full)->layout().bits.word_count() > 4) continue;
+    kinds.merge(walk(settings, 300, is_full).kinds_asleep);
+  }
+  for (const char* kind : {"SendAppend", "Crash", "Restart"}) CHECK(kinds.contains(kind));
+}
+
+TEST_CASE("sleeping model: a search with a log and a transfer has sleep sets") {
+  for (const std::string more : {"", " network=at-most-once", " max_cuts=1"}) {
+    const Settings settings =
+        test::settings_of("max_term=1 max_entries=1 max_transfers=1 max_crashes=2" + more);
+    const Counts counts = walk(settings, test::sized(1'000U, 20'000U), true);
+    CHECK(counts.asleep > counts.taken / 10);
+    CHECK(counts.kinds_asleep.contains("Crash"));
+  }
+}
+
 TEST_CASE("sleeping model: every state of small configurations is reached awake") {
   const Counts one = walk(test::settings_of("servers=3 max_term=1 network=at-most-once"), 10000);
   CHECK(one.states == 2143);
@@ -134,8 +166,8 @@ TEST_CASE("sleeping model: every state of small configurations is reached awake"
 }
 
 TEST_CASE("sleeping model: timeouts that need a suspicion have no sets") {
-  const Model model(test::settings_of("timeouts=suspect"));
-  CHECK(model.sleep_bits() == Words2{});
+  const Model model(PackedLayout(test::settings_of("timeouts=suspect")).tables);
+  CHECK(model.sleep_bits() == Words4{});
   CHECK(walk(test::settings_of("timeouts=suspect max_term=1 max_cuts=1"), 300).asleep == 0);
 }
 

@@ -43,6 +43,10 @@ class RandomProtocol {
         "  broadcast(A {{ v = me.x }}) {} end\n",
         1 + below(2), one_of({"true", "true", "not me.y", "me.id ~= n2"}), change());
     text +=
+        one_of({"function input.Poke(me, peer) needs(me.y and peer ~= me.id)\n"
+                "  send(peer, B {}) end\n",
+                ""});
+    text +=
         one_of({"function input.Put(me, store) needs(me.y and store.count < 2)\n"
                 "  store.count = store.count + 1 me.y = false end\n",
                 "function input.Put(me, store, peer) needs(me.peer == peer and store.count < 1)\n"
