@@ -15,6 +15,24 @@
 
 namespace scrutineer {
 
+/// Ends the work that improves a finding, such as the choice of the tidiest trace.
+struct Cutoff {
+  const std::atomic<bool>* stop_requested = nullptr;
+  std::optional<std::chrono::steady_clock::time_point> deadline = {};
+
+  /// For a search that begins now. Its findings get half a second more.
+  [[nodiscard]] static Cutoff from_now(const std::atomic<bool>* stop_requested,
+                                       std::optional<std::chrono::milliseconds> time_max) {
+    if (!time_max) return {stop_requested};
+    const auto later = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
+    return {stop_requested, later + *time_max};
+  }
+  [[nodiscard]] bool is_reached() const {
+    return (stop_requested != nullptr && stop_requested->load(std::memory_order_relaxed)) ||
+           (deadline && std::chrono::steady_clock::now() >= *deadline);
+  }
+};
+
 /// A limit reached ends the search with verdict incomplete.
 struct Limits {
   /// Exact: the search stores this many states and stops when one more is reached.

@@ -239,7 +239,7 @@ class Hunt {
   const SearchOptions& options_;
   HuntClock::time_point begin_ = HuntClock::now();
   HuntClock::time_point last_progress_ = begin_;
-  ShorteningLimits shortening_ = limits_from_now(options_.stop_requested, options_.limits.time_max);
+  ShorteningLimits shortening_{Cutoff::from_now(options_.stop_requested, options_.limits.time_max)};
   Workers workers_{options_.threads};
   std::vector<State> seeds_ = terrain_.initial_states();
   std::deque<Search> searches_;
@@ -264,7 +264,7 @@ WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& cho
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const Terrain terrain(here, way);
-  const ShorteningLimits limits = limits_from_now(options.stop_requested, options.time_max);
+  const ShorteningLimits limits{Cutoff::from_now(options.stop_requested, options.time_max)};
   SimulationOptions own = options;
   own.on_failure = [&](const WalkFinding& place) {
     terrain.report_fault(walked_path(terrain, options.seed, place), limits);

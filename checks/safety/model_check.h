@@ -48,7 +48,8 @@ Path<Model> path_to(const Model& model, Search<Model>& search,
                     const Property<typename Model::State>& property,
                     const Finding<Model>& finding) {
   const std::size_t level = finding.length - (finding.step ? 1 : 0);
-  auto path = shortest_path(model, search.store(), search.workers(), finding.state, level);
+  auto path = shortest_path(model, search.store(), search.workers(), finding.state, level,
+                            finding.place, search.origins());
   if (!path) throw TraceRejected("the levels of the search do not lead to its finding");
   auto concrete = concrete_path(model, *path);
   if (!concrete) throw TraceRejected("no behaviour follows the path of representatives");
@@ -63,13 +64,12 @@ struct TraceLimits {
 
 // Within what the search's own limit leaves beside the states, which take `bytes`.
 template <class State>
-TraceLimits trace_limits(const CheckOptions& check, std::uint64_t bytes) {
+TraceLimits trace_limits(const CheckOptions& check, const Cutoff& cutoff, std::uint64_t bytes) {
   const SearchOptions& options = check.search;
   constexpr std::uint64_t node_bytes = 1024;  // with its edges; on the wide side
   constexpr std::uint64_t state_bytes = 2 * sizeof(State) + 16;
-  TraceLimits limits;
+  TraceLimits limits{{cutoff}, {cutoff}};
   limits.walk.others_max = check.others_max;
-  limits.graph.stop_requested = limits.walk.stop_requested = options.stop_requested;
   if (const auto& max = options.limits.memory_bytes_max) {
     const std::uint64_t half = (*max - std::min(*max, bytes)) / 2;
     limits.graph.states_max = std::min(limits.graph.states_max, half / state_bytes);
@@ -168,6 +168,8 @@ Outcome<Told> check_translated(const Searched& searched,
                                const std::vector<Property<typename Told::State>>& properties,
                                const Teller& teller, const CheckOptions& options) {
   const auto begin = std::chrono::steady_clock::now();
+  const auto cutoff =
+      Cutoff::from_now(options.search.stop_requested, options.search.limits.time_max);
   Search<Searched> search(searched, std::move(searched_properties), options.search);
   const SearchResult<Searched>& result = search.run();
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - begin;
@@ -176,7 +178,7 @@ Outcome<Told> check_translated(const Searched& searched,
   outcome.seconds_before = result.seconds_before;
   outcome.seconds = result.seconds_before + elapsed.count();
   const auto limits =
-      detail::trace_limits<typename Searched::State>(options, search.drop_indices());
+      detail::trace_limits<typename Searched::State>(options, cutoff, search.drop_indices());
   for (std::size_t p = 0; p < properties.size(); ++p) {
     PropertyOutcome<Told> one{summary_of(properties[p])};
     one.verdict = result.properties[p].verdict;

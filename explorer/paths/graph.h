@@ -9,12 +9,13 @@
 // of faults. A step without an actor (the network's) changes nobody.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
 
 #include <boost/multiprecision/cpp_int.hpp>
+
+#include "explorer/options.h"
 
 namespace scrutineer {
 
@@ -99,11 +100,10 @@ class PathGraph {
 // -------------------------------------------------------------------------------------------------
 // How far the walk over all shortest paths may go (`tidiest_path.h`).
 
-struct WalkLimits {
+struct WalkLimits : Cutoff {
   std::uint64_t nodes_max = 100'000;
   std::uint64_t edges_max = 2'000'000;
   std::size_t others_max = 0;  // how many paths are wanted beside the tidiest
-  const std::atomic<bool>* stop_requested = nullptr;
 };
 
 }  // namespace scrutineer

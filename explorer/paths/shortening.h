@@ -21,8 +21,6 @@
 #pragma once
 
 #include <algorithm>
-#include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <unordered_map>
@@ -31,27 +29,17 @@
 
 #include "explorer/base/small_search.h"
 #include "explorer/base/state_hash.h"
+#include "explorer/options.h"
 #include "explorer/path.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 
 namespace scrutineer {
 
-struct ShorteningLimits {
+struct ShorteningLimits : Cutoff {
   /// States expanded for trials, in all; the same in every run.
   std::uint64_t expansions_max = 20'000'000;
-  const std::atomic<bool>* stop_requested = nullptr;
-  std::optional<std::chrono::steady_clock::time_point> deadline = {};
 };
-
-/// The limits for the findings of a search that begins now. They add half a second to its time.
-[[nodiscard]] inline ShorteningLimits limits_from_now(
-    const std::atomic<bool>* stop_requested, std::optional<std::chrono::milliseconds> time_max) {
-  ShorteningLimits limits{.stop_requested = stop_requested};
-  const auto later = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
-  if (time_max) limits.deadline = later + *time_max;
-  return limits;
-}
 
 /// Whether `state`, or the step to it from `before`, violates the property or is its witness.
 template <class State>
@@ -116,10 +104,7 @@ class Shortening {
     return k == 0 ? path_.initial : path_.steps[k - 1].second;
   }
   [[nodiscard]] bool is_over() const {
-    return expansions_ >= limits_.expansions_max ||
-           (limits_.deadline && std::chrono::steady_clock::now() >= *limits_.deadline) ||
-           (limits_.stop_requested != nullptr &&
-            limits_.stop_requested->load(std::memory_order_relaxed));
+    return expansions_ >= limits_.expansions_max || limits_.is_reached();
   }
 
   void cut_after_decision() {

@@ -3,10 +3,11 @@
 // Idea: no parent pointers are stored. A state of level k has a predecessor in level k-1, found by
 // expanding that level again; of all predecessors the first is taken, and of its actions the first:
 // that is how the search found the state (`sleep_sets.h` says why this is the least in the order of
-// actions). Where a level has no such order, the least state is taken. The cost is at most one
-// more expansion of all levels up to the state's, in parallel, and only when there is something
-// to tell. Rejected: a parent pointer a state (4 to 8 bytes each, for something that is needed
-// once), and paths kept with the frontier (a peer does: 900 bytes a state).
+// actions). Where a level has no such order, the least state is taken. The search notes for
+// each round where its new states begin, so only that round is expanded again. States that come
+// from a checkpoint, or are not packed, cost one more expansion of their levels. Rejected: a parent
+// pointer a state (4 to 8 bytes each, for something that is needed once), and paths kept with the
+// frontier (a peer does: 900 bytes a state).
 #pragma once
 
 #include <algorithm>
@@ -15,6 +16,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -30,45 +32,57 @@ namespace scrutineer {
 namespace detail {
 
 template <class Model>
-using Predecessor = std::pair<typename Model::State, typename Model::Action>;
+struct Predecessor {
+  typename Model::State state;
+  std::uint64_t place;  // in its level; 0 where states have none
+  bool operator<(const Predecessor& other) const {
+    return place != other.place ? place < other.place : state < other.state;
+  }
+};
+
+// The least action that leads from `state` to the class of `target`.
+template <class Model, class State = typename Model::State, class Action = typename Model::Action>
+std::optional<Action> action_between(const Model& model, const State& state, const State& target) {
+  std::optional<Action> least;
+  visit_successors(model, state, [&](const Action& action, const State& next) {
+    if (representative_of(model, next) == target && (!least || action < *least)) least = action;
+  });
+  return least;
+}
 
 template <class Model>
 std::optional<Predecessor<Model>> first_predecessor(const Model& model,
                                                     const StateStore<typename Model::State>& store,
                                                     Workers& workers, std::size_t level,
-                                                    const typename Model::State& target) {
+                                                    const Predecessor<Model>& target,
+                                                    std::span<const Origin> origins) {
   using State = typename Model::State;
-  using Action = typename Model::Action;
-  const auto action_from = [&](const State& state) {
-    std::optional<Action> least;
-    visit_successors(model, state, [&](const Action& action, const State& next) {
-      if (representative_of(model, next) == target && (!least || action < *least)) least = action;
+  std::vector<SlabRange> slabs = own_slabs(store, level);
+  if constexpr (has_places<State>) {
+    const std::uint64_t begin = store.level_begin(level);
+    const std::uint64_t position = store.level_begin(level + 1) + target.place;
+    const auto later = std::ranges::upper_bound(origins, position, {}, &Origin::first_new);
+    std::erase_if(slabs, [&](const SlabRange& slab) {
+      if (later == origins.begin()) return false;
+      return begin + slab.to <= later[-1].from || begin + slab.from >= later[-1].to;
     });
-    return least;
-  };
-  struct Found {
-    std::uint64_t slab;  // its first place; 0 where states have none
-    State state;
-    bool operator<(const Found& other) const {
-      return slab != other.slab ? slab < other.slab : state < other.state;
-    }
-  };
-  const std::vector<SlabRange> slabs = own_slabs(store, level);
-  std::vector<Found> found;
+  }
+  std::vector<Predecessor<Model>> found;
   std::mutex finding;
   workers.for_each_index(slabs.size(), store.level_size(level) > 2048, [&](std::size_t k) {
-    std::optional<State> first;
+    std::optional<Predecessor<Model>> first;
+    std::uint64_t next = slabs[k].from;
     store.for_each_of_level(level, slabs[k].from, slabs[k].to, [&](const State& state) {
-      if (first && (has_places<State> || *first < state)) return;
-      if (action_from(state)) first = state;
+      const std::uint64_t place = has_places<State> ? next++ : 0;
+      if (first && (has_places<State> || first->state < state)) return;
+      if (action_between(model, state, target.state)) first = {state, place};
     });
     const std::lock_guard lock(finding);
-    if (first) found.push_back({has_places<State> ? slabs[k].from : 0, *std::move(first)});
+    if (first) found.push_back(*std::move(first));
   });
   if constexpr (has_places<State>) found = store.ranks().joined(std::move(found));
   if (found.empty()) return std::nullopt;
-  const State& state = std::min_element(found.begin(), found.end())->state;
-  return Predecessor<Model>{state, *action_from(state)};
+  return *std::min_element(found.begin(), found.end());
 }
 
 }  // namespace detail
@@ -76,21 +90,24 @@ std::optional<Predecessor<Model>> first_predecessor(const Model& model,
 /// The canonical shortest path to `target`, a state of `level`; empty if the store's levels do
 /// not lead there (a fault of the search or of the model, R1). Uses `workers`; one call at a time.
 /// In a model with representatives the path is one of representatives: see `concrete_path`.
-/// Collective.
+/// With the target's `place` and the search's `origins` it finds the same path sooner. Collective.
 template <class Model>
 std::optional<Path<Model>> shortest_path(const Model& model,
                                          const StateStore<typename Model::State>& store,
                                          Workers& workers, typename Model::State target,
-                                         std::size_t level) {
+                                         std::size_t level, std::uint64_t place = 0,
+                                         std::span<const Origin> origins = {}) {
   Path<Model> path;
+  detail::Predecessor<Model> here{std::move(target), place};
   for (; level > 0; --level) {
-    auto before = detail::first_predecessor(model, store, workers, level - 1, target);
+    auto before = detail::first_predecessor(model, store, workers, level - 1, here, origins);
     if (!before) return std::nullopt;
-    path.steps.emplace_back(std::move(before->second), std::move(target));
-    target = std::move(before->first);
+    auto action = *detail::action_between(model, before->state, here.state);
+    path.steps.emplace_back(std::move(action), std::move(here.state));
+    here = *std::move(before);
   }
   std::reverse(path.steps.begin(), path.steps.end());
-  path.initial = std::move(target);
+  path.initial = std::move(here.state);
   return path;
 }
 
@@ -129,8 +146,7 @@ std::optional<Path<Model>> concrete_path(const Model& model, const Path<Model>& 
 // Idea: a state k steps from the initial ones is on a shortest path of length L to a violation if
 // and only if it is in level k of the search and has a successor in level k+1 that is on one. So
 // the levels are walked once, backward from all violating states of level L, and each is thinned
-// out to the states that lead on. It costs what `shortest_path` costs for a single target: one
-// more expansion of the levels below L, in parallel.
+// out to the states that lead on. It costs one more expansion of the levels below L, in parallel.
 //
 // A step invariant ends with a step instead of a state: level L-1 is thinned out to the states
 // with a violating step.
@@ -151,13 +167,8 @@ struct ShortestGraph {
   std::vector<StateIndex<State>> levels;
 };
 
-struct GraphLimits {
+struct GraphLimits : Cutoff {
   std::uint64_t states_max = 1'000'000;
-  const std::atomic<bool>* stop_requested = nullptr;
-
-  [[nodiscard]] bool is_to_stop() const {
-    return stop_requested != nullptr && stop_requested->load(std::memory_order_relaxed);
-  }
 };
 
 /// Whether `state` decides the property: it violates the invariant, or is a witness.
@@ -178,7 +189,7 @@ std::optional<StateIndex<State>> wanted_of_level(const StateStore<State>& store,
   std::vector<std::vector<State>> wanted(slabs.size());
   std::atomic<std::uint64_t> total{0};
   workers.for_each_index(slabs.size(), store.level_size(level) > 1024, [&](std::size_t k) {
-    if (total.load(std::memory_order_relaxed) > room || limits.is_to_stop()) return;
+    if (total.load(std::memory_order_relaxed) > room || limits.is_reached()) return;
     store.for_each_of_level(level, slabs[k].from, slabs[k].to, [&](const State& state) {
       if (is_wanted(state)) wanted[k].push_back(state);
     });
@@ -187,7 +198,7 @@ std::optional<StateIndex<State>> wanted_of_level(const StateStore<State>& store,
   Ranks& ranks = store.ranks();
   std::uint64_t count = 0;
   for (const auto one : ranks.joined<std::uint64_t>({total.load()})) count += one;
-  if (ranks.any(count > room || limits.is_to_stop())) return std::nullopt;
+  if (ranks.any(count > room || limits.is_reached())) return std::nullopt;
   std::vector<State> all;
   for (auto& part : wanted) {
     for (State& state : std::exchange(part, {})) all.push_back(std::move(state));
@@ -213,8 +224,8 @@ bool any_successor(const Model& model, const typename Model::State& state, const
 
 /// The states on paths of `length` steps that decide `property`, where none shorter does (the
 /// length of the search's finding). REQUIRES: every state of level `length` was found, and every
-/// one below it. Empty if more than `limits.states_max` states are on such paths, or if a stop was
-/// requested. Throws std::bad_alloc, and what model and property throw. Collective: every rank gets
+/// one below it. Empty if more than `limits.states_max` states are on such paths, or at the
+/// cutoff. Throws std::bad_alloc, and what model and property throw. Collective: every rank gets
 /// the whole graph.
 template <class Model>
 std::optional<ShortestGraph<typename Model::State>> shortest_graph(

@@ -136,7 +136,7 @@ class TidiestWalk {
           if (is_new) next_counts.emplace_back(0);
           next_counts[place] += counts[k];
         });
-        if (next_states.size() > limits_.nodes_max || is_to_stop()) return std::nullopt;
+        if (next_states.size() > limits_.nodes_max || limits_.is_reached()) return std::nullopt;
       }
       states = std::move(next_states);
       counts = std::move(next_counts);
@@ -190,9 +190,6 @@ class TidiestWalk {
   [[nodiscard]] bool is_fault(const Action& action) const {
     return terms_.is_fault && terms_.is_fault(action);
   }
-  [[nodiscard]] bool is_to_stop() const {
-    return limits_.stop_requested != nullptr && limits_.stop_requested->load();
-  }
   // Whether a path ends here whatever the state: after the last step of a step invariant.
   [[nodiscard]] bool is_end(std::size_t level) const {
     return view_.is_last_step && level == view_.length;
@@ -229,7 +226,7 @@ class TidiestWalk {
             graph_.add_edge(edge);
           });
       if (nodes + found.size() > limits_.nodes_max) return false;
-      if (graph_.edge_count() > limits_.edges_max || is_to_stop()) return false;
+      if (graph_.edge_count() > limits_.edges_max || limits_.is_reached()) return false;
     }
     nodes += found.size();
     if (!is_end(level + 1)) nodes_.push_back(std::move(found));

@@ -104,6 +104,7 @@ class Search {
 
   /// After `run`: the states by level, for paths and graphs.
   [[nodiscard]] const StateStore<State>& store() const { return store_; }
+  [[nodiscard]] std::span<const Origin> origins() const { return origins_; }
   [[nodiscard]] Workers& workers() { return workers_; }
   [[nodiscard]] const Properties& properties() const { return properties_; }
   [[nodiscard]] const SearchResult<Model>& result() const { return result_; }
@@ -196,6 +197,7 @@ class Search {
       note_position(current, from - begin);
       store_.retire_below(from);
       const std::uint64_t to = std::min(end, round_end(from));
+      origins_.push_back({store_.size(), from, to});
       run_round(store_.placement().slabs(from, to), end - begin >= worth_threads, expand_slab);
       // A search that has nothing left to do is complete, whatever the clock says.
       if (may_go_on() && result_.expanded < store_.size()) result_.stop = asked_stop_;
@@ -368,6 +370,7 @@ class Search {
   SearchProgress<Model> progress_;
   SearchCheckpoint<Model> saved_;
   std::vector<std::unique_ptr<Slab<Model>>> slabs_;
+  std::vector<Origin> origins_;
   SearchResult<Model> result_;
   // As all ranks know them after the last round.
   PropertyWatch<Model> found_;  // in this level

@@ -18,6 +18,13 @@ struct Round {
   std::uint64_t bytes_max = ~std::uint64_t{0};   // of the store on this rank
 };
 
+/// A round that expanded the positions [from, to). Its new states begin at `first_new`.
+struct Origin {
+  std::uint64_t first_new = 0;
+  std::uint64_t from = 0;
+  std::uint64_t to = 0;
+};
+
 /// The same on all ranks. After a limit the store takes no more rounds.
 struct RoundEnd {
   StopReason limit = StopReason::exhausted;  // that was reached; this if none was

@@ -65,6 +65,10 @@ Told<Model> told_by(const Model& model, const PropertiesOf<Model>& properties,
     const auto path =
         shortest_path(model, search.store(), search.workers(), one.finding->state, level);
     REQUIRE(path);
+    const auto sooner = shortest_path(model, search.store(), search.workers(), one.finding->state,
+                                      level, one.finding->place, search.origins());
+    REQUIRE(sooner);
+    CHECK((sooner->initial == path->initial && sooner->steps == path->steps));
     told.paths.emplace_back(path->initial, path->steps);
   }
   const auto& store = search.store();

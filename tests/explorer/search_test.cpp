@@ -198,4 +198,34 @@ TEST_CASE("search: an exception of the model is passed on") {
 }
 
 }  // namespace
+TEST_CASE("search: the way to a state expands one round of each level again") {
+  using Election = raft::ReducedModel<2>;
+  struct Counting : Election {
+    using Election::Election;
+    void for_each_successor(const State& state, SuccessorSink<State, Action> sink) const {
+      ++expansions;
+      Election::for_each_successor(state, sink);
+    }
+    mutable std::uint64_t expansions = 0;
+  };
+  const Counting model(test::settings_of("network=at-most-once"), {});
+  SearchOptions options = with_threads(1);
+  options.limits.states_max = 100'000;
+  Search<Election> search(model, {}, options);
+  const std::size_t level = search.run().depth - 1;
+  const auto& store = search.store();
+  for (const std::uint64_t place : {std::uint64_t{0}, store.level_size(level) - 1}) {
+    Election::State target{};
+    store.for_each_of_level(level, place, place + 1, [&](const auto& one) { target = one; });
+    model.expansions = 0;
+    const auto plain = shortest_path(model, store, search.workers(), target, level);
+    const std::uint64_t all = std::exchange(model.expansions, 0);
+    const auto sooner =
+        shortest_path(model, store, search.workers(), target, level, place, search.origins());
+    REQUIRE((plain && sooner));
+    CHECK(sooner->steps == plain->steps);
+    CHECK(model.expansions < all / 2);
+  }
+}
+
 }  // namespace scrutineer

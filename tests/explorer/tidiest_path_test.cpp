@@ -341,6 +341,11 @@ TEST_CASE("tidiest path: beyond a limit nothing is said, at the limit everything
   limits.stop_requested = nullptr;
   walk_limits.stop_requested = &stop;
   CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));
+  walk_limits.stop_requested = nullptr;
+  limits.deadline = std::chrono::steady_clock::now();
+  CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));
+  std::swap(limits.deadline, walk_limits.deadline);
+  CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));
 }
 
 TEST_CASE("state index: it numbers states in the order of insertion") {
