@@ -133,10 +133,8 @@ Json limits_json(const Limits& limits, StopReason stop) {
           {"reached", is_limit(stop) ? Json(stop_reason_name(stop)) : Json()}};
 }
 
-}  // namespace
-
-std::string report_json(const Check& check, const CheckOutcome& outcome,
-                        const std::vector<const Story*>& told) {
+Json result_json(const Check& check, const CheckOutcome& outcome,
+                 const std::vector<const Story*>& told) {
   Json json = Json::object();
   json["schema"] = json_schema_version;
   json["program"] = "scrutineer";
@@ -163,8 +161,28 @@ std::string report_json(const Check& check, const CheckOutcome& outcome,
   json["storage"] = "exact";
   json["seconds"] = outcome.seconds;
   json["memory_bytes"] = check.peak_memory_bytes;
-  // A file's name may have any bytes; JSON has UTF-8 only.
+  return json;
+}
+
+// A file's name may have any bytes; JSON has UTF-8 only.
+std::string result_text(const Json& json) {
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace
+
+std::string report_json(const Check& check, const CheckOutcome& outcome,
+                        const std::vector<const Story*>& told) {
+  return result_text(result_json(check, outcome, told));
+}
+
+std::string hunt_json(const Check& check, const CheckOutcome& outcome,
+                      const std::vector<const Story*>& told) {
+  Json json = result_json(check, outcome, told);
+  for (const char* count : {"generated", "expanded", "depth", "levels", "actions", "storage"}) {
+    json[count] = nullptr;
+  }
+  return result_text(json);
 }
 
 }  // namespace scrutineer

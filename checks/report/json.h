@@ -20,5 +20,8 @@ inline constexpr int json_schema_version = 1;
 /// others are explained here.
 [[nodiscard]] std::string report_json(const Check& check, const CheckOutcome& outcome,
                                       const std::vector<const Story*>& told = {});
+/// The same for a hunt, which has no levels and counts no transitions.
+[[nodiscard]] std::string hunt_json(const Check& check, const CheckOutcome& outcome,
+                                    const std::vector<const Story*>& told = {});
 
 }  // namespace scrutineer

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/report/hunt.h"
+#include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
@@ -83,11 +84,12 @@ class PartialSearchCommand : public Command {
     check.shown = shown_expressions(view_.shown, check);
     parse_values();
     require_separate_outputs();
-    require_usable_outputs({{"--trace", trace_}}, view_, check, streams);
+    require_usable_outputs({{"--json", json_}, {"--trace", trace_}}, view_, check, streams);
 
     const SignalWatch signals;
     const Found outcome = search(check, signals.stop_requested(), streams);
     write_report(check, outcome, streams);
+    if (!json_.empty()) write_text(json_, outcome.json(), streams);
     write_traces(trace_, view_, check,
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
@@ -100,9 +102,11 @@ class PartialSearchCommand : public Command {
     std::vector<CheckedProperty> properties;
     std::string verdict_line;
     std::function<std::string(const std::vector<Story>&, const RenderOptions&)> report;
+    std::function<std::string()> json = {};
   };
   virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;
 
+  void add_json_option() { add(option::json, &json_); }
   void add_output_options() {
     add(option::trace, &trace_);
     add(option::quiet, &is_quiet_);
@@ -114,23 +118,27 @@ class PartialSearchCommand : public Command {
  private:
   // Stricter than `require_different_files`: it also refuses hard links and a shared device.
   void require_separate_outputs() const {
-    for (const auto& [option, file] : {std::pair("--trace", trace_), {"--output", view_.output}}) {
+    NamedFiles files = {{"--json", json_}, {"--trace", trace_}, {"--output", view_.output}};
+    std::erase_if(files, [](const auto& one) { return one.second.empty() || one.second == "-"; });
+    for (auto one = files.begin(); one != files.end(); ++one) {
+      const auto& [option, file] = *one;
       refuse_option_as_file(option, file);
       std::error_code error;
       if (std::filesystem::equivalent(target_.name, file, error)) {
         throw UsageError(
             fmt::format("the settings file and {} are the same file, '{}'", option, file));
       }
-    }
-    const bool has_both = !trace_.empty() && trace_ != "-" && !view_.output.empty();
-    if (has_both && place_of(trace_) == place_of(view_.output)) {
-      throw UsageError(fmt::format("--trace and --output are the same file, '{}'", trace_));
+      for (auto other = files.begin(); other != one; ++other) {
+        if (place_of(other->second) != place_of(file)) continue;
+        throw UsageError(
+            fmt::format("{} and {} are the same file, '{}'", other->first, option, other->second));
+      }
     }
   }
 
   // With something for programs on standard output, the report for people goes beside it.
   void write_report(const Check& check, const Found& outcome, const Streams& streams) const {
-    const bool is_beside = trace_ == "-" || is_view_printed(view_);
+    const bool is_beside = json_ == "-" || trace_ == "-" || is_view_printed(view_);
     std::ostream& out = is_beside ? streams.err : streams.out;
     if (is_quiet_) {
       out << outcome.verdict_line << std::flush;
@@ -148,6 +156,7 @@ class PartialSearchCommand : public Command {
   const char* called_;
   Target target_;
   PropertyWords properties_;
+  std::string json_;
   std::string trace_;
   bool keeps_going_ = false;
   bool is_quiet_ = false;
@@ -163,6 +172,7 @@ class HuntCommand final : public PartialSearchCommand {
         "stop as incomplete at this much memory: 512M, 4G; default: 90% of the machine's");
     add(option::time_limit, &options_.limits.time_max,
         "stop as incomplete after this time: 30s, 10m, 1h; default: 1m");
+    add_json_option();
     add_output_options();
   }
 
@@ -186,7 +196,8 @@ class HuntCommand final : public PartialSearchCommand {
                             const std::vector<Story>& stories, const RenderOptions& view) {
       return report_head(check, stories, view) + end;
     };
-    return {outcome.verdict, outcome.properties, verdict, report};
+    const auto json = [&check, outcome] { return hunt_json(check, outcome); };
+    return {outcome.verdict, outcome.properties, verdict, report, json};
   }
 
   SearchOptions options_;

@@ -3,6 +3,7 @@
 
 #include <csignal>
 
+#include "tests/cli/json_run.h"
 #include "tests/cli/running_program.h"
 #include "tests/sizes.h"
 
@@ -56,6 +57,23 @@ TEST_CASE("hunt: it is incomplete even if it has seen every state") {
   CHECK(has(result.out, "  leader_elected     witnessed after 3 steps; found at width 1\n"));
   CHECK(!has(result.out, "holds"));
   CHECK(run_line("hunt raft --property leader_elected").exit_status == 2);
+}
+
+TEST_CASE("hunt: its JSON is a result without levels, and the trace in it replays") {
+  const TemporaryFolder folder;
+  const std::string file = folder.path() + "/result.json";
+  CHECK(run_line("hunt forget-vote --json " + file).exit_status == 1);
+  const auto found = parse_json(read_file(file));
+  CHECK(found["verdict"] == "violated");
+  CHECK(found["levels"].is_null());
+  CHECK(run_line("replay " + file).exit_status == 0);
+
+  const ProgramResult open = run_line("hunt raft --max-states 50 --json -");
+  CHECK(parse_json(open.out)["verdict"] == "incomplete");
+  CHECK(parse_json(open.out)["distinct"] == 50);
+  CHECK(has(open.err, "INCOMPLETE"));
+  CHECK(run_line("hunt raft --json - --trace -").exit_status == 64);
+  CHECK(run_line("hunt raft --json " + file + " --trace " + file).exit_status == 64);
 }
 
 TEST_CASE("hunt: a bound on states gives one report for any number of threads") {

@@ -18,12 +18,10 @@ Json outcome_json(const SuiteRun& run, const RunResult& result) {
 
   std::vector<const Story*> told;
   for (const Bug& bug : result.bugs) told.push_back(&bug.story);
-  Json json = Json::parse(report_json(run.check(result.reductions), *result.outcome, told));
+  const auto write = run.is_hunt ? hunt_json : report_json;
+  Json json = Json::parse(write(run.check(result.reductions), *result.outcome, told));
   json.erase("seconds");
   json.erase("memory_bytes");
-  for (const char* count : {"generated", "expanded", "depth", "levels", "actions", "storage"}) {
-    if (run.is_hunt) json[count] = nullptr;
-  }
   return json;
 }
 
