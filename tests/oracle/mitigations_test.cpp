@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include "checks/protocols/raft/subject.h"
+#include "tests/checks/learned/forms.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
@@ -68,6 +70,21 @@ TEST_CASE("specification: every row of the table of mitigations") {
         require_as_specified(row, raft::check(settings, properties, options, reductions));
       }
     }
+  }
+}
+
+TEST_CASE("specification: every row of the table of mitigations, with learned tables") {
+  const Subject& subject = raft::subject();
+  for (const Row& row : specified()) {
+    CAPTURE(row.settings);
+    CAPTURE(row.property);
+    const auto properties = raft::choose_properties(std::vector<std::string>{row.property});
+    const CheckOutcome outcome = subject.check(raft::values_of(settings_of(row.settings)),
+                                               properties, all_learned(), subject.all_reductions());
+    CHECK(outcome.tables->form == TableSummary::Form::learned);
+    CHECK(outcome.verdict == (row.length < 0 ? Verdict::holds : Verdict::violated));
+    const auto& one = outcome.properties.at(0);
+    CHECK((one.trace ? static_cast<int>(one.length()) : -1) == row.length);
   }
 }
 
