@@ -267,6 +267,8 @@ bool add_repair(Story& story, const KitTrace& trace, const std::vector<BrokenRul
       other.path.steps.emplace_back(action, *std::move(next));
     }
   }
+  other.sequel.reset();
+  story.passing.push_back(tell(other));
   Explanation& explanation = story.explanation;
   std::vector<std::string> texts;
   for (const std::size_t k : repair) {
@@ -277,8 +279,6 @@ bool add_repair(Story& story, const KitTrace& trace, const std::vector<BrokenRul
   for (const auto& step : other.path.steps)
     contrast.actions.push_back(describe(step.first, other.settings));
   explanation.contrast = std::move(contrast);
-  other.sequel.reset();
-  story.passing.push_back(tell(other));
   return true;
 }
 
@@ -296,10 +296,16 @@ void explain_sequel(Story& story, const KitTrace& trace) {
     all.push_back(rules.size());
     rules.push_back(phrases.broken(row, values, right));
   }
+  const auto explains = [&](const RulePlaces& repair) {
+    bool is_told = false;
+    // No search has run the repaired rules, so they may fail. They then explain nothing.
+    (void)kit::fault_in([&] { is_told = add_repair(story, trace, rules, repair, right); });
+    return is_told;
+  };
   for (const std::size_t k : all) {
-    if (add_repair(story, trace, rules, {k}, right)) return;
+    if (explains({k})) return;
   }
-  if (all.size() > 1) (void)add_repair(story, trace, rules, all, right);
+  if (all.size() > 1) (void)explains(all);
 }
 
 }  // namespace scrutineer::served

@@ -32,6 +32,18 @@ class KitTraceModel final : public TraceModel {
     return all;
   }
 
+  [[nodiscard]] std::vector<Step> sound_steps(const State& state,
+                                              std::vector<std::string>& faults) const override {
+    std::vector<Step> all;
+    for (const kit::Action& action : here_.machine->actions_to_try(state.world)) {
+      std::optional<kit::World> next;
+      const auto fault = kit::fault_in([&] { next = here_.machine->after(state.world, action); });
+      if (fault) faults.push_back(fmt::format("{} fails: {}", named(action).text, *fault));
+      if (next) all.emplace_back(named(action), State{*std::move(next)});
+    }
+    return all;
+  }
+
   [[nodiscard]] kit::ActionConditions conditions(const State& state,
                                                  const Action& action) const override {
     // The handler runs even on a message that is not there. No run reaches such a failure.

@@ -185,8 +185,11 @@ bool Learner::guess(const kit::Machine& machine, const std::vector<kit::World>& 
     if (++count % (states_max / symmetry_samples) != 1 || !knowledge.looks_symmetric) return;
     (void)kit::fails([&] { knowledge.looks_symmetric = has_symmetric_steps(machine, world); });
   };
-  return visit_novel(
-      machine, seeds, guess_width, states_max, workers_, [&] { poll(0, 0); }, see);
+  const auto between_batches = [&] {
+    poll(0, 0);
+    kit::require_few_runaways(machine.protocol());
+  };
+  return visit_novel(machine, seeds, guess_width, states_max, workers_, between_batches, see);
 }
 
 std::string Learner::widest(const kit::Machine& machine) const {

@@ -180,6 +180,9 @@ class TwinProtocol final : public kit::Protocol {
     return node;
   }
   std::size_t turns_max() const override { return turns_max_; }
+  [[nodiscard]] std::size_t runaways() const override {
+    return std::max(one_.runaways(), other_.runaways());
+  }
   unsigned records() const override { return one_.records() + 1; }
   std::span<const FieldPlace> node_fields() const override { return fields_; }
   bool is_up(Value node) const override { return one_.is_up(first(node)); }

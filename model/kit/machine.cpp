@@ -370,8 +370,9 @@ void Machine::apply(const NodeEvent& what, const Outcome& outcome, Draft& next) 
   }
 }
 
-// An action that is not one of links. REQUIRES: what it delivers is next.
+// REQUIRES: what it delivers is next.
 void Machine::take(const World& world, const Action& action, World& scratch, Sink sink) const {
+  if (kinds_.is_of_links(action.kind)) return cut(world, action, scratch, sink);
   if (!is_allowed(world, action)) return;
   Draft next(world, scratch);
   bool is_wanted = false;
@@ -415,40 +416,47 @@ std::vector<Action> Machine::all_of(unsigned input_kind) const {
   return all;
 }
 
-void Machine::for_each_step(const World& world, Sink sink) const {
-  World scratch;  // holds each successor in turn
-  const auto take_each = [&](unsigned kind) {
-    for (ServerId i = 1; i <= bounds_.servers; ++i) take(world, {kind, i}, scratch, sink);
+// Calls f(action) for every action that may be enabled, in their order.
+template <class F>
+void Machine::for_each_action(const World& world, const F& f) const {
+  const auto at_each_node = [&](unsigned kind) {
+    for (ServerId i = 1; i <= bounds_.servers; ++i) f(Action{kind, i});
   };
-  for (unsigned kind = 0; kind < kinds_.first_delivery; ++kind) take_each(kind);
+  for (unsigned kind = 0; kind < kinds_.first_delivery; ++kind) at_each_node(kind);
   const std::vector<Value> next = next_messages(world);
   const auto deliver = [&](bool to_services) {
     for (const Value message : next) {
       if (is_post(message) != to_services) continue;
-      take(world, {kinds_.delivery_of(envelope_of(message).type), no_server, message}, scratch,
-           sink);
+      f(Action{kinds_.delivery_of(envelope_of(message).type), no_server, message});
     }
   };
   deliver(false);
-  take_each(kinds_.crash);
-  take_each(kinds_.restart);
-  for (const Action& action : cuts_) cut(world, action, scratch, sink);
-  for (const Action& action : shared_) take(world, action, scratch, sink);
+  at_each_node(kinds_.crash);
+  at_each_node(kinds_.restart);
+  for (const Action& action : cuts_) f(action);
+  for (const Action& action : shared_) f(action);
   deliver(true);
   for (std::size_t k = 0; k < next.size() && kinds_.torn < kinds_.count; ++k) {
-    if (!is_post(next[k])) take(world, {kinds_.torn, no_server, next[k]}, scratch, sink);
+    if (!is_post(next[k])) f(Action{kinds_.torn, no_server, next[k]});
   }
+}
+
+void Machine::for_each_step(const World& world, Sink sink) const {
+  World scratch;  // holds each successor in turn
+  for_each_action(world, [&](const Action& action) { take(world, action, scratch, sink); });
+}
+
+std::vector<Action> Machine::actions_to_try(const World& world) const {
+  std::vector<Action> all;
+  for_each_action(world, [&](const Action& action) { all.push_back(action); });
+  return all;
 }
 
 std::optional<World> Machine::after(const World& world, const Action& action) const {
   std::optional<World> next;
   World scratch;
   const auto sink = [&](const Action&, const World& one) { next = one; };
-  if (kinds_.is_of_links(action.kind)) {
-    if (std::find(cuts_.begin(), cuts_.end(), action) != cuts_.end())
-      cut(world, action, scratch, sink);
-    return next;
-  }
+  if (kinds_.is_of_links(action.kind) && std::ranges::count(cuts_, action) == 0) return next;
   if (kinds_.is_delivery(action.kind)) {
     const std::vector<Value> messages = next_messages(world);
     if (!std::binary_search(messages.begin(), messages.end(), action.message)) return next;

@@ -68,6 +68,8 @@ class Machine {
   /// call, and it may be `world` itself if the action changes nothing.
   using Sink = FunctionRef<void(const Action&, const World&)>;
   void for_each_step(const World& world, Sink sink) const;
+  /// The actions that may be enabled, in their order. It runs no handler.
+  [[nodiscard]] std::vector<Action> actions_to_try(const World& world) const;
   /// The state after this one; nothing if it is not enabled.
   [[nodiscard]] std::optional<World> after(const World& world, const Action& action) const;
 
@@ -107,6 +109,8 @@ class Machine {
  private:
   class Draft;
 
+  template <class F>
+  void for_each_action(const World& world, const F& f) const;
   [[nodiscard]] bool is_allowed(const World& world, const Action& action) const;
   void take(const World& world, const Action& action, World& scratch, Sink sink) const;
   [[nodiscard]] const Outcome& remembered_turn(const NodeEvent& what, Value node) const;

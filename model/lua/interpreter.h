@@ -68,6 +68,7 @@ class Interpreter {
   /// made, so the memory of a long run would otherwise reach the limit that is meant for one call.
   /// A call that used up its rounds, its stack or its memory wears the interpreter at once.
   [[nodiscard]] bool is_worn() const { return bytes_ > worn_bytes_; }
+  [[nodiscard]] bool has_run_away() const { return worn_bytes_ == 0; }
 
  private:
   static int note_place(lua_State* state);

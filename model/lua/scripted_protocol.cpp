@@ -141,12 +141,15 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
   lua_setfield(state, 1, "notes");
   kit::Outcome outcome;
   try {
-    refuse_runaway(me, node, event);
+    {
+      const std::lock_guard lock(runaways_mutex_);
+      if (const Runaway* known = runaway_like(me, node, event)) throw kit::RuleFault(known->fault);
+    }
     outcome.is_possible = run_handler(*lua, me, node, event);
   } catch (const kit::RuleFault& fault) {
     // Notes take memory too, so a turn with notes says nothing of a turn without.
-    if (notes == nullptr && lua->is_worn()) {
-      const std::lock_guard lock(runaways_mutex_);
+    const std::lock_guard lock(runaways_mutex_);
+    if (notes == nullptr && lua->has_run_away() && runaway_like(me, node, event) == nullptr) {
       runaways_.push_back({members_read(*lua, node_), members_read(*lua, message_),
                            members_read(*lua, service_in(event)), me, node, event, fault.what()});
     }
@@ -173,8 +176,14 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
   return outcome;
 }
 
-void ScriptedProtocol::refuse_runaway(ServerId me, kit::Value node, const kit::Event& event) const {
+std::size_t ScriptedProtocol::runaways() const {
   const std::lock_guard lock(runaways_mutex_);
+  return runaways_.size();
+}
+
+// REQUIRES: the lock.
+const ScriptedProtocol::Runaway* ScriptedProtocol::runaway_like(ServerId me, kit::Value node,
+                                                                const kit::Event& event) const {
   for (const Runaway& known : runaways_) {
     kit::Event alike = event;
     alike.message = known.event.message;
@@ -183,9 +192,10 @@ void ScriptedProtocol::refuse_runaway(ServerId me, kit::Value node, const kit::E
         known.of_node.of(node) == known.of_node.of(known.node) &&
         known.of_message.of(event.message) == known.of_message.of(alike.message) &&
         known.of_service.of(event.service) == known.of_service.of(alike.service)) {
-      throw kit::RuleFault(known.fault);
+      return &known;
     }
   }
+  return nullptr;
 }
 
 std::span<const kit::FieldPlace> ScriptedProtocol::service_in(const kit::Event& event) const {

@@ -34,6 +34,7 @@ class ScriptedProtocol final : public kit::Protocol {
   [[nodiscard]] const Declarations& said() const { return said_; }
 
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 19U; }
+  [[nodiscard]] std::size_t runaways() const override;
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
   [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return said_.inputs; }
   [[nodiscard]] std::span<const kit::ServiceText> services() const override { return services_; }
@@ -82,7 +83,8 @@ class ScriptedProtocol final : public kit::Protocol {
                                  kit::TurnNotes* notes) const;
   [[nodiscard]] bool run_handler(Interpreter& lua, ServerId me, kit::Value node,
                                  const kit::Event& event) const;
-  void refuse_runaway(ServerId me, kit::Value node, const kit::Event& event) const;
+  [[nodiscard]] const Runaway* runaway_like(ServerId me, kit::Value node,
+                                            const kit::Event& event) const;
   [[nodiscard]] std::span<const kit::FieldPlace> service_in(const kit::Event& event) const;
   void read_outcome(const Interpreter& lua, kit::Outcome& outcome) const;
   [[nodiscard]] kit::Value pack_sent(lua_State* state) const;

@@ -36,6 +36,12 @@ constexpr Effect unasked_row = {Effect::none, 3};
 
 }  // namespace
 
+void require_few_runaways(const Protocol& protocol) {
+  constexpr std::size_t runaways_max = 4;  // each takes up to a second
+  if (protocol.runaways() <= runaways_max) return;
+  throw TablesTooLarge("a function does not end for many pairs of a local state and an event");
+}
+
 class Tables::Survey {
  public:
   Survey(Tables& tables, const TableBudget& budget)
@@ -306,7 +312,8 @@ class Tables::Survey {
   }
 
   void make_calls() {
-    constexpr std::size_t piece = 32;
+    // Limits are heeded between pieces, and one interpreted call may take a tenth of a second.
+    const std::size_t piece = protocol_.turns_max() <= slow_turns ? 1 : 32;
     const auto call_piece = [&](std::size_t p) {
       for (std::size_t k = p * piece; k < std::min(calls_.size(), (p + 1) * piece); ++k) {
         Call& call = calls_[k];
@@ -316,6 +323,7 @@ class Tables::Survey {
         if (service >= 0) event.service = service_values(service)[call.service_state];
         const Value before = found_locals(i)[call.local];
         call.has_failed = fails([&] { outcomes_[k] = protocol_.turn(i, before, event); });
+        if (call.has_failed) require_few_runaways(protocol_);
       }
     };
     outcomes_.resize(std::max(outcomes_.size(), calls_.size()));

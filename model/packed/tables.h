@@ -114,6 +114,10 @@ class TablesTooLarge : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// Throws TablesTooLarge if the handlers have run away too often. A search without tables calls
+/// them only on pairs that meet.
+void require_few_runaways(const Protocol& protocol);
+
 /// Counts, never times, so that a protocol has the same tables in every run.
 struct TableBudget {
   std::size_t rows_max = 0;

@@ -46,6 +46,77 @@ TEST_CASE("large protocols: a failure that a run reaches has its line and a shor
   }
 }
 
+TEST_CASE("large protocols: a handler that fails does not hide the other actions") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("steps.lua", R"(
+protocol("steps", "up and down, but not too far up")
+usual { servers = 2 }
+persistent { x = up_to(2) }
+function input.Up(me) me.x = me.x + 1 end
+function input.Down(me) needs(me.x > 0) me.x = me.x - 1 end
+invariant("low", "x is low", function(a) return a.x < 3 end)
+)");
+  const std::string top = folder.path() + "/top.json";
+  const std::string back = folder.path() + "/back.json";
+  const ProgramResult walk = run_inside(
+      {"explore", file}, "Up(n1)\nUp(n1)\nsave " + top + "\nUp(n1)\nDown(n1)\nsave " + back + "\n");
+  CHECK(has(walk.out, "   2  Down(n1)\n   !  Up(n1) fails: "));
+  CHECK(has(walk.out, "step 3: Down(n1)\n  n1 x 1\n"));
+  CHECK(run_inside({"replay", back}).exit_status == 0);
+  CHECK(has(run_inside({"why-not", top, "Down(n1)"}).out, "Down(n1) is enabled after step 2"));
+  const ProgramResult failing = run_inside({"why-not", top, "Up(n1)"});
+  CHECK(failing.exit_status == 65);
+  CHECK(has(failing.err, "steps.lua:5: 3 is beyond the bound"));
+}
+
+TEST_CASE("large protocols: a failure of the repaired rules does not hide a trap or a loop") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("stuck.lua", R"(
+protocol("stuck", "a node may give up for good")
+usual { servers = 2 }
+guard("retries", "a node that gave up tries again")
+volatile { gave_up = flag, done = flag, tries = up_to(1) }
+function input.GiveUp(me) needs(not me.done) me.gave_up = true end
+function input.Finish(me)
+  needs(not me.gave_up or guards.retries)
+  if me.gave_up then me.tries = 2 end
+  me.done = true
+end
+reachable("finished", "a node is done", function(a) return a.done end)
+)");
+  for (const std::string command : {"possible ", "settle --fairness delivery,timers "}) {
+    CAPTURE(command);
+    CHECK(run_line(command + file + " --set guards.retries=false").exit_status == 1);
+    CHECK(has(run_line(command + file).err, "stuck.lua:9: 2 is beyond the bound"));
+  }
+}
+
+TEST_CASE("large protocols: endless loops for many pairs that never meet are not all waited for" *
+          doctest::test_suite("unsanitized")) {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("echo.lua", R"(
+protocol("echo", "n1 counts, and never hears a number from the future")
+usual { servers = 2 }
+persistent { x = up_to(30) }
+message "Count" { v = up_to(30) }
+function input.Go(me)
+  needs(me.id == n1 and me.x < 30)
+  me.x = me.x + 1
+  send(n2, Count { v = me.x })
+end
+function receive.Count(me, m)
+  if me.id == n2 and m.v == me.x + 1 then me.x = m.v send(n1, Count { v = m.v }) end
+  local is_ahead = me.id == n1 and m.v > me.x
+  while is_ahead do end
+end
+invariant("low", "x is low", function(a) return a.x <= 30 end)
+)");
+  const auto result = check_json(file);
+  CHECK(result["verdict"] == "holds");
+  CHECK(result["distinct"] == 31 * 32 / 2);
+  CHECK(result["tables"]["form"] == "none");
+}
+
 TEST_CASE("large protocols: no search carries a message that has no queue") {
   const TemporaryFolder folder;
   const std::string file = folder.write("self.lua", R"(

@@ -21,7 +21,8 @@ Exploration::Exploration(TraceFile trace, std::size_t steps)
 
 void Exploration::go_to(std::size_t k) {
   position_ = k;
-  enabled_ = model().steps(state());
+  faults_.clear();
+  enabled_ = model().sound_steps(state(), faults_);
   offers_.clear();
   for (const auto& [action, next] : enabled_) offers_.push_back({action.text, next == state()});
 }

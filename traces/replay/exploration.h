@@ -51,6 +51,8 @@ class Exploration {
   };
   /// The enabled actions, in the model's order.
   [[nodiscard]] const std::vector<Offer>& enabled() const { return offers_; }
+  /// A sentence for each action whose handler fails here.
+  [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
   /// Takes an enabled action. This drops the steps ahead, unless they begin with the same action.
   void take(std::size_t place);
   /// Takes an action as a user types it, or returns why it is not enabled. Throws
@@ -73,6 +75,7 @@ class Exploration {
   std::size_t position_ = 0;
   std::vector<TraceModel::Step> enabled_;
   std::vector<Offer> offers_;
+  std::vector<std::string> faults_;
 };
 
 // -------------------------------------------------------------------------------------------------

@@ -80,7 +80,8 @@ std::optional<ReplayFault> first_fault(const TraceFile& trace,
 
 std::optional<TraceState> successor(const TraceModel& model, const TraceState& state,
                                     const TraceAction& action) {
-  for (auto& [enabled, next] : model.steps(state)) {
+  std::vector<std::string> faults;
+  for (auto& [enabled, next] : model.sound_steps(state, faults)) {
     if (enabled == action) return std::move(next);
   }
   return std::nullopt;

@@ -50,6 +50,11 @@ class TraceModel {
 
   [[nodiscard]] virtual State initial() const = 0;
   [[nodiscard]] virtual std::vector<Step> steps(const State& state) const = 0;
+  /// The same, but a handler that fails is no exception: `faults` gets its action and the cause.
+  [[nodiscard]] virtual std::vector<Step> sound_steps(const State& state,
+                                                      std::vector<std::string>& /*faults*/) const {
+    return steps(state);
+  }
   [[nodiscard]] virtual kit::ActionConditions conditions(const State& state,
                                                          const Action& action) const = 0;
   /// The properties that a trace shows at each step. The trace's own property comes first.
@@ -124,7 +129,7 @@ struct TraceFile {
   [[nodiscard]] std::size_t length() const { return path.steps.size(); }
 };
 
-/// Returns the state that `action` leads to; nothing if the action is not enabled.
+/// Returns the state that `action` leads to; nothing if it is not enabled, or its handler fails.
 [[nodiscard]] std::optional<TraceState> successor(const TraceModel& model, const TraceState& state,
                                                   const TraceAction& action);
 
