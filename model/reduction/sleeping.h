@@ -152,6 +152,9 @@ class EventSets : public Base {
     // Added to that word of a state, it takes the message away or counts the crash.
     std::uint32_t word = 0;
     std::uint64_t addend = 0;
+    // For Sleeping: where its steps begin, and the events that send its message again.
+    std::uint32_t first_step = 0;
+    std::uint32_t first_again = 0;
   };
   // Messages side by side in a word of a state, and where their deliveries are in a set.
   struct Run {
@@ -359,8 +362,6 @@ class Sleeping : public EventSets<Base> {
     has_others_ = this->tables().bounds().max_cuts > 0 ||
                   (this->has_faults_ && this->end_of_events_ == kinds.crash) ||
                   std::max(this->end_of_events_, kinds.first_shared) < kinds.count;
-    first_step_.resize(this->events_.size());
-    first_again_.resize(this->events_.size());
     sent_again_.push_back(State{});  // of events without a message
     for (std::size_t i = 1; i <= this->servers_; ++i) index_node(i);
   }
@@ -435,7 +436,7 @@ class Sleeping : public EventSets<Base> {
     for (const std::size_t e : events) {
       const Event& event = this->events_[e];
       const bool is_crash = event.action.kind == this->tables().kinds().crash;
-      first_step_[e] = static_cast<std::uint32_t>(steps_.size());
+      this->events_[e].first_step = static_cast<std::uint32_t>(steps_.size());
       for (std::size_t k = 0; k < this->locals(i); ++k) {
         Step& step = steps_.emplace_back();
         step.effect = event.effects[k];
@@ -468,7 +469,7 @@ class Sleeping : public EventSets<Base> {
   void index_sent_again(std::size_t i, const std::vector<std::size_t>& events) {
     for (std::size_t m = 0; m < this->tables().messages().size(); ++m) {
       if (this->events_[this->delivery(m)].sender != i) continue;
-      first_again_[this->delivery(m)] = static_cast<std::uint32_t>(sent_again_.size());
+      this->events_[this->delivery(m)].first_again = static_cast<std::uint32_t>(sent_again_.size());
       for (std::size_t k = 0; k < this->locals(i); ++k) {
         State again{};
         for (const std::size_t e : events) {
@@ -534,9 +535,14 @@ class Sleeping : public EventSets<Base> {
     this->steps_from(this->end_of_events_, state, parent, others);
   }
 
+  // The sink writes bytes, which may alias anything. Copies need not be loaded again after it.
   template <std::size_t Used, class Sink>
-  void awake_events(const State& state, const State& asleep, const typename Base::Parent& p,
-                    const Set<Used>& enabled, Sink& sink) const {
+  __attribute__((always_inline)) void awake_events(const State state, const State asleep,
+                                                   const typename Base::Parent& p,
+                                                   const Set<Used> enabled, Sink& sink) const {
+    const Event* const events = this->events_.data();
+    const Step* const steps = steps_.data();
+    const State* const sent_again = sent_again_.data();
     for (std::size_t w = 0; w < Used; ++w) {
       std::uint64_t acting = this->is_duplicating_ ? 0 : enabled[w];  // else deliveries take away
       for (std::size_t i = 1; this->is_duplicating_ && i <= this->servers_; ++i) {
@@ -545,10 +551,10 @@ class Sleeping : public EventSets<Base> {
       for (std::uint64_t rest = enabled[w] & acting & ~asleep[w]; rest != 0; rest &= rest - 1) {
         const auto bit = static_cast<std::size_t>(std::countr_zero(rest));
         const std::size_t e = w * 64 + bit;
-        const Event& event = this->events_[e];
+        const Event& event = events[e];
         const std::uint32_t local = p.local[event.node];
-        const Step& step = steps_[first_step_[e] + local];
-        const State& again = sent_again_[first_again_[e] + p.local[event.sender]];
+        const Step& step = steps[event.first_step + local];
+        const State& again = sent_again[event.first_again + p.local[event.sender]];
         const State next =
             this->after(Sets::taken(state, event), event.node, local, step.effect, p.lost);
         if (is_same(next, state)) continue;
@@ -564,10 +570,8 @@ class Sleeping : public EventSets<Base> {
     }
   }
 
-  std::vector<std::uint32_t> first_step_;   // by event: of `steps_`, by the local state of its node
-  std::vector<std::uint32_t> first_again_;  // of `sent_again_`, by that of its message's sender
-  std::vector<Step> steps_;
-  bool has_others_ = false;                          // some actions are no events
+  std::vector<Step> steps_;  // by event, then by the local state of its node
+  bool has_others_ = false;  // some actions are no events
   std::array<State, servers_max + 1> apart_from_{};  // the events that commute with all of a node
   std::vector<State> sent_again_;  // the events of a message's sender that send it once more
 };
