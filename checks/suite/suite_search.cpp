@@ -123,7 +123,11 @@ class SuiteSearch {
     ReductionPlan as_recorded = plan;
     as_recorded.switch_off(outcome.switched_off);
     const bool is_as_planned = check.reductions.in_force == as_recorded.in_force;
-    if (!is_limit(outcome.stop) && options_.keep && is_as_planned && !run.is_hunt) {
+    // The clock or a signal may have ended the choice of a trace, and so changed its fingerprint.
+    const bool is_cut_short =
+        is_limit(outcome.stop) || is_interrupted() ||
+        (limits->time_max && std::chrono::duration<double>(outcome.seconds) >= *limits->time_max);
+    if (!is_cut_short && options_.keep && is_as_planned && !run.is_hunt) {
       const std::lock_guard lock(mutex_);
       options_.keep(run, plan, outcome);
     }

@@ -355,8 +355,9 @@ void ExploreSession::show_actions() {
     out_ << fmt::format("{:>4}  {}{}\n", k + 1, enabled[k].action,
                         enabled[k].changes_nothing ? "  (changes nothing)" : "");
   }
-  for (const std::string& fault : exploration_.faults())
+  for (const std::string& fault : exploration_.faults()) {
     out_ << "   !  " << printable(fault) << "\n";
+  }
 }
 
 void ExploreSession::show_diff() {

@@ -8,8 +8,9 @@
 // left for a step are two masks.
 //
 // Crashes, restarts and inputs about a peer or a number are such events too, except that two
-// crashes share one budget. After any other action nothing is known: a cut takes messages away, and
-// so does a crash where calls end with it.
+// crashes share one budget. An input with a service is never asleep, but the events of other nodes
+// sleep on after it. After any other action nothing is known: a cut takes messages away, and so
+// does a crash where calls end with it.
 //
 // How a search uses it, and why nothing is lost: explorer/search/sleep_sets.h. Source: Godefroid,
 // "Partial-Order Methods for the Verification of Concurrent Systems", LNCS 1032, 1996, chapter 5.
