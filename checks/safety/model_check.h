@@ -15,6 +15,7 @@
 #include "explorer/paths/graph.h"
 #include "explorer/paths/shortest_path.h"
 #include "explorer/search/search.h"
+#include "model/kit/condition.h"
 #include "model/transition_system.h"
 #include "traces/judge.h"
 
@@ -182,10 +183,18 @@ Outcome<Told> check_translated(const Searched& searched,
   for (std::size_t p = 0; p < properties.size(); ++p) {
     PropertyOutcome<Told> one{summary_of(properties[p])};
     one.verdict = result.properties[p].verdict;
-    if (result.properties[p].finding && options.has_traces) {
+    const auto tell = [&] {
+      if (!result.properties[p].finding || !options.has_traces) return;
       detail::tell_trace(searched, search, p, teller, limits, one);
       judge(told, properties[p], *one.trace);
       for (const Path<Told>& other : one.others) judge(told, properties[p], other);
+    };
+    if (result.stop != StopReason::outgrown) {
+      tell();
+    } else if (kit::fault_in(tell)) {
+      // The judge has run into the failure that ended the search. The caller seeks a way to it.
+      one = {summary_of(properties[p])};
+      outcome.verdict = Verdict::incomplete;
     }
     outcome.properties.push_back(std::move(one));
   }

@@ -46,6 +46,20 @@ TEST_CASE("large protocols: a failure that a run reaches has its line and a shor
   }
 }
 
+TEST_CASE("large protocols: a failure beside a violation has its way too") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("both.lua", R"(
+protocol("both", "the second step fails at one node, and violates at the other")
+usual { servers = 2 }
+persistent { x = up_to(1) }
+function input.Up(me) me.x = me.x + 1 end
+invariant("alone", "one node is up", function(a, b) return a.x + b.x < 2 end)
+)");
+  const ProgramResult result = run_inside({"check", file});
+  CHECK(result.exit_status == 65);
+  CHECK(has(result.err, "a shortest way there: Up(n1)\n"));
+}
+
 TEST_CASE("large protocols: a handler that fails does not hide the other actions") {
   const TemporaryFolder folder;
   const std::string file = folder.write("steps.lua", R"(
