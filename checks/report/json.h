@@ -20,7 +20,7 @@ inline constexpr int json_schema_version = 1;
 /// others are explained here.
 [[nodiscard]] std::string report_json(const Check& check, const CheckOutcome& outcome,
                                       const std::vector<const Story*>& told = {});
-/// The same for a hunt, which has no levels and counts no transitions.
+/// Returns a hunt's result. A hunt has no levels and counts no transitions, so these are null.
 [[nodiscard]] std::string hunt_json(const Check& check, const CheckOutcome& outcome,
                                     const std::vector<const Story*>& told = {});
 

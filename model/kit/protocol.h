@@ -109,7 +109,7 @@ class Protocol {
   /// How many turns may be taken to find what a node can do (`tables.h`): some ten seconds' worth.
   /// Beyond the usual number, the tables of one node take more than some hundred megabytes.
   [[nodiscard]] virtual std::size_t turns_max() const { return std::size_t{1} << 24U; }
-  /// In how many different ways a handler has run away so far. Each cost as much as a small table.
+  /// Counts the different ways in which a handler has run away. Each costs as much as a table.
   [[nodiscard]] virtual std::size_t runaways() const { return 0; }
 
   [[nodiscard]] virtual const Extent& extent() const = 0;

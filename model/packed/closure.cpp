@@ -312,7 +312,7 @@ class Tables::Survey {
   }
 
   void make_calls() {
-    // Limits are heeded between pieces, and one interpreted call may take a tenth of a second.
+    // Limits are heeded between pieces, and one interpreted call may take up to a second.
     const std::size_t piece = protocol_.turns_max() <= slow_turns ? 1 : 32;
     const auto call_piece = [&](std::size_t p) {
       for (std::size_t k = p * piece; k < std::min(calls_.size(), (p + 1) * piece); ++k) {

@@ -493,7 +493,7 @@ class Sleeping : public EventSets<Base> {
     return apart_from_[action.parameter >> (input.has_peer || input.amounts > 0 ? peer_bits : 0)];
   }
 
-  // Unlike ==, it calls no library.
+  // The operator == would call memcmp in the hot loop.
   [[nodiscard]] __attribute__((always_inline)) static bool is_same(const State& a, const State& b) {
     std::uint64_t change = 0;
     for (std::size_t k = 0; k < word_count; ++k) change |= a[k] ^ b[k];

@@ -50,7 +50,7 @@ class TraceModel {
 
   [[nodiscard]] virtual State initial() const = 0;
   [[nodiscard]] virtual std::vector<Step> steps(const State& state) const = 0;
-  /// The same, but a handler that fails is no exception: `faults` gets its action and the cause.
+  /// Returns the steps whose handlers work. `faults` gets each other action, with the cause.
   [[nodiscard]] virtual std::vector<Step> sound_steps(const State& state,
                                                       std::vector<std::string>& /*faults*/) const {
     return steps(state);
