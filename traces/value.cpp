@@ -41,6 +41,7 @@ Value of_field(const kit::FieldText& field, std::uint64_t number) {
       const kit::Counts counts = kit::Counts::from_mask(number);
       return function(1, field.counted, [&](ServerId i) { return integer(counts.of(i)); });
     }
+    case kit::FieldKind::datum: return text(kit::datum_of(number).json);
     case kit::FieldKind::term:
     case kit::FieldKind::number:
     case kit::FieldKind::server:
@@ -85,7 +86,8 @@ std::string variable_name(std::string_view member) {
 std::string variable_type(kit::FieldKind kind) {
   switch (kind) {
     case kit::FieldKind::flag: return "Int -> Bool";
-    case kit::FieldKind::choice: return "Int -> Str";
+    case kit::FieldKind::choice:
+    case kit::FieldKind::datum: return "Int -> Str";
     case kit::FieldKind::servers: return "Int -> Set(Int)";
     case kit::FieldKind::entries: return "Int -> Seq({ term: Int, writer: Int })";
     case kit::FieldKind::counts: return "Int -> (Int -> Int)";

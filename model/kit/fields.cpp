@@ -39,6 +39,36 @@ std::string text_of(const Counts& counts) {
 
 }  // namespace
 
+std::uint64_t hash_of_text(std::string_view text) {
+  std::uint64_t hash = text.size();
+  for (std::size_t k = 0; k < text.size(); k += 8) {
+    std::uint64_t word = 0;
+    for (const char c : text.substr(k, 8)) word = word << 8U | static_cast<unsigned char>(c);
+    hash = scrambled(hash + 0x9e3779b97f4a7c15) ^ word;
+  }
+  return std::max<std::uint64_t>(scrambled(hash) & datum_max, 1);
+}
+
+namespace {
+
+auto& kept_data() {
+  using Entry = std::pair<const std::uint64_t, Datum>;
+  static tbb::concurrent_unordered_map<std::uint64_t, Datum, std::hash<std::uint64_t>,
+                                       std::equal_to<>, std::allocator<Entry>>
+      all{{0, {"null", "none"}}};
+  return all;
+}
+
+}  // namespace
+
+std::uint64_t keep_datum(Datum datum) {
+  const std::uint64_t number = hash_of_text(datum.json + datum.text);
+  if (!kept_data().contains(number)) kept_data().emplace(number, std::move(datum));
+  return number;
+}
+
+const Datum& datum_of(std::uint64_t number) { return kept_data().at(number); }
+
 std::string text_of(const FieldText& field, std::uint64_t number) {
   switch (field.kind) {
     case FieldKind::choice: return std::string(field.words[number]);
@@ -50,6 +80,7 @@ std::string text_of(const FieldText& field, std::uint64_t number) {
     case FieldKind::servers: return names_in(ServerSet::from_mask(number));
     case FieldKind::entries: return text_of(Entries::from_mask(number));
     case FieldKind::counts: return text_of(Counts::from_mask(number));
+    case FieldKind::datum: return datum_of(number).text;
     case FieldKind::term:
     case FieldKind::number: break;
   }

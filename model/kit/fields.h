@@ -156,8 +156,22 @@ enum class FieldKind : std::uint8_t {
   servers,
   number,
   entries,
-  counts
+  counts,
+  datum
 };
+
+/// Any JSON, as the value of a member. Its number is a hash of its text, and 0 stands for none.
+struct Datum {
+  std::string json;  // without blanks, and with the members of objects in order
+  std::string text;  // for people: "granted term=2"
+};
+inline constexpr std::uint64_t datum_max = ~std::uint64_t{0} >> 1U;
+/// Keeps a datum for the life of the process, and returns its number. Any thread.
+[[nodiscard]] std::uint64_t keep_datum(Datum datum);
+/// REQUIRES: this process has kept it, or the number is 0. Any thread.
+[[nodiscard]] const Datum& datum_of(std::uint64_t number);
+/// A number from 1 to `datum_max`, the same in every process.
+[[nodiscard]] std::uint64_t hash_of_text(std::string_view text);
 
 /// How far terms and servers go: 0 to `terms`, 1 to `servers` (and 0 for nobody); and which of a
 /// protocol's optional parts are there, as bits.
@@ -188,6 +202,7 @@ struct FieldText {
   unsigned per_node = 0;      // so many members further is that of the next node
   bool follows_log = false;   // the extent's room of a log takes the place of `most`
   int counted = servers_max;  // of counts: how many servers have one
+  bool is_hidden = false;     // a hash that tells values apart: files have it, and no text does
 
   [[nodiscard]] constexpr std::uint64_t most_in(const Extent& extent) const {
     return follows_log ? static_cast<std::uint64_t>(extent.entries) : most;
@@ -214,6 +229,7 @@ struct FieldText {
       case FieldKind::number: return most_in(extent);
       case FieldKind::entries: return Entries::mask_max(most_in(extent));
       case FieldKind::counts: return Counts::mask_max(extent.servers, most_in(extent));
+      case FieldKind::datum: return datum_max;
       case FieldKind::flag: break;
     }
     return 1;

@@ -140,6 +140,7 @@ std::string kind_text(const kit::FieldPlace& field) {
     case kit::FieldKind::number: return fmt::format("up_to({})", field.most);
     case kit::FieldKind::entries: return "log";
     case kit::FieldKind::counts: return "numbers_by_node";
+    case kit::FieldKind::datum: return "datum";
   }
   return "";
 }

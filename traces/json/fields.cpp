@@ -40,6 +40,7 @@ Json number_json(const kit::FieldText& field, std::uint64_t number) {
       }
       return json;
     }
+    case FieldKind::datum: return Json::parse(kit::datum_of(number).json);
     case FieldKind::term:
     case FieldKind::number:
     case FieldKind::peer: break;
@@ -103,6 +104,7 @@ std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
     case FieldKind::number: return integer(place, 0, most);
     case FieldKind::entries: return read_entries(place, field.most_in(extent), extent);
     case FieldKind::counts: return read_counts(place, most, extent);
+    case FieldKind::datum:
     case FieldKind::term: break;
   }
   return integer(place, 0, extent.terms);

@@ -80,6 +80,7 @@ struct Moment {
   std::vector<std::string> remarks;   // "elected in term 1: n1 n3  <- more than one"
   std::vector<Standing> properties;   // one for each of Story::properties
   std::vector<NamedValue> variables;  // every variable of the model
+  std::vector<std::string> log;       // the lines that a node program has logged in this step
 };
 
 /// A variable of the model and its type in Apalache's notation, "Int -> Set(Int)".
