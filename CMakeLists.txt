@@ -108,6 +108,20 @@ foreach(text ${texts})
     string(APPEND log_formats "    {\"${CMAKE_MATCH_1}\", R\"~~~(${${variable}})~~~\"},\n")
   endif()
 endforeach()
+# A starter is one file: its election, with the loop of requests in the place of one line.
+function(add_starter language election wire line)
+  foreach(part election wire)
+    set(path ${PROJECT_SOURCE_DIR}/examples/nodes/${${part}})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+    file(READ ${path} ${part})
+  endforeach()
+  string(REGEX MATCH "${line}[^\n]*\n" found "${election}")
+  string(REPLACE "${found}" "${wire}" text "${election}")
+  set(node_programs "${node_programs}    {\"${language}\", R\"~~~(${text})~~~\"},\n" PARENT_SCOPE)
+endfunction()
+add_starter(go starter/election.go wire/wire.go "package main")
+add_starter(python starter/election.py wire/wire.py "from wire import")
+add_starter(c starter/election.c wire/wire.h "#include \"wire.h")
 configure_file(audit/reading/format_texts.cpp.in format_texts.cpp @ONLY)
 configure_file(traces/formats/embedded_texts.cpp.in embedded_texts.cpp @ONLY)
 configure_file(model/lua/functions.cpp.in functions.cpp @ONLY)
@@ -182,6 +196,7 @@ add_part(steps each_state checks/safety/novelty checks/protocols/kit_hunt)
 add_part(reading each_state audit/reading/)  # runs for each line of a log
 add_part(analyses each_case checks/safety/ checks/protocols/raft/search
   checks/progress/ "audit/(cluster|model|verdict)/")
+add_part(nodes each_case model/node/ properties/node/ traces/node/)  # JSON, for each call of code
 add_part(words each_run traces/ checks/ audit/
   explorer/checkpoint/manifest)  # the one file of JSON down there
 add_part(models each_case model/ properties/ explorer/)

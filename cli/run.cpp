@@ -15,6 +15,7 @@
 
 #include "checks/safety/kit_properties.h"
 #include "checks/subject/exit_status.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/launch/job.h"
 #include "cli/options/arguments.h"
@@ -67,6 +68,9 @@ int tell_exhaustion(std::ostream& err) {
 }
 
 int run_or_explain(const std::vector<std::string>& words, const Streams& streams) {
+  struct Ending {
+    ~Ending() { end_programs(); }
+  } const ending;
   try {
     const int status = carry_out(words, streams);
     streams.out.flush();
@@ -81,6 +85,8 @@ int run_or_explain(const std::vector<std::string>& words, const Streams& streams
   } catch (const CheckpointError& error) {
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const kit::RuleFault& error) {
+    return report(streams, "", error.what(), exit_bad_configuration);
+  } catch (const kit::ProgramFault& error) {
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const TellsServersApart& error) {
     return report(streams, "", error.what(), exit_bad_configuration);

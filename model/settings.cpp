@@ -68,6 +68,7 @@ int checked_value(const Setting& setting, long long value) {
 
 int value_of_text(const Setting& setting, std::string_view text) {
   if (setting.type == SettingType::integer) {
+    if (text == "none" && setting.may_be_none) return no_bound;
     int value = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (error != std::errc{} || end != text.data() + text.size()) {
@@ -87,6 +88,7 @@ void assign_text(Settings& settings, std::string_view key, std::string_view text
 }
 
 std::string value_text(const Setting& setting, int value) {
+  if (setting.may_be_none && value == no_bound) return "none";
   if (setting.type == SettingType::integer) return fmt::format("{}", value);
   return std::string(names_of(setting)[static_cast<std::size_t>(value)]);
 }

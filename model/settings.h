@@ -44,12 +44,21 @@ struct Setting {
   bool is_optional = false;
   /// The setting that switches on what this one is a rule of; empty: it always matters.
   std::string_view belongs_to = {};
+  bool may_be_none = false;  // see `no_bound`
 };
+
+/// The value of a bound that is not set. It is written `none`.
+inline constexpr int no_bound = -1;
 
 /// An integer from `min` to `max`; `usual` unless it is set.
 [[nodiscard]] inline Setting integer_setting(std::string_view key, int min, int max, int usual,
                                              std::string_view sentence) {
   return {key, SettingType::integer, min, max, {}, sentence, usual};
+}
+
+/// A bound from 0 to 255, which is not set at first.
+[[nodiscard]] inline Setting bound_setting(std::string_view key, std::string_view sentence) {
+  return {key, SettingType::integer, 0, 255, {}, sentence, no_bound, true, {}, true};
 }
 
 /// What the keys of guards begin with.

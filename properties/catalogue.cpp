@@ -39,6 +39,7 @@ void require_different(const ServedProtocol& protocol, std::vector<std::string_v
 void list_settings(const ServedProtocol& protocol, Catalogue& catalogue) {
   std::vector<Setting> table = kit::surrounding_settings(protocol.surroundings);
   table.insert(table.end(), protocol.settings.begin(), protocol.settings.end());
+  table.insert(table.end(), protocol.budgets.begin(), protocol.budgets.end());
   for (const auto& [key, value] : protocol.usual.settings) {
     try {
       const Setting& row = setting_named(table, key);
@@ -81,6 +82,7 @@ Catalogue catalogue_of(const ServedProtocol& protocol) {
   catalogue.name = protocol.name;
   catalogue.sentence = protocol.sentence;
   catalogue.reference = protocol.file.empty() ? protocol.name : protocol.file;
+  if (protocol.program) catalogue.reference = program_reference;
   catalogue.edition = std::string(protocol.edition) + protocol.constraint;
   catalogue.leaves_states_out = !protocol.constraint.empty();
   if (catalogue.leaves_states_out) {
@@ -95,7 +97,9 @@ Catalogue catalogue_of(const ServedProtocol& protocol) {
   const Settings correct(catalogue.settings);
   const auto add_properties = [&](const std::vector<Property<kit::Cluster>>& all) {
     for (const Property<kit::Cluster>& one : all) {
-      catalogue.add_property(one, !protocol.is_default || protocol.is_default(correct, one.name));
+      // Only a search may run a node program, under the settings that the user has chosen.
+      catalogue.add_property(one, !protocol.is_default ||
+                                      (!protocol.program && protocol.is_default(correct, one.name)));
     }
   };
   add_properties(protocol.property_texts);
@@ -160,7 +164,15 @@ PropertyChoice Catalogue::choose(const Settings& values, std::span<const std::st
         "there is nothing to check: {} has no property; accepted: a property, or a question",
         reference));
   }
-  return choose_properties(known, names, questions);
+  PropertyChoice choice = choose_properties(known, names, questions);
+  // A run ends at a panic, so nothing holds of a program unless this first property does.
+  const auto is_claim = [&](const PropertyText& text) {
+    return text.kind != PropertyKind::reachable && std::ranges::count(choice.names, text.name) > 0;
+  };
+  if (is_program() && !is_claim(known.front()) && std::ranges::any_of(known, is_claim)) {
+    choice.names.insert(choice.names.begin(), known.front().name);
+  }
+  return choice;
 }
 
 std::vector<std::string_view> Catalogue::premises_of(std::string_view property) const {

@@ -20,6 +20,9 @@ namespace scrutineer {
 
 struct ServedProtocol;
 
+/// The `reference` of every node program: no file may say what to start.
+inline constexpr std::string_view program_reference = "node program";
+
 /// Its views point into itself, or at texts that outlive it. So it can move but not be copied.
 struct Catalogue {
   Catalogue() = default;
@@ -55,6 +58,7 @@ struct Catalogue {
   /// step ("step ReceiveVote").
   std::map<std::string, std::size_t, std::less<>> lines;
 
+  [[nodiscard]] bool is_program() const { return reference == program_reference; }
   /// Returns 0 for what no file declares.
   [[nodiscard]] std::size_t line_of(std::string_view declared) const;
   /// Returns "my-raft.lua:88" for the function that takes steps of this kind, or "".

@@ -34,6 +34,9 @@
 #include "properties/property_choice.h"
 
 namespace scrutineer {
+namespace node {
+class CheckedProgram;
+}
 
 /// The protocol under other settings.
 struct ServedVariant {
@@ -56,6 +59,7 @@ struct ServedProtocol {
   std::map<std::string, std::size_t, std::less<>> lines = {};
   std::vector<Guard> guards;
   std::vector<Setting> settings;        // its own; handlers read them by their places
+  std::vector<Setting> budgets = {};    // of its inputs; no handler reads them
   ServedVariant usual = {};             // whose settings are the defaults of those around it
   std::vector<ServedVariant> variants;  // beside one for each guard that is off
   kit::Surroundings surroundings;
@@ -70,6 +74,9 @@ struct ServedProtocol {
   /// The members of a node, where no file tells them, and what is recorded of it.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> node_fields = {};
   std::string_view history = {};
+
+  /// The user's own code, where the rules are that (`properties/node/checked_program.h`).
+  std::shared_ptr<node::CheckedProgram> program = {};
 
   /// States of which one of these is false are not expanded: the user's own constraints.
   std::function<std::vector<Property<kit::Cluster>>(const kit::Extent&)> within = {};

@@ -283,6 +283,12 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
 LivenessResult answer_once(const LivenessCheck& check, const Visit& visit) {
   const LivenessQuestion& question = check.question;
   if (!question.is_of_end()) return check_traps(check, visit);
+  if (check.rulebook.described.program || !kit::bounds_of(check.values).max_inputs.empty()) {
+    throw SettingError("",
+                       "a question about what goes on for ever needs relative terms and endless "
+                       "inputs, so it goes with neither a node program nor max_inputs; accepted: "
+                       "an 'always possible' question");
+  }
   if (!check.subject.start().empty()) {
     throw SettingError("",
                        "whether elections settle can only be checked from the initial state; "

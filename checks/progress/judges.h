@@ -67,7 +67,7 @@ void explain_sequel(Story& story, const KitTrace& trace);
 // -------------------------------------------------------------------------------------------------
 // Where the bound on terms, or that on queues, alone decides what nodes can do.
 
-/// Whether the bound on terms alone keeps a live node from something: from what it does by itself,
+/// Whether a bound on terms, entries or inputs alone keeps a live node from what it does by itself,
 /// or from what it would do with a message. One thread.
 class TermBound {
  public:
@@ -118,7 +118,8 @@ class TermBound {
 
   // What all nodes do together is possible only if it is so for each of them.
   bool stops(const State& world, const Action& input) {
-    bool is_any_stopped = false;
+    if (machine_.kinds().is_crash[input.kind]) return false;
+    bool is_any_stopped = machine_.is_spent(world, input.kind);
     for (const auto& [i, event] : machine_.events_of(world, input)) {
       if (i == no_server) continue;
       const kit::Value node = world.node[at(i)];
@@ -137,7 +138,7 @@ class TermBound {
     notes.has_texts = false;
     if (rules_.turn(i, node, event, &notes).is_possible) return false;
     const auto is_met_or_of_terms = [](const kit::Condition& one) {
-      return one.is_met() || one.setting == "max_term";
+      return one.is_met() || one.setting == "max_term" || one.setting == "max_entries";
     };
     place->second = std::all_of(notes.needs.begin(), notes.needs.end(), is_met_or_of_terms);
     return place->second;

@@ -206,6 +206,9 @@ class TrapSearch {
     }
     found.open_reason = has_full_queue_
                             ? "the way may need a longer queue; a higher max_queue can decide it"
+                        : !machine_.bounds().max_inputs.empty() || machine_.protocol().is_opaque()
+                            ? "the way may go beyond max_term, max_inputs or max_entries; higher "
+                              "ones can decide it"
                         : asked_.terms < kit::terms_max
                             ? "the way may go beyond max_term; a higher one can decide it"
                             : "the way may go beyond max_term, and no higher one can be asked for";

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
@@ -251,16 +252,19 @@ class Hunt {
 
 HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
                              const SearchOptions& options) const {
+  return node::with_all_words(rulebook_, values, [&] {
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const Terrain terrain(here, way);
   Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
   done.outcome.properties = with_traces(here, way, std::move(done.found));
   return std::move(done.outcome);
+  });
 }
 
 WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
                                  const SimulationOptions& options) const {
+  return node::with_all_words(rulebook_, values, [&]() -> WalkOutcome {
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const Terrain terrain(here, way);
@@ -274,6 +278,7 @@ WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& cho
       simulate_judged(terrain, with_kept_answers(asked, *here.rules), terrain.plain, asked, own);
   auto checked = with_traces(here, way, std::move(found.properties));
   return {static_cast<SimulationSummary&&>(found), std::move(checked)};
+  });
 }
 
 }  // namespace scrutineer::served

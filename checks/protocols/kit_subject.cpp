@@ -9,9 +9,11 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/learner.h"
 #include "checks/vacuity/vacuity.h"
+#include "explorer/checkpoint/checkpoint.h"
 #include "properties/lua/questions.h"
 #include "traces/kit/phrases.h"
 
@@ -194,6 +196,10 @@ std::vector<CheckedProperty> KitSubject::with_traces(
     whole.steps.insert(whole.steps.end(), path.steps.begin(), path.steps.end());
     return trace_of(searched, whole);
   });
+  for (const CheckedProperty& one : all) {
+    const bool needs_judge = is_program() && one.trace && one.verdict == PropertyVerdict::violated;
+    if (needs_judge) (void)node::run_of(searched, kit_path(*one.trace));
+  }
   if (searched.rules->services().empty()) return all;
   // A service keeps history only for the properties that are asked, so a trace needs its own rules.
   for (CheckedProperty& one : all) {
@@ -210,6 +216,23 @@ std::vector<CheckedProperty> KitSubject::with_traces(
 
 CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choice,
                                const CheckOptions& options, const ReductionNames& in_force) const {
+  const auto begin = std::chrono::steady_clock::now();
+  const auto search = [&] {
+    CheckOptions left = is_program() ? options.left_since(begin) : options;
+    const std::string growth = node::limit_growth(rulebook_, values, left);
+    CheckOutcome outcome = check_once(values, choice, left, in_force);
+    if (!growth.empty() && outcome.tables) {
+      outcome.tables->obstacle = "the local states seem to have no end";
+      outcome.tables->endless = growth;
+    }
+    return outcome;
+  };
+  return node::with_all_words(rulebook_, values, search, options.search.checkpoint);
+}
+
+CheckOutcome KitSubject::check_once(const Values& values, const PropertyChoice& choice,
+                                    const CheckOptions& options,
+                                    const ReductionNames& in_force) const {
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const auto asked = rulebook_.chosen(choice, here);
@@ -246,8 +269,11 @@ LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQu
   const Values prepared = representatives_ == nullptr
                               ? values
                               : representatives_->for_liveness(values, visit_of(values) != nullptr);
-  return served::check_liveness({*this, rulebook_, prepared, question, options, in_force},
-                                visit_of(prepared));
+  const auto search = [&] {
+    return served::check_liveness({*this, rulebook_, prepared, question, options, in_force},
+                                  visit_of(prepared));
+  };
+  return node::with_all_words(rulebook_, values, search, options.search.checkpoint);
 }
 
 // ---- what a result is worth
@@ -255,6 +281,7 @@ LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQu
 void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,
                                CheckOutcome& outcome) const {
   served::check_vacuity(rulebook_, check, options, outcome);
+  if (is_program()) node::vouch_for(rulebook_, check, options, outcome);
 }
 
 Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const WalkOutcome& outcome,
@@ -276,10 +303,12 @@ std::vector<std::string> KitSubject::remark_subjects() const {
     if (one.key.starts_with(guard_prefix)) all.emplace_back(one.key.substr(guard_prefix.size()));
   }
   for (const PropertyText& text : properties) all.emplace_back(text.name);
-  if (!premises_of(premise_of_term_bound).empty()) all.emplace_back("max_term");
-  const served::Settings usual = rulebook_.configured(variants.front().settings);
-  if (usual.rules->types().empty()) all.emplace_back("max_cuts");
-  for (const std::string& action : usual.machine->kinds().names) all.push_back(action);
+  if (is_program() || !premises_of(premise_of_term_bound).empty()) all.emplace_back("max_term");
+  if (!is_program()) {
+    const served::Settings usual = rulebook_.configured(variants.front().settings);
+    if (usual.rules->types().empty()) all.emplace_back("max_cuts");
+    for (const std::string& action : usual.machine->kinds().names) all.push_back(action);
+  }
   if (const auto& other_actions = rulebook_.described.other_actions) {
     for (const std::string& action : other_actions()) all.push_back(action);
   }

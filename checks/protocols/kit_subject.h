@@ -88,6 +88,9 @@ class KitSubject final : public Subject {
 
  private:
   [[nodiscard]] std::unique_ptr<KitSubject> with(ServedProtocol protocol) const;
+  [[nodiscard]] CheckOutcome check_once(const Values& values, const PropertyChoice& choice,
+                                        const CheckOptions& options,
+                                        const ReductionNames& in_force) const;
   void begin_at(const StartPoint& start);
   [[nodiscard]] bool has_representatives(const Values& values) const;
   [[nodiscard]] bool lowers_terms(const Values& values) const;

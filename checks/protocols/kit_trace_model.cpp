@@ -10,6 +10,7 @@
 #include "checks/safety/outlook.h"
 #include "properties/lua/questions.h"
 #include "traces/json/fields.h"
+#include "traces/node/recording.h"
 #include "traces/replay/trace_file.h"
 
 namespace scrutineer::served {
@@ -102,10 +103,14 @@ class KitTraceModel final : public TraceModel {
     return named(served::read_action(place, here_));
   }
 
+  [[nodiscard]] Json recording(const Trace& path) const override {
+    return node::recording_json(here_, kit_path(path));
+  }
+
   [[nodiscard]] Story story(const TraceFile& trace) const override {
     const KitTrace own = kit_trace(trace);
-    Story story = tell_explained(own);
-    if (trace.sequel) explain_sequel(story, own);
+    Story story = protocol.is_program() ? node::story_of(own) : tell_explained(own);
+    if (trace.sequel && has_all_rules()) explain_sequel(story, own);
     story.document = [trace] { return trace_file_text(trace); };
     return story;
   }
@@ -141,12 +146,18 @@ class KitTraceModel final : public TraceModel {
   }
 
   [[nodiscard]] std::optional<std::string> fault_of_sequel(const TraceFile& trace) const override {
+    if (!has_all_rules()) return std::nullopt;
     const std::optional<Objection> objection = objection_to(kit_trace(trace));
     if (!objection) return std::nullopt;
     return fmt::format("it does not violate {}: {}", trace.sequel->name, objection->text);
   }
 
  private:
+  // A recorded node program knows nothing beside its trace.
+  [[nodiscard]] bool has_all_rules() const {
+    return !protocol.is_program() || here_.rulebook->described.program->is_live();
+  }
+
   [[nodiscard]] Action named(const kit::Action& action) const {
     return {served::describe(action, here_), action};
   }

@@ -154,6 +154,14 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
   json["levels"] = outcome.levels;
   json["exact_depth"] = outcome.exact_depth();
   json["tables"] = outcome.tables ? tables_json(*outcome.tables) : Json();
+  if (const auto& code = outcome.code) {
+    const std::string growth = outcome.tables ? outcome.tables->endless : "";
+    json["code"] = {{"calls", code->calls},
+                    {"local_states", code->local_states},
+                    {"determinism_tests", code->replays},
+                    {"state_tests", code->state_tests},
+                    {"growth", growth.empty() ? Json() : Json(growth)}};
+  }
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
   json["limits"] = limits_json(check.limits, outcome.stop);

@@ -116,6 +116,21 @@ std::string tables_text(const CheckOutcome& outcome) {
                      tables.rounds, tables.rounds == 1 ? "" : "s");
 }
 
+std::string code_text(const CheckOutcome& outcome) {
+  if (!outcome.code) return "";
+  const CodeSummary& code = *outcome.code;
+  const std::string of_state =
+      !code.has_state         ? "its history is its state"
+      : code.state_tests == 0 ? "the completeness of its state was not tested"
+                              : fmt::format("{} tests that its state is complete",
+                                            count_text(code.state_tests));
+  return fmt::format(
+      "code        was asked {} times, in {} local states\n"
+      "rests on    these bounds; steps that are atomic{}; {} tests that it is deterministic; {}\n",
+      count_text(code.calls), count_text(code.local_states),
+      code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
+}
+
 // What to do after a limit. Only the kit's protocols have tables, and only they can be hunted.
 std::string advice_text(const CheckOutcome& outcome) {
   const StopReason stop = outcome.stop;
@@ -123,7 +138,11 @@ std::string advice_text(const CheckOutcome& outcome) {
                             stop == StopReason::time_limit || stop == StopReason::disk_full;
   if (!is_too_large || !outcome.tables || outcome.verdict == Verdict::violated) return "";
   std::string text;
-  if (!outcome.tables->widest.empty()) {
+  if (!outcome.tables->endless.empty()) {
+    text = fmt::format("growth      has no end in {}\n", outcome.tables->endless);
+  } else if (outcome.code) {
+    text = "growth      can be bounded by max_term, max_entries and max_inputs.NAME\n";
+  } else if (!outcome.tables->widest.empty()) {
     text = fmt::format(
         "growth      is fastest in {}; lower their ranges, or the bounds on terms, entries and "
         "servers\n",
@@ -155,7 +174,7 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome) {
       text += fmt::format("levels      up to depth {} are exact\n", outcome.exact_depth());
     }
   }
-  text += tables_text(outcome);
+  text += tables_text(outcome) + code_text(outcome);
   text += fmt::format("actions     {}\n", fmt::join(actions, ", "));
   if (outcome.graph) {
     const GraphAnalysis analysis = analyse(*outcome.graph);
@@ -264,7 +283,7 @@ std::string stop_text(const CheckOutcome& outcome, const Limits& limits, bool is
   };
   switch (outcome.stop) {
     case StopReason::state_limit:
-      return spent("", count_text(limits.states_max.value_or(0)) + " states");
+      return spent("", count_text(limits.states_max.value_or(outcome.distinct)) + " states");
     case StopReason::memory_limit:
       if (!limits.memory_bytes_max) return "memory ran out";
       return spent("memory ", size_text(*limits.memory_bytes_max));
@@ -331,6 +350,12 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
 
 std::string tried_text(const CheckOutcome& outcome) {
   if (!outcome.tables) return "";
+  if (outcome.code) {
+    return fmt::format("  tried all runs{}\n{}{}",
+                       is_limit(outcome.stop) ? " of up to " + steps_text(outcome.exact_depth()) : "",
+                       code_text(outcome),
+                       outcome.tables->endless.empty() ? "" : advice_text(outcome));
+  }
   if (outcome.tables->is_whole()) {
     return "  tried every rule on every local state and event that might meet; none fails\n";
   }

@@ -202,6 +202,7 @@ std::string why_messages_stay(const std::vector<Property<Cluster>>& properties) 
 std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& symmetry,
                             const std::vector<Property<Cluster>>& properties) {
   constexpr std::size_t states_max = 100;
+  if (machine.protocol().is_opaque()) return "";  // only packed states can be renamed
   const auto is_same = [&](const Property<Cluster>& property, const Cluster& before,
                            const Cluster& after) {
     const auto ask = [&](const Cluster& one, const Cluster& next) {

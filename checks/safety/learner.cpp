@@ -138,8 +138,16 @@ Learner::Knowledge& Learner::knowledge_of(const kit::Machine& machine) {
   if (knowledge.stored.empty()) {
     knowledge.known.add(machine.protocol(), machine.initial());
     (void)guess(machine, {machine.initial()}, guessed_states, knowledge);
-  } else if (!knowledge.known.read(machine.protocol(), std::exchange(knowledge.stored, {}))) {
-    throw UnusableStates("the learned values do not fit the model");
+  } else {
+    std::span<const std::uint64_t> numbers = knowledge.stored;
+    if (machine.protocol().is_opaque()) {
+      knowledge.stored_digest = numbers.back();
+      numbers = numbers.first(numbers.size() - 1);
+    }
+    if (!knowledge.known.read(machine, numbers)) {
+      throw UnusableStates("the learned values do not fit the model");
+    }
+    knowledge.stored.clear();
   }
   knowledge.machine = machine;
   return knowledge;
@@ -155,10 +163,14 @@ std::shared_ptr<const kit::Tables> Learner::learned_tables(const kit::Machine& m
                                        (is_brief_ ? brief_learned_divisor : 1));
   const auto make = [&] {
     kit::Known known = knowledge.known;
-    if (knowledge.looks_symmetric && !known.add_renamed(machine.protocol(), rows_max / 16)) {
+    if (knowledge.looks_symmetric && !known.add_renamed(machine, rows_max / 16)) {
       throw kit::TablesTooLarge("the servers have too many states under all their names");
     }
     auto tables = std::make_shared<const kit::Tables>(machine, kit::TableBudget{rows_max}, &known);
+    if (machine.protocol().is_opaque()) knowledge.digest = tables->digest();
+    if (std::exchange(knowledge.stored_digest, {}).value_or(knowledge.digest) != knowledge.digest) {
+      throw UnusableStates("the node program answers otherwise now");
+    }
     knowledge.without_guess.reset();
     tell_checkpoint();
     return tables;
@@ -295,7 +307,8 @@ void Learner::throw_fault() const {
   throw std::logic_error("a handler has failed once, and does not fail again");
 }
 
-// ---- checkpoints: for each extent its key, two numbers, and the known values
+// ---- checkpoints: for each extent its key, two numbers, and the known values. Nothing tells that
+// a node program has changed, so a digest of its tables follows.
 
 void Learner::read_checkpoint() {
   const Checkpoint& checkpoint = *options_.search.checkpoint;
@@ -316,7 +329,9 @@ void Learner::tell_checkpoint() const {
     std::vector<std::uint64_t>& numbers = all.emplace_back(key.begin(), key.end());
     numbers.insert(numbers.end(), {knowledge.looks_symmetric ? 1U : 0U, knowledge.tight_rounds});
     numbers.insert(numbers.end(), knowledge.stored.begin(), knowledge.stored.end());
-    if (knowledge.machine) knowledge.known.write(knowledge.machine->protocol(), numbers);
+    if (!knowledge.machine) continue;
+    knowledge.known.write(knowledge.machine->protocol(), numbers);
+    if (knowledge.machine->protocol().is_opaque()) numbers.push_back(knowledge.digest);
   }
   options_.search.checkpoint->set_learned(std::move(all));
 }

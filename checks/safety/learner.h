@@ -100,6 +100,8 @@ class Learner final : public kit::TableWork {
     std::optional<kit::Known> without_guess;  // in case the last guess is too much for tables
     bool looks_symmetric = true;
     std::uint64_t tight_rounds = 0;  // since a guess was too much
+    std::uint64_t digest = 0;        // of the last tables of a node program
+    std::optional<std::uint64_t> stored_digest;
   };
 
   [[nodiscard]] static Key key_of(const kit::Machine& machine);

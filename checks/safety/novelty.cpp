@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <exception>
 
 #include "model/kit/texts.h"
@@ -18,6 +19,7 @@ std::uint64_t joined(std::uint64_t hash, std::uint64_t word) {
 std::uint64_t hash_of_surroundings(const kit::World& world) {
   std::uint64_t hash = joined(detail::hash_seed, hash_value(world.cut));
   for (const kit::Value service : world.service) hash = joined(hash, service);
+  if (const auto spent = std::bit_cast<std::uint64_t>(world.spent)) hash = joined(hash, spent);
   return joined(hash, (world.seen * 256U + world.crashes) * 256U + world.cuts);
 }
 

@@ -234,11 +234,7 @@ Outcome<kit::ReadableModel> run(const PackedCheck& check, const CheckOptions& op
 void throw_fault_after(const kit::Machine& machine, const Path<kit::ReadableModel>& way) {
   std::vector<std::string> steps;
   for (const auto& step : way.steps) steps.push_back(kit::describe(machine, step.first));
-  kit::World fresh;
-  for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-    fresh.node[at(i)] = machine.protocol().initial(i);
-  }
-  const bool has_start = way.initial != fresh;
+  const bool has_start = way.initial != machine.first_state();
   std::string there =
       has_start ? "it happens after the steps of --start" : "it happens in the initial state";
   if (!steps.empty()) {

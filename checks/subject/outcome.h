@@ -107,9 +107,20 @@ struct TableSummary {
   bool has_marks = false;
   std::string obstacle = {};  // why there are none
   std::string widest = {};    // at a limit: the member and the message with the most values
+  std::string endless = {};   // what keeps growing in the local states of a node program
 
   /// Whether every handler was called on all that might ever reach it, and none has failed.
   [[nodiscard]] bool is_whole() const { return form == Form::closure && !has_marks; }
+};
+
+/// On what a verdict about a node program rests: see `model/node/program.h`.
+struct CodeSummary {
+  std::uint64_t calls = 0;
+  std::uint64_t local_states = 0;
+  std::uint64_t replays = 0;
+  std::uint64_t state_tests = 0;
+  bool has_state = false;
+  bool has_crash_points = false;
 };
 
 /// What a search found, but for the properties.
@@ -135,6 +146,7 @@ struct OutcomeSummary {
   /// What `verdict` and `stop` were before answers about liveness were added: see `liveness.h`.
   std::optional<std::pair<Verdict, StopReason>> before_answers;
   std::optional<TableSummary> tables;  // empty for other models than the kit's
+  std::optional<CodeSummary> code;     // of a node program
   /// Reductions that the plan has in force, and that the tables did not allow.
   std::vector<SwitchedOff> switched_off;
 

@@ -121,7 +121,7 @@ class SearchRemarks {
 
   // "; try max_term = 3", or nothing. Each try makes tables, which take a protocol file seconds.
   [[nodiscard]] std::string advice_on(std::string_view premise) const {
-    if (!rulebook_.described.file.empty()) return "";
+    if (!rulebook_.described.file.empty() || rulebook_.described.program) return "";
     const scrutineer::Settings& values = check_.settings;
     std::vector<SettingChange> changes;
     for (const int by : {1, 2}) {
@@ -164,7 +164,7 @@ class SearchRemarks {
     if (count > 0 || !is_expected(rulebook_.configured(check_.settings), kind)) return;
     const auto drops_messages = [](const std::string& one) { return one != "symmetry"; };
     const kit::ActionKinds& kinds = settings_.machine->kinds();
-    const bool is_post = kind >= kinds.first_post && kind != kinds.torn;
+    const bool is_post = kind >= kinds.first_post && kind < kinds.torn;
     const auto seek = [&] {
       const auto is_it = [kind](const Action& action, const State&) { return action.kind == kind; };
       return seek_step(*settings_.machine, is_it, options_.search.stop_requested);
@@ -231,13 +231,15 @@ bool is_expected(const Settings& settings, std::size_t kind) {
   const bool has_links = bounds.servers > 1;
   if (kind >= kinds.count) return false;  // it is there only for the history of some property
   if (may_happen && !may_happen(settings.values, kinds.names[kind])) return false;
-  if (kind >= kinds.first_shared && kind != kinds.torn) return true;
+  if (kinds.is_crash[kind] || kind == kinds.restart) return bounds.max_crashes > 0;
+  const int budget = settings.machine->budget_of(static_cast<unsigned>(kind));
+  if (budget >= 0) return bounds.max_inputs[at(budget)].second > 0;
+  if (kind >= kinds.first_shared) return true;
   if (kinds.is_input(static_cast<unsigned>(kind))) return true;
   if (kind < kinds.crash) {
     const auto type = static_cast<unsigned>(kind) - kinds.first_delivery;
     return has_links && settings.rules->is_used(type);
   }
-  if (kind <= kinds.restart || kind == kinds.torn) return bounds.max_crashes > 0;
   const bool is_of_groups = kind == kinds.partition;
   return has_links && bounds.max_cuts > 0 && is_of_groups == (bounds.cut == kit::CutKind::groups);
 }

@@ -11,6 +11,8 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "checks/protocols/kit_subject.h"
+#include "checks/protocols/node_checks.h"
 #include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/safety/learner.h"
@@ -40,7 +42,7 @@ namespace {
 
 constexpr CommandHelp check_help = {
     .name = "check",
-    .summary = "Check a variant, a settings file or a protocol file",
+    .summary = "Check a variant, a settings file, a protocol file or your own code",
     .examples = R"(
   {0} check --continue --trace found.json
   {0} check my.toml --json result.json --time-limit 10m
@@ -178,11 +180,35 @@ std::string try_crash(const Check& check, const CheckOptions& options) {
   }
 }
 
+// Shows the first exchanges, and tests the program in a short search. A panic ends the dry run.
+CheckOutcome try_program(Check check, CheckOptions options, const Streams& streams) {
+  const auto& rulebook = static_cast<const served::KitSubject&>(*check.protocol).rulebook();
+  streams.out << node::first_exchanges(rulebook, check.settings) << std::flush;
+  choose_properties(check, std::vector<std::string>{"no_panic"});
+  options.search.limits.states_max = 5000;
+  options.closure_rows_max = options.table_rows_max = 0;
+  options.guesses = false;
+  CheckOutcome outcome = check.protocol->check(check.settings, check.properties, options, {});
+  check.reductions = {};
+  if (outcome.verdict == Verdict::violated) {
+    streams.out << "\n" << render_report(check, outcome, {}, {});
+  } else {
+    node::vouch_for(rulebook, check, options, outcome, true);
+  }
+  return outcome;
+}
+
 int finish_dry_run(const Check& check, const CheckOptions& options, const Streams& streams) {
   const auto begin = std::chrono::steady_clock::now();
   std::string tried;
   try {
-    const CheckOutcome outcome = try_rules(*check.protocol, check.settings, options);
+    CheckOutcome outcome;
+    if (check.protocol->is_program()) {
+      outcome = try_program(check, options, streams);
+      if (outcome.verdict == Verdict::violated) return exit_violated;
+    } else {
+      outcome = try_rules(*check.protocol, check.settings, options);
+    }
     tried = tried_text(outcome);
     tried += is_cut_short(outcome) ? fmt::format("  {}\n", stop_text(outcome, check.limits))
                                    : try_crash(check, options.left_since(begin));

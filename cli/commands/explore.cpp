@@ -501,7 +501,7 @@ class ExploreCommand : public Command {
     }
     if (!has_start && is_trace_name(name)) {
       if (settings.empty()) {
-        return replayable_part(name, read_trace(name, property_, streams), streams);
+        return replayable_part(name, read_live_trace(name, property_, streams), streams);
       }
       throw UsageError(
           fmt::format("{} cannot be set; {} has its own settings", settings.front().first, name));

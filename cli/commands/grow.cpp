@@ -64,6 +64,7 @@ class GrowCommand final : public Command {
  public:
   GrowCommand() : Command(grow_help) {
     add(option::target, &target_.name);
+    add_node_options(*this);
     add(option::by, &keys_);
     add(option::set, &target_.assignments,
         "change a setting (see 'list settings'), or give a bound its first value; repeatable");

@@ -3,9 +3,12 @@
 
 #include <fmt/format.h>
 
+#include "checks/protocols/kit_subject.h"
+#include "checks/protocols/node_checks.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/trace_source.h"
+#include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
 #include "traces/replay/replay.h"
@@ -16,7 +19,8 @@ namespace {
 constexpr CommandHelp replay_help = {.name = "replay",
                                      .summary = "Validate a trace against the model",
                                      .examples = R"(
-  {0} replay found.json)",
+  {0} replay found.json
+  {0} replay found.json --node ./my-node    where does the code now do otherwise?)",
                                      .ending = R"(
 Exit status:
   0 the trace is a behaviour of the model, and its last state decides the property
@@ -27,12 +31,16 @@ class ReplayCommand : public Command {
  public:
   ReplayCommand() : Command(replay_help) {
     add(option::trace_file, &trace_);
+    add_node_options(*this);
     add(option::property_of_trace, &property_);
     add(option::json_answer, &is_json_);
   }
 
   int run(const Streams& streams) override {
-    const Replay replay = scrutineer::replay(read_trace(trace_, property_, streams), true);
+    const TraceFile trace = read_trace(trace_, property_, streams);
+    const Subject* const program = live_program(trace);
+    Replay replay = scrutineer::replay(trace, true);
+    if (program != nullptr && !replay.fault) ask_the_code(*program, trace, replay);
     const bool is_contradiction =
         replay.fault && replay.fault->kind == ReplayFaultKind::contradiction;
     const std::string name = shown_name(trace_);
@@ -49,6 +57,20 @@ class ReplayCommand : public Command {
   }
 
  private:
+  // The file agrees with its own recording. What follows its last step is not asked again.
+  static void ask_the_code(const Subject& program, const TraceFile& trace, Replay& replay) {
+    const auto& live = static_cast<const served::KitSubject&>(program).rulebook().described.program;
+    const auto departure =
+        node::departure_from(node::run_of(node::settings_of(trace), served::kit_path(trace.path)),
+                             *live->program_for(settings_for(program, trace)));
+    replay.sequel.reset();
+    if (!departure) return;
+    const std::size_t step = departure->step;
+    const std::string action = step == 0 ? "the start" : trace.path.steps[step - 1].first.text;
+    replay.fault = {ReplayFaultKind::other_state, step,
+                    fmt::format("step {}: at {}, {}", step, action, departure->text), {}, {}};
+  }
+
   std::string trace_;
   std::string property_;
   bool is_json_ = false;

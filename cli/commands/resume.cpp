@@ -3,15 +3,18 @@
 #include <ostream>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "cli/commands/check.h"
 #include "cli/commands/commands.h"
 #include "cli/files/checkpoint_folder.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/options/search.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
+#include "traces/node/recording.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -25,10 +28,23 @@ stored states, it says so and searches again.)"};
 
 SavedCheck check_of(const Checkpoint& checkpoint) {
   try {
-    SavedCheck saved = saved_check_of(checkpoint.subject(), find_protocol);
+    SavedCheck saved = saved_check_of(checkpoint.subject(), [&](std::string_view name) {
+      const bool is_typed = !node_options().command.empty();
+      if (is_typed != (name == program_reference)) {
+        throw UsageError(is_typed ? "--node goes with the checkpoint of a node program"
+                                  : "this checkpoint is of a node program, and never starts one; "
+                                    "accepted: --node with its command");
+      }
+      if (!is_typed) return find_protocol(name);
+      return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));
+    });
     if (!has_changed_file(saved)) return saved;
     throw std::runtime_error(
         fmt::format("{} has changed since the check began", saved.check.protocol->reference));
+  } catch (const UsageError&) {
+    throw;
+  } catch (const kit::ProgramFault&) {
+    throw;
   } catch (const std::exception& error) {
     throw ConfigurationError(
         fmt::format("{}/checkpoint.json does not describe a check that can be resumed: {}",
@@ -40,6 +56,7 @@ class ResumeCommand final : public Command {
  public:
   ResumeCommand() : Command(resume_help) {
     add(option::checkpoint_folder, &arguments_.checkpoint);
+    add_node_options(*this);
     add_search_options(*this, arguments_, SearchKind::resumed);
   }
 
@@ -51,6 +68,7 @@ class ResumeCommand final : public Command {
   int run(const Streams& streams) override {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
+    parse_values();  // the program's timeout is needed now
     SavedCheck saved = check_of(checkpoint);
     arguments_.target.name = saved.check.variant;
     arguments_.limits = saved.check.limits;

@@ -3,11 +3,14 @@
 
 #include <fmt/format.h>
 
+#include "checks/protocols/node_checks.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/files/trace_source.h"
+#include "cli/options/target.h"
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
 #include "traces/replay/replay.h"
@@ -16,10 +19,13 @@
 namespace scrutineer::cli {
 namespace {
 
+constexpr std::string_view requests_format = "requests";  // it renders no story
+
 constexpr CommandHelp show_help = {
     .name = "show", .summary = "Show a trace in any of the formats", .examples = R"(
   {0} show found.json --full
   {0} show found.json --output found.html
+  {0} show found.json --format requests --server n2    to pipe into a node program
   {0} list formats)"};
 
 class ShowCommand : public Command {
@@ -27,17 +33,25 @@ class ShowCommand : public Command {
   ShowCommand() : Command(show_help) {
     add(option::trace_file, &trace_);
     add(option::property_of_trace, &property_);
+    add_node_options(*this);
     add(option::outlook, &wants_outlook_);
     add_view_options(*this, view_);
   }
 
   int run(const Streams& streams) override {
-    const TraceFormat& format = chosen_format(view_);
+    const bool wants_requests = view_.format == requests_format;
+    const TraceFormat& format = chosen_format(wants_requests ? ViewOptions() : view_);
     refuse_option_as_file("--output", view_.output);
-    const TraceFile trace = read_trace(trace_, property_, streams);
+    const TraceFile trace = wants_outlook_ || !node_options().command.empty()
+                                ? read_live_trace(trace_, property_, streams)
+                                : read_trace(trace_, property_, streams);
     require_legal(trace);
     const bool is_file = !view_.output.empty() && view_.output != "-";
     if (is_file) require_another_file();
+    if (wants_requests) {
+      write_text(is_file ? view_.output : "-", requests_in(trace), streams);
+      return exit_holds;
+    }
     Story story = trace.model->story(trace);
     add_shown_values(story, *trace.model,
                      shown_expressions(view_.shown, protocol_of(trace), trace.model->settings));
@@ -54,6 +68,23 @@ class ShowCommand : public Command {
   }
 
  private:
+  [[nodiscard]] std::string requests_in(const TraceFile& trace) const {
+    if (!protocol_of(trace).is_program()) {
+      throw UsageError("--format requests goes with the trace of a node program");
+    }
+    const served::Settings settings = node::settings_of(trace);
+    const int servers = settings.rules->servers();
+    const ServerId server = node::server_named(view_.servers, servers);
+    if (server == no_server) {
+      throw UsageError(fmt::format("--format requests needs one --server, from n1 to n{}", servers));
+    }
+    node::Run run = node::run_of(settings, served::kit_path(trace.path));
+    const std::size_t last = parse_step("--to", view_.to, shown_name(trace_), trace.length());
+    std::erase_if(run, [&](const node::Exchange& one) { return one.step > last; });
+    return node::requests_text(settings.rulebook->described.program->hello_for(settings.values), run,
+                               server);
+  }
+
   static void add_outlook(Story& story, const TraceFile& trace) {
     constexpr std::uint64_t states_max = 2'000'000;  // some seconds
     if (trace.property == no_property) {

@@ -21,6 +21,7 @@
 #include "cli/files/input.h"
 #include "cli/files/output.h"
 #include "cli/files/result_cache.h"
+#include "cli/files/node_programs.h"
 #include "cli/options/quantities.h"
 #include "cli/suite/file.h"
 #include "cli/system/errors.h"
@@ -191,6 +192,7 @@ class SuiteCommand : public Command {
     add(option::baseline, &outputs_.baseline);
     add(option::update_baseline, &outputs_.updates_baseline);
     add(option::github, &outputs_.is_github);
+    add(option::node_timeout, &node_options().timeout);
     add(option::cache, &cache_);
     add(option::no_cache, &is_without_cache_);
     add(option::list_runs, &is_list_);

@@ -12,5 +12,7 @@ struct Template {
   std::string_view text;
 };
 [[nodiscard]] std::span<const Template> templates();
+/// Node programs, by their language.
+[[nodiscard]] std::span<const Template> node_templates();
 
 }  // namespace scrutineer::cli

@@ -7,6 +7,7 @@
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/trace_source.h"
+#include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/kit/actions.h"
 #include "model/user_text.h"
@@ -29,13 +30,14 @@ class WhyNotCommand : public Command {
   WhyNotCommand() : Command(why_not_help) {
     add(option::trace_file, &trace_);
     add(option::action, &words_);
+    add_node_options(*this);
     add(option::step, &step_);
     add(option::property_of_trace, &property_);
     add(option::json_answer, &is_json_);
   }
 
   int run(const Streams& streams) override {
-    const TraceFile trace = read_trace(trace_, property_, streams);
+    const TraceFile trace = read_live_trace(trace_, property_, streams);
     // An illegal step can be asked about all the same.
     const Replay replay = scrutineer::replay(trace, true);
     if (replay.fault) {

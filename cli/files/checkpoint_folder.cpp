@@ -46,7 +46,10 @@ std::string resume_text(const std::string& folder) {
   const Checkpoint there = Checkpoint::open(folder);
   std::string difference;
   try {
-    const SavedCheck stored = saved_check_of(there.subject(), find_protocol);
+    const SavedCheck stored = saved_check_of(there.subject(), [&](std::string_view name) {
+      const Subject* const own = saved.check.protocol;
+      return own->is_program() && name == own->reference ? own : find_protocol(name);
+    });
     difference = scrutineer::difference(stored, saved);
     if (difference.empty() && has_changed_file(stored)) difference = "the protocol file differs";
   } catch (const std::exception& error) {
@@ -196,7 +199,7 @@ std::string tables_identity(const SavedCheck& saved, const CheckOptions& options
   const auto stop = learner.limited([&] {
     const auto closure = learner.closure_of(*settings.machine);
     identity = closure == nullptr ? std::string(learned_by) + program_identity()
-                                  : fmt::format("{:016x}", TablesDigest(*closure).value());
+                                  : fmt::format("{:016x}", saved.check.protocol->is_program() ? closure->digest() : TablesDigest(*closure).value());
   });
   return stop ? "" : identity;
 }

@@ -10,6 +10,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
 #include "cli/files/input.h"
+#include "cli/files/node_programs.h"
 #include "cli/system/errors.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
@@ -138,6 +139,7 @@ FoundVariant find_variant(std::string_view name, const Subject* of) {
 std::vector<const Subject*> known_protocols() {
   std::vector<const Subject*> all = protocols();
   for (const auto& [name, protocol] : files()) all.push_back(&protocol);
+  for (const Subject* program : known_programs()) all.push_back(program);
   return all;
 }
 

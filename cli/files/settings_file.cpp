@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
@@ -23,8 +24,8 @@ namespace scrutineer::cli {
 namespace {
 
 // Those that are no settings.
-constexpr std::array<std::string_view, 7> other_keys = {
-    "protocol", "variant", "allow", "properties", "questions", "within", "show"};
+constexpr std::array<std::string_view, 8> other_keys = {
+    "node", "protocol", "variant", "allow", "properties", "questions", "within", "show"};
 
 // Whether a table of this name may stand in a file: some key begins with it and a dot.
 bool is_prefix_of_a_key(SettingTable table, const std::string& name) {
@@ -173,9 +174,11 @@ FoundVariant base_variant(const std::string& path, const toml::table& table) {
   return found;
 }
 
-FileSettings read_settings_file(const std::string& path) {
+FileSettings read_settings_file(const std::string& path, const std::set<std::string>& typed_keys) {
   const toml::table table = read_toml(path, "a settings file");
-  const FoundVariant base = base_variant(path, table);
+  const Subject* const program = program_in(path, {&table}, typed_keys);
+  const FoundVariant base = program == nullptr ? base_variant(path, table)
+                                               : FoundVariant{program, &program->variants.front()};
   FileSettings result{base.protocol, base.variant, base.variant->settings, {}};
   for (const Setting& setting : table_of(result)) {
     if (base.variant->settings.get(setting) == setting.usual) continue;

@@ -76,8 +76,9 @@ struct FileSettings {
 /// all. Throws ConfigurationError.
 [[nodiscard]] FoundVariant base_variant(const std::string& path, const toml::table& table);
 
-/// Reads the file. Throws ConfigurationError with file, line, key and the accepted values.
-[[nodiscard]] FileSettings read_settings_file(const std::string& path);
+/// Reads the file. `typed_keys`: see `typed_program`. Throws ConfigurationError with file, line, key and the accepted values.
+[[nodiscard]] FileSettings read_settings_file(const std::string& path,
+                                              const std::set<std::string>& typed_keys = {});
 
 // -------------------------------------------------------------------------------------------------
 // The remarks that a user accepts: `allow` in a suite or a file of settings, and --allow.

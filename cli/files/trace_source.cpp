@@ -7,10 +7,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/protocols/kit_subject.h"
+#include "checks/protocols/node_checks.h"
 #include "cli/files/input.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
 #include "traces/json/place.h"
+#include "traces/judge.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
@@ -81,8 +85,12 @@ TraceFile read_trace(const std::string& name, const std::string& property, const
     const nlohmann::json document =
         parse_strictly(text.find_first_not_of(" \t\n") == text.npos ? std::string_view() : text);
     const JsonPlace model = JsonPlace(document).member("model");
-    const Subject* protocol =
-        model.is_string() ? find_protocol(place_of_protocol(model.string(), name)) : nullptr;
+    const Subject* protocol = nullptr;
+    if (model.is_string()) {
+      protocol = model.string() == program_reference
+                     ? &recorded_program(document)
+                     : find_protocol(place_of_protocol(model.string(), name));
+    }
     if (protocol == nullptr) {
       model.reject(fmt::format("'{}', or a protocol file", fmt::join(protocol_names(), "', '")));
     }
@@ -92,6 +100,53 @@ TraceFile read_trace(const std::string& name, const std::string& property, const
   } catch (const NotATrace& error) {
     throw ConfigurationError(fmt::format("{}: {}", shown_name(name), error.what()));
   }
+}
+
+const Subject* live_program(const TraceFile& trace, std::set<std::string> keys) {
+  const bool is_typed = !node_options().command.empty();
+  if (is_typed != protocol_of(trace).is_program()) {
+    throw UsageError(is_typed ? "--node goes with the trace of a node program"
+                              : "this needs the node program, and a trace never starts one; "
+                                "accepted: --node with its command");
+  }
+  for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
+  return is_typed ? &typed_program(keys) : nullptr;
+}
+
+Settings settings_for(const Subject& program, const TraceFile& trace) {
+  Settings values(program.settings);
+  const Settings& recorded = trace.model->settings;
+  try {
+    for (const Setting& row : recorded.table()) {
+      if (find_setting(values.table(), row.key) == nullptr && recorded.get(row) == row.usual) continue;
+      assign_text(values, row.key, value_text(row, recorded));
+    }
+  } catch (const SettingError& error) {
+    throw ConfigurationError(fmt::format("the trace's settings do not fit the program: {}", error.what()));
+  }
+  return values;
+}
+
+TraceFile read_live_trace(const std::string& name, const std::string& property,
+                          const Streams& streams, const std::set<std::string>& keys) {
+  TraceFile trace = read_trace(name, property, streams);
+  const Subject* program = live_program(trace, keys);
+  if (program == nullptr) return trace;
+  std::vector<std::string> asked = {asked_as(protocol_of(trace).properties, trace.property)};
+  if (trace.sequel) asked.push_back(trace.sequel->question);
+  program = &program->asking(asked);
+  const Settings values = settings_for(*program, trace);
+  const auto& rulebook = static_cast<const served::KitSubject&>(*program).rulebook();
+  try {
+    node::with_all_words(rulebook, values, [&] {
+      const auto model = program->model(values, trace.property);
+      trace.path = replayed(*model, no_property, actions_of(trace.path));
+      trace.model = model;
+    });
+  } catch (const TraceRejected& error) {
+    throw ConfigurationError(fmt::format("{} is no run of this program: {}", shown_name(name), error.what()));
+  }
+  return trace;
 }
 
 }  // namespace scrutineer::cli

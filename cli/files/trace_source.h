@@ -27,4 +27,14 @@ namespace scrutineer::cli {
 /// "standard input" for -.
 [[nodiscard]] std::string shown_name(const std::string& name);
 
+/// Returns the program of --node for a node program's trace, and null for any other trace. Throws
+/// UsageError if the option and the trace do not go together. `keys`: see `typed_program`.
+[[nodiscard]] const Subject* live_program(const TraceFile& trace, std::set<std::string> keys = {});
+/// The settings of the trace, in the program's table. Throws ConfigurationError.
+[[nodiscard]] Settings settings_for(const Subject& program, const TraceFile& trace);
+/// Reads a trace to go on from it: the steps of a node program are taken again by --node.
+[[nodiscard]] TraceFile read_live_trace(const std::string& name, const std::string& property,
+                                        const Streams& streams,
+                                        const std::set<std::string>& keys = {});
+
 }  // namespace scrutineer::cli

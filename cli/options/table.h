@@ -98,6 +98,9 @@ inline constexpr Option protocol{"PROTOCOL", "FILE", "",
     "a built-in protocol, or a protocol file *.lua; default: all built-in protocols"};
 inline constexpr Option template_name{"NAME", "", "",
     "default: new, a small election with comments"};
+inline constexpr Option language{"--language", "NAME", checked,
+    "of 'init node': go, python or c", [] { return Choices{"go", "python", "c"}; },
+    {.takes_only_choices = true}};
 inline constexpr Option shell{"SHELL", "", "", "bash, zsh or fish",
     [] { return Choices{"bash", "zsh", "fish"}; },
     {.is_required = true, .takes_only_choices = true}};
@@ -114,6 +117,10 @@ inline constexpr Option max_term{"--max-term", "N", checked,
     "the highest term; same as --set max_term=N"};
 inline constexpr Option set{"--set", "KEY=VALUE", checked,
     "change a setting (see 'list settings'); repeatable", setting_choices};
+inline constexpr Option node{"--node", "COMMAND", checked,
+    "your own code: a node program, such as 'python3 node.py'"};
+inline constexpr Duration node_timeout{parse_duration, {"--node-timeout", "DURATION", checked,
+    "how long a node program may take for one step; default: 2s"}};
 inline constexpr Option start{"--start", "FILE", checked,
     "start from the end of this trace file, with its settings; new traces include its steps",
     nullptr, {.excludes = "TARGET"}};
@@ -265,7 +272,7 @@ inline constexpr Option output{"--output", "FILE", shown,
 inline constexpr Option full{"--full", "", shown,
     "text: show all servers, messages in flight and properties at every step"};
 inline constexpr Option server{"--server", "NAMES", shown,
-    "text: show only these columns, such as n1,n2"};
+    "text: show only these columns, such as n1,n2; requests: the node that gets them"};
 inline constexpr Option from{"--from", "N", shown,
     "text: the first step shown; 0 is the initial state"};
 inline constexpr Option to{"--to", "N", shown, "text: the last step shown"};

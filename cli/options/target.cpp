@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
@@ -62,18 +63,32 @@ std::string with_goal_of_file(LivenessQuestion question, const Check& check) {
   return question.name();
 }
 
+std::set<std::string> keys_of(const TypedSettings& settings) {
+  std::set<std::string> keys;
+  for (const auto& [key, value] : settings) keys.insert(key);
+  return keys;
+}
+
 Check check_by_name(const std::string& target, const TypedSettings& settings) {
   Check check;
   check.variant = target;
   const bool is_file = is_file_name(target) && !is_protocol_file(target);
   const Variant* variant = nullptr;
-  if (is_protocol_file(target)) {
+  if (!node_options().command.empty() && !is_file) {
+    if (target != default_target()) {
+      throw UsageError(fmt::format("--node and {} cannot go together; accepted beside --node: a settings file", target));
+    }
+    check.protocol = &typed_program(keys_of(settings));
+    variant = &check.protocol->variants.front();
+    check.variant = variant->name;
+    check.settings = variant->settings;
+  } else if (is_protocol_file(target)) {
     const FoundVariant found = variant_in_file(target);
     check.protocol = found.protocol;
     variant = found.variant;
     check.settings = variant->settings;
   } else if (is_file) {
-    const FileSettings file = read_settings_file(target);
+    const FileSettings file = read_settings_file(target, keys_of(settings));
     check.protocol = file.protocol;
     check.settings = file.settings;
     check.allowed = file.allowed;
@@ -100,7 +115,7 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
 
 Check check_from_trace(const std::string& trace, const std::string& at,
                        const TypedSettings& settings, const Streams& streams) {
-  const TraceFile from = read_trace(trace, "", streams);
+  const TraceFile from = read_live_trace(trace, "", streams, keys_of(settings));
   const std::size_t step = parse_step("--at", at, shown_name(trace), from.length());
   if (replay(from, false).fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
   StartPoint start{fmt::format("step {} of {}", step, trace), actions_of(from.path)};
@@ -136,9 +151,16 @@ void add_target_options(Command& command, Target& target, const std::string& hel
   const bool has_terms = protocol_names().size() > 1 ||
                          find_setting(protocols().front()->settings, "max_term") != nullptr;
   command.add(option::target, &target.name, help);
+  add_node_options(command);
   command.add(option::servers, &target.servers);
   if (has_terms) command.add(option::max_term, &target.max_term);
   command.add(option::set, &target.assignments);
+}
+
+void add_node_options(Command& command) {
+  if (protocol_names().size() == 1) return;  // a program for the user's own protocol
+  command.add(option::node, &node_options().command);
+  command.add(option::node_timeout, &node_options().timeout);
 }
 
 void add_start_options(Command& command, Target& target, const std::string& help) {

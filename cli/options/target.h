@@ -29,8 +29,11 @@ struct Target {
   [[nodiscard]] TypedSettings settings() const;
 };
 
-/// Adds TARGET, --servers, --max-term and --set. `help` replaces the text of TARGET.
+/// Adds TARGET, --node, --servers, --max-term and --set. `help` replaces the text of TARGET.
 void add_target_options(Command& command, Target& target, const std::string& help = {});
+
+/// Adds --node and --node-timeout, whose values are `node_options()`.
+void add_node_options(Command& command);
 
 /// Adds --start and --at. `help` replaces the text of --start.
 void add_start_options(Command& command, Target& target, const std::string& help = {});

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/toml_file.h"
@@ -21,7 +22,7 @@ namespace {
 
 const std::vector<std::string_view> keys_of_any = {
     "protocol", "properties",  "continue", "reductions", "budget", "allow",
-    "guards",   "mitigations", "within",   "show",       "search"};
+    "guards",   "mitigations", "within",   "show",       "search", "node", "max_inputs", "leave_out"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
 
 // What every run has a copy of, or is compared with, must not be as long as the file may be.
@@ -54,6 +55,7 @@ class SuiteReader {
     if (const toml::node* node = table_.get("defaults")) {
       defaults_ = node->as_table();
       if (defaults_ == nullptr) reject_type(*node, "defaults", "a table");
+      if (defaults_->contains("node")) (void)program_in(path_, {defaults_});  // it brings settings
       require_keys(*defaults_, keys_of_any, settings(), "defaults");
     }
     const toml::node* const runs = table_.get("run");
@@ -151,6 +153,7 @@ class SuiteReader {
   void add_runs(Suite& suite, const toml::table& table) {
     // What a protocol file brings is known from then on.
     if (const toml::node* node = value(table, "protocol")) (void)protocol_in(path_, *node);
+    (void)program_in(path_, {&table, defaults_});
     std::vector<std::string_view> keys = keys_of_run;
     keys.insert(keys.end(), keys_of_any.begin(), keys_of_any.end());
     require_keys(table, keys, settings(), "a run");

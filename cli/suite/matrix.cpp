@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/toml_file.h"
@@ -197,26 +198,28 @@ Cells with_guards(Cells cells, const std::string& path, const toml::table& table
   return with_settings(std::move(cells), path, "guards.", *guards);
 }
 
-// A table of settings of the environment.
-Cells with_mitigations(Cells cells, const std::string& path, const toml::table& table,
-                       const toml::table* over = nullptr) {
-  const toml::node* const node = table.get("mitigations");
-  if (node == nullptr) return cells;
-  const toml::table* const mitigations = node->as_table();
-  if (mitigations == nullptr) {
-    reject_node(path, *node,
-                fmt::format("mitigations is {}; accepted: a table of their settings",
-                            toml_type_name(*node)));
+// The tables of settings beside the guards: those of the environment, budgets, and what is left out.
+Cells with_groups(Cells cells, const std::string& path, const toml::table& table,
+                  const toml::table* over = nullptr) {
+  for (const std::string group : {"mitigations", "max_inputs", "leave_out"}) {
+    const toml::node* const node = table.get(group);
+    if (node == nullptr) continue;
+    if (!node->is_table()) {
+      reject_node(path, *node,
+                  fmt::format("{} is {}; accepted: a table of their settings", group,
+                              toml_type_name(*node)));
+    }
+    for (const auto& [name, value] : *node->as_table()) {
+      const std::string key = fmt::format("{}.{}", group, name.str());
+      if (find_setting(table_of(cells), key) != nullptr) continue;
+      Settings probe(table_of(cells));
+      apply_setting(probe, path, key, value);  // which says what is accepted
+    }
+    const toml::node* const own = over == nullptr ? nullptr : over->get(group);
+    cells = with_settings(std::move(cells), path, group + ".", *node->as_table(),
+                          own == nullptr ? nullptr : own->as_table());
   }
-  for (const auto& [name, value] : *mitigations) {
-    const std::string key = "mitigations." + std::string(std::string_view(name));
-    if (find_setting(table_of(cells), key) != nullptr) continue;
-    Settings probe(table_of(cells));
-    apply_setting(probe, path, key, value);  // which says what is accepted
-  }
-  const toml::node* const own = over == nullptr ? nullptr : over->get("mitigations");
-  return with_settings(std::move(cells), path, "mitigations.", *mitigations,
-                       own == nullptr ? nullptr : own->as_table());
+  return cells;
 }
 
 void require_supported_cells(const std::string& path, const toml::table& run, const Cells& cells) {
@@ -235,7 +238,8 @@ std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
                                 const toml::table& defaults) {
   const toml::node* const protocol =
       run.contains("protocol") ? run.get("protocol") : defaults.get("protocol");
-  const Subject* const named = protocol == nullptr ? nullptr : &protocol_in(path, *protocol);
+  const Subject* named = program_in(path, {&run, &defaults});
+  if (named == nullptr && protocol != nullptr) named = &protocol_in(path, *protocol);
   const Subject& usual = named == nullptr ? *protocols().front() : *named;
   SuiteCell first;
   take_variant(first, usual, usual.variants.front());
@@ -255,9 +259,9 @@ std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
   }
   cells = with_settings(std::move(cells), path, "", defaults, &run);
   if (!run.contains("guards")) cells = with_guards(std::move(cells), path, defaults);
-  cells = with_mitigations(std::move(cells), path, defaults, &run);
+  cells = with_groups(std::move(cells), path, defaults, &run);
   cells = with_guards(with_settings(std::move(cells), path, "", run), path, run);
-  cells = with_mitigations(std::move(cells), path, run);
+  cells = with_groups(std::move(cells), path, run);
   require_supported_cells(path, run, cells);
   for (SuiteCell& cell : cells) {
     cell.description = description_of(*cell.base, cell.settings, file == nullptr);

@@ -46,7 +46,7 @@ ActionKinds::ActionKinds(const Protocol& protocol)
       crash(first_delivery + node_types(protocol)),
       first_post(first_shared + static_cast<unsigned>(protocol.inputs().size()) - first_delivery),
       torn(first_post + static_cast<unsigned>(protocol.types().size()) - node_types(protocol)),
-      count(torn + (tears_any(protocol) ? 1 : 0)) {
+      count(torn + (tears_any(protocol) ? static_cast<unsigned>(protocol.crash_points()) : 0)) {
   const auto add_inputs = [&](std::size_t begin, std::size_t end) {
     for (std::size_t k = begin; k < end; ++k) names.emplace_back(protocol.inputs()[k].name);
   };
@@ -60,7 +60,14 @@ ActionKinds::ActionKinds(const Protocol& protocol)
   names.insert(names.end(), {"Crash", "Restart", "Partition", "CutLink", "HealLink"});
   add_inputs(first_delivery, protocol.inputs().size());
   add_deliveries(crash - first_delivery, protocol.types().size());
-  if (torn < count) names.emplace_back(protocol.torn_name());
+  for (unsigned kind = torn; kind < count; ++kind) {
+    names.emplace_back(protocol.torn_name());
+    if (kind > torn) names.back() += fmt::format("_{}", kind - torn + 1);
+  }
+  for (unsigned kind = 0; kind < count; ++kind) {
+    is_crash.push_back(is_input(kind) ? protocol.inputs()[input_of(kind)].is_crash
+                                      : kind == crash || kind >= torn);
+  }
 }
 
 LinkSet ActionKinds::cut_after(LinkSet cut, const Action& action) const {
@@ -77,7 +84,7 @@ std::string lower(std::string_view text) {
 
 namespace {
 
-bool is_alphanumeric(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
+bool is_alphanumeric(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
 
 }  // namespace
 

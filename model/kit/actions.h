@@ -16,7 +16,8 @@ struct Action;
 
 /// The kinds of actions by number, in the order in which a state's actions are enumerated: a node's
 /// own inputs, deliveries by type of message, faults, the inputs from the first on that is not a
-/// node's alone, deliveries to services, and one for all deliveries during which the node crashes.
+/// node's alone, deliveries to services, and for each crash point one kind for all deliveries that
+/// end there.
 struct ActionKinds {
   /// Throws std::logic_error if messages to services do not come last.
   explicit ActionKinds(const Protocol& protocol);
@@ -29,9 +30,10 @@ struct ActionKinds {
   unsigned heal_link = crash + 4;
   unsigned first_shared = crash + 5;
   unsigned first_post;
-  unsigned torn;  // `count` if there is none
+  unsigned torn;  // the first; `count` if there is none
   unsigned count;
   std::vector<std::string> names;  // "Timeout", "ReceiveVote", "Crash"
+  std::vector<bool> is_crash;      // by kind: whether it counts against max_crashes
 
   [[nodiscard]] std::vector<std::string_view> all_names() const {
     return {names.begin(), names.end()};
@@ -45,7 +47,7 @@ struct ActionKinds {
     return kind < crash ? kind : kind - crash + first_post;
   }
   [[nodiscard]] bool is_fault(unsigned kind) const {
-    return (kind >= crash && kind < first_shared) || kind == torn;
+    return (kind >= crash && kind < first_shared) || is_crash[kind];
   }
   [[nodiscard]] bool is_of_links(unsigned kind) const {
     return kind >= partition && kind < first_shared;
@@ -91,7 +93,7 @@ class UnreadableAction : public std::runtime_error {
 /// In small letters.
 [[nodiscard]] std::string lower(std::string_view text);
 
-/// What people type, taken apart: words of letters and digits, in small letters, and every other
+/// What people type, taken apart: words of letters, digits and _, in small letters, and every other
 /// character but white space, commas and parentheses alone; "->" is ">".
 [[nodiscard]] std::vector<std::string> tokens_of(std::string_view text);
 

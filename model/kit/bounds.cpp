@@ -26,6 +26,9 @@ int value_or_0(const Settings& settings, std::string_view key) {
 Setting max_queue_setting() {
   return optional(integer_setting("max_queue", 1, 7, Bounds{}.max_queue, queue_sentence));
 }
+Setting budget_setting(std::string_view key) {
+  return bound_setting(key, "how often this input happens in a run, at all nodes together");
+}
 Setting terms_setting() {
   return optional(choice("terms", {"bounded", "relative"},
                          "bounded: terms up to max_term; relative: any number of terms, while no "
@@ -76,6 +79,14 @@ Bounds bounds_of(const Settings& settings) {
   bounds.cut_messages = is_second("cut_messages") ? CutMessages::held : CutMessages::lost;
   bounds.needs_suspicion = is_second("timeouts");
   bounds.max_queue = settings["max_queue"];
+  for (const Setting& row : settings.table()) {
+    if (!row.key.starts_with(budget_prefix) || settings.get(row) == no_bound) continue;
+    if (bounds.max_inputs.size() == budgets_max) {
+      throw SettingError(std::string(row.key),
+                         std::string(row.key) + " is one budget too many; accepted: 8");
+    }
+    bounds.max_inputs.emplace_back(row.key.substr(budget_prefix.size()), settings.get(row));
+  }
   return bounds;
 }
 

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "model/settings.h"
@@ -35,12 +37,14 @@ struct Bounds {
   bool needs_suspicion = false;     // see Protocol::signal
   int max_queue = 2;                // messages that a link carries, where it is a queue
   bool has_relative_terms = false;  // tables are closed under lowering: see `renaming.h`
+  // How often some inputs may happen in a run, at all nodes together.
+  std::vector<std::pair<std::string, int>> max_inputs = {};
 
   bool operator==(const Bounds&) const = default;
 
-  [[nodiscard]] constexpr bool has_queues() const { return network == Network::fifo; }
+  [[nodiscard]] bool has_queues() const { return network == Network::fifo; }
   /// Whether a crash takes what is in flight from its server and to it.
-  [[nodiscard]] constexpr bool are_messages_lost_in_crash() const {
+  [[nodiscard]] bool are_messages_lost_in_crash() const {
     return network == Network::rpc || has_queues();
   }
 };
@@ -55,6 +59,11 @@ inline constexpr std::string_view queue_sentence =
     "messages that a link carries in the network fifo, at most";
 
 [[nodiscard]] Setting max_queue_setting();
+
+inline constexpr std::string_view budget_prefix = "max_inputs.";
+inline constexpr std::size_t budgets_max = 8;
+/// The row of an input's budget. `key` begins with the prefix, and must outlive the row.
+[[nodiscard]] Setting budget_setting(std::string_view key);
 
 /// Three rows for questions about progress: `terms`, `max_lag` and `max_losses`.
 [[nodiscard]] Setting terms_setting();
@@ -71,7 +80,7 @@ struct Surroundings {
 /// terms, max_lag, max_losses: in this order.
 [[nodiscard]] std::vector<Setting> surrounding_settings(const Surroundings& of);
 
-/// The bounds under settings that have these rows.
+/// The bounds under settings that have these rows. Throws SettingError for too many budgets.
 [[nodiscard]] Bounds bounds_of(const Settings& settings);
 
 /// The greatest term; 0 where there are none.

@@ -78,6 +78,12 @@ class RuleFault : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// A node program that cannot be checked, whether or not a run reaches what has shown it.
+class ProgramFault : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
 /// Says where and why a rule fails in this call, if one does. Any other exception passes.
 template <class Call>
 [[nodiscard]] std::optional<std::string> fault_in(const Call& call) {

@@ -61,12 +61,8 @@ auto& kept_data() {
 
 }  // namespace
 
-std::uint64_t keep_datum(Datum datum) {
-  const std::uint64_t number = hash_of_text(datum.json + datum.text);
-  if (!kept_data().contains(number)) kept_data().emplace(number, std::move(datum));
-  return number;
-}
-
+void keep_datum(std::uint64_t number, Datum datum) { kept_data().emplace(number, std::move(datum)); }
+bool is_kept(std::uint64_t number) { return kept_data().contains(number); }
 const Datum& datum_of(std::uint64_t number) { return kept_data().at(number); }
 
 std::string text_of(const FieldText& field, std::uint64_t number) {

@@ -163,14 +163,16 @@ enum class FieldKind : std::uint8_t {
 /// Any JSON, as the value of a member. Its number is a hash of its text, and 0 stands for none.
 struct Datum {
   std::string json;  // without blanks, and with the members of objects in order
-  std::string text;  // for people: "granted term=2"
+  std::string text;  // for people: "[1:x 2:y]"
+  std::string as_body = {};  // the same without the type and the term of a message
 };
 inline constexpr std::uint64_t datum_max = ~std::uint64_t{0} >> 1U;
-/// Keeps a datum for the life of the process, and returns its number. Any thread.
-[[nodiscard]] std::uint64_t keep_datum(Datum datum);
+/// A datum is kept for the life of the process. Any thread.
+void keep_datum(std::uint64_t number, Datum datum);
+[[nodiscard]] bool is_kept(std::uint64_t number);
 /// REQUIRES: this process has kept it, or the number is 0. Any thread.
 [[nodiscard]] const Datum& datum_of(std::uint64_t number);
-/// A number from 1 to `datum_max`, the same in every process.
+/// A number from 1 to `datum_max`. Trace files have such numbers, so they must not change.
 [[nodiscard]] std::uint64_t hash_of_text(std::string_view text);
 
 /// How far terms and servers go: 0 to `terms`, 1 to `servers` (and 0 for nobody); and which of a

@@ -20,6 +20,7 @@ std::size_t hash_value(const World& world) {
   boost::hash_combine(seed, world.seen);
   boost::hash_combine(seed, world.crashes);
   boost::hash_combine(seed, world.cuts);
+  boost::hash_combine(seed, std::bit_cast<std::uint64_t>(world.spent));
   return seed;
 }
 
@@ -81,7 +82,14 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       bounds_(bounds),
       start_(std::move(start)),
       kinds_(*protocol_),
+      budgets_(kinds_.count, -1),
       cuts_(cuts_in(bounds, kinds_)) {
+  for (unsigned input = 0; input < protocol_->inputs().size(); ++input) {
+    for (std::size_t k = 0; k < bounds.max_inputs.size(); ++k) {
+      if (bounds.max_inputs[k].first != protocol_->inputs()[input].budget) continue;
+      budgets_[kinds_.kind_of(input)] = static_cast<int>(k);
+    }
+  }
   for (unsigned kind = kinds_.first_shared; kind < kinds_.first_post; ++kind) {
     const std::vector<Action> all = all_of(kind);
     shared_.insert(shared_.end(), all.begin(), all.end());
@@ -91,11 +99,21 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       fmt::format("a protocol of {} servers, bounds for {}", protocol_->servers(), bounds.servers));
 }
 
-World Machine::initial() const {
-  if (start_) return *start_;
+World Machine::first_state() const {
   World world;
-  for (ServerId i = 1; i <= bounds_.servers; ++i) world.node[at(i)] = protocol_->initial(i);
+  Draft next(world, world);
+  for (ServerId i = 1; i <= bounds_.servers; ++i) {
+    const Outcome first = protocol_->begin(i);
+    world.node[at(i)] = first.node;
+    apply({i, {Event::Kind::restart}}, first, next);
+    for (const Value message : first.sent) put_in_flight(next, message);
+  }
   return world;
+}
+
+bool Machine::has_costly_inputs() const {
+  return !bounds_.max_inputs.empty() ||
+         std::ranges::any_of(protocol_->inputs(), &InputText::is_crash);
 }
 
 Machine Machine::remembering() const {
@@ -274,11 +292,12 @@ Machine::Events Machine::events_of(const World& world, const Action& action) con
   if (kinds_.is_of_links(action.kind)) return events;
   Event event;
   if (kinds_.is_delivery(action.kind)) {
-    event.kind = action.kind == kinds_.torn ? Kind::torn : Kind::delivery;
+    event.kind = action.kind >= kinds_.torn ? Kind::torn : Kind::delivery;
+    if (event.kind == Kind::torn) event.number = action.kind - kinds_.torn;
     event.message = action.message;
     const Envelope envelope = envelope_of(action.message);
     event.hears = protocol_->listens(envelope.type) && heard_by(world, envelope.to) != no_server;
-  } else if (kinds_.is_fault(action.kind)) {
+  } else if (!kinds_.is_input(action.kind)) {
     event.kind = action.kind == kinds_.crash ? Kind::crash : Kind::restart;
   } else {
     event.number = kinds_.input_of(action.kind);
@@ -324,15 +343,13 @@ int Machine::service_in(const NodeEvent& what) const {
 
 // Whether what surrounds the nodes has nothing against it; the handlers have a say of their own.
 bool Machine::is_allowed(const World& world, const Action& action) const {
+  if (kinds_.is_crash[action.kind] && world.crashes >= bounds_.max_crashes) return false;
+  if (is_spent(world, action.kind)) return false;
   if (kinds_.is_delivery(action.kind)) {
     const Envelope envelope = envelope_of(action.message);
-    if (action.kind == kinds_.torn &&
-        (!protocol_->tears(envelope.type) || world.crashes >= bounds_.max_crashes)) {
-      return false;
-    }
+    if (action.kind >= kinds_.torn && !protocol_->tears(envelope.type)) return false;
     return is_post(action.message) || !world.cut.contains(envelope.from, envelope.to);
   }
-  if (action.kind == kinds_.crash) return world.crashes < bounds_.max_crashes;
   if (!bounds_.needs_suspicion || action.kind >= kinds_.first_delivery) return true;
   const InputText& input = protocol_->inputs()[action.kind];
   if (input.waits_for_isolation && company_of(world, action.server).size() >=
@@ -352,7 +369,6 @@ void Machine::apply(const NodeEvent& what, const Outcome& outcome, Draft& next) 
   if (outcome.node != before) next.write().node[at(node)] = outcome.node;
   if (outcome.records != 0) next.write().records[at(node)] |= outcome.records;
   const bool is_torn = event.kind == Event::Kind::torn;
-  if (event.kind == Event::Kind::crash || is_torn) ++next.write().crashes;
   const bool is_gone = service >= 0 || bounds_.network != Network::duplicating;
   if ((event.kind == Event::Kind::delivery || is_torn) && is_gone) {
     // In a queue, the first equal message is the head.
@@ -391,6 +407,8 @@ void Machine::take(const World& world, const Action& action, World& scratch, Sin
     }
   }
   if (!is_wanted) return;
+  if (kinds_.is_crash[action.kind]) ++next.write().crashes;
+  if (budgets_[action.kind] >= 0) ++next.write().spent[at(budgets_[action.kind])];
   look(next);
   sink(action, next.read());
 }
@@ -436,8 +454,10 @@ void Machine::for_each_action(const World& world, const F& f) const {
   for (const Action& action : cuts_) f(action);
   for (const Action& action : shared_) f(action);
   deliver(true);
-  for (std::size_t k = 0; k < next.size() && kinds_.torn < kinds_.count; ++k) {
-    if (!is_post(next[k])) f(Action{kinds_.torn, no_server, next[k]});
+  for (unsigned kind = kinds_.torn; kind < kinds_.count; ++kind) {
+    for (const Value message : next) {
+      if (!is_post(message)) f(Action{kind, no_server, message});
+    }
   }
 }
 

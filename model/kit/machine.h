@@ -44,6 +44,7 @@ struct Cluster {
 struct World : Cluster {
   std::uint8_t crashes = 0;
   std::uint8_t cuts = 0;
+  std::array<std::uint8_t, budgets_max> spent{};  // by budget of Bounds::max_inputs
   auto operator<=>(const World&) const = default;
 };
 /// For Boost container_hash.
@@ -60,7 +61,9 @@ class Machine {
   [[nodiscard]] const Protocol& protocol() const { return *protocol_; }
   [[nodiscard]] const Bounds& bounds() const { return bounds_; }
   [[nodiscard]] const ActionKinds& kinds() const { return kinds_; }
-  [[nodiscard]] World initial() const;
+  [[nodiscard]] World initial() const { return start_ ? *start_ : first_state(); }
+  /// The state in which all nodes begin, wherever this machine does.
+  [[nodiscard]] World first_state() const;
   /// The same machine for searches without tables: each thread remembers its recent turns.
   [[nodiscard]] Machine remembering() const;
 
@@ -96,6 +99,15 @@ class Machine {
   /// The messages in flight that can be delivered next, as far as their order says, ascending.
   [[nodiscard]] std::vector<Value> next_messages(const World& world) const;
 
+  /// The place in Bounds::max_inputs of the budget that this kind of action spends; -1 for none.
+  [[nodiscard]] int budget_of(unsigned kind) const { return budgets_[kind]; }
+  [[nodiscard]] bool is_spent(const World& world, unsigned kind) const {
+    const int k = budgets_[kind];
+    return k >= 0 && world.spent[at(k)] >= bounds_.max_inputs[at(k)].second;
+  }
+  /// Whether any input spends a budget or a crash.
+  [[nodiscard]] bool has_costly_inputs() const;
+
   /// The same state with all crashes and cuts used up, so that only repairs are left.
   [[nodiscard]] World with_faults_spent(World world) const;
   /// What happens to messages where node i goes down: some networks lose all of its links' ones.
@@ -130,6 +142,7 @@ class Machine {
   Bounds bounds_;
   std::optional<World> start_;
   ActionKinds kinds_;
+  std::vector<int> budgets_;    // by kind
   std::vector<Action> shared_;  // of inputs from the first on that is not a node's alone
   std::vector<Action> cuts_;    // changes of links
   std::uint64_t memory_ = 0;    // marks this machine's remembered turns; 0 if it remembers none

@@ -11,6 +11,7 @@
 #include <compare>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,7 +33,7 @@ struct Event {
     crash,
     restart,
     order,  // `number` of orders(): something that is done to it from outside
-    torn,   // a delivery of `message` during which it crashes
+    torn,   // a delivery of `message` during which it crashes, at the crash point `number`
   };
   Kind kind = Kind::input;
   unsigned number = 0;
@@ -78,6 +79,8 @@ struct InputText {
   bool is_for_all = false;           // also for nodes that are down
   int amounts = 0;                   // it is about a number: 0, 1, ... as many; 0 for none
   bool waits_for_isolation = false;  // see `company`
+  bool is_crash = false;             // the node crashes in it, which counts as any crash
+  std::string_view budget = name;    // of Bounds::max_inputs
 
   [[nodiscard]] bool is_alone() const {
     return service < 0 && !has_peer && amounts == 0 && !is_common;
@@ -131,6 +134,7 @@ class Protocol {
   /// What they say of a node: "elected", and of the k-th one "elected in term 1".
   [[nodiscard]] virtual std::string_view record_name() const = 0;
   [[nodiscard]] virtual std::string record_text(unsigned k) const = 0;
+  [[nodiscard]] virtual int term_of_record(unsigned k) const { return static_cast<int>(k) + 1; }
   /// What may become history of all nodes together, at most 8: "alerted".
   [[nodiscard]] virtual std::span<const std::string_view> sights() const = 0;
   /// Those that are seen where the nodes give these signals (0 for those that are down), as bits.
@@ -147,6 +151,12 @@ class Protocol {
 
   /// The node as it begins: up.
   [[nodiscard]] virtual Value initial(ServerId node) const = 0;
+  /// The same, with what the node sends and records as it begins.
+  [[nodiscard]] virtual Outcome begin(ServerId node) const {
+    Outcome outcome;
+    outcome.node = initial(node);
+    return outcome;
+  }
   [[nodiscard]] virtual bool is_up(Value node) const = 0;
   [[nodiscard]] virtual Envelope envelope(Value message) const = 0;
 
@@ -177,8 +187,21 @@ class Protocol {
   /// Whether a crash may come in the middle of a delivery of this type; and what that is called.
   [[nodiscard]] virtual bool tears(unsigned type) const = 0;
   [[nodiscard]] virtual std::string_view torn_name() const = 0;
+  /// At how many places of such a delivery it may come.
+  [[nodiscard]] virtual std::size_t crash_points() const { return 1; }
   /// Whether messages of this type are ever sent under these settings, as far as the protocol says.
   [[nodiscard]] virtual bool is_used(unsigned type) const = 0;
+
+  /// Whether values have more in them than their members say, as those of a node program do. Then
+  /// only turns can make a value, or tell what a renaming does to it (`model/packed/images.h`).
+  [[nodiscard]] virtual bool is_opaque() const { return false; }
+  /// Of an opaque protocol: whether all that properties see of `image` is `node` under the new
+  /// names; and the messages that its turns have sent so far.
+  [[nodiscard]] virtual bool shows_renamed(Value /*node*/, Value /*image*/,
+                                           std::span<const std::uint8_t> /*to*/) const {
+    return false;
+  }
+  [[nodiscard]] virtual std::set<Value> sent_messages() const { return {}; }
 };
 
 }  // namespace scrutineer::kit

@@ -78,7 +78,9 @@ std::string parameters(const Protocol& protocol, Value message) {
       continue;
     }
     if (field.is_quiet && number == field.made) continue;
-    if (field.name == "from") {
+    if (field.kind == FieldKind::datum) {
+      if (!datum_of(number).as_body.empty()) text += " " + datum_of(number).as_body;
+    } else if (field.name == "from") {
       text += " " + way_of(protocol, message);
     } else if (field.kind == FieldKind::term) {
       text += field.phrase.empty() ? fmt::format(" t{}", number)
@@ -120,6 +122,7 @@ std::string describe(std::string_view name, std::span<const FieldPlace> fields, 
   for (std::size_t k = 0; k < fields.size(); ++k) {
     const FieldPlace& field = fields[k];
     const std::uint64_t number = field.number_in(value);
+    if (field.is_hidden) continue;
     if (!field.member.empty()) {
       text += member_text(fields, k, value);
     } else if (field.kind == FieldKind::choice) {
@@ -208,21 +211,25 @@ void add(Changes& changes, std::string what, std::string before, std::string aft
 
 void add_fields(std::string_view name, std::span<const FieldPlace> fields, Value before,
                 Value after, Changes& changes) {
+  const std::size_t known = changes.size();
   for (std::size_t k = 0; k < fields.size(); ++k) {
     const std::string_view member = fields[k].member;
     if (!member.empty() && k > 0 && fields[k - 1].member == member)
       continue;  // told with the first
-    if (is_named_by_its_words(fields[k])) {
+    if (fields[k].is_hidden) {
+      if (changes.size() > known || before == after) continue;  // else it is the only change
+      changes.push_back({fmt::format("the private state of {}", name), "one", "another"});
+    } else if (is_named_by_its_words(fields[k])) {
       const auto truth = [&](Value value) { return fields[k].number_in(value) != 0; };
       add(changes, fmt::format("the flag {} of {}", fields[k].name, name),
           fmt::to_string(truth(before)), fmt::to_string(truth(after)));
-      continue;
+    } else {
+      const std::string_view called = member.empty() ? fields[k].called() : member;
+      add(changes,
+          called == "up" ? fmt::format("whether {} is up", name)
+                         : fmt::format("the {} of {}", called, name),
+          text_of(fields, k, before), text_of(fields, k, after));
     }
-    const std::string_view called = member.empty() ? fields[k].called() : member;
-    add(changes,
-        called == "up" ? fmt::format("whether {} is up", name)
-                       : fmt::format("the {} of {}", called, name),
-        text_of(fields, k, before), text_of(fields, k, after));
   }
 }
 
@@ -309,6 +316,10 @@ std::vector<Change> changes_between(const Machine& machine, const World& before,
   add(changes, "the number of crashes", std::to_string(before.crashes),
       std::to_string(after.crashes));
   add(changes, "the number of cuts", std::to_string(before.cuts), std::to_string(after.cuts));
+  for (std::size_t k = 0; k < bounds.max_inputs.size(); ++k) {
+    add(changes, "the number of inputs " + bounds.max_inputs[k].first,
+        std::to_string(before.spent[k]), std::to_string(after.spent[k]));
+  }
   if (!bounds.has_queues()) {
     add_messages(protocol, before.messages, after.messages, changes);
     return changes;

@@ -168,7 +168,7 @@ ActionConditions of_post(const Machine& machine, const World& world,
 ActionConditions of_node(const Machine& machine, const World& world,
                          const Machine::NodeEvent& what) {
   const auto& [i, event] = what;
-  const bool is_delivery = event.kind == Event::Kind::delivery;
+  const bool is_delivery = event.kind == Event::Kind::delivery || event.kind == Event::Kind::torn;
   if (is_delivery && machine.service_in(what) >= 0) return of_post(machine, world, what);
   const Protocol& protocol = machine.protocol();
   ActionConditions all;
@@ -177,10 +177,6 @@ ActionConditions of_node(const Machine& machine, const World& world,
   all.enabling.push_back(is_up(machine, world, i));
   if (is_delivery) {
     all.enabling.push_back(link_works(world, protocol.envelope(event.message).from, i));
-  }
-  if (event.kind == Event::Kind::crash) {
-    all.enabling.push_back(below(fmt::format("crashes so far ({}) are", world.crashes),
-                                 world.crashes, "max_crashes", machine.bounds().max_crashes));
   }
   // Whoever is down would not say why not, nor what it would do.
   const Value node = protocol.is_up(world.node[at(i)])
@@ -255,9 +251,21 @@ Condition below(const std::string& what, int value, std::string_view key, int bo
 
 ActionConditions conditions_of(const Machine& machine, const World& world, const Action& action) {
   const Machine::Events events = machine.events_of(world, action);
-  if (machine.common_input(action) != nullptr) return of_all(machine, world, events);
-  if (!events.empty()) return of_node(machine, world, events.front());
   ActionConditions all;
+  if (!events.empty()) {
+    all = machine.common_input(action) != nullptr ? of_all(machine, world, events)
+                                                  : of_node(machine, world, events.front());
+    if (machine.kinds().is_crash[action.kind]) {
+      all.enabling.push_back(below(fmt::format("crashes so far ({}) are", world.crashes),
+                                   world.crashes, "max_crashes", machine.bounds().max_crashes));
+    }
+    if (const int k = machine.budget_of(action.kind); k >= 0) {
+      const auto& [name, most] = machine.bounds().max_inputs[at(k)];
+      all.enabling.push_back(below(fmt::format("inputs {} so far ({}) are", name, world.spent[at(k)]),
+                                   world.spent[at(k)], "max_inputs", most));
+    }
+    return all;
+  }
   all.enabling = action.kind == machine.kinds().partition
                      ? enabling_partition(machine.bounds(), world, action.links)
                      : enabling_link(machine, world, action);

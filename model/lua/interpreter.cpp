@@ -13,6 +13,7 @@
 #include <fmt/ranges.h>
 
 #include "model/kit/condition.h"
+#include "model/kit/fields.h"
 #include "model/lua/prelude.h"
 #include "model/user_text.h"
 
@@ -298,6 +299,12 @@ void Interpreter::push_host(const Configuration& configuration) {
   set(state_, "servers", configuration.servers);
   set(state_, "max_term", configuration.max_term);
   set(state_, "named", configuration.named);
+  lua_pushcfunction(state_, [](lua_State* state) {
+    const std::string& json = kit::datum_of(static_cast<std::uint64_t>(lua_tointeger(state, 1))).json;
+    lua_pushlstring(state, json.data(), json.size());
+    return 1;
+  });
+  lua_setfield(state_, -2, "json_of");
   lua_newtable(state_);
   for (const std::string& guard : configuration.guards_off) set(state_, guard.c_str(), 1);
   lua_setfield(state_, -2, "off");

@@ -50,6 +50,10 @@ local m = setmetatable({}, {
     local type = said.types[m_raw[1] + 1]
     if name == "type" then return type_words.word_of[type.name] end
     local member = type.members[name]
+    if run.has_data and not member then  -- a member of the body
+      local value = type.members.body.type.read(m_raw, type.members.body.place + 3)[name]
+      return value == nil and nodes[0] or value
+    end
     if math.type(name) == "integer" or not member then
       local accepted = { "type", "from", "to", table.unpack(type.members) }
       fail_unknown("member of " .. type.name, name, accepted)

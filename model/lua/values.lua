@@ -6,7 +6,7 @@
 -- Equal values are one and the same table: they are equal keys, and nothing can be kept in them.
 --
 -- The program and the prelude exchange whole numbers only: the members of a node, of a message, of
--- a set (bit i-1 for node i). So no function of the program is ever called from here.
+-- a set (bit i-1 for node i). Only the JSON behind such a number takes a call of the program.
 local host = ...
 
 local run = { notes = false }     -- what the program calls
@@ -250,6 +250,47 @@ function env.up_to(most)
   end, { most = most })
 end
 
+-- ---- the view of a node program: any JSON, in which names are nodes and null is `none`
+
+local plain  -- a value as JSON would have it, so that all of them can be compared
+local List = { __index = { has = function(list, wanted)
+  for _, one in ipairs(list) do
+    if plain(one) == plain(wanted) then return true end
+  end
+  return false
+end } }
+function plain(value)
+  local meta = type(value) == "table" and getmetatable(value)
+  if meta == Term then return number_of[value] end
+  return meta == Node and value ~= nodes[0] and show(value) or value
+end
+local parsed = {}  -- by text: equal lists are one table
+local function parse(text, from)
+  local first, at = string.sub(text, from, from), from + 1
+  if first == '"' then
+    while string.sub(text, at, at) ~= '"' do at = at + (string.sub(text, at, at) == "\\" and 2 or 1) end
+    local word = string.gsub(string.sub(text, from + 1, at - 1), '\\(["\\])', "%1")
+    return nodes[tonumber(string.match(word, "^n([1-7])$") or "-1")] or word, at + 1
+  elseif first ~= "[" and first ~= "{" then
+    local word, after = string.match(text, "^([^,%]}]+)()", from)
+    return word == "null" and nodes[0] or tonumber(word) or word == "true", after
+  end
+  local all = setmetatable({}, first == "[" and List or nil)
+  while not string.find(text, "^[%]}]", at) do
+    local key = #all + 1
+    if first == "{" then key, at = parse(text, at); at = at + 1 end
+    all[key], at = parse(text, at)
+    if string.sub(text, at, at) == "," then at = at + 1 end
+  end
+  local whole = string.sub(text, from, at)
+  parsed[whole] = parsed[whole] or all
+  return parsed[whole], at + 1
+end
+function env._of_program(kind)  -- a number of any size, or a datum
+  run.has_data = true
+  return new_type(kind, function(n) return kind == 6 and n or (parse(host.json_of(n), 1)) end)
+end
+
 -- ---- comparisons and conditions of the file
 
 local atoms, asked = {}, {}  -- what a condition compared; the conditions since the last decision
@@ -279,6 +320,14 @@ end
 
 local function compare(site, a, b)
   local op = site.op
+  if run.has_data then
+    if op == "==" or op == "~=" or getmetatable(a) == Term or getmetatable(b) == Term then
+      a, b = plain(a), plain(b)
+    end
+    local is_word = rawget(getmetatable(a) or {}, "words") or rawget(getmetatable(b) or {}, "words")
+    local is_whole = kind_of(a) == "a node with its members"
+    if (op == "==" or op == "~=") and not (is_word or is_whole) then return (a == b) == (op == "==") end
+  end
   local kind = type(a)
   -- Most comparisons are of two numbers, or of two values of one kind, and need no further check.
   local is_plain = kind == "number" and type(b) == kind

@@ -55,8 +55,12 @@ class Tables::Survey {
     add_shared_inputs(0);
     for (std::size_t k = 0; k < protocol_.services().size(); ++k) (void)service_state(k, 0);
     for (ServerId i = 1; i <= protocol_.servers(); ++i) {
-      require_sound_node(protocol_, i, protocol_.initial(i));
-      (void)local(i, protocol_.initial(i));
+      const Outcome first = protocol_.begin(i);
+      require_sound_node(protocol_, i, first.node);
+      (void)local(i, first.node);
+      for (const Value one : first.sent) require_sound_message(tables_.machine(), one);
+      for (const Value one : first.sent) (void)message(one);
+      for (const Value one : first.marks) (void)mark(one);
     }
   }
 
@@ -178,9 +182,9 @@ class Tables::Survey {
     const Envelope envelope = protocol_.envelope(value);
     Event event{Event::Kind::delivery, 0, value};
     if (protocol_.service_of(envelope.type) >= 0) return add_group(envelope.to, event, true);
-    for (std::size_t way = 0; way < Way::count; ++way) {
-      if ((way & ~tables_.ways_in(envelope.type)) != 0) continue;
-      event.kind = (way & Way::torn) == 0 ? Event::Kind::delivery : Event::Kind::torn;
+    for (const std::size_t way : tables_.ways_in(envelope.type)) {
+      event.kind = way < Way::torn ? Event::Kind::delivery : Event::Kind::torn;
+      event.number = way < Way::torn ? 0 : static_cast<unsigned>(way / Way::torn) - 1;
       event.hears = (way & Way::hearing) != 0;
       add_group(envelope.to, event, false, way);
     }
@@ -323,7 +327,7 @@ class Tables::Survey {
         if (service >= 0) event.service = service_values(service)[call.service_state];
         const Value before = found_locals(i)[call.local];
         call.has_failed = fails([&] { outcomes_[k] = protocol_.turn(i, before, event); });
-        if (call.has_failed) require_few_runaways(protocol_);
+        if (call.has_failed || protocol_.is_opaque()) require_few_runaways(protocol_);
       }
     };
     outcomes_.resize(std::max(outcomes_.size(), calls_.size()));

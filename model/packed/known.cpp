@@ -8,6 +8,7 @@
 
 #include "model/kit/condition.h"
 #include "model/kit/renaming.h"
+#include "model/packed/images.h"
 
 namespace scrutineer::kit {
 namespace {
@@ -90,7 +91,22 @@ std::size_t Known::local_count() const {
   return count;
 }
 
-bool Known::add_renamed(const Protocol& protocol, std::size_t values_max) {
+bool Known::add_renamed(const Machine& machine, std::size_t values_max) {
+  const Protocol& protocol = machine.protocol();
+  if (protocol.is_opaque()) {
+    // Asymmetric rules have no images, or ever more of them. Then the values stay as they are.
+    Known all = *this;
+    const std::vector<NewNames> exchanges = neighbour_exchanges(protocol.servers());
+    for (std::size_t k = 0, unchanged = 0; unchanged < exchanges.size(); ++k) {
+      if (k > 2 * exchanges.size() * exchanges.size() + 2) return true;
+      require_few_rows(all, 16 * values_max);
+      const Images images(machine, all, exchanges[k % exchanges.size()]);
+      if (!images.are_found()) return true;
+      unchanged = images.add_to(all) ? 1 : unchanged + 1;
+    }
+    *this = std::move(all);
+    return true;
+  }
   struct Open {
     std::set<Value>* set;
     std::span<const FieldPlace> fields;
@@ -128,7 +144,8 @@ void Known::write(const Protocol& protocol, std::vector<std::uint64_t>& numbers)
   });
 }
 
-bool Known::read(const Protocol& protocol, std::span<const std::uint64_t> numbers) {
+bool Known::read(const Machine& machine, std::span<const std::uint64_t> numbers) {
+  const Protocol& protocol = machine.protocol();
   bool fits = true;
   for_each_set(*this, protocol, [&](auto& set, std::span<const FieldPlace> fields) {
     const std::size_t each = is_wide(fields) ? fields.size() : 1;
@@ -139,7 +156,8 @@ bool Known::read(const Protocol& protocol, std::span<const std::uint64_t> number
       set.insert(is_wide(fields) ? value_of(fields, numbers.first(each)) : numbers[0]);
     }
   });
-  return fits && numbers.empty();
+  // A node program knows a local state by a history, which the way to the images finds again.
+  return fits && numbers.empty() && Images(machine, *this, {0, 1, 2, 3, 4, 5, 6, 7}).are_found();
 }
 
 std::string Known::widest(const Protocol& protocol) const {
@@ -149,6 +167,7 @@ std::string Known::widest(const Protocol& protocol) const {
     for (const Value node : some) {
       std::map<std::string_view, std::vector<std::uint64_t>> parts;
       for (const FieldPlace& field : fields) {
+        if (field.is_hidden) continue;
         parts[field.member.empty() ? field.name : field.member].push_back(field.number_in(node));
       }
       for (auto& [member, numbers] : parts) values[member].insert(std::move(numbers));
@@ -164,6 +183,7 @@ std::string Known::widest(const Protocol& protocol) const {
 
 bool has_symmetric_steps(const Machine& machine, const World& world) {
   const Protocol& rules = machine.protocol();
+  if (rules.is_opaque()) return true;  // only its images can tell
   bool is_same = true;
   for (const NewNames& to : neighbour_exchanges(rules.servers())) {
     for (ServerId i = 1; i <= rules.servers(); ++i) {

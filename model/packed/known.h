@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "model/kit/condition.h"
 #include "model/kit/machine.h"
 
 namespace scrutineer::kit {
@@ -25,15 +26,16 @@ struct Known {
   /// Adds what a turn leads to. The protocol may throw.
   void add(const Machine& machine, Value node, const Machine::NodeEvent& what);
   [[nodiscard]] std::size_t local_count() const;
+  bool operator==(const Known&) const = default;
 
   /// Adds the images of all values under every renaming of the servers. Gives up, and returns
   /// false, once there are more than `values_max`.
-  [[nodiscard]] bool add_renamed(const Protocol& protocol, std::size_t values_max);
+  [[nodiscard]] bool add_renamed(const Machine& machine, std::size_t values_max);
 
   /// Appends the values as numbers, for a checkpoint.
   void write(const Protocol& protocol, std::vector<std::uint64_t>& numbers) const;
   /// Adds the values that `write` wrote. Returns false if the numbers do not fit the protocol.
-  [[nodiscard]] bool read(const Protocol& protocol, std::span<const std::uint64_t> numbers);
+  [[nodiscard]] bool read(const Machine& machine, std::span<const std::uint64_t> numbers);
 
   /// Names the member and the type of message that have the most values: "the member log (214
   /// values) and the message Append (3120 values)".
@@ -51,6 +53,8 @@ template <class Call>
     call();
     return false;
   } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const ProgramFault&) {
     throw;
   } catch (const std::exception&) {
     return true;

@@ -169,10 +169,26 @@ class PackedModel {
                     AnySink sink) const;
   void post_deliveries(const State& s, const Parent& p, AnySink sink) const;
   /// Deliveries during which the receiver crashes.
-  void torn_deliveries(const State& s, const Parent& p, AnySink sink) const;
+  void torn_deliveries(unsigned kind, const State& s, const Parent& p, AnySink sink) const;
   [[nodiscard]] bool may_crash(const State& s) const {
     const auto count = static_cast<int>(tables_->layout().crashes.read(s));
     return count < tables_->bounds().max_crashes;
+  }
+  /// Whether an input of this kind is within the budgets and the crashes; and the state with the
+  /// input counted.
+  [[nodiscard]] bool can_afford(unsigned kind, const State& s) const {
+    const int k = tables_->machine().budget_of(kind);
+    if (tables_->kinds().is_crash[kind] && !may_crash(s)) return false;
+    return k < 0 ||
+           tables_->layout().spent[at(k)].read(s) < at(tables_->bounds().max_inputs[at(k)].second);
+  }
+  [[nodiscard]] __attribute__((noinline)) State paid(unsigned kind, State next) const {
+    const auto count = [&](const BitField& field) { field.write(next, field.read(next) + 1); };
+    if (tables_->kinds().is_crash[kind]) count(tables_->layout().crashes);
+    if (const int k = tables_->machine().budget_of(kind); k >= 0) {
+      count(tables_->layout().spent[at(k)]);
+    }
+    return next;
   }
   /// Crashes and restarts.
   template <class Sink>
@@ -213,6 +229,7 @@ class PackedModel {
   std::shared_ptr<const Tables> tables_;
   std::size_t servers_;
   bool is_duplicating_, has_calls_, has_queues_, has_sights_, has_faults_;
+  bool has_costs_ = tables_->machine().has_costly_inputs();
   bool has_listeners_ = tables_->protocol().listens_to_any();
   bool has_posts_ = tables_->kinds().first_post < tables_->kinds().torn;
   std::size_t services_ = tables_->protocol().services().size();
@@ -360,6 +377,7 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
   if (within_ && !within_(s)) return;
   const Parent p = parent_of(s);
   for (unsigned k = 0; k < inputs_.size(); ++k) {
+    if (has_costs_ && !can_afford(k, s)) continue;
     const bool waits = tables_->bounds().needs_suspicion && input_texts_[k].waits_for_silence;
     const bool is_together =
         tables_->bounds().needs_suspicion && input_texts_[k].waits_for_isolation;
@@ -367,7 +385,9 @@ void PackedModel<Count>::for_each_successor(const State& s, Sink&& sink) const {
       const Effect& effect = inputs_[k][i][p.local[i]];
       if ((!effect.is_possible() && !effect.is_marked()) || (waits && hears(s, p, i))) continue;
       if ((is_together && !is_isolated(s, p, i)) || !may_take(effect, s)) continue;
-      sink(action_of(k, i), seen(moved(s, i, p.local[i], effect, p.lost)));
+      State next = seen(moved(s, i, p.local[i], effect, p.lost));
+      if (has_costs_) next = paid(k, next);
+      sink(action_of(k, i), next);
     }
   }
   if (has_queues_) {
@@ -394,7 +414,7 @@ __attribute__((always_inline)) inline void PackedModel<Count>::steps_from(unsign
   kind = std::max(kind, kinds.first_shared);
   if (kind < kinds.first_post) shared_inputs(kind, s, p, sink);
   if (has_posts_) post_deliveries(s, p, sink);
-  if (kinds.torn < kinds.count) torn_deliveries(s, p, sink);
+  for (kind = kinds.torn; kind < kinds.count; ++kind) torn_deliveries(kind, s, p, sink);
 }
 
 // -------------------------------------------------------------------------------------------------
@@ -420,7 +440,7 @@ void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) con
 }
 
 template <std::size_t Count>
-void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, AnySink sink) const {
+void PackedModel<Count>::torn_deliveries(unsigned kind, const State& s, const Parent& p, AnySink sink) const {
   const BitField& crashes = tables_->layout().crashes;
   const auto count = crashes.read(s);
   if (!may_crash(s)) return;
@@ -429,12 +449,12 @@ void PackedModel<Count>::torn_deliveries(const State& s, const Parent& p, AnySin
     if (!tables_->protocol().tears(envelope.type)) return;
     const auto to = static_cast<std::size_t>(envelope.to);
     const bool hears_any = tables_->protocol().listens(envelope.type) && hears(s, p, to);
-    const std::size_t way = Way::torn | (hears_any ? Way::hearing : 0);
+    const std::size_t way = (kind - tables_->kinds().torn + 1) * Way::torn | (hears_any ? Way::hearing : 0);
     const Effect& effect = tables_->of_delivery(message, way)[p.local[to]];
     if (!may_take(effect, s)) return;
     State next = seen(moved(taken, to, p.local[to], effect, p.lost));
     crashes.write(next, count + 1);
-    sink(action_of(tables_->kinds().torn, message), next);
+    sink(action_of(kind, message), next);
   };
   if (has_queues_) {
     for (const Head& head : heads_of(s, p)) tear(head.message, without_head(s, head));
@@ -535,15 +555,19 @@ void PackedModel<Count>::index_shared() {
 
 template <std::size_t Count>
 void PackedModel<Count>::shared_inputs(unsigned first, const State& s, const Parent& p,
-                                       AnySink sink) const {
+                                       AnySink given) const {
   const ActionKinds& kinds = tables_->kinds();
+  auto paying = [&](const Action& action, const State& next) {
+    given(action, paid(action.kind, next));
+  };
+  const AnySink sink = has_costs_ ? AnySink(paying) : given;
   std::uint64_t possible = 0;
   for (std::size_t k = 0; k < services_; ++k) {
     possible |= may_want_[k][tables_->layout().service[k].read(s)];
   }
   for (std::size_t i = 1; i <= servers_; ++i) possible |= may_share_[i][p.local[i]];
   for (unsigned kind = first; kind < kinds.first_post; ++kind) {
-    if ((possible & bit_of_input(kind)) == 0) continue;
+    if ((possible & bit_of_input(kind)) == 0 || (has_costs_ && !can_afford(kind, s))) continue;
     const unsigned input = kinds.input_of(kind);
     const InputText& text = input_texts_[input];
     if (text.is_common) {

@@ -77,6 +77,7 @@ NumberedModel::State NumberedModel::pack(const World& world, const State& like) 
               world.service.begin() + std::ssize(protocol.services()));
   core.push_back(std::bit_cast<Value>(world.cut));
   core.push_back(Value{world.seen} << 16U | Value{world.crashes} << 8U | world.cuts);
+  core.push_back(std::bit_cast<Value>(world.spent));
   core.insert(core.end(), world.marks.begin(), world.marks.end());
   const bool has_posts = machine_.kinds().first_post < machine_.kinds().torn;
   for (const Value message : world.messages) {
@@ -109,6 +110,7 @@ World NumberedModel::unpack(const State& state, bool has_messages) const {
   world.seen = static_cast<std::uint8_t>(*next >> 16U);
   world.crashes = static_cast<std::uint8_t>(*next >> 8U);
   world.cuts = static_cast<std::uint8_t>(*next++);
+  world.spent = std::bit_cast<decltype(world.spent)>(*next++);
   world.marks.assign(next, core.end());
   for (std::size_t k = 1; has_messages && k < list_count; ++k) {
     const List sent = (*lists_)[list_number(state, k)];

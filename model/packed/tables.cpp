@@ -84,6 +84,9 @@ void Tables::lay_out() {
   add("cut", 0, cut_code_.greatest());
   add("crashes", 0, static_cast<std::uint64_t>(bounds().max_crashes));
   add("cuts", 0, static_cast<std::uint64_t>(bounds().max_cuts));
+  for (std::size_t k = 0; k < bounds().max_inputs.size(); ++k) {
+    add("spent", static_cast<int>(k), at(bounds().max_inputs[k].second));
+  }
   for (std::size_t k = 0; k < marks_.size(); ++k) add("mark", static_cast<int>(k), 1);
   if (bounds().has_queues()) add_queues(bits);
   for (std::size_t id = 0; id < messages_.size(); ++id) {
@@ -138,6 +141,7 @@ void Tables::find_places() {
     if (field.name == "cut") layout_.cut = field.place;
     if (field.name == "crashes") layout_.crashes = field.place;
     if (field.name == "cuts") layout_.cuts = field.place;
+    if (field.name == "spent") layout_.spent.push_back(field.place);
     if (field.name == "queue") layout_.queue[index].place = field.place;
     if (field.name == "mark") layout_.mark_bit.push_back(bit_of(field));
     if (field.name == "message") layout_.message_bit[index] = bit_of(field);
@@ -172,18 +176,41 @@ std::optional<std::uint16_t> Tables::number_of_mark(Value mark) const {
   return static_cast<std::uint16_t>(place - marks_.begin());
 }
 
-// As a mask of Way's bits.
-std::size_t Tables::ways_in(unsigned type) const {
-  return (protocol().listens(type) ? Way::hearing : 0) | (protocol().tears(type) ? Way::torn : 0);
-}
-
-boost::container::small_vector<std::size_t, Way::count> Tables::ways_of(std::size_t message) const {
-  const std::size_t all = ways_in(messages_[message].envelope.type);
-  boost::container::small_vector<std::size_t, Way::count> ways;
-  for (std::size_t way = 0; way < Way::count; ++way) {
-    if ((way & ~all) == 0) ways.push_back(way);
+Tables::Ways Tables::ways_in(unsigned type) const {
+  const std::size_t points = protocol().tears(type) ? protocol().crash_points() : 0;
+  Ways ways;
+  for (std::size_t way = 0; way <= points * Way::torn; way += Way::torn) {
+    ways.push_back(way);
+    if (protocol().listens(type)) ways.push_back(way | Way::hearing);
   }
   return ways;
+}
+
+Known Tables::known() const {
+  Known all;
+  for (ServerId i = 1; i <= bounds().servers; ++i) {
+    all.locals[at(i)].insert(locals(i).begin(), locals(i).end());
+  }
+  for (const Letter& letter : messages_) all.messages.insert(letter.value);
+  all.marks.insert(marks_.begin(), marks_.end());
+  return all;
+}
+
+std::uint64_t Tables::digest() const {
+  std::uint64_t hash = 0;
+  const auto add = [&](std::uint64_t word) { hash = scrambled(hash + 1) ^ word; };
+  for (const Letter& letter : messages_) add(letter.value);
+  std::ranges::for_each(marks_, add);
+  for (const Node& one : nodes_) {
+    std::ranges::for_each(one.values, add);
+    for (const Effect& row : one.effects) {
+      add(row.is_possible() ? row.next : std::uint64_t{row.gain} << 32U | row.next);
+      if (!row.is_possible()) continue;
+      std::ranges::for_each(gains_[row.gain].sent, add);
+      std::ranges::for_each(gains_[row.gain].marks, add);
+    }
+  }
+  return hash;
 }
 
 std::optional<std::uint32_t> Tables::number_in(const Numbered& known, Value value) {

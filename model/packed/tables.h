@@ -73,11 +73,11 @@ struct Letter {
 };
 
 /// How a delivery may go, as bits: its receiver hears somebody, where that matters to it (see
-/// Protocol::listens); it crashes in the middle.
+/// Protocol::listens); it crashes in the middle, at the k-th point: `k * torn`.
 struct Way {
   static constexpr std::size_t hearing = 1;
   static constexpr std::size_t torn = 2;
-  static constexpr std::size_t count = 4;
+  static constexpr std::size_t count = 32;
 };
 
 /// A link that is a queue. Its messages have codes from 1 on; those in the queue are side by side,
@@ -97,6 +97,7 @@ struct Layout {
   std::array<BitField, servers_max + 1> node{};  // the number of its local state
   std::vector<BitField> record;                  // by what was recorded: a bit for each server
   BitField cut, crashes, cuts;
+  std::vector<BitField> spent;  // by budget
   std::array<BitField, services_max> service{};
   BitField seen;  // of Protocol::sights()
   // By number of a message. Where links are sets, and of those to services: its bit, word * 64 +
@@ -152,6 +153,11 @@ class Tables {
   /// thread's TableWork throws.
   void poll(std::uint64_t more_bytes = 0) const;
 
+  /// All values that the tables cover, but for the states of services.
+  [[nodiscard]] Known known() const;
+  /// A hash of these values and of the rows of all events that are a node's alone.
+  [[nodiscard]] std::uint64_t digest() const;
+
   /// Notes that a marked row was reached in this packed state. The state may be empty.
   __attribute__((cold)) void meet(const Effect& row, std::span<const std::uint64_t> state) const;
   /// Whether this thread has met a fault since it last asked.
@@ -181,7 +187,7 @@ class Tables {
   [[nodiscard]] std::span<const Value> marks() const { return marks_; }
   [[nodiscard]] std::optional<std::uint16_t> number_of_mark(Value mark) const;
 
-  /// The local states of a node by number; the first is the initial one.
+  /// The local states of a node by number; the first is the initial one, unless they are opaque.
   [[nodiscard]] std::span<const Value> locals(ServerId i) const { return node(i).values; }
   /// Their numbers in the order of their values: the order for whatever a user gets to see.
   [[nodiscard]] std::vector<std::uint32_t> locals_by_value(ServerId i) const;
@@ -202,8 +208,10 @@ class Tables {
     return of(messages_[message].envelope.to, delivery_[message][way]);
   }
   /// The ways that this message's delivery may go.
-  [[nodiscard]] boost::container::small_vector<std::size_t, Way::count> ways_of(
-      std::size_t message) const;
+  using Ways = boost::container::small_vector<std::size_t, 4>;
+  [[nodiscard]] Ways ways_of(std::size_t message) const {
+    return ways_in(messages_[message].envelope.type);
+  }
   [[nodiscard]] Effects of_crash(ServerId i) const { return of(i, kinds().first_delivery); }
   [[nodiscard]] Effects of_restart(ServerId i) const { return of(i, kinds().first_delivery + 1); }
   [[nodiscard]] Effects of_order(unsigned order, ServerId i) const {
@@ -262,7 +270,7 @@ class Tables {
   void add_queues(BitLayout& bits);
   void find_places();
 
-  [[nodiscard]] std::size_t ways_in(unsigned type) const;
+  [[nodiscard]] Ways ways_in(unsigned type) const;
 
   Machine machine_;
   CutCode cut_code_;

@@ -39,6 +39,9 @@ void pack(const Tables& tables, const World& world, std::span<std::uint64_t> wor
   write(layout.cut, tables.cut_code().encode(world.cut), "cut");
   write(layout.crashes, world.crashes, "crashes");
   write(layout.cuts, world.cuts, "cuts");
+  for (std::size_t k = 0; k < layout.spent.size(); ++k) {
+    write(layout.spent[k], world.spent[k], "a budget");
+  }
   for (const Value mark : world.marks) {
     const auto number = tables.number_of_mark(mark);
     if (!is_known(number, mark, "the history has an event that never happens within the bounds")) {
@@ -99,6 +102,9 @@ World unpack(const Tables& tables, std::span<const std::uint64_t> words) {
   static_cast<Cluster&>(world) = unpack_cluster(tables, words);
   world.crashes = static_cast<std::uint8_t>(layout.crashes.read(words));
   world.cuts = static_cast<std::uint8_t>(layout.cuts.read(words));
+  for (std::size_t k = 0; k < layout.spent.size(); ++k) {
+    world.spent[k] = static_cast<std::uint8_t>(layout.spent[k].read(words));
+  }
   for (const Queue& queue : layout.queue) {
     std::uint64_t content = queue.place.read(words);
     for (; content != 0; content >>= queue.code_bits) {

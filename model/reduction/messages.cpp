@@ -161,6 +161,7 @@ class Facts::Finding {
   bool has_cuts_;          // or senders are kept apart for another reason
   std::vector<int> term_;  // by message; 0 where that does not matter
   bool has_ways_ = false;
+  std::size_t ways_ = Way::torn * (1 + tables_.protocol().crash_points());
   std::array<std::vector<std::size_t>, servers_max + 1> inbox_;  // messages, in the order of bits
   std::vector<std::uint32_t> gain_class_;                        // by gain; 0 for nothing
   mutable Numbers<std::pair<std::uint32_t, std::uint32_t>> signs_;
@@ -189,7 +190,7 @@ void Facts::Finding::find_gain_classes(const ClassNumbers& classes) {
 }
 
 Signs Facts::Finding::signs_of(std::size_t message) const {
-  const std::size_t known_ways = tables_.ways_of(message).back();  // all bits that there are
+  const std::size_t last_way = tables_.ways_of(message).back();
   const std::size_t locals = tables_.locals(tables_.messages()[message].envelope.to).size();
   Signs signs(locals);
   tables_.poll();
@@ -198,10 +199,9 @@ Signs Facts::Finding::signs_of(std::size_t message) const {
       signs[l] = sign_of(tables_.of_delivery(message)[l], l);
       continue;
     }
-    Signs all(Way::count);
-    for (std::size_t way = 0; way < Way::count; ++way) {
-      if ((way & Way::torn & ~known_ways) != 0) continue;  // it cannot happen
-      all[way] = sign_of(tables_.of_delivery(message, way & known_ways)[l], l);
+    Signs all(ways_);
+    for (std::size_t way = 0; way <= (last_way | Way::hearing); ++way) {
+      all[way] = sign_of(tables_.of_delivery(message, way & (last_way | ~Way::hearing))[l], l);
     }
     signs[l] = joint_signs_.of(std::move(all));
   }
@@ -226,7 +226,7 @@ void Facts::Finding::find_classes() {
     signs_ = {};
     joint_signs_ = {};
     (void)signs_.of({Effect::none, 0});  // nothing is 0
-    (void)joint_signs_.of(Signs(Way::count));
+    (void)joint_signs_.of(Signs(ways_));
     Numbers<std::pair<unsigned, Signs>> known;
     const ClassNumbers earlier = classes;
     for (std::size_t m = 0; m < classes.size(); ++m) {

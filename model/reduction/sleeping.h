@@ -41,7 +41,7 @@ namespace scrutineer::kit {
 // node may do in a local state is such a set, so what is enabled in a state are a few masks. The
 // events end at the first kind of action that involves more than one node and sets of messages.
 // There are no sets where an input or a delivery does: with suspicions, listeners, sights or
-// queues. Nor with marked rows, which a search has to meet.
+// queues. Nor with budgets, nor with marked rows, which a search has to meet.
 
 /// Whether there are to be sets: their tables cost a small search more than they save.
 struct SetUse {
@@ -132,7 +132,7 @@ class EventSets : public Base {
     const bool may_hang_up = bounds.are_messages_lost_in_crash() && tables.may_stop_alone();
     return !bounds.needs_suspicion && !bounds.has_queues() && !may_hang_up &&
            tables.protocol().sights().empty() && !tables.protocol().listens_to_any() &&
-           !tables.has_marks();
+           !tables.has_marks() && !tables.machine().has_costly_inputs();
   }
 
  protected:

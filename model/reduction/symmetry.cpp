@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "model/servers.h"
+#include "model/packed/images.h"
 
 namespace scrutineer::kit {
 namespace {
@@ -158,6 +158,7 @@ void Symmetry::find_bits() {
   for (const BitField& field : {layout.seen, layout.crashes, layout.cuts}) {
     field.write(nameless_, field.mask());
   }
+  for (const BitField& field : layout.spent) field.write(nameless_, field.mask());
   for (Renaming& one : renamings_) {
     for (std::uint64_t mask = 0; mask < std::uint64_t{1} << servers_; ++mask) {
       const ServerSet other = renamed(ServerSet::from_mask(mask), one.to);
@@ -246,15 +247,13 @@ class Exchange {
   [[nodiscard]] const Protocol& protocol() const { return tables_.protocol(); }
 
   bool find_numbers() {
+    const Images images(tables_.machine(), tables_.known(), renaming_.to);
+    if (!images.are_found()) return false;
     for (ServerId i = 1; i <= servers_; ++i) {
-      if (renamed(protocol().node_fields(), protocol().initial(i), renaming_.to) !=
-          protocol().initial(to(i))) {
-        return false;
-      }
+      if (images.of_node(i, protocol().initial(i)) != protocol().initial(to(i))) return false;
       const auto locals = tables_.locals(i);
       for (std::size_t l = 0; l < locals.size(); ++l) {
-        const Value other = renamed(protocol().node_fields(), locals[l], renaming_.to);
-        const auto number = tables_.local_of(to(i), other);
+        const auto number = tables_.local_of(to(i), images.of_node(i, locals[l]));
         if (!number) return false;
         renaming_.local[at(i)][l] = *number;
       }
@@ -269,14 +268,12 @@ class Exchange {
       }
     }
     for (std::size_t m = 0; m < tables_.messages().size(); ++m) {
-      const auto number = tables_.number_of(
-          renamed(protocol().message_fields(), tables_.messages()[m].value, renaming_.to));
+      const auto number = tables_.number_of(images.of_message(tables_.messages()[m].value));
       if (!number) return false;
       renaming_.message[m] = *number;
     }
     for (std::size_t m = 0; m < tables_.marks().size(); ++m) {
-      const auto number = tables_.number_of_mark(
-          renamed(protocol().mark_fields(), tables_.marks()[m], renaming_.to));
+      const auto number = tables_.number_of_mark(images.of_mark(tables_.marks()[m]));
       if (!number) return false;
       renaming_.mark[m] = *number;
     }

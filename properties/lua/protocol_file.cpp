@@ -1,6 +1,7 @@
 #include "properties/lua/protocol_file.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -26,6 +27,7 @@ struct File {
   std::string edition;
   std::string servers;  // unless `usual` sets them
   std::vector<NamedQuestion> questions = {};
+  std::deque<std::string> budget_keys = {};
   [[nodiscard]] const script::Declarations& said() const { return usual->said(); }
 };
 
@@ -190,6 +192,10 @@ ServedProtocol read_protocol(std::string file, std::string text) {
     served.guards.push_back({guard.name, guard.sentence, guard.source});
   }
   for (const script::OwnSetting& own : said.settings) served.settings.push_back(setting_of(own));
+  for (const kit::InputText& input : said.inputs) {
+    const std::string key = fmt::format("{}{}", kit::budget_prefix, input.name);
+    served.budgets.push_back(kit::budget_setting(read->budget_keys.emplace_back(key)));
+  }
   served.usual = variant_of(said.usual);
   // The file's own `usual` comes later and wins.
   served.usual.settings.emplace(served.usual.settings.begin(), "servers", read->servers);

@@ -133,14 +133,14 @@ std::string kind_text(const kit::FieldPlace& field) {
                  : fmt::format("flag(\"{}\", \"{}\")", field.words[0], field.words[1]);
     case kit::FieldKind::choice:
       return fmt::format("one_of(\"{}\")", fmt::join(field.words, "\", \""));
-    case kit::FieldKind::term: return "term";
+    case kit::FieldKind::term: return field.most > 0 ? "_of_program(6)" : "term";
     case kit::FieldKind::server:
     case kit::FieldKind::peer: return "node_or_none";
     case kit::FieldKind::servers: return "set_of_nodes";
     case kit::FieldKind::number: return fmt::format("up_to({})", field.most);
     case kit::FieldKind::entries: return "log";
     case kit::FieldKind::counts: return "numbers_by_node";
-    case kit::FieldKind::datum: return "datum";
+    case kit::FieldKind::datum: return "_of_program(9)";
   }
   return "";
 }
@@ -264,8 +264,12 @@ ServedProtocol asking(const ServedProtocol& protocol, std::span<const std::strin
   const auto asked = [protocol, questions, texts, kinds, messages](const kit::Extent& extent) {
     const auto known = messages ? messages->of(extent) : std::nullopt;
     if (messages && !known) return texts_of(questions, kinds);
-    return questions_among(script::properties_of(answers_for(protocol, texts, extent, known)),
-                           questions);
+    auto all = questions_among(script::properties_of(answers_for(protocol, texts, extent, known)),
+                               questions);
+    for (auto& one : all) {
+      if (protocol.program) one.tells_names = nullptr;  // any word of a view may be a name
+    }
+    return all;
   };
   ServedProtocol served = messages ? noting(protocol, messages) : protocol;
   served.nodes_asked = std::move(nodes_asked);

@@ -20,7 +20,21 @@ bool is_read_by(std::string_view variable, const PropertyText& text) {
   return std::ranges::count(text.reads, variable) > 0;
 }
 
-// Without a reader it has no function.
+// A witness stands once for each property that has it as its premise.
+void add_witnesses(const SharedReader& reader, std::vector<Property<kit::Cluster>>& all) {
+  for (const PropertyText& witness : witness_texts()) {
+    const auto add = [&](std::string_view of) {
+      all.emplace_back(property_of(witness, reader)).premise_of = of;
+    };
+    if (witness.name == timeout_cut) add(premise_of_term_bound);
+    for (const PropertyText& text : property_texts()) {
+      if (text.premise == witness.name) add(text.name);
+    }
+  }
+}
+
+}  // namespace
+
 Property<kit::Cluster> property_of(const PropertyText& text, const SharedReader& reader) {
   Property<kit::Cluster> one;
   one.name = text.name;
@@ -42,21 +56,6 @@ Property<kit::Cluster> property_of(const PropertyText& text, const SharedReader&
   };
   return one;
 }
-
-// A witness stands once for each property that has it as its premise.
-void add_witnesses(const SharedReader& reader, std::vector<Property<kit::Cluster>>& all) {
-  for (const PropertyText& witness : witness_texts()) {
-    const auto add = [&](std::string_view of) {
-      all.emplace_back(property_of(witness, reader)).premise_of = of;
-    };
-    if (witness.name == timeout_cut) add(premise_of_term_bound);
-    for (const PropertyText& text : property_texts()) {
-      if (text.premise == witness.name) add(text.name);
-    }
-  }
-}
-
-}  // namespace
 
 std::span<const PropertyText> property_texts() {
   static const std::vector<PropertyText> texts = [] {

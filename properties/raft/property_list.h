@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 #include "model/raft/mitigations/environment.h"
 #include "model/raft/reduction/reduction_list.h"
 #include "model/raft/settings.h"
+#include "model/raft/world_view.h"
 #include "properties/liveness.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
@@ -21,8 +23,6 @@ namespace scrutineer::raft {
 using scrutineer::PropertyChoice;
 using scrutineer::UnavailableProperty;
 using scrutineer::UnknownProperty;
-
-class WorldView;
 
 /// A property or a premise. `Property` explains the members that it has too.
 struct PropertyText {
@@ -55,6 +55,10 @@ struct PropertyText {
 /// The premises, and the witness that max_term cuts behaviour. Immutable; any thread.
 [[nodiscard]] std::span<const PropertyText> witness_texts();
 inline constexpr std::string_view timeout_cut = "timeout_cut_by_max_term";
+
+/// The property of this text, which must outlive it. Without a reader it has no function.
+[[nodiscard]] Property<kit::Cluster> property_of(
+    const PropertyText& text, const std::shared_ptr<const WorldView::Reader>& reader);
 
 /// Throws UnavailableProperty if one of the chosen properties says nothing under these settings.
 void require_available(const PropertyChoice& choice, const Settings& settings);

@@ -1,10 +1,13 @@
 #include "traces/json/fields.h"
 
+#include <charconv>
 #include <map>
 #include <string>
 #include <string_view>
 
 #include <fmt/format.h>
+
+#include "model/node/wire.h"
 
 namespace scrutineer {
 
@@ -40,7 +43,9 @@ Json number_json(const kit::FieldText& field, std::uint64_t number) {
       }
       return json;
     }
-    case FieldKind::datum: return Json::parse(kit::datum_of(number).json);
+    case FieldKind::datum:
+      if (field.is_hidden) return fmt::format("{:016x}", number);
+      return Json::parse(kit::datum_of(number).json);
     case FieldKind::term:
     case FieldKind::number:
     case FieldKind::peer: break;
@@ -75,6 +80,17 @@ std::uint64_t read_counts(const JsonPlace& place, int most, const kit::Extent& e
   return counts.mask();
 }
 
+std::uint64_t read_datum(const JsonPlace& place, const kit::FieldText& field) {
+  if (!field.is_hidden) return node::number_of_json(place.value("any JSON"));
+  const std::string text = place.string("a hash");
+  std::uint64_t hash = 0;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, hash, 16).ptr != end || hash > kit::datum_max) {
+    place.reject("a hash");
+  }
+  return hash;
+}
+
 }  // namespace
 
 std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
@@ -104,10 +120,10 @@ std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
     case FieldKind::number: return integer(place, 0, most);
     case FieldKind::entries: return read_entries(place, field.most_in(extent), extent);
     case FieldKind::counts: return read_counts(place, most, extent);
-    case FieldKind::datum:
+    case FieldKind::datum: return read_datum(place, field);
     case FieldKind::term: break;
   }
-  return integer(place, 0, extent.terms);
+  return integer(place, 0, field.most > 0 ? most : extent.terms);
 }
 
 namespace {
@@ -152,10 +168,14 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
     if (dot != std::string_view::npos) groups[first].push_back(setting.key.substr(dot + 1));
   }
   place.allow_members(keys);
-  for (const auto& [name, members] : groups) place.member(name).allow_members(members);
+  for (const auto& [name, members] : groups) {
+    const bool is_optional = setting_named(table, fmt::format("{}.{}", name, members[0])).is_optional;
+    if (!is_optional || !place.member(name).is_missing()) place.member(name).allow_members(members);
+  }
   Settings settings(table);
   for (const Setting& setting : table) {
     const std::size_t dot = setting.key.find('.');
+    if (setting.is_optional && place.member(setting.key.substr(0, dot)).is_missing()) continue;
     const JsonPlace value =
         dot == std::string_view::npos
             ? place.member(setting.key)
@@ -163,7 +183,7 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
     if (setting.is_optional && value.is_missing()) continue;
     switch (setting.type) {
       case SettingType::integer:
-        settings.set(setting, value.integer(setting.min, setting.max));
+        settings.set(setting, value.integer(setting.may_be_none ? no_bound : setting.min, setting.max));
         break;
       case SettingType::boolean: settings.set(setting, value.boolean() ? 1 : 0); break;
       case SettingType::choice:

@@ -37,6 +37,12 @@ class JsonPlace {
  public:
   explicit JsonPlace(const nlohmann::json& document) : value_(&document) {}
 
+  /// Whatever is there.
+  [[nodiscard]] const nlohmann::json& value(std::string_view accepted) const {
+    if (value_ == nullptr) reject(accepted);
+    return *value_;
+  }
+
   /// The member of an object; missing if there is none. Throws unless this is an object.
   [[nodiscard]] JsonPlace member(std::string_view name) const;
 

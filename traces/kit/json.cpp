@@ -97,7 +97,7 @@ Json records_json(const State& state, const kit::Protocol& protocol) {
     for (ServerId i = 1; i <= protocol.servers(); ++i) {
       if (((state.records[at(i)] >> k) & 1U) != 0) servers.push_back(i);
     }
-    json.push_back({{"term", k + 1}, {"servers", std::move(servers)}});
+    json.push_back({{"term", protocol.term_of_record(k)}, {"servers", std::move(servers)}});
   }
   return json;
 }
@@ -108,7 +108,7 @@ void read_records(const JsonPlace& place, const kit::Protocol& protocol, State& 
   for (unsigned k = 0; k < protocol.records(); ++k) {
     const JsonPlace record = place.element(k);
     record.allow_members(std::vector<std::string_view>{"term", "servers"});
-    const int term = static_cast<int>(k) + 1;
+    const int term = protocol.term_of_record(k);
     (void)record.member("term").integer(term, term);
     record.member("servers").for_each_sorted("an array of servers", [&](const JsonPlace& element) {
       const ServerId i = element.integer(1, protocol.servers());
@@ -116,6 +116,15 @@ void read_records(const JsonPlace& place, const kit::Protocol& protocol, State& 
       return i;
     });
   }
+}
+
+void read_spent(const JsonPlace& place, const kit::Bounds& bounds, State& state) {
+  std::vector<std::string_view> names;
+  for (const auto& [name, most] : bounds.max_inputs) {
+    state.spent.at(names.size()) = static_cast<std::uint8_t>(place.member(name).integer(0, most));
+    names.push_back(name);
+  }
+  if (!names.empty()) place.allow_members(names);
 }
 
 Json marks_json(const State& state, const kit::Protocol& protocol) {
@@ -151,6 +160,8 @@ Json state_json(const State& state, const Settings& settings) {
   json["cut"] = links_json(state.cut, servers);
   json["crashes"] = state.crashes;
   json["cuts"] = state.cuts;
+  const auto& budgets = settings.machine->bounds().max_inputs;
+  for (std::size_t k = 0; k < budgets.size(); ++k) json["inputs"][budgets[k].first] = state.spent[k];
   if (protocol.records() > 0) {
     json[std::string(protocol.record_name())] = records_json(state, protocol);
   }
@@ -172,12 +183,14 @@ State read_state(const JsonPlace& place, const Settings& settings) {
   const bool has_marks = !settings.rules->mark_fields().empty();
   if (has_records) members.push_back(settings.rules->record_name());
   if (has_marks) members.push_back(settings.rules->mark_name());
-  place.allow_members(members);
   const kit::Bounds& bounds = settings.machine->bounds();
+  if (!bounds.max_inputs.empty()) members.emplace_back("inputs");
+  place.allow_members(members);
   const JsonPlace servers = place.member("servers");
   const std::string accepted = fmt::format("an array of {}, one a server", bounds.servers);
   if (servers.size(accepted) != static_cast<std::size_t>(bounds.servers)) servers.reject(accepted);
   State state;
+  read_spent(place.member("inputs"), bounds, state);
   for (ServerId i = 1; i <= bounds.servers; ++i) {
     const JsonPlace one = servers.element(at(i) - 1);
     (void)one.member("id").integer(i, i);
@@ -272,7 +285,7 @@ Action read_action(const JsonPlace& place, const Settings& settings) {
   } else {
     action.message = read_message(value, settings);
     const unsigned type = machine.protocol().envelope(action.message).type;
-    if (kinds.delivery_of(type) != action.kind && action.kind != kinds.torn) {
+    if (kinds.delivery_of(type) != action.kind && action.kind < kinds.torn) {
       value.member("type").reject(fmt::format("the message of {}", kinds.names[action.kind]));
     }
   }

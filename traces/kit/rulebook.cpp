@@ -166,8 +166,13 @@ std::vector<Action> all_actions(const Settings& settings) {
     for (unsigned type = 0; type < rules.types().size(); ++type) {
       if (!rules.is_used(type) || (rules.service_of(type) >= 0) != to_services) continue;
       if (is_torn && !rules.tears(type)) continue;
-      all.push_back(
-          {is_torn ? kinds.torn : kinds.delivery_of(type), no_server, sample_message(rules, type)});
+      const unsigned first = is_torn ? kinds.torn : kinds.delivery_of(type);
+      for (unsigned kind = first; kind < (is_torn ? kinds.count : first + 1); ++kind) {
+        if (!rules.is_opaque()) all.push_back({kind, no_server, sample_message(rules, type)});
+        for (const kit::Value message : rules.sent_messages()) {
+          if (rules.envelope(message).type == type) all.push_back({kind, no_server, message});
+        }
+      }
     }
   };
   add_inputs(0, kinds.first_delivery);
@@ -195,7 +200,7 @@ std::vector<Action> all_actions(const Settings& settings) {
 bool is_name_of(const kit::ActionKinds& kinds, unsigned kind, const std::string& word) {
   constexpr std::size_t receive = 7;
   const std::string name = kit::lower(kinds.names[kind]);
-  const bool has_short_name = kinds.is_delivery(kind) && kind != kinds.torn;
+  const bool has_short_name = kinds.is_delivery(kind) && kind < kinds.torn;
   return word == name || (has_short_name && word == name.substr(receive));
 }
 
@@ -389,7 +394,7 @@ Action action_of_words(std::string_view words, const Settings& settings) {
   for (Action action : all) {
     if (!is_name_of(kinds, action.kind, name)) continue;
     if (example.empty()) example = describe(action, settings);
-    if (kinds.is_delivery(action.kind)) action = nearest_delivery(action, typed, settings);
+    if (kinds.is_delivery(action.kind) && !settings.rules->is_opaque()) action = nearest_delivery(action, typed, settings);
     const std::vector<std::string> known = essence_of(describe(action, settings), kinds);
     if (std::equal(typed.begin() + 1, typed.end(), known.begin() + 1, known.end())) return action;
   }
@@ -466,6 +471,7 @@ std::string step_text(const kit::Machine& machine, const Action& action) {
 
 // A fingerprint is not worth large tables. Without a closure the states of the trace must tell.
 bool are_names_arbitrary(const kit::Machine& machine, const Path<Model>& path) {
+  if (machine.protocol().is_opaque()) return false;  // nobody can rename its messages
   try {
     const auto tables = kit::tables_of(machine, {{brief_rows(machine.protocol())}});
     return kit::Symmetry(tables).obstacle().empty();

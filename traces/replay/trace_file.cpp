@@ -25,8 +25,21 @@ std::string dumped(const Json& json, int indent) {
   return json.dump(indent, ' ', false, Json::error_handler_t::replace);
 }
 
+Json steps_json(const TraceModel& model, const Trace& path) {
+  Json json = {{"initial", model.state_json(path.initial)}, {"steps", Json::array()}};
+  for (const auto& [action, state] : path.steps) {
+    Json step = {{"action", model.action_json(action)}};
+    const std::string place =
+        model.protocol.place_of_step(step["action"]["name"].get<std::string>());
+    if (!place.empty()) step["place"] = place;
+    step["state"] = model.state_json(state);
+    json["steps"].push_back(std::move(step));
+  }
+  return json;
+}
+
 // Everything but the digest.
-Json content_json(const TraceFile& trace) {
+Json content_json(const TraceFile& trace, bool has_recording = true) {
   const Catalogue& protocol = trace.model->protocol;
   Json json = Json::object();
   json["schema"] = trace_schema;
@@ -38,7 +51,7 @@ Json content_json(const TraceFile& trace) {
   json["settings"] = settings_json(trace.model->settings);
   json["property"] = asked_as(protocol.properties, trace.property);
   if (trace.sequel) json["sequel"] = sequel_json(*trace.sequel, trace.length());
-  json.update(path_json(*trace.model, trace.path));
+  json.update(has_recording ? path_json(*trace.model, trace.path) : steps_json(*trace.model, trace.path));
   return json;
 }
 
@@ -107,10 +120,10 @@ void add_sequel(const JsonPlace& place, TraceFile& trace) {
 
 TraceFile read_own_file(const JsonPlace& top, std::string_view property, const Catalogue& protocol,
                         const ModelMaker& make_model) {
-  static constexpr std::array<std::string_view, 12> members = {
-      "schema",   "version",  "program", "model",   "variant", "description",
-      "settings", "property", "sequel",  "initial", "steps",   "digest"};
-  top.allow_members(members);
+  static constexpr std::array<std::string_view, 13> members = {
+      "schema",   "version", "program", "model", "variant", "description", "settings",
+      "property", "sequel",  "initial", "steps", "digest",  "node"};
+  top.allow_members(std::span(members).first(protocol.is_program() ? 13 : 12));
   const int its_version = top.member("sequel").is_missing() ? 1 : trace_file_version;
   (void)top.member("version").integer(its_version, its_version);
   TraceFile trace;
@@ -176,8 +189,8 @@ TraceFile read_result(const JsonPlace& top, std::string_view property, const Cat
   const auto names = protocol.property_names();
   trace.property = future.is_missing() ? names.at(one.member("name").choice(names)) : no_property;
   trace.model = make_model(read_settings(values, protocol.settings), trace.property);
-  static constexpr std::array<std::string_view, 2> members = {"initial", "steps"};
-  one.member("trace").allow_members(members);
+  static constexpr std::array<std::string_view, 3> members = {"initial", "steps", "node"};
+  one.member("trace").allow_members(std::span(members).first(protocol.is_program() ? 3 : 2));
   read_path(one.member("trace"), trace);
   if (!future.is_missing()) add_sequel(future.member("sequel"), trace);
   return trace;
@@ -185,28 +198,24 @@ TraceFile read_result(const JsonPlace& top, std::string_view property, const Cat
 
 }  // namespace
 
+Json TraceModel::recording(const Trace&) const { return {}; }
+
 Json path_json(const TraceModel& model, const Trace& path) {
-  Json json = {{"initial", model.state_json(path.initial)}, {"steps", Json::array()}};
-  for (const auto& [action, state] : path.steps) {
-    Json step = {{"action", model.action_json(action)}};
-    const std::string place =
-        model.protocol.place_of_step(step["action"]["name"].get<std::string>());
-    if (!place.empty()) step["place"] = place;
-    step["state"] = model.state_json(state);
-    json["steps"].push_back(std::move(step));
-  }
+  Json json = steps_json(model, path);
+  if (model.protocol.is_program()) json["node"] = model.recording(path);
   return json;
 }
 
 // The places of steps do not count: a protocol file may get another line above a rule, and its
-// traces stay the same.
+// traces stay the same. Nor does a node program's recording: its logs may have the time in them.
 std::string digest_of_content(Json content) {
   for (Json& step : content["steps"]) step.erase("place");
+  content.erase("node");
   const boost::uuids::name_generator_sha1 generate(boost::uuids::ns::url());
   return boost::uuids::to_string(generate(dumped(content, -1)));
 }
 
-std::string digest_of(const TraceFile& trace) { return digest_of_content(content_json(trace)); }
+std::string digest_of(const TraceFile& trace) { return digest_of_content(content_json(trace, false)); }
 
 std::string trace_file_text(const TraceFile& trace) {
   Json json = content_json(trace);

@@ -79,6 +79,8 @@ class TraceModel {
 
   // ---- whole traces; their steps must be legal
 
+  /// Returns what a node program has answered along the path; null for any other protocol.
+  [[nodiscard]] virtual nlohmann::ordered_json recording(const Trace& path) const;
   /// Returns the trace with its explanation, ready for any format.
   [[nodiscard]] virtual Story story(const TraceFile& trace) const = 0;
   /// Returns the needed steps, one a line, in a form that no renaming of servers changes.

@@ -1,0 +1,44 @@
+// What a check of a node program does beyond a check of any protocol of the kit.
+#pragma once
+
+#include <string>
+
+#include "checks/subject/subject.h"
+#include "explorer/checkpoint/checkpoint.h"
+#include "traces/node/recording.h"
+
+namespace scrutineer::node {
+
+/// Runs the search, and again whenever a run has brought new words (`model/node/rules.h`). For any
+/// other protocol it runs it once. The states in a checkpoint are of no use to another run.
+template <class Search>
+auto with_all_words(const served::Rulebook& rulebook, const Settings& values, const Search& search,
+                    Checkpoint* checkpoint = nullptr) {
+  for (;;) {
+    try {
+      return search();
+    } catch (const kit::RuleFault&) {
+      const auto& program = rulebook.described.program;
+      if (program == nullptr || !program->learn_words(values)) throw;
+    }
+    if (checkpoint != nullptr) checkpoint->begin_again();
+  }
+}
+
+/// Where local states seem to have no end, tables are of no use, and a search needs a limit.
+/// Changes the options so, and returns what grows. Otherwise it returns "".
+[[nodiscard]] std::string limit_growth(const served::Rulebook& rulebook, const Settings& values,
+                                       CheckOptions& options);
+
+/// Tests that the program's `state` is complete, in a trial or where the outcome speaks of all
+/// runs. Notes on what the outcome rests. Throws kit::ProgramFault.
+void vouch_for(const served::Rulebook& rulebook, const Check& check, const CheckOptions& options,
+               CheckOutcome& outcome, bool is_trial = false);
+
+/// Returns the first exchanges with the program as text, and tests them. Throws kit::ProgramFault.
+[[nodiscard]] std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values);
+
+/// The settings of a trace with its rules. REQUIRES: it is a trace of the kit.
+[[nodiscard]] served::Settings settings_of(const TraceFile& trace);
+
+}  // namespace scrutineer::node

@@ -1,0 +1,135 @@
+#include "cli/files/node_programs.h"
+
+#include <deque>
+#include <filesystem>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "cli/files/toml_file.h"
+#include "cli/system/errors.h"
+#include "traces/node/recording.h"
+
+namespace scrutineer::cli {
+namespace {
+
+struct Programs {
+  std::deque<served::KitSubject> subjects;
+  std::map<node::Command, std::shared_ptr<node::Copies>> copies;
+  std::map<std::pair<node::Command, std::set<std::string>>, const Subject*> current;
+};
+Programs& programs() {
+  static Programs all;
+  return all;
+}
+
+const Subject& subject_of(const std::shared_ptr<node::CheckedProgram>& program) {
+  try {
+    return programs().subjects.emplace_back(node::CheckedProgram::served(program));
+  } catch (const std::invalid_argument& error) {
+    throw ConfigurationError(
+        fmt::format("the node program's answer to hello is wrong: {}", error.what()));
+  }
+}
+
+const Subject& program_of(const node::Command& command, std::set<std::string> keys) {
+  std::erase_if(keys, [](const std::string& key) { return key.find('.') == std::string::npos; });
+  const Subject*& subject = programs().current[{command, keys}];
+  std::shared_ptr<node::Copies>& copies = programs().copies[command];
+  if (copies == nullptr) copies = std::make_shared<node::Copies>(command);
+  if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(copies, keys));
+  return *subject;
+}
+
+// As a shell splits them, with quotes and backslashes; nothing is expanded.
+std::vector<std::string> words_of_command(const std::string& text) {
+  std::vector<std::string> words;
+  char quote = 0;
+  bool is_in_word = false;
+  for (std::size_t k = 0; k < text.size(); ++k) {
+    const char c = text[k];
+    const bool is_blank = quote == 0 && (c == ' ' || c == '\t' || c == '\n');
+    if (!std::exchange(is_in_word, !is_blank) && !is_blank) words.emplace_back();
+    const bool escapes = c == '\\' && k + 1 < text.size() && quote != '\'' &&
+                         (quote == 0 || std::string_view("\"\\$`").find(text[k + 1]) != text.npos);
+    if (escapes) {
+      words.back() += text[++k];
+    } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
+      quote = quote == 0 ? c : '\0';
+    } else if (!is_blank) {
+      words.back() += c;
+    }
+  }
+  if (quote == 0 && !words.empty()) return words;
+  throw UsageError(fmt::format("--node is '{}'; accepted: a command{}", text,
+                               quote != 0 ? " whose quotes are closed" : ""));
+}
+
+}  // namespace
+
+NodeOptions& node_options() {
+  static NodeOptions options;
+  return options;
+}
+
+const Subject& typed_program(const std::set<std::string>& keys) {
+  return program_of({words_of_command(node_options().command), "", node_options().timeout}, keys);
+}
+
+const Subject* program_in(const std::string& path, std::initializer_list<const toml::table*> tables,
+                          std::set<std::string> keys) {
+  const toml::table* naming = nullptr;
+  for (const toml::table* table : tables) {
+    if (table == nullptr) continue;
+    const auto has = [&](const char* key) { return table->contains(key); };
+    if (naming == nullptr && (has("node") || has("protocol") || has("variant"))) naming = table;
+    for (const auto& [group, value] : *table) {
+      keys.emplace(group.str());
+      if (!value.is_table() || (group != "max_inputs" && group != "leave_out")) continue;
+      for (const auto& [name, one] : *value.as_table()) {
+        keys.insert(fmt::format("{}.{}", group.str(), name.str()));
+      }
+    }
+  }
+  const bool is_typed = !node_options().command.empty();
+  const toml::node* const node = naming == nullptr ? nullptr : naming->get("node");
+  for (const char* key : {"protocol", "variant"}) {
+    if (naming == nullptr || !naming->contains(key) || (node == nullptr && !is_typed)) continue;
+    reject_node(path, *naming->get(key), fmt::format("a node program has no {}", key));
+  }
+  if (is_typed) return &typed_program(keys);
+  if (node == nullptr) return nullptr;
+  const toml::array* const list = node->as_array();
+  if (list == nullptr || list->empty() || !list->is_homogeneous(toml::node_type::string)) {
+    reject_node(path, *node, R"(node must be the words of a command: ["python3", "node.py"])");
+  }
+  node::Command command{{}, std::filesystem::path(path).parent_path(), node_options().timeout};
+  for (const toml::node& word : *list) command.words.push_back(word.as_string()->get());
+  try {
+    return &program_of(command, keys);
+  } catch (const kit::ProgramFault& fault) {
+    reject_node(path, *node, fault.what());
+  }
+}
+
+const Subject& recorded_program(const nlohmann::json& document) {
+  return subject_of(node::recorded_program(document));
+}
+
+void end_programs() {
+  for (const auto& [command, copies] : std::exchange(programs().copies, {})) copies->end_all();
+  programs().current.clear();
+  node_options() = {};
+}
+
+std::vector<const Subject*> known_programs() {
+  std::vector<const Subject*> all;
+  for (const auto& [key, subject] : programs().current) {
+    if (subject != nullptr) all.push_back(subject);
+  }
+  return all;
+}
+
+}  // namespace scrutineer::cli

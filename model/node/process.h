@@ -1,0 +1,68 @@
+// One running copy of a node program: lines go to its standard input, and lines come back.
+//
+// Idea: no copy may outlive us, even if we are killed. So each copy runs in the process group of a
+// small keeper, which reads a pipe that only we can write to. When the pipe ends, the keeper kills
+// its group. That also takes the children of a program, such as the one behind `go run`.
+//
+// Rejected: PR_SET_PDEATHSIG, which is tied to one thread and misses children; a keeper made by
+// fork alone, which would hold a copy of all our memory.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <sys/types.h>
+
+namespace scrutineer::node {
+
+/// How a node program is started.
+struct Command {
+  std::vector<std::string> words;
+  std::string folder = {};                  // empty: the current one
+  std::chrono::milliseconds timeout{2000};  // for one step
+
+  auto operator<=>(const Command&) const = default;
+};
+
+/// One thread at a time.
+class Process {
+ public:
+  /// Throws kit::ProgramFault if the program cannot be started.
+  explicit Process(const Command& command);
+  Process(const Process&) = delete;
+  Process& operator=(const Process&) = delete;
+  ~Process();
+
+  struct Heard {
+    std::vector<std::string> lines;  // whole ones; there may be more than were asked for
+    std::string end = {};  // why there are fewer: "ended with status 1". The process is gone then.
+    bool has_hung = false;
+  };
+  /// Writes the text, and reads until `count` lines have come. Each may take `timeout`.
+  [[nodiscard]] Heard ask(std::string_view text, std::size_t count,
+                          std::chrono::milliseconds timeout);
+  /// Returns what the program has written beyond the lines that `ask` returned.
+  [[nodiscard]] std::string stray_output(std::chrono::milliseconds wait);
+  /// Returns the end of what it has written to standard error since the last call.
+  [[nodiscard]] std::string take_log();
+
+  std::string greeting;  // the last `hello` that it has answered
+
+ private:
+  void spawn(const Command& command);
+  [[nodiscard]] std::string end_text();
+  void stop();
+
+  // Our ends of the pipes. We also keep the program's end of its input, so that a write to a dead
+  // program raises no SIGPIPE.
+  int lifeline_ = -1, input_ = -1, its_input_ = -1, output_ = -1, errors_ = -1;
+  pid_t keeper_ = 0;
+  pid_t program_ = 0;
+  std::string unread_;
+  std::string log_;
+};
+
+}  // namespace scrutineer::node

@@ -1,0 +1,501 @@
+#include "model/node/rules.h"
+
+#include <algorithm>
+#include <array>
+#include <random>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/kit/actions.h"
+#include "model/kit/texts.h"
+#include "model/kit/why.h"
+#include "model/user_text.h"
+
+namespace scrutineer::node {
+namespace {
+
+using kit::FieldKind;
+using Kind = kit::Event::Kind;
+
+constexpr std::array<std::string_view, 2> health_words = {"down", "up"};
+constexpr std::array<std::string_view, 2> panic_words = {"no panic", "panic"};
+enum MessageMember : std::uint8_t { of_type, of_term, of_from, of_to, of_body };
+
+kit::FieldPlace field_of(std::string_view name, FieldKind kind, const kit::Extent& extent,
+                         std::span<const std::string_view> words = {}) {
+  kit::FieldPlace field;
+  field.name = name;
+  field.kind = kind;
+  field.words = words;
+  // A node that is down may show any term, and the layout must not depend on max_term.
+  if (kind == FieldKind::term || kind == FieldKind::number) field.most = term_limit;
+  field.limit = field.most > 0 ? field.most : field.greatest(extent);
+  return field;
+}
+
+// Trace files and questions have some names for themselves.
+std::string field_name(const std::string& member) {
+  constexpr std::string_view taken =
+      " id up reaches elected decided panic state and break do else elseif end false for function "
+      "goto if in local nil not or repeat return then true until while ";
+  const std::string name = identifier_of(member);
+  return taken.find(" " + name + " ") == std::string_view::npos ? name : "view_" + name;
+}
+
+// The kit has some actions of its own.
+std::string action_name(const std::string& input) {
+  const std::string name = identifier_of(input);
+  const bool is_taken = name == "Crash" || name == "Restart" || name == "Partition" ||
+                        name == "CutLink" || name == "HealLink" || name.starts_with("Receive") ||
+                        name.starts_with("CrashIn");
+  return is_taken ? "Input" + name : name;
+}
+
+// Lists of names are sets, so they come in order.
+nlohmann::json renamed_json(nlohmann::json value, std::span<const std::uint8_t> to) {
+  const auto name_in = [](const nlohmann::json& one) {
+    return one.is_string() ? server_named(one.get<std::string>()) : no_server;
+  };
+  const auto new_name = [&](ServerId i) { return fmt::format("n{}", to.empty() ? i : to[at(i)]); };
+  if (const ServerId i = name_in(value); i != no_server) return new_name(i);
+  if (!value.is_structured()) return value;
+  nlohmann::json other(value.type());
+  for (const auto& [key, one] : value.items()) {
+    const ServerId i = server_named(key);
+    if (value.is_array()) other.push_back(renamed_json(one, to));
+    if (value.is_object()) other[i == no_server ? key : new_name(i)] = renamed_json(one, to);
+  }
+  if (other.is_array() && std::ranges::all_of(other, name_in)) std::sort(other.begin(), other.end());
+  return other;
+}
+
+kit::Outcome impossible() {
+  kit::Outcome outcome;
+  outcome.is_possible = false;
+  return outcome;
+}
+
+}  // namespace
+
+Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
+             std::shared_ptr<NeededWords> needed, Vocabulary words, std::uint64_t settings)
+    : program_(std::move(program)),
+      bounds_(std::move(bounds)),
+      needed_(std::move(needed)),
+      words_(std::move(words)),
+      settings_(settings),
+      extent_{bounds_.around.servers, bounds_.max_term} {
+  for (ServerId i = 1; i <= extent_.servers; ++i) {
+    const History* const first = program_->row(nullptr, {Request::Kind::start, i});
+    if (first == nullptr) throw kit::RuleFault(fmt::format("no start of n{} is recorded", i));
+    add_words(*first, words_);
+    const std::lock_guard lock(needed_->mutex);
+    add_words(*first, needed_->words);
+    if (i == 1) roles_.push_back(texts_.emplace_back(first->answer->role));
+  }
+  const std::string all = fmt::format("{} {} {} {} {} {} {} {}", settings, extent_.terms,
+                                      words_.inputs, words_.types, words_.start_points,
+                                      words_.members, words_.roles, words_.leads_in_term_0);
+  extent_.parts = static_cast<unsigned>(kit::hash_of_text(all) >> 32U);
+  list_inputs();
+  list_members();
+}
+
+std::shared_ptr<const Rules> Rules::with(std::shared_ptr<Program> program) const {
+  return std::make_shared<const Rules>(std::move(program), bounds_, std::make_shared<NeededWords>(),
+                                       words_, settings_);
+}
+
+// A crash inside an input or a restart is an input of its own, which counts as a crash.
+void Rules::list_inputs() {
+  const auto add = [&](const std::string& name, std::size_t point) {
+    std::string called = name.empty() ? "Restart" : action_name(name);
+    if (point > 0) called = fmt::format("CrashIn{}{}", name.empty() ? "" : "_", called);
+    if (point > 1) called += fmt::format("_{}", point);
+    while (std::ranges::count(inputs_, called, &kit::InputText::name) > 0) called += "_";
+    kit::InputText& input = inputs_.emplace_back();
+    input.name = texts_.emplace_back(std::move(called));
+    input.budget = texts_.emplace_back(name);
+    input.is_crash = point > 0;
+    meanings_.push_back({name, name.empty() ? 0 : number_of_json(name), point});
+  };
+  for (const auto& [name, points] : words_.inputs) add(name, 0);
+  for (const auto& [name, points] : words_.inputs) {
+    for (std::size_t point = 1; point <= points; ++point) add(name, point);
+  }
+  for (std::size_t point = 1; point <= words_.start_points; ++point) add("", point);
+  for (const auto& [name, points] : words_.types) {
+    types_.emplace_back(name);
+    torn_types_.push_back(points > 0);
+    delivery_points_ = std::max(delivery_points_, points);
+  }
+}
+
+void Rules::list_members() {
+  std::set<std::string> roles = words_.roles;
+  roles.insert("leader");
+  if (roles.size() == 1) roles.insert("follower");  // a choice has two words at least
+  for (const std::string& role : roles) {
+    if (role != roles_[0]) roles_.push_back(texts_.emplace_back(role));
+  }
+  const auto add = [&](const std::string& name, FieldKind kind) {
+    if (!words_.has(name) || std::ranges::count(members_, name) > 0) return;
+    std::string called = field_name(name);
+    while (std::ranges::count(node_, called, &kit::FieldPlace::name) > 0) called += "_";
+    members_.push_back(name);
+    node_.push_back(field_of(texts_.emplace_back(std::move(called)), kind, extent_,
+                             std::span(roles_).first(name == "role" ? roles_.size() : 0)));
+  };
+  add("role", FieldKind::choice);
+  add("term", FieldKind::term);
+  add("voted_for", FieldKind::server);
+  for (const char* name : {"log", "commit"}) add(name, FieldKind::datum);
+  for (const std::string& name : words_.members) add(name, FieldKind::datum);
+  node_.push_back(field_of("panic", FieldKind::flag, extent_, panic_words));
+  node_.emplace_back(field_of("up", FieldKind::flag, extent_, health_words)).made = 1;
+  node_.emplace_back(field_of("state", FieldKind::datum, extent_)).is_hidden = true;
+
+  message_ = {field_of("type", types_.empty() ? FieldKind::flag : FieldKind::choice, extent_, types_),
+              field_of("term", FieldKind::term, extent_), field_of("from", FieldKind::peer, extent_),
+              field_of("to", FieldKind::peer, extent_), field_of("body", FieldKind::datum, extent_)};
+  message_[of_term].is_quiet = true;
+  if (words_.has("log") && words_.has("commit")) {
+    mark_ = {field_of("entry", FieldKind::datum, extent_),
+             field_of("index", FieldKind::number, extent_), field_of("by", FieldKind::term, extent_)};
+    mark_[1].phrase = "at";
+    mark_[2].phrase = "in";
+  }
+  for (auto* fields : {&node_, &message_, &mark_}) kit::lay_out(*fields);
+}
+
+const kit::FieldPlace* Rules::member(std::string_view name) const {
+  const auto found = std::ranges::find(members_, name);
+  return found == members_.end() ? nullptr : &node_.begin()[found - members_.begin()];
+}
+
+// Few programs lead in term 0, so its record comes last, and only where it is needed.
+unsigned Rules::records() const {
+  if (!words_.has("role") || !words_.has("term")) return 0;
+  return static_cast<unsigned>(extent_.terms) + (words_.leads_in_term_0 ? 1 : 0);
+}
+int Rules::term_of_record(unsigned k) const {
+  return static_cast<int>(k + 1) % (extent_.terms + 1);
+}
+std::string Rules::record_text(unsigned k) const {
+  return fmt::format("elected in term {}", term_of_record(k));
+}
+
+bool Rules::leads(kit::Value node) const {
+  const bool has_role = node_[0].kind == FieldKind::choice;
+  return has_role && is_up(node) && roles_[node_[0].number_in(node)] == "leader";
+}
+
+kit::Envelope Rules::envelope(kit::Value message) const {
+  return {static_cast<unsigned>(message_[of_type].number_in(message)),
+          static_cast<ServerId>(message_[of_from].number_in(message)),
+          static_cast<ServerId>(message_[of_to].number_in(message))};
+}
+
+const Answer* Rules::answer_in(kit::Value node) const {
+  const History* const history =
+      is_up(node) ? program_->history_of(hidden().number_in(node)) : nullptr;
+  return history == nullptr ? nullptr : history->answer;
+}
+
+std::set<kit::Value> Rules::sent_messages() const {
+  const std::lock_guard lock(sending_);
+  return sent_;
+}
+
+bool Rules::shows_renamed(kit::Value node, kit::Value image,
+                          std::span<const std::uint8_t> to) const {
+  return std::ranges::all_of(node_, [&](const kit::FieldPlace& field) {
+    const std::uint64_t here = field.number_in(node);
+    const std::uint64_t there = field.number_in(image);
+    if (field.kind == FieldKind::server) return to[here] == there;
+    if (field.kind != FieldKind::datum || field.is_hidden) return field.is_hidden || here == there;
+    return renamed_json(nlohmann::json::parse(kit::datum_of(here).json), to) ==
+           renamed_json(nlohmann::json::parse(kit::datum_of(there).json), {});
+  });
+}
+
+// ---- words
+
+void Rules::add_words(const History& row, Vocabulary& words) const {
+  const Answer& answer = *row.answer;
+  if (!answer.goes_on()) return;
+  for (const auto& [name, value] : answer.view) words.members.insert(name);
+  for (const std::string& name : answer.inputs) words.inputs.emplace(name, 0);
+  for (const Sent& one : answer.sent) words.types.emplace(one.type, 0);
+  words.roles.insert(answer.role);
+  words.leads_in_term_0 |= answer.role == "leader" && answer.term == 0;
+  if (answer.crash_points.empty() || bounds_.around.max_crashes == 0) return;
+  const nlohmann::json what = nlohmann::json::parse(kit::datum_of(row.request.what).json);
+  std::size_t* points = &words.start_points;
+  if (row.request.kind == Request::Kind::input) points = &words.inputs[what];
+  if (row.request.kind == Request::Kind::deliver) points = &words.types[type_of_body(what)];
+  *points = std::max(*points, answer.crash_points.size());
+}
+
+void Rules::require_words(const History& row) const {
+  const Answer& answer = *row.answer;
+  if (!answer.fault.empty()) {
+    throw kit::RuleFault(fmt::format("n{} answers {}, but {}", row.server,
+                                     quoted_line(row.request.line()), printable(answer.fault)));
+  }
+  thread_local Vocabulary more;
+  more = words_;
+  add_words(row, more);
+  if (more == words_) return;
+  const std::lock_guard lock(needed_->mutex);
+  add_words(row, needed_->words);
+  throw kit::RuleFault(
+      "the step brings a name that the node program has not used before; only a search can go on");
+}
+
+// ---- turns
+
+kit::ValueEditor Rules::viewed(const Answer& answer) const {
+  kit::ValueEditor node;
+  for (std::size_t k = 0; k < members_.size(); ++k) {
+    const auto found = answer.view.find(members_[k]);
+    std::uint64_t number = found == answer.view.end() ? 0 : found->second;
+    if (node_[k].kind == FieldKind::term) number = answer.term;
+    if (node_[k].kind == FieldKind::server) number = at(answer.voted_for);
+    if (node_[k].kind == FieldKind::choice) {
+      number = static_cast<std::uint64_t>(std::ranges::find(roles_, answer.role) - roles_.begin());
+    }
+    node.set(node_[k], number);
+  }
+  return node;
+}
+
+void Rules::add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const {
+  for (const Sent& one : std::span(row.answer->sent).first(count)) {
+    const auto type = std::ranges::find(types_, one.type) - types_.begin();
+    const std::array<std::uint64_t, 5> numbers = {static_cast<std::uint64_t>(type), one.term,
+                                                  at(row.server), at(one.to), one.body};
+    outcome.sent.push_back(kit::value_of(message_, numbers));
+  }
+  const std::lock_guard lock(sending_);
+  sent_.insert(outcome.sent.begin(), outcome.sent.end());
+}
+
+// A node that has panicked keeps its view, and never moves again.
+kit::Outcome Rules::outcome_of(const History& row, kit::Value node) const {
+  const Answer& answer = *row.answer;
+  kit::Outcome outcome;
+  if (answer.panic) {
+    outcome.node = kit::ValueEditor(node).set(panic(), 1).set(up(), 1).set(hidden(), 0).value();
+    return outcome;
+  }
+  outcome.node = viewed(answer).set(hidden(), row.local).value();
+  add_sent(row, answer.sent.size(), outcome);
+  if (records() > 0 && answer.role == "leader") {
+    outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
+  }
+  if (mark_.empty()) return outcome;
+  const Answer* const before = answer_in(node);
+  const std::vector<LogEntry>& log = log_of(answer.log);
+  const std::uint64_t known = before == nullptr ? 0 : before->commit;
+  for (std::uint64_t k = known; k < std::min<std::uint64_t>(answer.commit, log.size()); ++k) {
+    outcome.marks.push_back(kit::value_of(mark_, std::array{log[k].entry, k + 1, answer.term}));
+  }
+  return outcome;
+}
+
+kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk) const {
+  const History* const start = program_->row(nullptr, {Request::Kind::start, me, disk});
+  if (start == nullptr) return impossible();
+  require_words(*start);
+  kit::Outcome outcome;
+  outcome.node = (start->answer->panic ? kit::ValueEditor(node) : viewed(*start->answer))
+                     .set(up(), 0)
+                     .set(hidden(), disk)
+                     .value();
+  return outcome;
+}
+
+kit::Outcome Rules::begin(ServerId i) const {
+  const History& first = *program_->row(nullptr, {Request::Kind::start, i});
+  require_words(first);
+  const auto entries = static_cast<int>(log_of(first.answer->log).size());
+  if (first.answer->term > at(bounds_.max_term)) {
+    throw kit::RuleFault(fmt::format("n{} starts in term {}, and max_term is {}", i,
+                                     first.answer->term, bounds_.max_term));
+  }
+  if (bounds_.max_entries >= 0 && entries > bounds_.max_entries) {
+    throw kit::RuleFault(fmt::format("n{} starts with a log of {}, and max_entries is {}", i,
+                                     entries, bounds_.max_entries));
+  }
+  return outcome_of(first, 0);
+}
+
+// REQUIRES: the event is no crash.
+Exchange Rules::exchange_of(ServerId me, kit::Value node, const kit::Event& event) const {
+  Exchange asked{0, me, {Request::Kind::start, me, hidden().number_in(node)}};
+  if (event.kind == Kind::input) {
+    const Meaning& meaning = meanings_[event.number];
+    asked.crash_point = meaning.crash_point;
+    if (!meaning.name.empty()) asked.request = {Request::Kind::input, no_server, meaning.datum};
+  } else if (event.kind != Kind::restart) {
+    asked.request = {Request::Kind::deliver, envelope(event.message).from,
+                     message_[of_body].number_in(event.message)};
+    asked.crash_point = event.kind == Kind::torn ? event.number + 1 : 0;
+  }
+  return asked;
+}
+
+const History* Rules::row_of(const Exchange& asked, kit::Value node) const {
+  if (asked.request.kind == Request::Kind::start) return program_->row(nullptr, asked.request);
+  const History* const from = program_->history_of(hidden().number_in(node));
+  return from == nullptr ? nullptr : program_->row(from, asked.request);
+}
+
+kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,
+                         kit::TurnNotes* notes) const {
+  if (notes != nullptr) return run(me, node, event, notes);
+  return remembered_.turn(me, node, event, [&] { return run(me, node, event, nullptr); });
+}
+
+kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,
+                        kit::TurnNotes* notes) const {
+  const auto needs = [&](bool holds, std::string_view text, std::string_view denial,
+                         std::string_view setting = {}) {
+    if (notes == nullptr) return holds;
+    notes->needs.push_back(kit::told(fmt::format("n{} {}", me, text),
+                                     fmt::format("n{} {}", me, denial), holds, setting));
+    return holds;
+  };
+  if (has_panicked(node) && !needs(false, "runs", "has panicked")) return impossible();
+  const Answer* const now = answer_in(node);
+  if (event.kind == Kind::crash) return now ? gone_down(me, node, now->disk) : impossible();
+  const Exchange asked = exchange_of(me, node, event);
+  const bool is_start = asked.request.kind == Request::Kind::start;
+  if (is_start ? is_up(node) : now == nullptr) return impossible();
+  if (asked.request.kind == Request::Kind::input &&
+      !needs(now->inputs.contains(meanings_[event.number].name), "offers this input",
+             "does not offer this input")) {
+    return impossible();
+  }
+  const History* const row = row_of(asked, node);
+  if (row == nullptr) return impossible();
+  const Answer& answer = *row->answer;
+  const bool has_room = bounds_.max_entries < 0 ||
+                        log_of(answer.log).size() <= at(bounds_.max_entries);
+  if (!needs(answer.term <= at(bounds_.max_term), "stays within max_term",
+             "would go beyond max_term", "max_term") ||
+      (!has_room && !needs(false, "", "would go beyond max_entries", "max_entries"))) {
+    return impossible();
+  }
+  require_words(*row);
+  if (asked.crash_point == 0) return outcome_of(*row, node);
+  if (!needs(asked.crash_point <= answer.crash_points.size(), "has this crash point here",
+             "has no such crash point here")) {
+    return impossible();
+  }
+  const CrashPoint& point = answer.crash_points[asked.crash_point - 1];
+  kit::Outcome outcome = gone_down(me, node, point.disk);
+  if (!bounds_.around.are_messages_lost_in_crash()) add_sent(*row, point.sent, outcome);
+  return outcome;
+}
+
+// ---- runs
+
+void Rules::add_exchanges(std::vector<Exchange>& run) const {
+  for (ServerId i = 1; i <= extent_.servers; ++i) {
+    run.emplace_back(Exchange{0, i, {Request::Kind::start, i}}).answer =
+        program_->row(nullptr, {Request::Kind::start, i})->answer;
+  }
+}
+
+void Rules::add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
+                          std::vector<Exchange>& run) const {
+  const auto add = [&](Exchange one) {
+    one.step = step;
+    one.answer = row_of(one, node)->answer;
+    run.push_back(std::move(one));
+  };
+  if (event.kind != Kind::crash) add(exchange_of(me, node, event));
+  const kit::Value next = turn(me, node, event).node;
+  if (!is_up(next)) add({0, me, {Request::Kind::start, me, hidden().number_in(next)}, true});
+}
+
+// ---- walks
+
+namespace {
+
+// Goes down into the member that has the most values, as long as there are objects.
+std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect) {
+  if (!answers.back()->state) {
+    return "its history, since the program has no state; each delivery of a copy adds to it, so "
+           "choose another network, and give each input a budget (max_inputs.NAME)";
+  }
+  std::vector<nlohmann::json> values;
+  for (const Answer* one : answers) {
+    nlohmann::json all = defined_part(*one, dialect);
+    values.push_back({{"disk", all["disk"]}, {"state", all["state"]}});
+  }
+  std::string path;
+  std::string name;
+  while (values.back().is_object() && !values.back().empty()) {
+    std::size_t most = 0;
+    for (const auto& [key, last] : values.back().items()) {
+      std::set<nlohmann::json> seen;
+      for (const nlohmann::json& one : values) seen.insert(one.contains(key) ? one[key] : nullptr);
+      if (seen.size() >= most) name = key;
+      most = std::max(most, seen.size());
+    }
+    if (most < values.size() / 4) break;  // it is the object that grows
+    path += (path.empty() ? "" : ".") + name;
+    for (nlohmann::json& one : values) one = one.contains(name) ? nlohmann::json(one[name]) : nullptr;
+  }
+  const std::size_t dot = path.rfind('.');
+  const bool may_go = path.starts_with("state.");
+  return printable(fmt::format(
+      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
+      path.empty() ? "state" : path,
+      may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", path.substr(dot + 1))
+             : ""));
+}
+
+}  // namespace
+
+std::string walk_around(const kit::Machine& machine) {
+  constexpr int walks = 12;
+  constexpr int patience = 24;  // steps without a new local state
+  // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
+  constexpr std::size_t endless = 160;
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
+  for (int walk = 0; walk < walks && rules.runaways() == 0; ++walk) {
+    kit::World world = machine.initial();
+    std::array<std::set<kit::Value>, servers_max + 1> seen;
+    std::array<std::vector<const Answer*>, servers_max + 1> answers;
+    for (int idle = 0; idle < patience && rules.runaways() == 0; ++idle) {
+      std::vector<kit::Action> actions = machine.actions_to_try(world);
+      std::optional<kit::World> next;
+      while (!actions.empty() && (!next || *next == world)) {
+        std::swap(actions[random() % actions.size()], actions.back());
+        next = machine.after(world, actions.back());
+        actions.pop_back();
+      }
+      if (!next || *next == world) break;
+      world = *std::move(next);
+      for (ServerId i = 1; i <= rules.servers(); ++i) {
+        const Answer* const answer = rules.answer_in(world.node[at(i)]);
+        if (answer == nullptr || !seen[at(i)].insert(world.node[at(i)]).second) continue;
+        idle = 0;
+        answers[at(i)].push_back(answer);
+        if (answers[at(i)].size() < endless) continue;
+        return fastest_member(answers[at(i)], rules.program().dialect);
+      }
+    }
+  }
+  return "";
+}
+
+}  // namespace scrutineer::node

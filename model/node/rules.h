@@ -1,0 +1,167 @@
+// A node program as a protocol of the kit, beside those in C++ and in Lua.
+//
+// Idea: a node's value has a member for each member of its view, so properties, texts and traces
+// read it as any other. One hidden member names the local state, or the disk of a node that is
+// down. A message is its envelope and its body.
+//
+// The kit wants to know all inputs, types of messages and members beforehand, and a program
+// declares none. So a few seeded walks collect them: the *vocabulary*. A step that needs a word
+// beyond it fails like a handler. If a run reaches such a step, the vocabulary grows, and the
+// search begins again. That is cheap, since the program keeps its rows.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/kit/machine.h"
+#include "model/kit/remembered.h"
+#include "model/node/program.h"
+
+namespace scrutineer::node {
+
+struct Vocabulary {
+  // By name: the most crash points that such a step has.
+  std::map<std::string, std::size_t> inputs, types;
+  std::size_t start_points = 0;
+  std::set<std::string> members, roles;
+  bool leads_in_term_0 = false;
+
+  bool operator==(const Vocabulary&) const = default;
+  [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
+};
+
+/// The words that steps have needed, for all rules that share them. Any thread.
+struct NeededWords {
+  std::mutex mutex;
+  Vocabulary words;
+};
+
+/// What withholds a step.
+struct StepBounds {
+  kit::Bounds around;
+  int max_term = 0;
+  int max_entries = -1;  // none
+};
+
+/// Turns throw kit::RuleFault and kit::ProgramFault. Any thread.
+class Rules final : public kit::Protocol {
+ public:
+  /// The words of the first starts are added to `words`. `settings` is a hash of the settings; the
+  /// parts of the extent are a hash of that, the terms and the words.
+  Rules(std::shared_ptr<Program> program, StepBounds bounds, std::shared_ptr<NeededWords> needed,
+        Vocabulary words, std::uint64_t settings);
+
+  [[nodiscard]] Program& program() const { return *program_; }
+  [[nodiscard]] const Vocabulary& words() const { return words_; }
+  /// The same rules with another source of answers.
+  [[nodiscard]] std::shared_ptr<const Rules> with(std::shared_ptr<Program> program) const;
+  /// Returns the member of nodes with this name in the view; null if there is none.
+  [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
+  /// The requests behind the first starts, and behind one step.
+  void add_exchanges(std::vector<Exchange>& run) const;
+  void add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
+                     std::vector<Exchange>& run) const;
+  /// The messages that any turn has sent so far.
+  [[nodiscard]] std::set<kit::Value> sent_messages() const override;
+
+  [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
+  [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
+  [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
+  [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return inputs_; }
+  [[nodiscard]] std::span<const kit::ServiceText> services() const override { return {}; }
+  [[nodiscard]] std::span<const std::string_view> types() const override { return types_; }
+  [[nodiscard]] int service_of(unsigned) const override { return -1; }
+  [[nodiscard]] unsigned orders() const override { return 0; }
+  [[nodiscard]] unsigned records() const override;
+  [[nodiscard]] std::string_view record_name() const override { return "elected"; }
+  [[nodiscard]] std::string record_text(unsigned k) const override;
+  [[nodiscard]] int term_of_record(unsigned k) const override;
+  [[nodiscard]] std::span<const std::string_view> sights() const override { return {}; }
+  [[nodiscard]] unsigned seen_in(std::span<const int>) const override { return 0; }
+  [[nodiscard]] std::span<const kit::FieldPlace> mark_fields() const override { return mark_; }
+  [[nodiscard]] std::string_view mark_name() const override { return "decided"; }
+  [[nodiscard]] std::span<const kit::FieldPlace> node_fields() const override { return node_; }
+  [[nodiscard]] std::span<const kit::FieldPlace> message_fields() const override {
+    return message_;
+  }
+
+  [[nodiscard]] kit::Value initial(ServerId i) const override { return begin(i).node; }
+  [[nodiscard]] kit::Outcome begin(ServerId i) const override;
+  [[nodiscard]] bool is_up(kit::Value node) const override { return up().number_in(node) != 0; }
+  [[nodiscard]] bool has_panicked(kit::Value node) const { return panic().number_in(node) != 0; }
+  [[nodiscard]] bool leads(kit::Value node) const;
+  [[nodiscard]] kit::Envelope envelope(kit::Value message) const override;
+  [[nodiscard]] kit::Outcome turn(ServerId me, kit::Value node, const kit::Event& event,
+                                  kit::TurnNotes* notes = nullptr) const override;
+  /// The answer that describes a node which is up and has not panicked; else null.
+  [[nodiscard]] const Answer* answer_in(kit::Value node) const;
+
+  [[nodiscard]] int signal(kit::Value node) const override { return leads(node) ? 1 : 0; }
+  [[nodiscard]] kit::Heed heeds(ServerId, kit::Value) const override { return {}; }
+  [[nodiscard]] std::string_view signaller() const override { return {}; }
+  [[nodiscard]] bool listens(unsigned) const override { return false; }
+  [[nodiscard]] int company(kit::Value) const override { return 0; }
+  [[nodiscard]] bool tears(unsigned type) const override { return torn_types_[type]; }
+  [[nodiscard]] std::size_t crash_points() const override { return delivery_points_; }
+  [[nodiscard]] std::string_view torn_name() const override { return "CrashInReceive"; }
+  [[nodiscard]] bool is_used(unsigned) const override { return true; }
+  [[nodiscard]] bool is_opaque() const override { return true; }
+  [[nodiscard]] bool shows_renamed(kit::Value node, kit::Value image,
+                                   std::span<const std::uint8_t> to) const override;
+
+ private:
+  // What an input of the kit is to the program.
+  struct Meaning {
+    std::string name;  // empty for a restart
+    std::uint64_t datum = 0;
+    std::size_t crash_point = 0;
+  };
+
+  void list_inputs();
+  void list_members();
+  [[nodiscard]] const kit::FieldPlace& panic() const { return node_.end()[-3]; }
+  [[nodiscard]] const kit::FieldPlace& up() const { return node_.end()[-2]; }
+  [[nodiscard]] const kit::FieldPlace& hidden() const { return node_.back(); }
+  [[nodiscard]] Exchange exchange_of(ServerId me, kit::Value node, const kit::Event& event) const;
+  [[nodiscard]] const History* row_of(const Exchange& asked, kit::Value node) const;
+  [[nodiscard]] kit::Outcome run(ServerId me, kit::Value node, const kit::Event& event,
+                                 kit::TurnNotes* notes) const;
+  [[nodiscard]] kit::Outcome outcome_of(const History& row, kit::Value node) const;
+  [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk) const;
+  [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
+  void add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const;
+  void add_words(const History& row, Vocabulary& words) const;
+  void require_words(const History& row) const;
+
+  std::shared_ptr<Program> program_;
+  StepBounds bounds_;
+  std::shared_ptr<NeededWords> needed_;
+  Vocabulary words_;
+  std::uint64_t settings_;
+  kit::Extent extent_;
+
+  std::deque<std::string> texts_;  // of the views below
+  std::vector<kit::InputText> inputs_;
+  std::vector<Meaning> meanings_;  // by input
+  std::vector<std::string_view> types_, roles_;
+  std::vector<bool> torn_types_;
+  std::size_t delivery_points_ = 0;
+  std::vector<std::string> members_;  // by member of a node: its name in the view
+  std::vector<kit::FieldPlace> node_, message_, mark_;
+
+  mutable kit::Remembered remembered_;
+  mutable std::mutex sending_;
+  mutable std::set<kit::Value> sent_;
+};
+
+/// Takes seeded walks through the machine, which may throw for want of a word. Returns what grows
+/// if a node keeps finding new local states: "the member state.ticks". Else returns "".
+[[nodiscard]] std::string walk_around(const kit::Machine& machine);
+
+}  // namespace scrutineer::node

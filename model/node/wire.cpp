@@ -1,0 +1,336 @@
+#include "model/node/wire.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <oneapi/tbb/concurrent_unordered_map.h>
+#include <nlohmann/json.hpp>
+
+#include "model/kit/condition.h"
+#include "model/kit/fields.h"
+#include "model/user_text.h"
+
+namespace scrutineer::node {
+namespace {
+
+using nlohmann::json;
+
+bool is_word(std::string_view text) {
+  return !text.empty() && identifier_of(text) == text && text != "true" && text != "false" &&
+         text != "null";
+}
+
+// Whole characters only.
+std::string beginning_of(std::string_view text, std::size_t size) {
+  if (text.size() <= size) return std::string(text);
+  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) --size;
+  return std::string(text.substr(0, size)) + "...";
+}
+
+std::string plain_text(const json& value);
+
+// "granted last=2"
+std::string members_text(const json& object) {
+  std::vector<std::string> parts;
+  for (const auto& [name, value] : object.items()) {
+    parts.push_back(plain_text(name) + (value == true ? "" : "=" + plain_text(value)));
+  }
+  return fmt::format("{}", fmt::join(parts, " "));
+}
+
+// JSON without its punctuation. Different values have different texts, since an action is known
+// by its text. An entry of a log is "TERM:VALUE".
+std::string plain_text(const json& value) {
+  if (value.is_string() && is_word(value.get_ref<const std::string&>())) return value;
+  if (value.is_array()) {
+    std::vector<std::string> parts;
+    for (const json& one : value) parts.push_back(plain_text(one));
+    return fmt::format("[{}]", fmt::join(parts, " "));
+  }
+  if (!value.is_object()) return printable(text_of_json(value));
+  const bool is_entry = value.size() == 2 && value.contains("term") && value.contains("value") &&
+                        value["term"].is_number();
+  return is_entry ? plain_text(value["term"]) + ":" + plain_text(value["value"])
+                  : fmt::format("{{{}}}", members_text(value));
+}
+
+// A text that is cut keeps a part of the hash, so that it still differs from all others.
+std::string shortened(const std::string& text, std::uint64_t number) {
+  constexpr std::size_t size_max = 90;
+  return text.size() <= size_max
+             ? text
+             : fmt::format("{}#{:08x}", beginning_of(text, size_max - 12), number & 0xffffffffU);
+}
+
+Sent sent_of(ServerId to, const json& body) {
+  Sent sent{to, 0, type_of_body(body)};
+  const auto term = body.find("term");
+  if (term != body.end() && term->is_number_unsigned() && *term <= term_limit) sent.term = *term;
+  return sent;
+}
+
+// What an action says of a body beside its type and term.
+std::string rest_text(json body) {
+  const Sent sent = sent_of(no_server, body);
+  if (sent.term > 0) body.erase("term");
+  if (sent.type != "Message" && body["type"] == sent.type) body.erase("type");
+  return members_text(body);
+}
+
+[[noreturn]] void reject(std::string_view where, const json& value, std::string_view accepted) {
+  throw kit::RuleFault(fmt::format("{} is {}; accepted: {}", where,
+                                   beginning_of(text_of_json(value), 80), accepted));
+}
+
+// Null if it is absent: a language that has no empty list writes null for one.
+const json& member_of(const json& object, const char* name) {
+  static const json absent;
+  const auto found = object.find(name);
+  return found == object.end() ? absent : *found;
+}
+
+const json& list_in(const json& object, const char* name) {
+  const json& list = member_of(object, name);
+  if (!list.is_null() && !list.is_array()) reject(name, list, "a list");
+  return list;
+}
+
+ServerId server_in(const json& value, std::string_view where, int servers) {
+  const ServerId i = value.is_string() ? server_named(value.get<std::string>(), servers) : 0;
+  if (i == no_server) reject(where, value, fmt::format("a name from \"n1\" to \"n{}\"", servers));
+  return i;
+}
+
+std::uint64_t count_in(const json& value, std::string_view where) {
+  if (value.is_null()) return 0;
+  if (!value.is_number_unsigned()) reject(where, value, "a whole number from 0 on");
+  return std::min(value.get<std::uint64_t>(), term_limit);
+}
+
+void leave_out(json& value, const std::set<std::string>& names) {
+  if (names.empty() || !value.is_structured()) return;
+  for (auto name = names.begin(); value.is_object() && name != names.end(); ++name) {
+    value.erase(*name);
+  }
+  for (json& one : value) leave_out(one, names);
+}
+
+void read_view(const json& view, int servers, Answer& answer) {
+  if (view.is_null()) return;
+  if (!view.is_object()) reject("view", view, "an object");
+  for (const auto& [name, value] : view.items()) answer.view[name] = number_of_json(value);
+  if (const json& role = member_of(view, "role"); !role.is_null()) {
+    if (!role.is_string()) reject("view.role", role, "\"leader\", or any other word");
+    answer.role = printable(role.get<std::string>());
+    std::ranges::replace_if(
+        answer.role, [](char c) { return c == '"' || c == '\\'; }, '_');
+  }
+  answer.term = count_in(member_of(view, "term"), "view.term");
+  answer.commit = count_in(member_of(view, "commit"), "view.commit");
+  if (const json& vote = member_of(view, "voted_for"); !vote.is_null()) {
+    answer.voted_for = server_in(vote, "view.voted_for, unless it is null,", servers);
+  }
+  for (const json& entry : list_in(view, "log")) {
+    if (entry.is_object() && member_of(entry, "term").is_number_unsigned()) continue;
+    reject("an entry of view.log", entry, R"({"term": NUMBER, "value": ...})");
+  }
+  answer.log = number_of_json(member_of(view, "log"));
+}
+
+void read_members(const json& all, const Dialect& dialect, Answer& answer) {
+  if (all.contains("state")) {
+    answer.state = dialect.has_hashes ? std::stoull(all["state"].get<std::string>(), nullptr, 16)
+                                      : kit::hash_of_text(text_of_json(all["state"]));
+  }
+  read_view(member_of(all, "view"), dialect.servers, answer);
+  for (const json& one : list_in(all, "send")) {
+    if (!one.is_object() || !member_of(one, "body").is_object()) {
+      reject("a message of send", one, R"({"dest": NAME, "body": {...}})");
+    }
+    const ServerId to = server_in(member_of(one, "dest"), "a dest of send", dialect.servers);
+    answer.sent.emplace_back(sent_of(to, one["body"])).body = number_of_json(one["body"]);
+  }
+  for (const json& name : list_in(all, "inputs")) {
+    if (!name.is_string() || name == "") reject("one of inputs", name, "a name");
+    answer.inputs.insert(name.get<std::string>());
+  }
+  answer.disk = number_of_json(member_of(all, "disk"));
+  for (const json& point : list_in(all, "crash_points")) {
+    if (!point.is_object()) reject("a crash point", point, R"({"sent": NUMBER, "disk": ...})");
+    const std::uint64_t sent = count_in(member_of(point, "sent"), "sent of a crash point");
+    if (sent > answer.sent.size()) {
+      reject("sent of a crash point", sent,
+             fmt::format("at most the {} that the step sends", answer.sent.size()));
+    }
+    answer.crash_points.push_back({sent, number_of_json(member_of(point, "disk"))});
+  }
+  if (answer.crash_points.size() <= crash_points_max) return;
+  reject("the number of crash_points", answer.crash_points.size(),
+         fmt::format("at most {}", crash_points_max));
+}
+
+std::uint64_t hash_of(const Answer& answer, const std::vector<Sent>& sent) {
+  std::string text = fmt::format("{} {} {} {} {}", answer.panic.has_value(), answer.fault,
+                                 answer.state.value_or(0), answer.disk, answer.inputs);
+  for (const auto& [name, value] : answer.view) text += fmt::format(" {}={}", name, value);
+  for (const Sent& one : sent) text += fmt::format(" {}<{}", one.to, one.body);
+  for (const CrashPoint& one : answer.crash_points) text += fmt::format(" {}!{}", one.sent, one.disk);
+  return kit::hash_of_text(text);
+}
+
+}  // namespace
+
+std::string text_of_json(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+std::uint64_t number_of_json(const json& value) {
+  if (value.is_null()) return 0;
+  std::string text = text_of_json(value);
+  const std::uint64_t number = kit::hash_of_text(text);
+  if (kit::is_kept(number)) return number;
+  kit::keep_datum(number, {std::move(text), shortened(plain_text(value), number),
+                           value.is_object() ? shortened(rest_text(value), number) : ""});
+  return number;
+}
+
+ServerId server_named(std::string_view name, int servers) {
+  const bool is_name = name.size() == 2 && name[0] == 'n' && name[1] >= '1';
+  return is_name && name[1] - '0' <= servers ? name[1] - '0' : no_server;
+}
+
+std::string identifier_of(std::string_view name) {
+  std::string text(name.substr(0, 60));
+  std::ranges::replace_if(
+      text, [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; }, '_');
+  return text.empty() || std::isdigit(static_cast<unsigned char>(text[0])) != 0 ? "_" + text : text;
+}
+
+std::string type_of_body(const json& body) {
+  const json& type = member_of(body, "type");
+  if (type.is_null()) return "Message";
+  return identifier_of(type.is_string() ? type.get<std::string>() : text_of_json(type));
+}
+
+std::string quoted_line(std::string_view line) {
+  return fmt::format("'{}'", printable(beginning_of(line.substr(0, line.find('\n')), 200)));
+}
+
+std::string Request::line(bool is_replay) const {
+  const std::string& text = kit::datum_of(what).json;
+  const std::string_view end = is_replay ? R"(,"replay":true})" : "}";
+  if (kind == Kind::input) return fmt::format(R"({{"type":"input","name":{}{})", text, end);
+  return kind == Kind::start
+             ? fmt::format(R"({{"type":"start","node":"n{}","disk":{}{})", server, text, end)
+             : fmt::format(R"({{"type":"deliver","src":"n{}","body":{}{})", server, text, end);
+}
+
+Request Request::of(const json& all) {
+  if (all.at("type") == "input") return {Kind::input, no_server, number_of_json(all.at("name"))};
+  const bool is_start = all.at("type") == "start";
+  return {is_start ? Kind::start : Kind::deliver,
+          server_named(all.at(is_start ? "node" : "src").get<std::string>()),
+          number_of_json(all.at(is_start ? "disk" : "body"))};
+}
+
+const std::vector<LogEntry>& log_of(std::uint64_t datum) {
+  using Entry = std::pair<const std::uint64_t, std::vector<LogEntry>>;
+  static tbb::concurrent_unordered_map<std::uint64_t, std::vector<LogEntry>,
+                                       std::hash<std::uint64_t>, std::equal_to<>,
+                                       std::allocator<Entry>>
+      known;
+  if (const auto found = known.find(datum); found != known.end()) return found->second;
+  std::vector<LogEntry> log;
+  for (const json& entry : json::parse(kit::datum_of(datum).json)) {
+    const bool has_term = entry.is_object() && member_of(entry, "term").is_number_unsigned();
+    log.push_back({has_term ? entry["term"].get<std::uint64_t>() : 0, number_of_json(entry)});
+  }
+  return known.emplace(datum, std::move(log)).first->second;
+}
+
+json object_in(std::string_view line) {
+  constexpr int depth_max = 200;  // deeper JSON could overflow the stack of whoever walks it
+  bool is_too_deep = false;
+  const auto watch = [&](int depth, json::parse_event_t, json&) {
+    return !(is_too_deep |= depth > depth_max);
+  };
+  const bool may_be_deep = std::ranges::count_if(line, [](char c) {
+                             return c == '[' || c == '{';
+                           }) > depth_max;
+  json value = may_be_deep ? json::parse(line, watch, false) : json::parse(line, nullptr, false);
+  if (value.is_object() && !is_too_deep) return value;
+  throw kit::ProgramFault(fmt::format(
+      "the node program wrote {} to standard output; accepted: one JSON object a line{}, and all "
+      "else on standard error",
+      quoted_line(line), is_too_deep ? fmt::format(" of at most {} levels", depth_max) : ""));
+}
+
+Answer read_answer(std::string line, const Dialect& dialect) {
+  json all = object_in(line);
+  if (all.contains("state")) leave_out(all["state"], dialect.left_out);
+  Answer answer;
+  if (const json& panic = member_of(all, "panic"); !panic.is_null() && panic != "") {
+    answer.panic = panic.is_string() ? panic.get<std::string>() : text_of_json(panic);
+  } else if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
+    answer = {};
+    answer.fault = *std::move(fault);
+  }
+  answer.line = std::move(line);
+  answer.exactly = hash_of(answer, answer.sent);
+  std::vector<Sent> sent = answer.sent;
+  if (answer.crash_points.empty()) std::ranges::stable_sort(sent, {}, &Sent::to);
+  answer.effect = hash_of(answer, sent);
+  return answer;
+}
+
+json defined_part(const Answer& answer, const Dialect& dialect) {
+  if (answer.panic) return {{"panic", *answer.panic}};
+  json all = json::parse(answer.line);
+  json part = json::object();
+  for (const char* name : {"state", "view", "send", "disk", "crash_points"}) {
+    if (!member_of(all, name).empty()) part[name] = std::move(all[name]);
+  }
+  if (part.contains("state")) leave_out(part["state"], dialect.left_out);
+  part["inputs"] = answer.inputs;
+  return part;
+}
+
+json recorded(const Answer& answer, const Dialect& dialect) {
+  json part = defined_part(answer, dialect);
+  if (answer.state) part["state"] = fmt::format("{:016x}", *answer.state);
+  return part;
+}
+
+std::string first_difference(const json& one, std::string_view then, const json& other,
+                             std::string_view now) {
+  if (one.contains("panic") || other.contains("panic")) {
+    if (one.contains("panic") == other.contains("panic")) return "";
+    const bool is_first = one.contains("panic");
+    return fmt::format("it panics {} ({}), and not {}", is_first ? then : now,
+                       quoted_line((is_first ? one : other)["panic"].get<std::string>()),
+                       is_first ? now : then);
+  }
+  const json changes = json::diff(one, other);
+  if (changes.empty()) return "";
+  // What a user sees in traces explains more than what is private.
+  const auto is_seen = [](const json& change) {
+    const std::string path = change["path"];
+    return path.starts_with("/view") || path.starts_with("/send");
+  };
+  const auto seen = std::ranges::find_if(changes, is_seen);
+  json::json_pointer place((seen != changes.end() ? *seen : changes[0])["path"].get<std::string>());
+  if (place.back() == "-") place.pop_back();
+  const auto text_in = [&](const json& all) {
+    return all.contains(place) ? printable(beginning_of(text_of_json(all[place]), 160)) : "absent";
+  };
+  std::string name = place.to_string().substr(1);
+  std::ranges::replace(name, '/', '.');
+  return fmt::format("{} is {} {}, and {} {}", printable(name), text_in(one), then, text_in(other),
+                     now);
+}
+
+}  // namespace scrutineer::node

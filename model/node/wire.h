@@ -1,0 +1,118 @@
+// The wire of node programs, version 1: requests as lines, and answers as checked values.
+// `docs/check-your-code.md` has the format.
+//
+// Whatever JSON a program may choose (a body, a disk, a member of its view) becomes a kit::Datum.
+// So two of them are equal exactly if their numbers are, in whatever order their members came.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "model/servers.h"
+
+namespace scrutineer::node {
+
+/// The number of this JSON as a datum; 0 for null.
+[[nodiscard]] std::uint64_t number_of_json(const nlohmann::json& json);
+/// JSON as the text of a file, or of a message. Never throws.
+[[nodiscard]] std::string text_of_json(const nlohmann::json& json);
+/// The server that has this name, "n2"; else `no_server`.
+[[nodiscard]] ServerId server_named(std::string_view name, int servers = servers_max);
+/// A name of the program's as an identifier: "request-vote" becomes "request_vote".
+[[nodiscard]] std::string identifier_of(std::string_view name);
+/// What a message with this body is called: an identifier.
+[[nodiscard]] std::string type_of_body(const nlohmann::json& body);
+/// The beginning of a line, in quotes, and safe to print.
+[[nodiscard]] std::string quoted_line(std::string_view line);
+
+struct Request {
+  enum class Kind : std::uint8_t { start, input, deliver };
+  Kind kind = Kind::start;
+  ServerId server = no_server;  // who starts, or who has sent
+  std::uint64_t what = 0;       // a datum: the disk, the name of the input, or the body
+
+  /// Without the end of the line.
+  [[nodiscard]] std::string line(bool is_replay = false) const;
+  /// The inverse of `line`. Throws nlohmann's exceptions.
+  [[nodiscard]] static Request of(const nlohmann::json& json);
+  auto operator<=>(const Request&) const = default;
+};
+
+struct Sent {
+  ServerId to = no_server;
+  std::uint64_t body = 0;
+  std::string type = {};   // an identifier
+  std::uint64_t term = 0;  // of the body, if it has one that is small
+};
+
+struct CrashPoint {
+  std::size_t sent = 0;
+  std::uint64_t disk = 0;
+};
+inline constexpr std::size_t crash_points_max = 15;
+
+/// An entry of a view's `log`.
+struct LogEntry {
+  std::uint64_t term = 0;
+  std::uint64_t entry = 0;  // the datum of all of it
+  bool operator==(const LogEntry&) const = default;
+};
+/// REQUIRES: the datum is the `log` of an answer without a fault. Any thread.
+[[nodiscard]] const std::vector<LogEntry>& log_of(std::uint64_t datum);
+
+inline constexpr std::uint64_t term_limit = (std::uint64_t{1} << 31U) - 1;
+
+struct Answer {
+  std::string line;
+  std::optional<std::string> panic = {};  // with one, nothing below is set
+  std::string fault = {};                 // why the answer makes no sense; the same holds then
+  bool is_end = false;                    // the panic is the end of the process
+
+  std::optional<std::uint64_t> state = {};         // a hash
+  std::map<std::string, std::uint64_t> view = {};  // data
+  std::vector<Sent> sent = {};
+  std::set<std::string> inputs = {};
+  std::uint64_t disk = 0;
+  std::vector<CrashPoint> crash_points = {};
+  // The members of the view that have a meaning:
+  std::string role = "none";
+  std::uint64_t term = 0;  // at most `term_limit`
+  ServerId voted_for = no_server;
+  std::uint64_t log = 0;
+  std::uint64_t commit = 0;
+
+  std::uint64_t exactly = 0;  // a hash of all that the wire defines
+  std::uint64_t effect = 0;   // the same, whichever receiver's messages come first
+
+  [[nodiscard]] bool goes_on() const { return !panic && fault.empty(); }
+};
+
+/// How the lines of one program are read.
+struct Dialect {
+  int servers = 0;
+  std::set<std::string> left_out = {};  // names of members that are no part of `state`
+  bool has_hashes = false;              // `state` is its hash already, as in a trace file
+};
+
+/// Throws kit::ProgramFault, which quotes the line, unless it is a JSON object.
+[[nodiscard]] nlohmann::json object_in(std::string_view line);
+/// Throws as `object_in`.
+[[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect);
+/// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
+[[nodiscard]] nlohmann::json recorded(const Answer& answer, const Dialect& dialect);
+/// Returns the members of the answer that the wire defines.
+[[nodiscard]] nlohmann::json defined_part(const Answer& answer, const Dialect& dialect);
+
+/// Returns `view.term is 1 THEN, and 2 NOW` of the first difference; empty if there is none.
+[[nodiscard]] std::string first_difference(const nlohmann::json& one, std::string_view then,
+                                           const nlohmann::json& other, std::string_view now);
+
+}  // namespace scrutineer::node

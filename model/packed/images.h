@@ -1,0 +1,65 @@
+// What a renaming of the servers makes of local states, messages and marks.
+//
+// For most protocols that follows from the kinds of the members. A node program keeps its state to
+// itself, so there it follows by induction. The image of a local state is the state that the
+// renamed node reaches by the renamed history. The image of a message is what the renamed turn
+// sends to the renamed receiver; the messages to one receiver pair up in order.
+//
+// One way to each value is enough for that. Whether all other turns agree is for `Symmetry` to say.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <map>
+#include <vector>
+
+#include "model/kit/renaming.h"
+#include "model/packed/known.h"
+
+namespace scrutineer::kit {
+
+class Images {
+ public:
+  /// `known`: the values that need an image, where the protocol is opaque. Throws what the thread's
+  /// TableWork throws.
+  Images(const Machine& machine, const Known& known, const NewNames& to);
+
+  /// Whether each value has an image of its own, which looks like the renamed value.
+  [[nodiscard]] bool are_found() const { return are_found_; }
+  // REQUIRES of these: are_found().
+  [[nodiscard]] Value of_node(ServerId i, Value node) const;
+  [[nodiscard]] Value of_message(Value message) const;
+  [[nodiscard]] Value of_mark(Value mark) const;
+  /// Returns whether any image is new there.
+  bool add_to(Known& known) const;
+
+ private:
+  struct Turn {
+    ServerId node;
+    Value before;
+    Event event;
+    Outcome outcome = {};
+  };
+  using Map = std::map<Value, Value>;
+
+  bool follow(const Known& known);
+  [[nodiscard]] std::vector<Turn> open_turns(ServerId i);
+  [[nodiscard]] bool brings_any(const Known& known, const Turn& turn) const;
+  bool pair_up(const Known& known, ServerId i, const Outcome& here, Outcome there);
+
+  const Machine& machine_;
+  const Protocol& rules_;
+  NewNames to_;
+  bool are_found_ = true;
+  std::array<Map, servers_max + 1> locals_;
+  Map messages_, marks_;
+  // By node, in the order in which they got their images: its local states, each with the number
+  // of events that it has met, and its events.
+  std::array<std::vector<std::pair<Value, std::size_t>>, servers_max + 1> met_;
+  std::array<std::vector<Event>, servers_max + 1> events_;
+};
+
+/// Throws TablesTooLarge if the deliveries among these values alone are more than `rows_max`.
+void require_few_rows(const Known& known, std::size_t rows_max);
+
+}  // namespace scrutineer::kit

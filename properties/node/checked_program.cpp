@@ -1,0 +1,274 @@
+#include "properties/node/checked_program.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "properties/node/view_properties.h"
+
+namespace scrutineer::node {
+namespace {
+
+using nlohmann::json;
+
+constexpr kit::Surroundings surroundings{true, false};
+
+std::string setting_text(const json& value) {
+  return value.is_string() ? value.get<std::string>() : text_of_json(value);
+}
+
+std::string hello_with(int servers, const json& settings) {
+  json names = json::array();
+  for (ServerId i = 1; i <= servers; ++i) names.push_back(fmt::format("n{}", i));
+  return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}}})",
+                     text_of_json(names), text_of_json(settings));
+}
+
+// All settings but max_term.
+std::string family_key(const Settings& values) {
+  std::string key;
+  for (const Setting& row : values.table()) {
+    const bool is_idle = row.key == "max_term" || (row.is_optional && values.get(row) == row.usual);
+    if (!is_idle) key += fmt::format("{}={} ", row.key, values.get(row));
+  }
+  return key;
+}
+
+}  // namespace
+
+CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
+                               const std::set<std::string>& keys)
+    : copies_(std::move(copies)), greeting_(std::move(greeting)) {
+  const json hello = object_in(greeting_);
+  const auto text_in = [&](const char* name, const char* usual) {
+    const bool is_there = hello.contains(name) && hello[name].is_string() && hello[name] != "";
+    return kept(printable(is_there ? hello[name].get<std::string>() : usual));
+  };
+  described_.name = text_in("name", "node");
+  described_.sentence = text_in("sentence", "a node program");
+  std::set<std::string> all = keys;
+  try {
+    read_settings(hello);
+    const json usual = hello.value("usual", json());
+    if (!usual.is_null() && !usual.is_object()) throw std::invalid_argument("usual is no object");
+    for (const auto& [key, value] : usual.items()) {
+      described_.usual.settings.emplace_back(kept(key), kept(setting_text(value)));
+      all.insert(key);
+    }
+  } catch (const std::exception& error) {
+    throw kit::ProgramFault(fmt::format(
+        R"(the node program's answer to hello is wrong: {}; accepted: "settings": {{NAME: )"
+        R"({{"default": ..., "min": ..., "max": ..., "choices": [...]}}}}, "usual": {{KEY: VALUE}})",
+        printable(error.what())));
+  }
+  add_rows(all);
+}
+
+void CheckedProgram::read_settings(const json& hello) {
+  const json all = hello.value("settings", json());
+  for (const auto& [key, own] : all.items()) {
+    if (!own.is_object() || !own.contains("default") || identifier_of(key) != key) {
+      throw std::invalid_argument(fmt::format("the setting '{}' needs a plain name and a default", key));
+    }
+    const json& usual = own["default"];
+    Setting& row = described_.settings.emplace_back(integer_setting(
+        kept(key), own.value("min", 0), own.value("max", 1'000'000), 0,
+        kept(printable(own.value("sentence", "a setting of the node program")))));
+    if (usual.is_string()) {
+      row.type = SettingType::choice;
+      for (const json& word : own.at("choices")) row.choices.push_back(kept(word));
+    }
+    if (usual.is_boolean()) row.type = SettingType::boolean;
+    if (row.type != SettingType::integer) {
+      row.min = 0;
+      row.max = usual.is_boolean() ? 1 : static_cast<int>(row.choices.size()) - 1;
+    }
+    row.usual = value_of_text(row, setting_text(usual));
+  }
+  declared_ = described_.settings.size();
+}
+
+void CheckedProgram::add_rows(const std::set<std::string>& keys) {
+  std::vector<Setting>& rows = described_.settings;
+  rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
+  for (const std::string& key : keys) {
+    if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));
+    if (!key.starts_with(leave_out_prefix)) continue;
+    rows.push_back({kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
+  }
+  for (Setting& row : std::span(rows).subspan(declared_)) row.is_optional = true;
+}
+
+std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Copies>& copies,
+                                                        const std::set<std::string>& keys) {
+  if (copies->first_greeting.empty()) {
+    auto process = std::make_unique<Process>(copies->command);
+    copies->first_greeting = copies->greet(*process, hello_with(3, json::object()));
+    copies->give_back(std::move(process));
+  }
+  return std::make_shared<CheckedProgram>(copies, copies->first_greeting, keys);
+}
+
+ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& program) {
+  ServedProtocol served = program->described_;
+  served.program = program;
+  served.surroundings = surroundings;
+  served.history = "elected";
+  served.property_texts = listed_view_properties();
+  served.rules = [program](const Settings& values, std::span<const std::string_view>, unsigned) {
+    return program->rules(values);
+  };
+  served.properties = [program](const kit::Extent& extent) {
+    return view_properties(program->rules_of(extent));
+  };
+  served.witnesses = [program](const Settings&, const kit::Extent& extent) {
+    return view_witnesses(program->rules_of(extent));
+  };
+  served.node_fields = [program](const kit::Extent& extent) -> std::vector<kit::FieldPlace> {
+    if (extent.parts == kit::all_parts) {  // only the text of a question is read
+      return {{{"panic", kit::FieldKind::flag}}, {{"up", kit::FieldKind::flag}}};
+    }
+    const auto fields = program->rules_of(extent)->node_fields();
+    return {fields.begin(), fields.end() - 1};  // the last is hidden
+  };
+  served.is_default = [program](const Settings& values, std::string_view name) {
+    return is_default_property(*program->rules(values), values, name);
+  };
+  served.other_actions = [program] {
+    std::vector<std::string> names = {"max_inputs"};
+    const std::lock_guard lock(program->mutex_);
+    for (const auto& [parts, rules] : program->by_parts_) {
+      for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
+    }
+    return names;
+  };
+  served.require_consistent = [program](const Settings& values) {
+    program->require_sensible(values);
+  };
+  served.require_available = [program](const PropertyChoice& choice, const Settings& values) {
+    require_in_view(*program->rules(values), choice);
+  };
+  return served;
+}
+
+void CheckedProgram::require_sensible(const Settings& values) {
+  if (kit::has_relative_terms(values)) {
+    throw SettingError("terms",
+                       "terms cannot be relative for a node program, since nobody knows where its "
+                       "state keeps them; accepted: bounded terms, up to max_term");
+  }
+  const Vocabulary& words = rules(values)->words();
+  std::vector<std::string_view> names;
+  for (const auto& [name, points] : words.inputs) names.push_back(name);
+  // A budget for an input that walks have missed does no harm, unless its name is a slip.
+  for (const auto& [name, most] : kit::bounds_of(values).max_inputs) {
+    const std::string hint = did_you_mean(name, names);
+    const auto is_usual = [&, &name = name](const auto& one) { return one.first.ends_with("." + name); };
+    if (words.inputs.contains(name) || hint.empty() ||
+        std::ranges::any_of(described_.usual.settings, is_usual)) {
+      continue;
+    }
+    throw SettingError(fmt::format("{}{}", kit::budget_prefix, name),
+                       fmt::format("the node program offers no input '{}'{}; accepted: {}", name,
+                                   hint, printable(fmt::format("{}", fmt::join(names, ", ")))));
+  }
+}
+
+std::string CheckedProgram::hello_for(const Settings& values) const {
+  json own = json::object();
+  for (const Setting& row : std::span(described_.settings).first(declared_)) {
+    const int value = values[row.key];
+    json& told = own[std::string(row.key)] = value;
+    if (row.type == SettingType::boolean) told = value != 0;
+    if (row.type == SettingType::choice) told = row.choices[at(value)];
+  }
+  return hello_with(values["servers"], own);
+}
+
+const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  Dialect dialect{values["servers"]};
+  for (const Setting& row : values.table()) {
+    if (!row.key.starts_with(leave_out_prefix) || values.get(row) == 0) continue;
+    dialect.left_out.emplace(row.key.substr(leave_out_prefix.size()));
+  }
+  const std::string hello = hello_for(values);
+  std::shared_ptr<Program>& program = programs_[fmt::format("{}{}", hello, dialect.left_out)];
+  if (program == nullptr) {
+    program = is_live() ? std::make_shared<Program>(copies_, hello, dialect) : recorded_;
+  }
+  return program;
+}
+
+std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family) {
+  const StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"]};
+  auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed, family.words,
+                                            kit::hash_of_text(family_key(values)));
+  family.words = made->words();
+  return by_parts_[made->extent().parts] = made;
+}
+
+std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  Family& family = families_[family_key(values)];
+  const int terms = values["max_term"];
+  // Only the first of a family walks: later ones must keep its words, or states would not fit both.
+  while (family.rules[terms] == nullptr) {
+    if (!is_live()) family.words = recorded_words_;
+    const auto made = family.rules[terms] = make_rules(values, family);
+    if (!is_live() || !family.growth.empty()) break;
+    const kit::Machine machine(made, kit::bounds_of(values));
+    std::string growth;
+    (void)kit::fault_in([&] { growth = walk_around(machine); });  // the search tells of a fault
+    if (!learn_words(values)) family.growth[terms] = growth;
+  }
+  return family.rules[terms];
+}
+
+bool CheckedProgram::learn_words(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  Family& family = families_[family_key(values)];
+  const std::lock_guard needing(family.needed->mutex);
+  if (family.needed->words == family.words) return false;
+  family.words = family.needed->words;
+  family.rules.clear();
+  return true;
+}
+
+std::string CheckedProgram::growth(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  const kit::Machine machine(rules(values), kit::bounds_of(values));
+  const auto [place, is_new] = families_[family_key(values)].growth.try_emplace(values["max_term"]);
+  if (is_new) (void)kit::fault_in([&, &text = place->second] { text = walk_around(machine); });
+  return place->second;
+}
+
+std::shared_ptr<const Rules> CheckedProgram::rules_of(const kit::Extent& extent) {
+  const std::lock_guard lock(mutex_);
+  return by_parts_.at(extent.parts);
+}
+
+Run CheckedProgram::confirmed(const Rules& rules, Run run) {
+  const auto is_same = [](const Exchange& one, const Exchange& other) {
+    return one.step == other.step && one.server == other.server && one.request == other.request;
+  };
+  const std::lock_guard lock(mutex_);
+  for (const auto& [program, known] : runs_) {
+    if (program == &rules.program() && std::ranges::equal(run, known, is_same)) return known;
+  }
+  if (!is_live()) return run;
+  rules.program().confirm(run);
+  return runs_.emplace_back(&rules.program(), std::move(run)).second;
+}
+
+void CheckedProgram::keep(std::shared_ptr<Program> program, Vocabulary words, Run run) {
+  runs_.emplace_back(program.get(), std::move(run));
+  recorded_ = std::move(program);
+  recorded_words_ = std::move(words);
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,89 @@
+// A node program, ready for the commands: its settings, and its rules under any values of them.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "model/node/rules.h"
+#include "properties/served_protocol.h"
+
+namespace scrutineer::node {
+
+inline constexpr std::string_view leave_out_prefix = "leave_out.";
+
+/// The requests of a run with their answers, in the order of its steps.
+using Run = std::vector<Exchange>;
+
+/// Any thread. Its functions throw kit::ProgramFault.
+class CheckedProgram {
+ public:
+  /// `copies`: null for a program that `keep` tells all it knows. `greeting`: its answer to hello.
+  /// `keys`: the settings that the user names; budgets and members to leave out need a row each.
+  CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
+                 const std::set<std::string>& keys);
+  /// Starts the program to ask for its greeting.
+  [[nodiscard]] static std::shared_ptr<CheckedProgram> started(
+      const std::shared_ptr<Copies>& copies, const std::set<std::string>& keys);
+
+  [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
+  [[nodiscard]] const std::string& greeting() const { return greeting_; }
+  /// What is returned keeps `program` alive.
+  [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
+
+  /// Throws kit::RuleFault for a program that cannot even start under these settings.
+  [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values);
+  /// Takes in the words that steps have needed under these settings. Returns whether there are any.
+  bool learn_words(const Settings& values);
+  /// Says what has no end in the local states under these settings; empty if no walk has seen that.
+  [[nodiscard]] std::string growth(const Settings& values);
+  [[nodiscard]] std::string hello_for(const Settings& values) const;
+  [[nodiscard]] const std::shared_ptr<Program>& program_for(const Settings& values);
+
+  /// Returns the run with the logs of its steps. A live program plays it in new processes, once,
+  /// and has to answer as in its rows.
+  [[nodiscard]] Run confirmed(const Rules& rules, Run run);
+  /// Takes in what a trace file has recorded. The answers of the run are those of `program`.
+  void keep(std::shared_ptr<Program> program, Vocabulary words, Run run);
+
+ private:
+  // What configurations share that differ in max_term alone, so that a state fits them all.
+  struct Family {
+    std::shared_ptr<NeededWords> needed = std::make_shared<NeededWords>();
+    Vocabulary words = {};  // of the rules
+    std::map<int, std::shared_ptr<const Rules>> rules = {};  // by max_term
+    std::map<int, std::string> growth = {};
+  };
+
+  void read_settings(const nlohmann::json& hello);
+  void add_rows(const std::set<std::string>& keys);
+  [[nodiscard]] std::string_view kept(std::string text) {
+    return texts_.emplace_back(std::move(text));
+  }
+  [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family);
+  [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
+  void require_sensible(const Settings& values);
+
+  std::shared_ptr<Copies> copies_;
+  std::string greeting_;
+  std::deque<std::string> texts_;
+  ServedProtocol described_;
+  std::size_t declared_ = 0;  // the first of its settings, which the program gets to know
+
+  std::recursive_mutex mutex_;
+  std::map<std::string, std::shared_ptr<Program>> programs_;  // by hello and what is left out
+  std::map<std::string, Family> families_;
+  std::map<unsigned, std::shared_ptr<const Rules>> by_parts_;
+  std::shared_ptr<Program> recorded_;
+  Vocabulary recorded_words_;
+  std::vector<std::pair<const Program*, Run>> runs_;
+};
+
+}  // namespace scrutineer::node

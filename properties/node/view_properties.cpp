@@ -1,0 +1,273 @@
+#include "properties/node/view_properties.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "model/raft/world_view.h"
+#include "properties/raft/property_list.h"
+
+namespace scrutineer::node {
+namespace {
+
+using kit::Cluster;
+using ClusterProperty = Property<Cluster>;
+
+// The logs of one state.
+class Logs {
+ public:
+  struct Decided {
+    std::uint64_t entry, index, by;
+  };
+
+  Logs(const Rules& rules, const Cluster& state) : rules_(rules), state_(state) {
+    for (const kit::Value mark : state.marks) {
+      const auto numbers = kit::numbers_in(rules.mark_fields(), mark);
+      decided.push_back({numbers[0], numbers[1], numbers[2]});
+    }
+  }
+
+  [[nodiscard]] std::uint64_t number(ServerId i, std::string_view member) const {
+    return rules_.member(member)->number_in(state_.node[at(i)]);
+  }
+  [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const {
+    return log_of(number(i, "log"));
+  }
+  [[nodiscard]] std::uint64_t commit(ServerId i) const {
+    const std::string& text = kit::datum_of(number(i, "commit")).json;
+    std::uint64_t count = 0;
+    std::from_chars(text.data(), text.data() + text.size(), count);
+    return count;
+  }
+  [[nodiscard]] bool leads(ServerId i) const { return rules_.leads(state_.node[at(i)]); }
+  [[nodiscard]] bool is_up(ServerId i) const { return rules_.is_up(state_.node[at(i)]); }
+  [[nodiscard]] bool has(ServerId i, const Decided& one) const {
+    return one.index <= log(i).size() && log(i)[one.index - 1].entry == one.entry;
+  }
+  [[nodiscard]] int count(const auto& is_so) const {
+    int all = 0;
+    for (ServerId i = 1; i <= rules_.servers(); ++i) all += is_so(i) ? 1 : 0;
+    return all;
+  }
+  [[nodiscard]] int servers() const { return rules_.servers(); }
+
+  std::vector<Decided> decided;
+
+ private:
+  const Rules& rules_;
+  const Cluster& state_;
+};
+
+bool do_logs_match(const Logs& all) {
+  const auto differ = [](const std::vector<LogEntry>& one, const std::vector<LogEntry>& other) {
+    bool has_differed = false;
+    for (std::size_t k = 0; k < std::min(one.size(), other.size()); ++k) {
+      has_differed = has_differed || one[k] != other[k];
+      if (has_differed && one[k].term == other[k].term) return true;
+    }
+    return false;
+  };
+  return 0 == all.count([&](ServerId i) {
+    return all.count([&](ServerId j) { return differ(all.log(i), all.log(j)); }) > 0;
+  });
+}
+
+bool are_leaders_complete(const Logs& all) {
+  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
+    return 0 == all.count([&](ServerId i) {
+      return all.leads(i) && one.by < all.number(i, "term") && !all.has(i, one);
+    });
+  });
+}
+
+bool is_data_the_same(const Logs& all) {
+  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
+    const auto conflicts = [&](const Logs::Decided& other) {
+      return other.index == one.index && other.entry != one.entry;
+    };
+    return std::ranges::none_of(all.decided, conflicts) &&
+           0 == all.count([&](ServerId i) { return one.index <= all.commit(i) && !all.has(i, one); });
+  });
+}
+
+bool does_committed_stay(const Logs& all) {
+  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
+    return all.count([&](ServerId i) { return all.has(i, one); }) > all.servers() / 2;
+  });
+}
+
+// A crash may take entries that a leader has not stored yet.
+bool do_leaders_only_append(const Logs& before, const Logs& after) {
+  return 0 == before.count([&](ServerId i) {
+    return before.leads(i) && after.is_up(i) &&
+           before.number(i, "term") == after.number(i, "term") &&
+           std::ranges::mismatch(before.log(i), after.log(i)).in1 != before.log(i).end();
+  });
+}
+
+bool do_commits_stay(const Logs& before, const Logs& after) {
+  return 0 == before.count([&](ServerId i) {
+    return after.is_up(i) && after.commit(i) < before.commit(i);
+  });
+}
+
+struct Offered {
+  std::string_view name;
+  bool is_default = false;
+  bool counts_majority = false;
+  bool (*holds)(const Logs&) = nullptr;
+  bool (*holds_on_step)(const Logs&, const Logs&) = nullptr;
+};
+
+// The first reachable one that is no default is the usual goal of `possible`.
+const std::vector<Offered> offered = {
+    {no_panic, true},
+    {"election_safety", true},
+    {"single_leader"},
+    {"leader_has_quorum", false, true},
+    {"term_monotonic", true},
+    {"vote_once", true},
+    {"leader_elected", true},
+    {"two_leaders_at_most"},
+    {"leader_followed", false, true},
+    {"log_matching", true, false, do_logs_match},
+    {"leader_completeness", true, false, are_leaders_complete},
+    {"state_machine_safety", true, false, is_data_the_same},
+    {"committed_stays", true, true, does_committed_stay},
+    {"leader_append_only", true, false, nullptr, do_leaders_only_append},
+    {"commit_monotonic", true, false, nullptr, do_commits_stay},
+    {"entry_decided", false, false, [](const Logs& all) { return !all.decided.empty(); }}};
+
+// Null for a question of the user's.
+const raft::PropertyText* text_named(std::string_view name) {
+  static const std::vector<raft::PropertyText> own = {
+      {.name = no_panic,
+       .sentence = "no node panics, ends or hangs",
+       .source = "the node program's own assertions",
+       .reads = {"panic"}},
+      {.name = "commit_monotonic",
+       .kind = PropertyKind::step_invariant,
+       .sentence = "a commit index falls only at a crash",
+       .source = "Raft paper, Figure 2",
+       .reads = {"commit", "up"}}};
+  for (const auto list : {std::span(own), raft::property_texts(), raft::witness_texts()}) {
+    const auto found = std::ranges::find(list, name, &raft::PropertyText::name);
+    if (found != list.end()) return &*found;
+  }
+  return nullptr;
+}
+
+// Raft's functions take a server that is down for a follower.
+std::shared_ptr<const raft::WorldView::Reader> reader_of(const std::shared_ptr<const Rules>& rules) {
+  const auto server_in = [rules](kit::Value node) {
+    const auto number = [&](std::string_view name) {
+      const kit::FieldPlace* const field = rules->member(name);
+      const std::uint64_t value = field == nullptr ? 0 : field->number_in(node);
+      return static_cast<std::uint8_t>(std::min<std::uint64_t>(value, 255));
+    };
+    return raft::Server{rules->leads(node) ? raft::Role::leader : raft::Role::follower,
+                        number("term"), number("voted_for"), {}, rules->is_up(node)};
+  };
+  // The record of term 0, if there is one, looks like that of a term beyond the last.
+  const int terms = std::max(rules->extent().terms, static_cast<int>(rules->records()));
+  return std::make_shared<const raft::WorldView::Reader>(
+      raft::Settings{}, kit::Extent{rules->servers(), terms}, server_in);
+}
+
+// Without rules it has no function.
+ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Rules>& rules) {
+  raft::PropertyText const& text = *text_named(one.name);
+  const bool is_own = one.holds != nullptr || one.holds_on_step != nullptr || one.name == no_panic;
+  ClusterProperty property = raft::property_of(text, rules && !is_own ? reader_of(rules) : nullptr);
+  if (property.holds_on_step || one.holds_on_step != nullptr) property.reads.emplace_back("up");
+  property.judges_nodes_alone = property.kind == PropertyKind::step_invariant;
+  if (rules == nullptr) return property;
+  if (one.holds != nullptr) {
+    property.holds = [rules, one](const Cluster& state) { return one.holds({*rules, state}); };
+  } else if (one.holds_on_step != nullptr) {
+    property.holds_on_step = [rules, one](const Cluster& before, const Cluster& after) {
+      return one.holds_on_step({*rules, before}, {*rules, after});
+    };
+  } else if (is_own) {
+    property.holds = [rules](const Cluster& state) {
+      return std::ranges::none_of(state.node, [&](kit::Value node) { return rules->has_panicked(node); });
+    };
+  }
+  return property;
+}
+
+void add_witnesses(const std::shared_ptr<const Rules>& rules, std::vector<ClusterProperty>& all) {
+  for (const Offered& one : offered) {
+    const std::string_view name = text_named(one.name)->premise;
+    if (name.empty()) continue;
+    ClusterProperty& witness = all.emplace_back(view_property({name}, rules));
+    witness.premise_of = one.name;
+    if (rules == nullptr || obstacle_to(*rules, name).empty()) continue;
+    witness.holds = [](const Cluster&) { return true; };
+    witness.reads = {"up"};
+  }
+}
+
+}  // namespace
+
+std::vector<ClusterProperty> listed_view_properties() {
+  std::vector<ClusterProperty> all;
+  for (const Offered& one : offered) all.push_back(view_property(one, nullptr));
+  add_witnesses(nullptr, all);
+  return all;
+}
+
+std::vector<ClusterProperty> view_properties(const std::shared_ptr<const Rules>& rules) {
+  std::vector<ClusterProperty> all;
+  for (const Offered& one : offered) {
+    if (obstacle_to(*rules, one.name).empty()) all.push_back(view_property(one, rules));
+  }
+  return all;
+}
+
+std::vector<ClusterProperty> view_witnesses(const std::shared_ptr<const Rules>& rules) {
+  std::vector<ClusterProperty> all;
+  add_witnesses(rules, all);
+  return all;
+}
+
+std::string obstacle_to(const Rules& rules, std::string_view name) {
+  static const std::map<std::string_view, std::vector<std::string>> made_of = {
+      {"elected", {"role", "term"}}, {"decided", {"log", "commit"}},
+      {"up", {}}, {"cut", {}}, {"panic", {}}};
+  const raft::PropertyText* const text = text_named(name);
+  if (text == nullptr) return "";
+  for (const std::string_view read : text->reads) {
+    const auto parts = made_of.find(read);
+    for (const std::string& member :
+         parts == made_of.end() ? std::vector{std::string(read)} : parts->second) {
+      if (!rules.words().has(member)) return "the view has no " + member;
+    }
+  }
+  const auto one = std::ranges::find(offered, name, &Offered::name);
+  const bool is_off = one != offered.end() && one->counts_majority && rules.words().has("members");
+  return is_off ? "it counts a majority of all servers, and the view has members" : "";
+}
+
+bool is_default_property(const Rules& rules, const Settings& values, std::string_view name) {
+  const auto one = std::ranges::find(offered, name, &Offered::name);
+  if (one == offered.end()) return false;
+  const bool is_wanted = one->is_default || (name == "entry_decided" && values["max_entries"] > 0);
+  return is_wanted && obstacle_to(rules, name).empty();
+}
+
+void require_in_view(const Rules& rules, const PropertyChoice& choice) {
+  std::vector<std::string_view> names = choice.names;
+  for (const LivenessQuestion& one : choice.liveness) names.emplace_back(one.goal);
+  for (const std::string_view name : names) {
+    const std::string why = obstacle_to(rules, name);
+    if (why.empty()) continue;
+    throw UnavailableProperty(fmt::format(
+        "{} cannot be asked of this node program: {}; accepted: another --property, or a question",
+        name, why));
+  }
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,38 @@
+// The properties that a node program gets for free: `no_panic`, and Raft's where its view has what
+// they read.
+//
+// The election's properties are the built-in Raft's own functions. A log of real code has entries
+// of any value and number, so the properties of logs keep their texts and have functions here.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/node/rules.h"
+#include "model/settings.h"
+#include "properties/property.h"
+#include "properties/property_choice.h"
+
+namespace scrutineer::node {
+
+inline constexpr std::string_view no_panic = "no_panic";
+
+/// All properties and premises that any program may have, without their functions.
+[[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties();
+/// The properties that the view of these rules can express.
+[[nodiscard]] std::vector<Property<kit::Cluster>> view_properties(
+    const std::shared_ptr<const Rules>& rules);
+/// All premises. One that the view cannot express is met at once.
+[[nodiscard]] std::vector<Property<kit::Cluster>> view_witnesses(
+    const std::shared_ptr<const Rules>& rules);
+
+[[nodiscard]] bool is_default_property(const Rules& rules, const Settings& values,
+                                       std::string_view name);
+/// Says why the view cannot express this property or premise; empty if it can.
+[[nodiscard]] std::string obstacle_to(const Rules& rules, std::string_view name);
+/// Throws UnavailableProperty.
+void require_in_view(const Rules& rules, const PropertyChoice& choice);
+
+}  // namespace scrutineer::node

@@ -1,0 +1,237 @@
+#include "traces/node/recording.h"
+
+#include <array>
+#include <sstream>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "traces/json/place.h"
+#include "traces/text/decoding.h"
+
+namespace scrutineer::node {
+namespace {
+
+using nlohmann::json;
+
+const Rules& rules_in(const served::Settings& settings) {
+  return dynamic_cast<const Rules&>(*settings.rules);
+}
+
+// Gives the run's answers to a program that is not live; the run then has that program's copies.
+void teach(Program& program, Run& run, const std::vector<std::string>& answers) {
+  std::array<const History*, servers_max + 1> last{};
+  for (std::size_t k = 0; k < run.size(); ++k) {
+    const History*& history = last.at(at(run[k].server));
+    const bool is_start = run[k].request.kind == Request::Kind::start;
+    if (!is_start && (history == nullptr || history->local == 0)) {
+      throw std::invalid_argument("a request goes to a node that does not run");
+    }
+    history = program.add(is_start ? nullptr : history, run[k].request, answers[k]);
+    run[k].answer = history->answer;
+  }
+}
+
+json words_json(const Vocabulary& words) {
+  return {{"inputs", words.inputs},   {"types", words.types},
+          {"members", words.members}, {"start_points", words.start_points},
+          {"roles", words.roles},     {"leads_in_term_0", words.leads_in_term_0}};
+}
+
+Vocabulary words_in(const json& all) {
+  Vocabulary words{all.at("inputs"), all.at("types"), all.at("start_points"),
+                   all.at("members"), all.at("roles"), all.at("leads_in_term_0")};
+  std::size_t points = words.start_points;
+  for (const auto* some : {&words.inputs, &words.types}) {
+    for (const auto& [name, most] : *some) points = std::max(points, most);
+  }
+  if (points > crash_points_max) throw std::invalid_argument("it has too many crash points");
+  return words;
+}
+
+std::vector<std::string> lines_in(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream stream(text);
+  for (std::string line; std::getline(stream, line);) lines.push_back(printable(line));
+  return lines;
+}
+
+// The text of a panic may be a whole stack, and the log has what an exit leaves behind.
+void tell_panic(const Exchange& one, Moment& moment) {
+  constexpr std::size_t lines_max = 6;
+  const std::vector<std::string> text = lines_in(*one.answer->panic);
+  const std::vector<std::string> log = lines_in(one.log);
+  for (std::size_t k = 0; k < std::min(text.size(), lines_max); ++k) {
+    moment.remarks.push_back((k == 0 ? fmt::format("n{} panics: ", one.server) : "") + text[k]);
+  }
+  for (std::size_t k = log.size() - std::min(log.size(), lines_max); k < log.size(); ++k) {
+    moment.remarks.push_back("standard error: " + log[k]);
+  }
+}
+
+}  // namespace
+
+Run run_of(const served::Settings& settings, const Path<served::Model>& path) {
+  const Rules& rules = rules_in(settings);
+  Run run;
+  rules.add_exchanges(run);
+  for (std::size_t k = 1; k <= path.steps.size(); ++k) {
+    const kit::World& before = state_after(path, k - 1);
+    for (const auto& [i, event] : settings.machine->events_of(before, path.steps[k - 1].first)) {
+      rules.add_exchanges(k, i, before.node[at(i)], event, run);
+    }
+  }
+  return settings.rulebook->described.program->confirmed(rules, std::move(run));
+}
+
+nlohmann::ordered_json recording_json(const served::Settings& settings,
+                                      const Path<served::Model>& path) {
+  json exchanges = json::array();
+  for (const Exchange& one : run_of(settings, path)) {
+    json& told = exchanges.emplace_back(json{{"step", one.step},
+                                             {"server", one.server},
+                                             {"request", json::parse(one.request.line())},
+                                             {"answer", recorded(*one.answer, rules_in(settings).program().dialect)}});
+    if (one.is_preview) told["is_preview"] = true;
+    if (one.crash_point > 0) told["crash_point"] = one.crash_point;
+    if (!one.log.empty()) told["log"] = one.log;
+  }
+  const json all = {{"wire", 1},
+                    {"hello", json::parse(settings.rulebook->described.program->greeting())},
+                    {"words", words_json(rules_in(settings).words())},
+                    {"exchanges", std::move(exchanges)}};
+  return nlohmann::ordered_json::parse(text_of_json(all));
+}
+
+std::set<std::string> setting_keys(const json& document) {
+  std::set<std::string> keys;
+  const json settings = document.is_object() ? document.value("settings", json()) : json();
+  for (const auto& [group, members] : settings.items()) {
+    if (!members.is_object()) continue;
+    for (const auto& [name, value] : members.items()) keys.insert(fmt::format("{}.{}", group, name));
+  }
+  return keys;
+}
+
+std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
+  try {
+    std::vector<json> recordings;
+    if (document.contains("node")) recordings.push_back(document["node"]);
+    for (const json& one : document.value("properties", json::array())) {
+      if (one.value("trace", json()).contains("node")) recordings.push_back(one["trace"]["node"]);
+    }
+    if (recordings.empty()) throw std::invalid_argument("there is none, so the file has no trace");
+    const int servers = JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
+    auto checked = std::make_shared<CheckedProgram>(
+        nullptr, text_of_json(recordings[0].at("hello")), setting_keys(document));
+    const auto program = std::make_shared<Program>(nullptr, "", Dialect{servers, {}, true});
+    for (const json& recording : recordings) {
+      if (recording.at("wire") != 1) throw std::invalid_argument("its wire is not 1");
+      Run run;
+      std::vector<std::string> answers;
+      for (const json& one : recording.at("exchanges")) {
+        run.push_back({one.at("step"), JsonPlace(one).member("server").integer(1, servers),
+                       Request::of(one.at("request")), one.value("is_preview", false),
+                       one.value("crash_point", std::size_t{0}), nullptr, one.value("log", "")});
+        answers.push_back(text_of_json(one.at("answer")));
+      }
+      teach(*program, run, answers);
+      checked->keep(program, words_in(recording.at("words")), std::move(run));
+    }
+    return checked;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const std::exception& error) {
+    throw NotATrace(fmt::format("the member node, which records the program's answers, cannot be read: {}",
+                                printable(error.what())));
+  }
+}
+
+Story story_of(served::KitTrace trace) {
+  const Run run = run_of(trace.settings, trace.path);
+  const Rules& rules = rules_in(trace.settings);
+  const Dialect& dialect = rules.program().dialect;
+  const auto program = std::make_shared<Program>(nullptr, "", Dialect{dialect.servers, {}, true});
+  std::vector<std::string> answers;
+  for (const Exchange& one : run) answers.push_back(text_of_json(recorded(*one.answer, dialect)));
+  Run taught = run;
+  teach(*program, taught, answers);
+  trace.settings.rules = rules.with(program);
+  trace.settings.machine =
+      std::make_shared<const kit::Machine>(trace.settings.rules, trace.settings.machine->bounds());
+  Story story = tell_explained(trace);
+  for (const Exchange& one : run) {
+    if (one.is_preview) continue;
+    Moment& moment = story.moments.at(one.step);
+    for (const std::string& line : lines_in(one.log)) {
+      moment.log.push_back(one.step == 0 ? fmt::format("n{}: {}", one.server, line) : line);
+    }
+    if (one.answer->panic) tell_panic(one, moment);
+    if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) continue;
+    const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
+    moment.remarks.push_back(fmt::format(
+        "n{} crashes inside this step: {} of its {} messages have left, and its disk has {}",
+        one.server, point.sent, one.answer->sent.size(), kit::datum_of(point.disk).text));
+  }
+  return story;
+}
+
+std::string requests_text(const std::string& hello, const Run& run, ServerId server) {
+  std::string text = hello + "\n";
+  for (const Exchange& one : run) {
+    if (one.server == server && !one.is_preview) text += one.request.line() + "\n";
+  }
+  return text;
+}
+
+std::optional<Departure> departure_from(const Run& run, Program& program) {
+  Run again = run;
+  std::array<std::uint64_t, servers_max + 1> disks{};
+  std::array<const Answer*, servers_max + 1> last{};
+  std::optional<Departure> found;
+  const auto depart = [&](const Exchange& one, const std::string& text) {
+    if (!found && !text.empty()) found = {one.step, fmt::format("n{} {}", one.server, text)};
+  };
+  const auto prepare = [&](Exchange& one) {
+    if (one.request.kind == Request::Kind::start) one.request.what = disks[at(one.server)];
+    if (one.request.kind != Request::Kind::input) return;
+    const json name = json::parse(kit::datum_of(one.request.what).json);
+    if (!last[at(one.server)]->inputs.contains(name)) depart(one, "no longer offers this input");
+  };
+  const auto compare = [&](const Exchange& one) {
+    const Answer& now = *(last[at(one.server)] = one.answer);
+    if (!now.fault.empty()) throw kit::ProgramFault("the node program's answer is wrong: " + now.fault);
+    json old_part = defined_part(*run[static_cast<std::size_t>(&one - again.data())].answer, {});
+    json new_part = defined_part(now, {});
+    for (json* part : {&old_part, &new_part}) {
+      for (const char* name : {"state", "disk", "crash_points", "inputs"}) part->erase(name);
+      if (one.is_preview) part->erase("send");
+      if (!part->contains("panic")) part->emplace("view", json::object());
+    }
+    if (old_part.contains("view") && new_part.contains("view")) {  // a view may show more now
+      const json view = std::exchange(new_part["view"], json::object());
+      for (const auto& [name, value] : old_part["view"].items()) {
+        new_part["view"][name] = view.value(name, json());
+      }
+    }
+    const std::string difference = first_difference(new_part, "now", old_part, "in the trace");
+    if (!difference.empty()) depart(one, "now does otherwise: " + difference);
+    if (one.crash_point > now.crash_points.size()) depart(one, "no longer has this crash point");
+    if (found) return false;
+    if (one.is_preview) return true;
+    disks[at(one.server)] =
+        one.crash_point == 0 ? now.disk : now.crash_points[one.crash_point - 1].disk;
+    if (one.crash_point == 0) return true;
+    const Answer& old = *run[static_cast<std::size_t>(&one - again.data())].answer;
+    if (old.crash_points.at(one.crash_point - 1).sent != now.crash_points[one.crash_point - 1].sent) {
+      depart(one, "has now sent other messages by this crash point");
+    }
+    return !found;
+  };
+  program.play(again, prepare, compare);
+  return found;
+}
+
+}  // namespace scrutineer::node
