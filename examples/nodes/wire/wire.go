@@ -1,0 +1,390 @@
+// The wire between Scrutineer and a node program: one JSON object a line, each way.
+// Call Serve from main. Nothing in this part needs to change for another election.
+
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"reflect"
+	"runtime/debug"
+	"sort"
+	"strconv"
+	"unicode/utf8"
+)
+
+// Object is a JSON object.
+type Object = map[string]any
+
+// Program describes a node program. It needs only Name and Start.
+type Program struct {
+	Name     string              `json:"name"`
+	Sentence string              `json:"sentence,omitempty"` // what is checked
+	Settings map[string]Setting  `json:"settings,omitempty"` // for --set NAME=VALUE
+	Usual    Object              `json:"usual,omitempty"`    // defaults for Scrutineer's settings
+	Start    func(*Host) Adapter `json:"-"`                  // makes a node from the host's disk
+}
+
+// Setting is a flag, a whole number or a word, as its default is.
+type Setting struct {
+	Default  any      `json:"default"`
+	Min      any      `json:"min,omitempty"`
+	Max      any      `json:"max,omitempty"`
+	Choices  []string `json:"choices,omitempty"`
+	Sentence string   `json:"sentence,omitempty"`
+}
+
+// Adapter is one running node. If it also has a method Stop(), the next start calls that first.
+type Adapter interface {
+	Input(name string)             // one of the last report's Inputs happens
+	Deliver(src string, body Body) // a message arrives
+	Report() Report                // must not change the node, since replays skip it
+}
+
+// Report is what a node says of itself after a step.
+type Report struct {
+	State  any      `json:"state,omitempty"`  // tells this state from all others; nil: its history
+	View   Object   `json:"view,omitempty"`   // what properties and traces see
+	Inputs []string `json:"inputs,omitempty"` // what can happen now without a message
+}
+
+// Body is a message as JSON. Its member "type" names it.
+type Body []byte
+
+// Decode fills a struct. A number in a member of type any becomes a json.Number, which is exact.
+func (b Body) Decode(into any) {
+	decoder := json.NewDecoder(bytes.NewReader(b))
+	decoder.UseNumber()
+	if err := decoder.Decode(into); err != nil {
+		panic(err)
+	}
+}
+
+// Host is a node's network and disk. Only one goroutine at a time may use it.
+type Host struct {
+	Name  string   // this node: "n2"
+	Nodes []string // all nodes, this one included
+
+	settings    Object
+	disk        json.RawMessage
+	sent        []Object
+	crashPoints []Object
+}
+
+// Flag, Number and Word return the value of one of the program's settings.
+func (h *Host) Flag(name string) bool   { return h.settings[name].(bool) }
+func (h *Host) Number(name string) int  { return int(h.settings[name].(float64)) }
+func (h *Host) Word(name string) string { return h.settings[name].(string) }
+
+// Peers returns the names of the other nodes.
+func (h *Host) Peers() (peers []string) {
+	for _, name := range h.Nodes {
+		if name != h.Name {
+			peers = append(peers, name)
+		}
+	}
+	return peers
+}
+
+// Send puts a copy of body on the network.
+func (h *Host) Send(dest string, body any) {
+	h.sent = append(h.sent, Object{"dest": dest, "body": wireJSON(body)})
+}
+
+// Store replaces the disk with the JSON of value, so only exported fields survive a crash.
+func (h *Host) Store(value any) { h.disk = wireJSON(value) }
+
+// Load reads what Store wrote. It returns false if the disk is empty.
+func (h *Host) Load(into any) bool {
+	if len(h.disk) == 0 || string(h.disk) == "null" {
+		return false
+	}
+	Body(h.disk).Decode(into)
+	return true
+}
+
+// CrashPoint lets a crash come here, inside a step, with what has been sent and stored so far.
+func (h *Host) CrashPoint() {
+	h.crashPoints = append(h.crashPoints, Object{"sent": len(h.sent), "disk": h.disk})
+}
+
+// NameOrNull is for a view's "voted_for", where no vote is null.
+func NameOrNull(name string) any {
+	if name == "" {
+		return nil
+	}
+	return name
+}
+
+// Serve answers requests until standard input ends. What the node prints goes to standard error.
+func Serve(program Program) {
+	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(os.Stdout, 1<<16)
+	os.Stdout = os.Stderr
+	server := wireServer{program: program}
+	for {
+		line, err := in.ReadBytes('\n')
+		if len(bytes.TrimSpace(line)) > 0 {
+			out.Write(server.answer(line))
+			out.WriteByte('\n')
+		}
+		// Requests may come ahead, and then one write carries all their answers.
+		if ahead, _ := in.Peek(in.Buffered()); bytes.IndexByte(ahead, '\n') < 0 {
+			if out.Flush() != nil {
+				return
+			}
+		}
+		if err != nil {
+			if err != io.EOF {
+				fmt.Fprintln(os.Stderr, err)
+			}
+			return
+		}
+	}
+}
+
+type wireRequest struct {
+	Type, Node, Name, Src string
+	Nodes                 []string
+	Settings, Disk, Body  json.RawMessage
+	Replay                bool
+}
+
+type wireServer struct {
+	program  Program
+	nodes    []string
+	settings Object
+	host     *Host
+	node     Adapter
+}
+
+func (s *wireServer) answer(line []byte) (answer []byte) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			// A stack has addresses, which differ from run to run, so it stays out of the answer.
+			fmt.Fprintf(os.Stderr, "panic: %v\n%s", cause, debug.Stack())
+			answer = wireJSON(Object{"panic": fmt.Sprint("panic: ", cause)})
+		}
+	}()
+	var request wireRequest
+	if err := json.Unmarshal(line, &request); err != nil {
+		panic(err)
+	}
+	if request.Type == "hello" {
+		return s.hello(request)
+	}
+	s.step(request)
+	if request.Replay {
+		return []byte("{}")
+	}
+	return wireJSON(struct {
+		Report
+		Send        []Object        `json:"send,omitempty"`
+		Disk        json.RawMessage `json:"disk,omitempty"`
+		CrashPoints []Object        `json:"crash_points,omitempty"`
+	}{s.node.Report(), s.host.sent, s.host.disk, s.host.crashPoints})
+}
+
+func (s *wireServer) hello(request wireRequest) []byte {
+	defaults := Object{}
+	for name, setting := range s.program.Settings {
+		defaults[name] = setting.Default
+	}
+	s.nodes, s.settings = request.Nodes, Object{}
+	for _, layer := range []json.RawMessage{wireJSON(defaults), request.Settings} {
+		if err := json.Unmarshal(layer, &s.settings); err != nil && len(layer) > 0 {
+			panic(err)
+		}
+	}
+	return wireJSON(struct {
+		Version int `json:"version"`
+		Program
+	}{1, s.program})
+}
+
+func (s *wireServer) step(request wireRequest) {
+	if request.Type == "start" {
+		old := s.node
+		s.node = nil
+		if stopper, ok := old.(interface{ Stop() }); ok {
+			stopper.Stop()
+		}
+		nodes := append([]string(nil), s.nodes...)
+		s.host = &Host{Name: request.Node, Nodes: nodes, settings: s.settings, disk: request.Disk}
+		s.node = s.program.Start(s.host)
+		return
+	}
+	if s.node == nil {
+		panic("no node has started")
+	}
+	s.host.sent, s.host.crashPoints = nil, nil
+	switch request.Type {
+	case "input":
+		s.node.Input(request.Name)
+	case "deliver":
+		s.node.Deliver(request.Src, Body(request.Body))
+	default:
+		panic("unknown request " + strconv.Quote(request.Type))
+	}
+}
+
+func wireJSON(value any) json.RawMessage {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return text
+}
+
+// Dump returns all that value reaches, unexported fields included, as a tree for Report.State.
+// It skips functions, channels, unsafe pointers, locks and the Host, and the fields that leaveOut
+// names as "field" or "Type.field". Leave out loggers, clocks and counters that decide nothing.
+func Dump(value any, leaveOut ...string) any {
+	return (&wireDumper{leaveOut, map[wirePlace]int{}, 0}).tree(reflect.ValueOf(value))
+}
+
+type wireDumper struct {
+	leaveOut []string
+	seen     map[wirePlace]int // numbered in the order of the walk, since addresses differ
+	count    int
+}
+
+type wirePlace struct {
+	of      reflect.Type
+	address uintptr
+	length  int
+}
+
+func (d *wireDumper) tree(v reflect.Value) any {
+	switch kind := v.Kind(); {
+	case !v.IsValid() || wireSkips(v.Type()):
+		return nil
+	case kind == reflect.Bool:
+		return v.Bool()
+	case v.CanInt():
+		return v.Int()
+	case v.CanUint():
+		return v.Uint()
+	case kind == reflect.String:
+		return wireText(v.String())
+	case kind == reflect.Struct:
+		return d.fields(v)
+	case kind == reflect.Array:
+		return d.elements(v)
+	case kind == reflect.Interface && v.IsNil():
+		return nil
+	case kind == reflect.Interface:
+		return Object{v.Elem().Type().String(): d.tree(v.Elem())}
+	case kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Slice:
+		return d.target(v)
+	default:
+		return fmt.Sprint(v) // a real or a complex number: JSON has no NaN
+	}
+}
+
+// A second way to the same target is a reference, which ends cycles.
+func (d *wireDumper) target(v reflect.Value) any {
+	place := wirePlace{v.Type(), v.Pointer(), 0}
+	if v.Kind() == reflect.Slice {
+		place.length = v.Len()
+	} else if v.IsNil() {
+		return nil
+	}
+	if number, ok := d.seen[place]; ok {
+		return Object{"same as": number}
+	}
+	d.seen[place] = d.count
+	d.count++
+	switch v.Kind() {
+	case reflect.Pointer:
+		return d.tree(v.Elem())
+	case reflect.Map:
+		return d.entries(v)
+	}
+	defer delete(d.seen, place) // whether two slices share an array is an accident of append
+	if v.Type().Elem().Kind() == reflect.Uint8 {
+		return wireText(string(v.Bytes()))
+	}
+	return d.elements(v)
+}
+
+func (d *wireDumper) elements(v reflect.Value) []any {
+	list := make([]any, v.Len())
+	for i := range list {
+		list[i] = d.tree(v.Index(i))
+	}
+	return list
+}
+
+func (d *wireDumper) fields(v reflect.Value) Object {
+	object := Object{}
+	for i := 0; i < v.NumField(); i++ {
+		field := v.Type().Field(i)
+		skip := wireSkips(field.Type)
+		for _, name := range d.leaveOut {
+			skip = skip || name == field.Name || name == v.Type().Name()+"."+field.Name
+		}
+		if !skip {
+			object[field.Name] = d.tree(v.Field(i))
+		}
+	}
+	return object
+}
+
+func (d *wireDumper) entries(v reflect.Value) Object {
+	type entry struct {
+		key   string
+		value reflect.Value
+	}
+	var entries []entry
+	for next := v.MapRange(); next.Next(); {
+		tree := (&wireDumper{d.leaveOut, d.seenSoFar(next.Key()), d.count}).tree(next.Key())
+		key, isText := tree.(string)
+		if !isText {
+			key = string(wireJSON(tree))
+		}
+		entries = append(entries, entry{key, next.Value()})
+	}
+	sort.Slice(entries, func(i, j int) bool { return entries[i].key < entries[j].key })
+	object := Object{}
+	for _, one := range entries {
+		for _, taken := object[one.key]; taken; _, taken = object[one.key] {
+			one.key += "'" // pointers to equal values are different keys
+		}
+		object[one.key] = d.tree(one.value)
+	}
+	return object
+}
+
+// Keys come in random order, so each key that may hold a pointer gets its own copy of the numbers.
+func (d *wireDumper) seenSoFar(key reflect.Value) map[wirePlace]int {
+	if key.CanInt() || key.CanUint() || key.Kind() == reflect.String {
+		return nil
+	}
+	seen := map[wirePlace]int{}
+	for place, number := range d.seen {
+		seen[place] = number
+	}
+	return seen
+}
+
+func wireSkips(t reflect.Type) bool {
+	switch t.String() {
+	case "sync.Mutex", "sync.RWMutex", "sync.Cond", "sync.WaitGroup", "sync.Pool":
+		return true
+	}
+	kind := t.Kind()
+	return kind == reflect.Func || kind == reflect.Chan || kind == reflect.UnsafePointer ||
+		t == reflect.TypeOf((*Host)(nil))
+}
+
+// JSON would turn all bytes that are not UTF-8 into the same character.
+func wireText(text string) any {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return Object{"hex": fmt.Sprintf("%x", text)}
+}
