@@ -1,0 +1,234 @@
+// C-Raft, unchanged, as a node program. The adapter is its `struct raft_io`: clock, random numbers,
+// network and disk. Only the election is checked. No client writes, so each log holds just the
+// first configuration, which has term 1. The first election is therefore that of term 2.
+
+#include "../wire/wire.h"
+
+#include <raft.h>
+
+// An input moves the clock on by one of these. A million heartbeats fit into one timeout, so the
+// readings of the clock need not be part of the state.
+enum { heartbeat_ms = 1, timeout_ms = 1000000, sends_max = 64 };
+
+static struct node {
+  struct raft raft;
+  struct raft_io io;
+  struct raft_transfer transfer;
+  raft_io_tick_cb tick;
+  raft_io_recv_cb receive;
+  raft_time now;
+  raft_term stored_term;
+  raft_id stored_vote;
+  struct raft_io_send* sends[sends_max];  // the library learns after the step that they have left
+  int send_count;
+} node;
+
+static const char* address_of(int id) {
+  return json_string_value(json_array_get(json_object_get(wire.greeting, "nodes"), id - 1));
+}
+
+// Returns a copy of the first entry of every log. The library frees it.
+static struct raft_entry* first_entry(void) {
+  struct raft_configuration all;
+  raft_configuration_init(&all);
+  for (int id = 1; id <= wire_node_count(); id++) {
+    raft_configuration_add(&all, id, address_of(id), RAFT_VOTER);
+  }
+  struct raft_entry* entry = raft_malloc(sizeof *entry);
+  *entry = (struct raft_entry){.term = 1, .type = RAFT_CHANGE};
+  raft_configuration_encode(&all, &entry->buf);
+  entry->batch = entry->buf.base;
+  raft_configuration_close(&all);
+  return entry;
+}
+
+// ---- messages
+
+static const char* const types[] = {[RAFT_IO_APPEND_ENTRIES] = "AppendEntries",
+                                    [RAFT_IO_APPEND_ENTRIES_RESULT] = "AppendEntriesResult",
+                                    [RAFT_IO_REQUEST_VOTE] = "RequestVote",
+                                    [RAFT_IO_REQUEST_VOTE_RESULT] = "RequestVoteResult",
+                                    [RAFT_IO_INSTALL_SNAPSHOT] = "InstallSnapshot",
+                                    [RAFT_IO_TIMEOUT_NOW] = "TimeoutNow"};
+
+// Copies the members of a message to `body` or from it. A zero is left out, to keep traces short.
+static void copy_members(struct raft_message* m, json_t* body, bool is_sending) {
+#define COPY(part, name)                                    \
+  if (!is_sending) m->part.name = wire_number(body, #name); \
+  if (is_sending && m->part.name != 0) json_object_set_new(body, #name, json_integer(m->part.name))
+  if (m->type == RAFT_IO_REQUEST_VOTE) {
+    COPY(request_vote, term);
+    COPY(request_vote, last_log_index);
+    COPY(request_vote, last_log_term);
+    COPY(request_vote, disrupt_leader);
+    COPY(request_vote, pre_vote);
+    if (!is_sending) m->request_vote.candidate_id = m->server_id;
+  } else if (m->type == RAFT_IO_REQUEST_VOTE_RESULT) {
+    COPY(request_vote_result, term);
+    COPY(request_vote_result, vote_granted);
+    COPY(request_vote_result, pre_vote);  // 1 is true, 2 is false
+  } else if (m->type == RAFT_IO_APPEND_ENTRIES) {
+    COPY(append_entries, term);
+    COPY(append_entries, prev_log_index);
+    COPY(append_entries, prev_log_term);
+    COPY(append_entries, leader_commit);
+    COPY(append_entries, n_entries);
+    if (!is_sending && m->append_entries.n_entries > 0) m->append_entries.entries = first_entry();
+  } else if (m->type == RAFT_IO_APPEND_ENTRIES_RESULT) {
+    COPY(append_entries_result, term);
+    COPY(append_entries_result, rejected);
+    COPY(append_entries_result, last_log_index);
+  } else {
+    wire_require(m->type == RAFT_IO_TIMEOUT_NOW, "the adapter does not know this message");
+    COPY(timeout_now, term);
+    COPY(timeout_now, last_log_index);
+    COPY(timeout_now, last_log_term);
+  }
+}
+
+// ---- struct raft_io. The functions for new entries and for snapshots are never called.
+
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+static int io_init(struct raft_io* io, raft_id id, const char* address) { return 0; }
+static void io_close(struct raft_io* io, raft_io_close_cb done) { done(io); }
+static raft_time io_time(struct raft_io* io) { return node.now; }
+static int io_random(struct raft_io* io, int min, int max) { return min; }
+
+static int io_load(struct raft_io* io, raft_term* term, raft_id* vote,
+                   struct raft_snapshot** snapshot, raft_index* first, struct raft_entry** entries,
+                   size_t* count) {
+  *term = node.stored_term;
+  *vote = node.stored_vote;
+  *snapshot = NULL;
+  *entries = first_entry();
+  *first = *count = 1;
+  return 0;
+}
+
+static int io_start(struct raft_io* io, unsigned ms, raft_io_tick_cb tick, raft_io_recv_cb recv) {
+  node.tick = tick;
+  node.receive = recv;
+  return 0;
+}
+
+static int io_set_term(struct raft_io* io, raft_term term) {
+  node.stored_term = term;
+  node.stored_vote = 0;
+  return 0;
+}
+
+static int io_set_vote(struct raft_io* io, raft_id id) {
+  node.stored_vote = id;
+  return 0;
+}
+
+static int io_send(struct raft_io* io, struct raft_io_send* request,
+                   const struct raft_message* message, raft_io_send_cb done) {
+  struct raft_message copy = *message;
+  json_t* body = json_pack("{s:s}", "type", types[message->type]);
+  copy_members(&copy, body, true);
+  wire_send((int)message->server_id, body);
+  wire_require(node.send_count < sends_max, "one step sends too many messages");
+  request->cb = done;
+  if (done != NULL) node.sends[node.send_count++] = request;
+  return 0;
+}
+
+// ---- the wire
+
+static void finish_step(void) {
+  for (int i = 0; i < node.send_count; i++) node.sends[i]->cb(node.sends[i], 0);
+  node.send_count = 0;
+  wire_require(node.raft.state != RAFT_UNAVAILABLE, "the library has shut itself down");
+}
+
+static void node_start(int id, json_t* disk) {
+  static struct raft_fsm machine = {.version = 1};
+  if (node.raft.id != 0) raft_close(&node.raft, NULL);
+  node = (struct node){.stored_term = disk != NULL ? wire_number(disk, "term") : 1,
+                       .stored_vote = wire_number(disk, "vote")};
+  node.io = (struct raft_io){.version = 1,
+                             .init = io_init,
+                             .close = io_close,
+                             .load = io_load,
+                             .start = io_start,
+                             .set_term = io_set_term,
+                             .set_vote = io_set_vote,
+                             .send = io_send,
+                             .time = io_time,
+                             .random = io_random};
+  wire_require(!raft_init(&node.raft, &node.io, &machine, id, address_of(id)), node.raft.errmsg);
+  raft_set_election_timeout(&node.raft, timeout_ms);
+  raft_set_heartbeat_timeout(&node.raft, heartbeat_ms);
+  raft_set_pre_vote(&node.raft, json_is_true(wire_setting("pre_vote")));
+  wire_require(!raft_start(&node.raft), node.raft.errmsg);
+  finish_step();
+}
+
+// At a timeout a leader steps down unless it has heard from a majority, and a transfer expires.
+static void node_input(const char* name) {
+  if (strcmp(name, "transfer") == 0) {  // the library chooses the target
+    wire_require(!raft_transfer(&node.raft, &node.transfer, 0, NULL), node.raft.errmsg);
+  } else {
+    node.now += strcmp(name, "heartbeat") == 0 ? heartbeat_ms : timeout_ms;
+    node.tick(&node.io);
+  }
+  finish_step();
+}
+
+static void node_deliver(int src, json_t* body) {
+  struct raft_message message = {.server_id = src, .server_address = address_of(src)};
+  for (int type = RAFT_IO_APPEND_ENTRIES; type <= RAFT_IO_TIMEOUT_NOW; type++) {
+    if (wire_has_type(body, types[type])) message.type = type;
+  }
+  copy_members(&message, body, false);
+  node.receive(&node.io, &message);
+  finish_step();
+}
+
+// Returns the members of `struct raft` that belong to its role.
+static json_t* role_state(const struct raft* r) {
+  if (r->state == RAFT_FOLLOWER) return wire_name((int)r->follower_state.current_leader.id);
+  json_t* all = json_array();
+  for (int i = 0; i < wire_node_count(); i++) {
+    if (r->state == RAFT_CANDIDATE) {
+      json_array_append_new(all, json_boolean(r->candidate_state.votes[i]));
+    } else {
+      const struct raft_progress* p = &r->leader_state.progress[i];
+      json_array_append_new(all, json_pack("[i, i, i, b]", p->state, (int)p->next_index,
+                                           (int)p->match_index, p->recent_recv));
+    }
+  }
+  if (r->state == RAFT_LEADER) return json_pack("{s:o}", "progress", all);
+  return json_pack("{s:o, s:b, s:b}", "votes", all, "disrupt_leader",
+                   r->candidate_state.disrupt_leader, "in_pre_vote",
+                   r->candidate_state.in_pre_vote);
+}
+
+static json_t* node_report(void) {
+  static const char* const roles[] = {"unavailable", "follower", "candidate", "leader"};
+  const struct raft* r = &node.raft;
+  json_t* view = json_pack("{s:s, s:i, s:o, s:o}", "role", roles[r->state], "term",
+                           (int)r->current_term, "voted_for", wire_name((int)r->voted_for),
+                           "transfer_to", wire_name(r->transfer ? (int)r->transfer->id : 0));
+  json_t* state = json_pack("{s:O, s:o, s:i, s:b}", "view", view, "of_role", role_state(r),
+                            "commit", (int)r->commit_index, "has_sent_timeout_now",
+                            r->transfer != NULL && r->transfer->send.data != NULL);
+  json_t* inputs = json_pack("[s]", "timeout");
+  if (r->state == RAFT_LEADER) json_array_append_new(inputs, json_string("heartbeat"));
+  if (r->state == RAFT_LEADER && r->transfer == NULL && wire_node_count() > 1 &&
+      json_is_true(wire_setting("transfer"))) {
+    json_array_append_new(inputs, json_string("transfer"));
+  }
+  return json_pack("{s:o, s:o, s:o, s:{s:i, s:i}}", "state", state, "view", view, "inputs", inputs,
+                   "disk", "term", (int)node.stored_term, "vote", (int)node.stored_vote);
+}
+
+int main(void) {
+  return wire_serve(
+      "{\"name\": \"c-raft\", \"sentence\": \"C-Raft's election\", \"usual\": {\"max_term\": 3},"
+      " \"settings\": {"
+      "  \"transfer\": {\"default\": false, \"sentence\": \"a leader may hand over its role\"},"
+      "  \"pre_vote\": {\"default\": false, \"sentence\": \"a trial election comes first\"}}}");
+}
