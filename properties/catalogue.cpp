@@ -98,8 +98,8 @@ Catalogue catalogue_of(const ServedProtocol& protocol) {
   const auto add_properties = [&](const std::vector<Property<kit::Cluster>>& all) {
     for (const Property<kit::Cluster>& one : all) {
       // Only a search may run a node program, under the settings that the user has chosen.
-      catalogue.add_property(one, !protocol.is_default ||
-                                      (!protocol.program && protocol.is_default(correct, one.name)));
+      catalogue.add_property(one, !protocol.is_default || (!protocol.program &&
+                                                           protocol.is_default(correct, one.name)));
     }
   };
   add_properties(protocol.property_texts);

@@ -253,31 +253,31 @@ class Hunt {
 HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
                              const SearchOptions& options) const {
   return node::with_all_words(rulebook_, values, [&] {
-  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
-  const Path<Model> way = path_after(Model(here), start_);
-  const Terrain terrain(here, way);
-  Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
-  done.outcome.properties = with_traces(here, way, std::move(done.found));
-  return std::move(done.outcome);
+    const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+    const Path<Model> way = path_after(Model(here), start_);
+    const Terrain terrain(here, way);
+    Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
+    done.outcome.properties = with_traces(here, way, std::move(done.found));
+    return std::move(done.outcome);
   });
 }
 
 WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
                                  const SimulationOptions& options) const {
   return node::with_all_words(rulebook_, values, [&]() -> WalkOutcome {
-  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
-  const Path<Model> way = path_after(Model(here), start_);
-  const Terrain terrain(here, way);
-  const ShorteningLimits limits{Cutoff::from_now(options.stop_requested, options.time_max)};
-  SimulationOptions own = options;
-  own.on_failure = [&](const WalkFinding& place) {
-    terrain.report_fault(walked_path(terrain, options.seed, place), limits);
-  };
-  const auto asked = on_worlds(rulebook_.chosen(choice, here));
-  auto found =
-      simulate_judged(terrain, with_kept_answers(asked, *here.rules), terrain.plain, asked, own);
-  auto checked = with_traces(here, way, std::move(found.properties));
-  return {static_cast<SimulationSummary&&>(found), std::move(checked)};
+    const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+    const Path<Model> way = path_after(Model(here), start_);
+    const Terrain terrain(here, way);
+    const ShorteningLimits limits{Cutoff::from_now(options.stop_requested, options.time_max)};
+    SimulationOptions own = options;
+    own.on_failure = [&](const WalkFinding& place) {
+      terrain.report_fault(walked_path(terrain, options.seed, place), limits);
+    };
+    const auto asked = on_worlds(rulebook_.chosen(choice, here));
+    auto found =
+        simulate_judged(terrain, with_kept_answers(asked, *here.rules), terrain.plain, asked, own);
+    auto checked = with_traces(here, way, std::move(found.properties));
+    return {static_cast<SimulationSummary&&>(found), std::move(checked)};
   });
 }
 

@@ -15,8 +15,8 @@ namespace {
 
 std::string exchange_text(const std::string& request, const std::string& answer) {
   constexpr std::size_t size_max = 600;
-  return fmt::format("  > {}\n  < {}{}\n", printable(request), printable(answer.substr(0, size_max)),
-                     answer.size() > size_max ? "..." : "");
+  return fmt::format("  > {}\n  < {}{}\n", printable(request),
+                     printable(answer.substr(0, size_max)), answer.size() > size_max ? "..." : "");
 }
 
 void remark_on_view(const Rules& rules, const Check& check, CheckOutcome& outcome) {
@@ -69,9 +69,10 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
         std::chrono::duration_cast<std::chrono::milliseconds>(
             std::chrono::duration<double>(outcome.seconds - outcome.seconds_before))));
     try {
-      tests = rules->program().test_states([&](std::size_t count, FunctionRef<void(std::size_t)> body) {
-        limited.share(count, true, body);
-      });
+      tests =
+          rules->program().test_states([&](std::size_t count, FunctionRef<void(std::size_t)> body) {
+            limited.share(count, true, body);
+          });
     } catch (const WorkStopped& stopped) {
       outcome.stop = stopped.reason;
       if (outcome.verdict != Verdict::violated) outcome.verdict = Verdict::incomplete;
@@ -81,8 +82,8 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
     }
   }
   const Evidence all = rules->program().evidence();
-  outcome.code = {all.calls, all.local_states, all.replays, tests, all.has_state,
-                  all.has_crash_points};
+  outcome.code = {all.calls, all.local_states, all.replays,
+                  tests,     all.has_state,    all.has_crash_points};
 }
 
 std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values) {
@@ -97,9 +98,9 @@ std::string first_exchanges(const served::Rulebook& rulebook, const Settings& va
     (void)kit::fault_in([&] {
       here.machine->for_each_step(now, [&](const kit::Action& action, const kit::World& next) {
         if (next == now || kinds.is_fault(action.kind)) return;
-        const bool is_better = !step || (kinds.is_delivery(action.kind) &&
-                                         (!kinds.is_delivery(step->first.kind) ||
-                                          action.kind > step->first.kind));
+        const bool is_better =
+            !step || (kinds.is_delivery(action.kind) &&
+                      (!kinds.is_delivery(step->first.kind) || action.kind > step->first.kind));
         if (is_better) step.emplace(action, next);
       });
     });
@@ -119,8 +120,8 @@ std::string first_exchanges(const served::Rulebook& rulebook, const Settings& va
     for (const auto& [name, points] : map) names.push_back(printable(name));
     return fmt::format("{}", fmt::join(names, ", "));
   };
-  return text + fmt::format("inputs      {}\nmessages    {}\nview        {}\n", names_in(words.inputs),
-                            names_in(words.types),
+  return text + fmt::format("inputs      {}\nmessages    {}\nview        {}\n",
+                            names_in(words.inputs), names_in(words.types),
                             printable(fmt::format("{}", fmt::join(words.members, ", "))));
 }
 

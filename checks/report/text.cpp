@@ -120,10 +120,10 @@ std::string code_text(const CheckOutcome& outcome) {
   if (!outcome.code) return "";
   const CodeSummary& code = *outcome.code;
   const std::string of_state =
-      !code.has_state         ? "its history is its state"
-      : code.state_tests == 0 ? "the completeness of its state was not tested"
-                              : fmt::format("{} tests that its state is complete",
-                                            count_text(code.state_tests));
+      !code.has_state ? "its history is its state"
+      : code.state_tests == 0
+          ? "the completeness of its state was not tested"
+          : fmt::format("{} tests that its state is complete", count_text(code.state_tests));
   return fmt::format(
       "code        was asked {} times, in {} local states\n"
       "rests on    these bounds; steps that are atomic{}; {} tests that it is deterministic; {}\n",
@@ -351,10 +351,10 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
 std::string tried_text(const CheckOutcome& outcome) {
   if (!outcome.tables) return "";
   if (outcome.code) {
-    return fmt::format("  tried all runs{}\n{}{}",
-                       is_limit(outcome.stop) ? " of up to " + steps_text(outcome.exact_depth()) : "",
-                       code_text(outcome),
-                       outcome.tables->endless.empty() ? "" : advice_text(outcome));
+    return fmt::format(
+        "  tried all runs{}\n{}{}",
+        is_limit(outcome.stop) ? " of up to " + steps_text(outcome.exact_depth()) : "",
+        code_text(outcome), outcome.tables->endless.empty() ? "" : advice_text(outcome));
   }
   if (outcome.tables->is_whole()) {
     return "  tried every rule on every local state and event that might meet; none fails\n";

@@ -15,7 +15,9 @@ namespace scrutineer::cli {
 namespace {
 
 constexpr CommandHelp init_help = {
-    .name = "init", .summary = "Print a protocol file or a node program to start from", .examples = R"(
+    .name = "init",
+    .summary = "Print a protocol file or a node program to start from",
+    .examples = R"(
   {0} init > my-election.lua
   {0} check my-election.lua
   {0} init node --language python > node.py)"};

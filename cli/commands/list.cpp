@@ -127,7 +127,8 @@ std::string list_formats() {
   for (const TraceFormat& format : trace_formats()) {
     text += fmt::format("  {:<12} {}\n", format.name, format.sentence);
   }
-  return text + "  requests     of show only: the lines that take one --server of a node program there\n";
+  return text +
+         "  requests     of show only: the lines that take one --server of a node program there\n";
 }
 
 constexpr CommandHelp list_help = {

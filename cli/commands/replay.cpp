@@ -67,8 +67,11 @@ class ReplayCommand : public Command {
     if (!departure) return;
     const std::size_t step = departure->step;
     const std::string action = step == 0 ? "the start" : trace.path.steps[step - 1].first.text;
-    replay.fault = {ReplayFaultKind::other_state, step,
-                    fmt::format("step {}: at {}, {}", step, action, departure->text), {}, {}};
+    replay.fault = {ReplayFaultKind::other_state,
+                    step,
+                    fmt::format("step {}: at {}, {}", step, action, departure->text),
+                    {},
+                    {}};
   }
 
   std::string trace_;

@@ -76,13 +76,14 @@ class ShowCommand : public Command {
     const int servers = settings.rules->servers();
     const ServerId server = node::server_named(view_.servers, servers);
     if (server == no_server) {
-      throw UsageError(fmt::format("--format requests needs one --server, from n1 to n{}", servers));
+      throw UsageError(
+          fmt::format("--format requests needs one --server, from n1 to n{}", servers));
     }
     node::Run run = node::run_of(settings, served::kit_path(trace.path));
     const std::size_t last = parse_step("--to", view_.to, shown_name(trace_), trace.length());
     std::erase_if(run, [&](const node::Exchange& one) { return one.step > last; });
-    return node::requests_text(settings.rulebook->described.program->hello_for(settings.values), run,
-                               server);
+    return node::requests_text(settings.rulebook->described.program->hello_for(settings.values),
+                               run, server);
   }
 
   static void add_outlook(Story& story, const TraceFile& trace) {

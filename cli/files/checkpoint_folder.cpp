@@ -199,7 +199,9 @@ std::string tables_identity(const SavedCheck& saved, const CheckOptions& options
   const auto stop = learner.limited([&] {
     const auto closure = learner.closure_of(*settings.machine);
     identity = closure == nullptr ? std::string(learned_by) + program_identity()
-                                  : fmt::format("{:016x}", saved.check.protocol->is_program() ? closure->digest() : TablesDigest(*closure).value());
+                                  : fmt::format("{:016x}", saved.check.protocol->is_program()
+                                                               ? closure->digest()
+                                                               : TablesDigest(*closure).value());
   });
   return stop ? "" : identity;
 }

@@ -31,7 +31,8 @@ struct NodeOptions {
 /// The program as far as a trace file or a result has recorded it. Throws NotATrace.
 [[nodiscard]] const Subject& recorded_program(const nlohmann::json& document);
 
-/// Forgets all programs and ends their processes. Their subjects stay, since settings refer to them.
+/// Forgets all programs and ends their processes. Their subjects stay, since settings refer to
+/// them.
 void end_programs();
 /// The subjects of the programs of this command.
 [[nodiscard]] std::vector<const Subject*> known_programs();

@@ -76,7 +76,8 @@ struct FileSettings {
 /// all. Throws ConfigurationError.
 [[nodiscard]] FoundVariant base_variant(const std::string& path, const toml::table& table);
 
-/// Reads the file. `typed_keys`: see `typed_program`. Throws ConfigurationError with file, line, key and the accepted values.
+/// Reads the file. `typed_keys`: see `typed_program`. Throws ConfigurationError with file, line,
+/// key and the accepted values.
 [[nodiscard]] FileSettings read_settings_file(const std::string& path,
                                               const std::set<std::string>& typed_keys = {});
 

@@ -118,11 +118,13 @@ Settings settings_for(const Subject& program, const TraceFile& trace) {
   const Settings& recorded = trace.model->settings;
   try {
     for (const Setting& row : recorded.table()) {
-      if (find_setting(values.table(), row.key) == nullptr && recorded.get(row) == row.usual) continue;
+      if (find_setting(values.table(), row.key) == nullptr && recorded.get(row) == row.usual)
+        continue;
       assign_text(values, row.key, value_text(row, recorded));
     }
   } catch (const SettingError& error) {
-    throw ConfigurationError(fmt::format("the trace's settings do not fit the program: {}", error.what()));
+    throw ConfigurationError(
+        fmt::format("the trace's settings do not fit the program: {}", error.what()));
   }
   return values;
 }
@@ -144,7 +146,8 @@ TraceFile read_live_trace(const std::string& name, const std::string& property,
       trace.model = model;
     });
   } catch (const TraceRejected& error) {
-    throw ConfigurationError(fmt::format("{} is no run of this program: {}", shown_name(name), error.what()));
+    throw ConfigurationError(
+        fmt::format("{} is no run of this program: {}", shown_name(name), error.what()));
   }
   return trace;
 }

@@ -98,9 +98,6 @@ inline constexpr Option protocol{"PROTOCOL", "FILE", "",
     "a built-in protocol, or a protocol file *.lua; default: all built-in protocols"};
 inline constexpr Option template_name{"NAME", "", "",
     "default: new, a small election with comments"};
-inline constexpr Option language{"--language", "NAME", checked,
-    "of 'init node': go, python or c", [] { return Choices{"go", "python", "c"}; },
-    {.takes_only_choices = true}};
 inline constexpr Option shell{"SHELL", "", "", "bash, zsh or fish",
     [] { return Choices{"bash", "zsh", "fish"}; },
     {.is_required = true, .takes_only_choices = true}};
@@ -121,6 +118,9 @@ inline constexpr Option node{"--node", "COMMAND", checked,
     "your own code: a node program, such as 'python3 node.py'"};
 inline constexpr Duration node_timeout{parse_duration, {"--node-timeout", "DURATION", checked,
     "how long a node program may take for one step; default: 2s"}};
+inline constexpr Option language{"--language", "NAME", checked,
+    "of 'init node': go, python or c", [] { return Choices{"go", "python", "c"}; },
+    {.takes_only_choices = true}};
 inline constexpr Option start{"--start", "FILE", checked,
     "start from the end of this trace file, with its settings; new traces include its steps",
     nullptr, {.excludes = "TARGET"}};

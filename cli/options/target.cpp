@@ -76,7 +76,8 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
   const Variant* variant = nullptr;
   if (!node_options().command.empty() && !is_file) {
     if (target != default_target()) {
-      throw UsageError(fmt::format("--node and {} cannot go together; accepted beside --node: a settings file", target));
+      throw UsageError(fmt::format(
+          "--node and {} cannot go together; accepted beside --node: a settings file", target));
     }
     check.protocol = &typed_program(keys_of(settings));
     variant = &check.protocol->variants.front();

@@ -21,8 +21,8 @@ namespace scrutineer::cli {
 namespace {
 
 const std::vector<std::string_view> keys_of_any = {
-    "protocol", "properties",  "continue", "reductions", "budget", "allow",
-    "guards",   "mitigations", "within",   "show",       "search", "node", "max_inputs", "leave_out"};
+    "protocol",    "properties", "continue", "reductions", "budget", "allow",      "guards",
+    "mitigations", "within",     "show",     "search",     "node",   "max_inputs", "leave_out"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
 
 // What every run has a copy of, or is compared with, must not be as long as the file may be.

@@ -198,7 +198,8 @@ Cells with_guards(Cells cells, const std::string& path, const toml::table& table
   return with_settings(std::move(cells), path, "guards.", *guards);
 }
 
-// The tables of settings beside the guards: those of the environment, budgets, and what is left out.
+// The tables of settings beside the guards: those of the environment, budgets, and what is left
+// out.
 Cells with_groups(Cells cells, const std::string& path, const toml::table& table,
                   const toml::table* over = nullptr) {
   for (const std::string group : {"mitigations", "max_inputs", "leave_out"}) {

@@ -61,7 +61,9 @@ auto& kept_data() {
 
 }  // namespace
 
-void keep_datum(std::uint64_t number, Datum datum) { kept_data().emplace(number, std::move(datum)); }
+void keep_datum(std::uint64_t number, Datum datum) {
+  kept_data().emplace(number, std::move(datum));
+}
 bool is_kept(std::uint64_t number) { return kept_data().contains(number); }
 const Datum& datum_of(std::uint64_t number) { return kept_data().at(number); }
 

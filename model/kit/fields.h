@@ -162,8 +162,8 @@ enum class FieldKind : std::uint8_t {
 
 /// Any JSON, as the value of a member. Its number is a hash of its text, and 0 stands for none.
 struct Datum {
-  std::string json;  // without blanks, and with the members of objects in order
-  std::string text;  // for people: "[1:x 2:y]"
+  std::string json;          // without blanks, and with the members of objects in order
+  std::string text;          // for people: "[1:x 2:y]"
   std::string as_body = {};  // the same without the type and the term of a message
 };
 inline constexpr std::uint64_t datum_max = ~std::uint64_t{0} >> 1U;

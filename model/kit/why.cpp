@@ -261,8 +261,9 @@ ActionConditions conditions_of(const Machine& machine, const World& world, const
     }
     if (const int k = machine.budget_of(action.kind); k >= 0) {
       const auto& [name, most] = machine.bounds().max_inputs[at(k)];
-      all.enabling.push_back(below(fmt::format("inputs {} so far ({}) are", name, world.spent[at(k)]),
-                                   world.spent[at(k)], "max_inputs", most));
+      all.enabling.push_back(
+          below(fmt::format("inputs {} so far ({}) are", name, world.spent[at(k)]),
+                world.spent[at(k)], "max_inputs", most));
     }
     return all;
   }

@@ -300,7 +300,8 @@ void Interpreter::push_host(const Configuration& configuration) {
   set(state_, "max_term", configuration.max_term);
   set(state_, "named", configuration.named);
   lua_pushcfunction(state_, [](lua_State* state) {
-    const std::string& json = kit::datum_of(static_cast<std::uint64_t>(lua_tointeger(state, 1))).json;
+    const std::string& json =
+        kit::datum_of(static_cast<std::uint64_t>(lua_tointeger(state, 1))).json;
     lua_pushlstring(state, json.data(), json.size());
     return 1;
   });

@@ -85,10 +85,9 @@ Process::Process(const Command& command) {
     spawn(command);
   } catch (const std::system_error& error) {
     stop();
-    throw kit::ProgramFault(fmt::format("the node program '{}' cannot be started{}: {}",
-                                        command.words.front(),
-                                        command.folder.empty() ? "" : " in " + command.folder,
-                                        error.code().message()));
+    throw kit::ProgramFault(
+        fmt::format("the node program '{}' cannot be started{}: {}", command.words.front(),
+                    command.folder.empty() ? "" : " in " + command.folder, error.code().message()));
   }
 }
 

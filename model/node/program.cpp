@@ -229,9 +229,8 @@ void Program::require_same(const Requests& history, const Answer& first, const A
   if (first.exactly == again.exactly) return;
   const std::unique_ptr<Process> process = copies_->take(hello);
   require_no_more(*process, {}, 0, milliseconds(100));  // then the answers are out of step
-  const std::string difference =
-      first_difference(defined_part(first, dialect), "the first time",
-                       defined_part(again, dialect), "the second time");
+  const std::string difference = first_difference(defined_part(first, dialect), "the first time",
+                                                  defined_part(again, dialect), "the second time");
   throw kit::ProgramFault(fmt::format(
       "the node program answers the same history in two ways: {}. The history is: {}. The usual "
       "causes are random numbers, clocks, the order of a map, threads, and what a start does not "

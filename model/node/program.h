@@ -70,7 +70,7 @@ struct Exchange {
   std::size_t step = 0;
   ServerId server = no_server;
   Request request;
-  bool is_preview = false;     // a start that only shows the view of a node that is down
+  bool is_preview = false;      // a start that only shows the view of a node that is down
   std::size_t crash_point = 0;  // from 1 on: where the node crashes inside this request
   const Answer* answer = nullptr;
   std::string log = {};  // the program's standard error

@@ -68,7 +68,8 @@ nlohmann::json renamed_json(nlohmann::json value, std::span<const std::uint8_t> 
     if (value.is_array()) other.push_back(renamed_json(one, to));
     if (value.is_object()) other[i == no_server ? key : new_name(i)] = renamed_json(one, to);
   }
-  if (other.is_array() && std::ranges::all_of(other, name_in)) std::sort(other.begin(), other.end());
+  if (other.is_array() && std::ranges::all_of(other, name_in))
+    std::sort(other.begin(), other.end());
   return other;
 }
 
@@ -96,9 +97,9 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
     add_words(*first, needed_->words);
     if (i == 1) roles_.push_back(texts_.emplace_back(first->answer->role));
   }
-  const std::string all = fmt::format("{} {} {} {} {} {} {} {}", settings, extent_.terms,
-                                      words_.inputs, words_.types, words_.start_points,
-                                      words_.members, words_.roles, words_.leads_in_term_0);
+  const std::string all =
+      fmt::format("{} {} {} {} {} {} {} {}", settings, extent_.terms, words_.inputs, words_.types,
+                  words_.start_points, words_.members, words_.roles, words_.leads_in_term_0);
   extent_.parts = static_cast<unsigned>(kit::hash_of_text(all) >> 32U);
   list_inputs();
   list_members();
@@ -158,13 +159,15 @@ void Rules::list_members() {
   node_.emplace_back(field_of("up", FieldKind::flag, extent_, health_words)).made = 1;
   node_.emplace_back(field_of("state", FieldKind::datum, extent_)).is_hidden = true;
 
-  message_ = {field_of("type", types_.empty() ? FieldKind::flag : FieldKind::choice, extent_, types_),
-              field_of("term", FieldKind::term, extent_), field_of("from", FieldKind::peer, extent_),
-              field_of("to", FieldKind::peer, extent_), field_of("body", FieldKind::datum, extent_)};
+  message_ = {
+      field_of("type", types_.empty() ? FieldKind::flag : FieldKind::choice, extent_, types_),
+      field_of("term", FieldKind::term, extent_), field_of("from", FieldKind::peer, extent_),
+      field_of("to", FieldKind::peer, extent_), field_of("body", FieldKind::datum, extent_)};
   message_[of_term].is_quiet = true;
   if (words_.has("log") && words_.has("commit")) {
     mark_ = {field_of("entry", FieldKind::datum, extent_),
-             field_of("index", FieldKind::number, extent_), field_of("by", FieldKind::term, extent_)};
+             field_of("index", FieldKind::number, extent_),
+             field_of("by", FieldKind::term, extent_)};
     mark_[1].phrase = "at";
     mark_[2].phrase = "in";
   }
@@ -384,8 +387,8 @@ kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,
   const History* const row = row_of(asked, node);
   if (row == nullptr) return impossible();
   const Answer& answer = *row->answer;
-  const bool has_room = bounds_.max_entries < 0 ||
-                        log_of(answer.log).size() <= at(bounds_.max_entries);
+  const bool has_room =
+      bounds_.max_entries < 0 || log_of(answer.log).size() <= at(bounds_.max_entries);
   if (!needs(answer.term <= at(bounds_.max_term), "stays within max_term",
              "would go beyond max_term", "max_term") ||
       (!has_room && !needs(false, "", "would go beyond max_entries", "max_entries"))) {
@@ -451,15 +454,17 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
     }
     if (most < values.size() / 4) break;  // it is the object that grows
     path += (path.empty() ? "" : ".") + name;
-    for (nlohmann::json& one : values) one = one.contains(name) ? nlohmann::json(one[name]) : nullptr;
+    for (nlohmann::json& one : values)
+      one = one.contains(name) ? nlohmann::json(one[name]) : nullptr;
   }
   const std::size_t dot = path.rfind('.');
   const bool may_go = path.starts_with("state.");
   return printable(fmt::format(
       "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
       path.empty() ? "state" : path,
-      may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", path.substr(dot + 1))
-             : ""));
+      may_go
+          ? fmt::format(", or if it does not matter, set leave_out.{}=true", path.substr(dot + 1))
+          : ""));
 }
 
 }  // namespace

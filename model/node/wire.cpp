@@ -178,7 +178,8 @@ std::uint64_t hash_of(const Answer& answer, const std::vector<Sent>& sent) {
                                  answer.state.value_or(0), answer.disk, answer.inputs);
   for (const auto& [name, value] : answer.view) text += fmt::format(" {}={}", name, value);
   for (const Sent& one : sent) text += fmt::format(" {}<{}", one.to, one.body);
-  for (const CrashPoint& one : answer.crash_points) text += fmt::format(" {}!{}", one.sent, one.disk);
+  for (const CrashPoint& one : answer.crash_points)
+    text += fmt::format(" {}!{}", one.sent, one.disk);
   return kit::hash_of_text(text);
 }
 
@@ -258,9 +259,8 @@ json object_in(std::string_view line) {
   const auto watch = [&](int depth, json::parse_event_t, json&) {
     return !(is_too_deep |= depth > depth_max);
   };
-  const bool may_be_deep = std::ranges::count_if(line, [](char c) {
-                             return c == '[' || c == '{';
-                           }) > depth_max;
+  const bool may_be_deep =
+      std::ranges::count_if(line, [](char c) { return c == '[' || c == '{'; }) > depth_max;
   json value = may_be_deep ? json::parse(line, watch, false) : json::parse(line, nullptr, false);
   if (value.is_object() && !is_too_deep) return value;
   throw kit::ProgramFault(fmt::format(

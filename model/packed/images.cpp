@@ -99,7 +99,8 @@ bool Images::follow(const Known& known) {
 std::vector<Images::Turn> Images::open_turns(ServerId i) {
   std::vector<Turn> turns;
   for (auto& [node, count] : met_[at(i)]) {
-    for (; count < events_[at(i)].size(); ++count) turns.push_back({i, node, events_[at(i)][count]});
+    for (; count < events_[at(i)].size(); ++count)
+      turns.push_back({i, node, events_[at(i)][count]});
   }
   return turns;
 }
@@ -116,7 +117,8 @@ bool Images::brings_any(const Known& known, const Turn& turn) const {
 }
 
 bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcome there) {
-  if (here.sent.size() != there.sent.size() || here.marks.size() != there.marks.size()) return false;
+  if (here.sent.size() != there.sent.size() || here.marks.size() != there.marks.size())
+    return false;
   if (known.locals[at(i)].contains(here.node) &&
       locals_[at(i)].emplace(here.node, there.node).second) {
     if (!rules_.shows_renamed(here.node, there.node, to_)) return false;

@@ -440,7 +440,8 @@ void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) con
 }
 
 template <std::size_t Count>
-void PackedModel<Count>::torn_deliveries(unsigned kind, const State& s, const Parent& p, AnySink sink) const {
+void PackedModel<Count>::torn_deliveries(unsigned kind, const State& s, const Parent& p,
+                                         AnySink sink) const {
   const BitField& crashes = tables_->layout().crashes;
   const auto count = crashes.read(s);
   if (!may_crash(s)) return;
@@ -449,7 +450,8 @@ void PackedModel<Count>::torn_deliveries(unsigned kind, const State& s, const Pa
     if (!tables_->protocol().tears(envelope.type)) return;
     const auto to = static_cast<std::size_t>(envelope.to);
     const bool hears_any = tables_->protocol().listens(envelope.type) && hears(s, p, to);
-    const std::size_t way = (kind - tables_->kinds().torn + 1) * Way::torn | (hears_any ? Way::hearing : 0);
+    const std::size_t way =
+        (kind - tables_->kinds().torn + 1) * Way::torn | (hears_any ? Way::hearing : 0);
     const Effect& effect = tables_->of_delivery(message, way)[p.local[to]];
     if (!may_take(effect, s)) return;
     State next = seen(moved(taken, to, p.local[to], effect, p.lost));

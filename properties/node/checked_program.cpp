@@ -72,12 +72,13 @@ void CheckedProgram::read_settings(const json& hello) {
   const json all = hello.value("settings", json());
   for (const auto& [key, own] : all.items()) {
     if (!own.is_object() || !own.contains("default") || identifier_of(key) != key) {
-      throw std::invalid_argument(fmt::format("the setting '{}' needs a plain name and a default", key));
+      throw std::invalid_argument(
+          fmt::format("the setting '{}' needs a plain name and a default", key));
     }
     const json& usual = own["default"];
-    Setting& row = described_.settings.emplace_back(integer_setting(
-        kept(key), own.value("min", 0), own.value("max", 1'000'000), 0,
-        kept(printable(own.value("sentence", "a setting of the node program")))));
+    Setting& row = described_.settings.emplace_back(
+        integer_setting(kept(key), own.value("min", 0), own.value("max", 1'000'000), 0,
+                        kept(printable(own.value("sentence", "a setting of the node program")))));
     if (usual.is_string()) {
       row.type = SettingType::choice;
       for (const json& word : own.at("choices")) row.choices.push_back(kept(word));
@@ -167,7 +168,9 @@ void CheckedProgram::require_sensible(const Settings& values) {
   // A budget for an input that walks have missed does no harm, unless its name is a slip.
   for (const auto& [name, most] : kit::bounds_of(values).max_inputs) {
     const std::string hint = did_you_mean(name, names);
-    const auto is_usual = [&, &name = name](const auto& one) { return one.first.ends_with("." + name); };
+    const auto is_usual = [&, &name = name](const auto& one) {
+      return one.first.ends_with("." + name);
+    };
     if (words.inputs.contains(name) || hint.empty() ||
         std::ranges::any_of(described_.usual.settings, is_usual)) {
       continue;
@@ -206,8 +209,8 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
 
 std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family) {
   const StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"]};
-  auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed, family.words,
-                                            kit::hash_of_text(family_key(values)));
+  auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed,
+                                            family.words, kit::hash_of_text(family_key(values)));
   family.words = made->words();
   return by_parts_[made->extent().parts] = made;
 }

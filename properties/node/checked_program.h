@@ -57,7 +57,7 @@ class CheckedProgram {
   // What configurations share that differ in max_term alone, so that a state fits them all.
   struct Family {
     std::shared_ptr<NeededWords> needed = std::make_shared<NeededWords>();
-    Vocabulary words = {};  // of the rules
+    Vocabulary words = {};                                   // of the rules
     std::map<int, std::shared_ptr<const Rules>> rules = {};  // by max_term
     std::map<int, std::string> growth = {};
   };

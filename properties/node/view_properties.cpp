@@ -87,8 +87,9 @@ bool is_data_the_same(const Logs& all) {
     const auto conflicts = [&](const Logs::Decided& other) {
       return other.index == one.index && other.entry != one.entry;
     };
-    return std::ranges::none_of(all.decided, conflicts) &&
-           0 == all.count([&](ServerId i) { return one.index <= all.commit(i) && !all.has(i, one); });
+    return std::ranges::none_of(all.decided, conflicts) && 0 == all.count([&](ServerId i) {
+      return one.index <= all.commit(i) && !all.has(i, one);
+    });
   });
 }
 
@@ -108,9 +109,8 @@ bool do_leaders_only_append(const Logs& before, const Logs& after) {
 }
 
 bool do_commits_stay(const Logs& before, const Logs& after) {
-  return 0 == before.count([&](ServerId i) {
-    return after.is_up(i) && after.commit(i) < before.commit(i);
-  });
+  return 0 == before.count(
+                  [&](ServerId i) { return after.is_up(i) && after.commit(i) < before.commit(i); });
 }
 
 struct Offered {
@@ -160,7 +160,8 @@ const raft::PropertyText* text_named(std::string_view name) {
 }
 
 // Raft's functions take a server that is down for a follower.
-std::shared_ptr<const raft::WorldView::Reader> reader_of(const std::shared_ptr<const Rules>& rules) {
+std::shared_ptr<const raft::WorldView::Reader> reader_of(
+    const std::shared_ptr<const Rules>& rules) {
   const auto server_in = [rules](kit::Value node) {
     const auto number = [&](std::string_view name) {
       const kit::FieldPlace* const field = rules->member(name);
@@ -168,7 +169,10 @@ std::shared_ptr<const raft::WorldView::Reader> reader_of(const std::shared_ptr<c
       return static_cast<std::uint8_t>(std::min<std::uint64_t>(value, 255));
     };
     return raft::Server{rules->leads(node) ? raft::Role::leader : raft::Role::follower,
-                        number("term"), number("voted_for"), {}, rules->is_up(node)};
+                        number("term"),
+                        number("voted_for"),
+                        {},
+                        rules->is_up(node)};
   };
   // The record of term 0, if there is one, looks like that of a term beyond the last.
   const int terms = std::max(rules->extent().terms, static_cast<int>(rules->records()));
@@ -192,7 +196,8 @@ ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Ru
     };
   } else if (is_own) {
     property.holds = [rules](const Cluster& state) {
-      return std::ranges::none_of(state.node, [&](kit::Value node) { return rules->has_panicked(node); });
+      return std::ranges::none_of(state.node,
+                                  [&](kit::Value node) { return rules->has_panicked(node); });
     };
   }
   return property;
@@ -235,8 +240,11 @@ std::vector<ClusterProperty> view_witnesses(const std::shared_ptr<const Rules>& 
 
 std::string obstacle_to(const Rules& rules, std::string_view name) {
   static const std::map<std::string_view, std::vector<std::string>> made_of = {
-      {"elected", {"role", "term"}}, {"decided", {"log", "commit"}},
-      {"up", {}}, {"cut", {}}, {"panic", {}}};
+      {"elected", {"role", "term"}},
+      {"decided", {"log", "commit"}},
+      {"up", {}},
+      {"cut", {}},
+      {"panic", {}}};
   const raft::PropertyText* const text = text_named(name);
   if (text == nullptr) return "";
   for (const std::string_view read : text->reads) {

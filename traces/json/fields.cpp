@@ -169,7 +169,8 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
   }
   place.allow_members(keys);
   for (const auto& [name, members] : groups) {
-    const bool is_optional = setting_named(table, fmt::format("{}.{}", name, members[0])).is_optional;
+    const bool is_optional =
+        setting_named(table, fmt::format("{}.{}", name, members[0])).is_optional;
     if (!is_optional || !place.member(name).is_missing()) place.member(name).allow_members(members);
   }
   Settings settings(table);
@@ -183,7 +184,8 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
     if (setting.is_optional && value.is_missing()) continue;
     switch (setting.type) {
       case SettingType::integer:
-        settings.set(setting, value.integer(setting.may_be_none ? no_bound : setting.min, setting.max));
+        settings.set(setting,
+                     value.integer(setting.may_be_none ? no_bound : setting.min, setting.max));
         break;
       case SettingType::boolean: settings.set(setting, value.boolean() ? 1 : 0); break;
       case SettingType::choice:

@@ -161,7 +161,8 @@ Json state_json(const State& state, const Settings& settings) {
   json["crashes"] = state.crashes;
   json["cuts"] = state.cuts;
   const auto& budgets = settings.machine->bounds().max_inputs;
-  for (std::size_t k = 0; k < budgets.size(); ++k) json["inputs"][budgets[k].first] = state.spent[k];
+  for (std::size_t k = 0; k < budgets.size(); ++k)
+    json["inputs"][budgets[k].first] = state.spent[k];
   if (protocol.records() > 0) {
     json[std::string(protocol.record_name())] = records_json(state, protocol);
   }

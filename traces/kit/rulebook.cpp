@@ -394,7 +394,8 @@ Action action_of_words(std::string_view words, const Settings& settings) {
   for (Action action : all) {
     if (!is_name_of(kinds, action.kind, name)) continue;
     if (example.empty()) example = describe(action, settings);
-    if (kinds.is_delivery(action.kind) && !settings.rules->is_opaque()) action = nearest_delivery(action, typed, settings);
+    if (kinds.is_delivery(action.kind) && !settings.rules->is_opaque())
+      action = nearest_delivery(action, typed, settings);
     const std::vector<std::string> known = essence_of(describe(action, settings), kinds);
     if (std::equal(typed.begin() + 1, typed.end(), known.begin() + 1, known.end())) return action;
   }

@@ -41,7 +41,7 @@ json words_json(const Vocabulary& words) {
 }
 
 Vocabulary words_in(const json& all) {
-  Vocabulary words{all.at("inputs"), all.at("types"), all.at("start_points"),
+  Vocabulary words{all.at("inputs"),  all.at("types"), all.at("start_points"),
                    all.at("members"), all.at("roles"), all.at("leads_in_term_0")};
   std::size_t points = words.start_points;
   for (const auto* some : {&words.inputs, &words.types}) {
@@ -90,10 +90,11 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
                                       const Path<served::Model>& path) {
   json exchanges = json::array();
   for (const Exchange& one : run_of(settings, path)) {
-    json& told = exchanges.emplace_back(json{{"step", one.step},
-                                             {"server", one.server},
-                                             {"request", json::parse(one.request.line())},
-                                             {"answer", recorded(*one.answer, rules_in(settings).program().dialect)}});
+    json& told = exchanges.emplace_back(
+        json{{"step", one.step},
+             {"server", one.server},
+             {"request", json::parse(one.request.line())},
+             {"answer", recorded(*one.answer, rules_in(settings).program().dialect)}});
     if (one.is_preview) told["is_preview"] = true;
     if (one.crash_point > 0) told["crash_point"] = one.crash_point;
     if (!one.log.empty()) told["log"] = one.log;
@@ -110,7 +111,8 @@ std::set<std::string> setting_keys(const json& document) {
   const json settings = document.is_object() ? document.value("settings", json()) : json();
   for (const auto& [group, members] : settings.items()) {
     if (!members.is_object()) continue;
-    for (const auto& [name, value] : members.items()) keys.insert(fmt::format("{}.{}", group, name));
+    for (const auto& [name, value] : members.items())
+      keys.insert(fmt::format("{}.{}", group, name));
   }
   return keys;
 }
@@ -123,7 +125,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
       if (one.value("trace", json()).contains("node")) recordings.push_back(one["trace"]["node"]);
     }
     if (recordings.empty()) throw std::invalid_argument("there is none, so the file has no trace");
-    const int servers = JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
+    const int servers =
+        JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
     auto checked = std::make_shared<CheckedProgram>(
         nullptr, text_of_json(recordings[0].at("hello")), setting_keys(document));
     const auto program = std::make_shared<Program>(nullptr, "", Dialect{servers, {}, true});
@@ -144,8 +147,9 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const std::exception& error) {
-    throw NotATrace(fmt::format("the member node, which records the program's answers, cannot be read: {}",
-                                printable(error.what())));
+    throw NotATrace(
+        fmt::format("the member node, which records the program's answers, cannot be read: {}",
+                    printable(error.what())));
   }
 }
 
@@ -202,7 +206,8 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
   };
   const auto compare = [&](const Exchange& one) {
     const Answer& now = *(last[at(one.server)] = one.answer);
-    if (!now.fault.empty()) throw kit::ProgramFault("the node program's answer is wrong: " + now.fault);
+    if (!now.fault.empty())
+      throw kit::ProgramFault("the node program's answer is wrong: " + now.fault);
     json old_part = defined_part(*run[static_cast<std::size_t>(&one - again.data())].answer, {});
     json new_part = defined_part(now, {});
     for (json* part : {&old_part, &new_part}) {
@@ -225,7 +230,8 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
         one.crash_point == 0 ? now.disk : now.crash_points[one.crash_point - 1].disk;
     if (one.crash_point == 0) return true;
     const Answer& old = *run[static_cast<std::size_t>(&one - again.data())].answer;
-    if (old.crash_points.at(one.crash_point - 1).sent != now.crash_points[one.crash_point - 1].sent) {
+    if (old.crash_points.at(one.crash_point - 1).sent !=
+        now.crash_points[one.crash_point - 1].sent) {
       depart(one, "has now sent other messages by this crash point");
     }
     return !found;

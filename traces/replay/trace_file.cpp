@@ -51,7 +51,8 @@ Json content_json(const TraceFile& trace, bool has_recording = true) {
   json["settings"] = settings_json(trace.model->settings);
   json["property"] = asked_as(protocol.properties, trace.property);
   if (trace.sequel) json["sequel"] = sequel_json(*trace.sequel, trace.length());
-  json.update(has_recording ? path_json(*trace.model, trace.path) : steps_json(*trace.model, trace.path));
+  json.update(has_recording ? path_json(*trace.model, trace.path)
+                            : steps_json(*trace.model, trace.path));
   return json;
 }
 
@@ -215,7 +216,9 @@ std::string digest_of_content(Json content) {
   return boost::uuids::to_string(generate(dumped(content, -1)));
 }
 
-std::string digest_of(const TraceFile& trace) { return digest_of_content(content_json(trace, false)); }
+std::string digest_of(const TraceFile& trace) {
+  return digest_of_content(content_json(trace, false));
+}
 
 std::string trace_file_text(const TraceFile& trace) {
   Json json = content_json(trace);
