@@ -1,7 +1,7 @@
 // A leader election as a node program. Replace `node` and the functions after it by your own code.
 // It needs jansson (Debian: libjansson-dev).
 //
-//   cc node.c -ljansson -o node && scrutineer check --node ./node --crashes 1
+//   cc node.c -ljansson -o node && scrutineer check --node ./node --set max_crashes=1
 
 #include "wire.h"
 

@@ -1,6 +1,6 @@
 """A leader election as a node program. Replace the class Election by your own code.
 
-    scrutineer check --node 'python3 node.py' --crashes 1
+    scrutineer check --node 'python3 node.py' --set max_crashes=1
 """
 from wire import Json, Send, dump, serve
 
