@@ -78,7 +78,8 @@ std::string text_of(const FieldText& field, std::uint64_t number) {
     case FieldKind::servers: return names_in(ServerSet::from_mask(number));
     case FieldKind::entries: return text_of(Entries::from_mask(number));
     case FieldKind::counts: return text_of(Counts::from_mask(number));
-    case FieldKind::datum: return datum_of(number).text;
+    case FieldKind::datum:
+      return field.is_hidden ? fmt::format("{:016x}", number) : datum_of(number).text;
     case FieldKind::term:
     case FieldKind::number: break;
   }

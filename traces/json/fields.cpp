@@ -44,7 +44,7 @@ Json number_json(const kit::FieldText& field, std::uint64_t number) {
       return json;
     }
     case FieldKind::datum:
-      if (field.is_hidden) return fmt::format("{:016x}", number);
+      if (field.is_hidden) return kit::text_of(field, number);
       return Json::parse(kit::datum_of(number).json);
     case FieldKind::term:
     case FieldKind::number:
