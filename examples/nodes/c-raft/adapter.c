@@ -140,7 +140,7 @@ static int io_send(struct raft_io* io, struct raft_io_send* request,
 static void finish_step(void) {
   for (int i = 0; i < node.send_count; i++) node.sends[i]->cb(node.sends[i], 0);
   node.send_count = 0;
-  wire_require(node.raft.state != RAFT_UNAVAILABLE, "the library has shut itself down");
+  if (node.raft.state == RAFT_UNAVAILABLE) wire_panic("the library has shut itself down");
 }
 
 static void node_start(int id, json_t* disk) {
@@ -183,6 +183,13 @@ static void node_deliver(int src, json_t* body) {
     if (wire_has_type(body, types[type])) message.type = type;
   }
   copy_members(&message, body, false);
+  // The library asserts this too, but Debian builds it without assertions. It would go on to damage
+  // its own memory, and fail at the next start.
+  if (message.type == RAFT_IO_APPEND_ENTRIES && node.raft.state == RAFT_LEADER &&
+      message.append_entries.term == node.raft.current_term) {
+    wire_panic("a leader has heard from another leader of its term");
+    return;
+  }
   node.receive(&node.io, &message);
   finish_step();
 }

@@ -23,9 +23,19 @@ HELLO = {
 }
 ROLES = ["follower", "candidate", "leader"]
 DEADLINES = {"timeout": "__raftElectionDeadline", "heartbeat": "__newAppendEntriesTime"}
-# The deadlines, and what is the same in every state.
-LEFT_OUT = {*DEADLINES.values(), "__conf", "__transport", "_poller", "__properies",
-            "__onTickCallbacksLock", "__lock"}
+# The state leaves these members out. The checker tests that they make no difference.
+LEFT_OUT = {
+    *DEADLINES.values(),
+    # These never change.
+    "__conf", "__transport", "_poller", "__properies", "__onTickCallbacksLock", "__commandsQueue",
+    "__serializer", "__otherNodes", "__connectedNodes", "__lastResponseTime",
+    # Only clients and changes of membership depend on these.
+    "__raftLeader", "__raftLastApplied", "__leaderCommitIndex", "__onReadyCalled", "__noopIDx",
+}
+# A role sets these members when it begins, and no other role reads them.
+OF_CANDIDATE = {"__votesCount"}
+OF_LEADER = {"__raftNextIndex", "__raftMatchIndex"}
+IDLE = {"follower": OF_CANDIDATE | OF_LEADER, "candidate": OF_LEADER, "leader": OF_CANDIDATE}
 
 Entry = tuple[bytes, int, int]  # command, index, term
 
@@ -100,8 +110,8 @@ class Server:
                     for command, _, term in log[1:]],
             "commit": self.raft.raftCommitIndex - 1,
         }
-        return {"state": dump(self.raft, LEFT_OUT), "view": view, "disk": encoded(log),
-                "inputs": ["heartbeat" if role == "leader" else "timeout"]}
+        return {"state": dump(self.raft, LEFT_OUT | IDLE[role]), "view": view,
+                "disk": encoded(log), "inputs": ["heartbeat" if role == "leader" else "timeout"]}
 
 
 if __name__ == "__main__":

@@ -32,6 +32,7 @@ static struct {
   json_t* hello;     // the program's answer to hello
   json_t* greeting;  // the last request hello
   json_t* sent;      // the messages of this step
+  json_t* panic;     // why this step has failed, or NULL
 } wire;
 
 static inline int wire_node_count(void) {
@@ -75,6 +76,11 @@ static inline void wire_require(bool is_true, const char* complaint) {
   exit(EXIT_FAILURE);
 }
 
+// Makes this step a failure. The program goes on, and the checker starts a new node next.
+static inline void wire_panic(const char* text) {
+  if (wire.panic == NULL) wire.panic = json_string(text);
+}
+
 // Takes over the reference to `body`.
 static inline void wire_send(int dest, json_t* body) {
   json_t* message = json_pack("{s:o, s:o}", "dest", wire_name(dest), "body", body);
@@ -99,6 +105,11 @@ static inline json_t* wire_answer(json_t* request) {
   } else {
     wire_require(wire_has_type(request, "deliver"), "a line of the input is not a request");
     node_deliver(wire_id(json_object_get(request, "src")), json_object_get(request, "body"));
+  }
+  if (wire.panic != NULL) {
+    json_t* answer = json_pack("{s:o}", "panic", wire.panic);
+    wire.panic = NULL;
+    return answer;
   }
   if (json_is_true(json_object_get(request, "replay"))) return json_object();
   json_t* answer = node_report();

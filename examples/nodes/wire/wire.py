@@ -1,6 +1,7 @@
 # Scrutineer's wire for Python: the loop of requests, and a dump of objects.
 import collections
 import enum
+import functools
 import inspect
 import json
 import os
@@ -75,14 +76,20 @@ def serve(hello: Json, start: Callable[[str, list[str], Json, Any, Send], Node])
         print(answer, file=answers, flush=True)
 
 
+@functools.cache
+def unmangled(name: str) -> str:
+    """Turns `_Class__member` into `__member`."""
+    return re.sub(r"^_[^_]\w*?(?=__)", "", name)
+
+
 def members_of(value: object) -> Json:
-    """Returns the attributes and slots of an object. `_Class__member` becomes `__member`."""
+    """Returns the attributes and slots of an object."""
     members = dict(getattr(value, "__dict__", {}))
     for kind in type(value).__mro__:
         for name, slot in vars(kind).items() if "__slots__" in vars(kind) else ():
             if inspect.ismemberdescriptor(slot) and hasattr(value, name):
                 members[name] = getattr(value, name)
-    short = {re.sub(r"^_[^_]\w*?(?=__)", "", name): one for name, one in members.items()}
+    short = {unmangled(name): one for name, one in members.items()}
     return short if len(short) == len(members) else members
 
 
@@ -94,6 +101,8 @@ def dump(value: Any, leave_out: Collection[str] = (), path: tuple[int, ...] = ()
     `path` has the objects that contain this one; a cycle becomes the number of levels up.
     """
     def inner(part: Any) -> Any:
+        if part is None or type(part) in (bool, int, str):  # the common case, without a call
+            return part
         return dump(part, leave_out, (*path, id(value)))
 
     if isinstance(value, enum.Enum):
