@@ -13,7 +13,7 @@ from pysyncobj.journal import MemoryJournal
 from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
-from wire import Json, Send, dump, serve
+from wire import Json, Send, serve
 
 HELLO = {
     "name": "pysyncobj",
@@ -21,21 +21,9 @@ HELLO = {
     # The library expects TCP: it would count a duplicated vote twice.
     "usual": {"network": "fifo", "max_inputs.heartbeat": 1},
 }
+CONFIGURATION = SyncObjConf(autoTick=False)
 ROLES = ["follower", "candidate", "leader"]
-DEADLINES = {"timeout": "__raftElectionDeadline", "heartbeat": "__newAppendEntriesTime"}
-# The state leaves these members out. The checker tests that they make no difference.
-LEFT_OUT = {
-    *DEADLINES.values(),
-    # These never change.
-    "__conf", "__transport", "_poller", "__properies", "__onTickCallbacksLock", "__commandsQueue",
-    "__serializer", "__otherNodes", "__connectedNodes", "__lastResponseTime",
-    # Only clients and changes of membership depend on these.
-    "__raftLeader", "__raftLastApplied", "__leaderCommitIndex", "__onReadyCalled", "__noopIDx",
-}
-# A role sets these members when it begins, and no other role reads them.
-OF_CANDIDATE = {"__votesCount"}
-OF_LEADER = {"__raftNextIndex", "__raftMatchIndex"}
-IDLE = {"follower": OF_CANDIDATE | OF_LEADER, "candidate": OF_LEADER, "leader": OF_CANDIDATE}
+DEADLINES = {"timeout": "raftElectionDeadline", "heartbeat": "newAppendEntriesTime"}
 
 Entry = tuple[bytes, int, int]  # command, index, term
 
@@ -67,6 +55,12 @@ class Network(Transport):  # type: ignore[misc]  # the library has no annotation
         self._onMessageReceived(Node(src), body)
 
 
+class Application(SyncObj):  # type: ignore[misc]
+    def __dir__(self) -> list[str]:
+        """There are no replicated methods. Looking for them would take most of a start's time."""
+        return []
+
+
 class Server:
     def __init__(self, name: str, nodes: list[str], settings: Json, disk: Any, send: Send) -> None:
         self.send = send
@@ -78,7 +72,7 @@ class Server:
             self.journal.add(*entry)
         others = [Node(other) for other in nodes if other != name]
         pysyncobj.syncobj.createJournal = lambda _: self.journal
-        self.raft = SyncObj(Node(name), others, SyncObjConf(autoTick=False), transport=self.network)
+        self.raft = Application(Node(name), others, CONFIGURATION, transport=self.network)
         for other in others:
             self.network._onNodeConnected(other)
         self.tick()
@@ -91,27 +85,38 @@ class Server:
         self.network.outbox.clear()
 
     def on_input(self, name: str) -> None:
-        setattr(self.raft, "_SyncObj" + DEADLINES[name], -1.0)
+        setattr(self.raft, "_SyncObj__" + DEADLINES[name], -1.0)
         self.tick()
 
     def on_message(self, src: str, body: Json) -> None:
         self.network.receive(src, body)
         self.tick()
 
+    def private(self, name: str) -> Any:
+        return getattr(self.raft, "_SyncObj__" + name)
+
     def report(self) -> Json:
-        role = ROLES[self.raft._SyncObj__raftState]
+        role = ROLES[self.private("raftState")]
         log: list[Entry] = self.journal[:]
         # Every node begins with the same committed entry of term 0. The view leaves it out.
         view = {
             "role": role,
             "term": self.raft.raftCurrentTerm,
-            "voted_for": self.raft._SyncObj__votedForNodeId,
+            "voted_for": self.private("votedForNodeId"),
             "log": [{"term": term, "value": "noop" if command == b"\1" else command.hex()}
                     for command, _, term in log[1:]],
             "commit": self.raft.raftCommitIndex - 1,
         }
-        return {"state": dump(self.raft, LEFT_OUT | IDLE[role]), "view": view,
-                "disk": encoded(log), "inputs": ["heartbeat" if role == "leader" else "timeout"]}
+        # A dump of the whole object would do too, but it keeps what earlier roles left behind, and
+        # so has more states. The checker tests that nothing is missing here.
+        state = dict(view)
+        if role == "candidate":
+            state["votes"] = self.private("votesCount")
+        if role == "leader":
+            for name in ("raftNextIndex", "raftMatchIndex"):
+                state[name] = {node.id: index for node, index in self.private(name).items()}
+        return {"state": state, "view": view, "disk": encoded(log),
+                "inputs": ["heartbeat" if role == "leader" else "timeout"]}
 
 
 if __name__ == "__main__":

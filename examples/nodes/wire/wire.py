@@ -40,14 +40,17 @@ def serve(hello: Json, start: Callable[[str, list[str], Json, Any, Send], Node])
     sys.stdout = sys.stderr
     nodes: list[str] = []
     settings: Json = {}
-    sent: list[str] = []
+    sent: list[Json] = []
+    is_replay = False
     node: Node | None = None
 
     def send(dest: str, body: Json) -> None:
-        sent.append(json.dumps({"dest": dest, "body": body}))  # the node may reuse the body
+        if not is_replay:  # the body is copied, because the node may change it later
+            sent.append({"dest": dest, "body": json.loads(json.dumps(body))})
 
     def answer_to(request: Json) -> Json:
-        nonlocal nodes, settings, node
+        nonlocal nodes, settings, node, is_replay
+        is_replay = request.get("replay", False)
         sent.clear()
         if request["type"] == "hello":
             nodes = request["nodes"]
@@ -62,18 +65,18 @@ def serve(hello: Json, start: Callable[[str, list[str], Json, Any, Send], Node])
             node.on_input(request["name"])
         else:
             node.on_message(request["src"], request["body"])
-        if request.get("replay"):
-            return {}
-        return {"send": [json.loads(one) for one in sent], **node.report()}
+        return {} if is_replay else {"send": sent, **node.report()}
 
     for line in sys.stdin.buffer:
         try:
-            answer = json.dumps(answer_to(json.loads(line)), allow_nan=False)
+            result = answer_to(json.loads(line.decode()))
+            answer = json.dumps(result) if result else "{}"
         except Exception as error:
             traceback.print_exc()
             answer = json.dumps({"panic": f"{type(error).__name__}: {error}"})
         sys.stderr.flush()
-        print(answer, file=answers, flush=True)
+        answers.write(answer + "\n")
+        answers.flush()
 
 
 @functools.cache
