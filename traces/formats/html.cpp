@@ -16,6 +16,7 @@
 #include "traces/formats/format_list.h"
 #include "traces/formats/html.h"
 #include "traces/formats/notes.h"
+#include "traces/formats/table_rows.h"
 #include "traces/text/escaping.h"
 
 namespace scrutineer {
@@ -116,7 +117,7 @@ std::string below(const Story& story) {
       "<section class=\"below\"><h2>The trace file</h2>\n<p class=\"aside\">Saved as FILE, it is "
       "what the command <code>replay</code> reads.</p>\n<details><summary>Show it</summary>"
       "<pre>{}</pre></details></section>\n",
-      html::changes_table(story), markup_text(story.brief_key), settings,
+      html::changes_table(story), markup_text(cells_key(story, false, true)), settings,
       markup_text(story.document()));
 }
 
@@ -258,6 +259,12 @@ std::string notes_list(const Story& story, std::size_t moment) {
   return text.empty() ? "" : "<ul>\n" + text + "</ul>\n";
 }
 
+std::string log_text(const Moment& moment) {
+  if (moment.log.empty()) return "";
+  return fmt::format("<pre aria-label=\"the program's log\">{}</pre>\n",
+                     markup_text(fmt::format("{}", fmt::join(moment.log, "\n"))));
+}
+
 // What fails, what was reached, what is still to come; the rest is only counted.
 std::string standings(const Story& story, std::size_t moment) {
   std::map<std::string, std::vector<std::string>> names;
@@ -327,10 +334,10 @@ std::string step_card(const Story& story, std::size_t moment) {
   if (!is_needed(story, moment)) tags += " <span class=\"tag\">not needed by the proof</span>";
   return fmt::format(
       "<article class=\"{}\" id=\"step-{}\" data-moment=\"{}\" data-causes=\"{}\" "
-      "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}</article>\n",
+      "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
       markup_text(m.action), moment, moment, markup_text(m.action), tags, notes_list(story, moment),
-      lanes_table(story, moment), standings(story, moment));
+      lanes_table(story, moment), log_text(m), standings(story, moment));
 }
 
 std::string changes_table(const Story& story) {
@@ -348,8 +355,9 @@ std::string changes_table(const Story& story) {
         classes_of(story, k, "change"), k, k, k, markup_text(m.action));
     for (std::size_t lane = 0; lane < m.lanes.size(); ++lane) {
       const bool is_shown = k == 0 || m.lanes[lane].is_changed;
+      const bool is_whole = k == 0 || !story.lanes[lane].leading;
       const std::string brief = with_lost(
-          markup_text(m.lanes[lane].brief), m.lanes[lane].lost,
+          markup_text(is_whole ? m.lanes[lane].brief : m.lanes[lane].change), m.lanes[lane].lost,
           [](const std::string& entry) { return "<del>" + markup_text(entry) + "</del>"; });
       text += fmt::format("<td data-lane=\"{}\">{}</td>", lane, is_shown ? brief : "");
     }

@@ -83,7 +83,7 @@ std::string render_markdown(const Story& story, const RenderOptions& options) {
                       story.description.empty() ? "" : ": ", markdown_text(story.description),
                       markdown_text(story.bounds));
   text += table_text(story, options);
-  std::string key = story.key;
+  std::string key = cells_key(story, options.is_full, false);
   const std::string left_out = left_out_text(story, options);
   if (!left_out.empty()) key += " " + left_out;
   if (!key.empty()) text += fmt::format("\n<sub>{}</sub>\n", markdown_text(key));

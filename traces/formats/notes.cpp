@@ -83,7 +83,10 @@ class Notes {
     add_lost();
     add_links();
     for (const std::string& remark : moment_.remarks) add(Note::Kind::remark, remark);
-    if (options_.is_full) add_in_flight();
+    if (options_.is_full) {
+      for (const std::string& line : moment_.log) add(Note::Kind::log, "log: " + line);
+      add_in_flight();
+    }
     add_properties();
     return std::move(notes_);
   }

@@ -14,14 +14,14 @@
 namespace scrutineer {
 
 struct Note {
-  enum class Kind { message, link, remark, property, alarm };  // alarm: the story's own property
+  enum class Kind { message, link, remark, log, property, alarm };  // alarm: the story's property
   Kind kind = Kind::remark;
   std::string text;
 };
 
 struct NoteOptions {
   std::string_view arrow = "->";  // between the lanes of a message
-  bool is_full = false;           // also everything in flight, and every property
+  bool is_full = false;           // also the log, everything in flight, and every property
   std::size_t from = 0;           // the first moment shown: letters of earlier ones are explained
 };
 

@@ -1,6 +1,7 @@
 #include "traces/formats/table_rows.h"
 
 #include <algorithm>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -66,7 +67,11 @@ class Rows {
     const Moment& moment = story_.moments[k];
     const LaneState& state = moment.lanes[lane];
     if (k == first_ || options_.is_full || state.is_changed) {
-      return TableCell{state.text, state.brief, state.rank, state.is_up, false, state.lost};
+      TableCell cell{state.text, state.brief, state.rank, state.is_up, false, state.lost};
+      cell.is_long = story_.lanes[lane].leading.has_value();
+      cell.is_cut = cell.is_long && !options_.is_full;
+      if (cell.is_cut && k != first_) cell.text = cell.brief = state.change;
+      return cell;
     }
     if (moment.actor == lane) return TableCell{"(same)", "(same)", -1, true, true};
     return std::nullopt;
@@ -80,6 +85,16 @@ class Rows {
 };
 
 }  // namespace
+
+std::string cells_key(const Story& story, bool is_full, bool is_brief) {
+  const std::string& key = is_brief ? story.brief_key : story.key;
+  if (is_full || story.lanes.empty() || !story.lanes[0].leading) return key;
+  const auto& names = story.lanes[0].fields;
+  const std::span leading(names.data(), *story.lanes[0].leading);
+  const std::size_t more = std::min(key.find(';'), key.size());  // on lost entries
+  return fmt::format("a cell shows {}{}what the step changed{}", fmt::join(leading, ", "),
+                     leading.empty() ? "" : " and ", key.substr(more));
+}
 
 std::vector<std::size_t> shown_lanes(const Story& story, const RenderOptions& options) {
   std::vector<std::size_t> lanes;

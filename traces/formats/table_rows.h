@@ -20,6 +20,8 @@ struct TableCell {
   bool is_up = true;
   bool is_same = false;                // nothing changed
   std::vector<std::string> lost = {};  // as in LaneState; the two texts do not have them
+  bool is_long = false;                // of a lane with no short text: see Lane::leading
+  bool is_cut = false;                 // a format with little room may cut it to two lines
 };
 
 /// A delivery between two lanes that are shown.
@@ -44,6 +46,9 @@ struct TableRow {
 /// The rows that `options` ask for, of the lanes that they ask for.
 [[nodiscard]] std::vector<TableRow> table_rows(const Story& story, const RenderOptions& options,
                                                std::string_view message_arrow);
+
+/// How to read the cells: the story's key, or what a cell shows if it is not the whole state.
+[[nodiscard]] std::string cells_key(const Story& story, bool is_full, bool is_brief);
 
 /// The lanes that `options` ask for, ascending.
 [[nodiscard]] std::vector<std::size_t> shown_lanes(const Story& story,

@@ -36,9 +36,10 @@ class Text {
   std::string text_;
 };
 
-void add_key(Text& text, const Story& story, const RenderOptions& options, bool is_brief) {
+void add_key(Text& text, const Story& story, const RenderOptions& options, const TextTable& table) {
   const Glyphs& marks = glyphs(options.use_unicode);
-  std::string key = is_brief ? story.brief_key : story.key;
+  std::string key = cells_key(story, options.is_full, table.is_brief);
+  if (table.is_cut) key += "; ... more, which --full shows";
   if (!story.transits.empty()) {
     const std::string& to = story.lanes[story.transits[0].to].name;
     key += fmt::format("; {0}{1}{2} message {0}, to {2}", letter_of(0), marks.arrow, to);
@@ -120,7 +121,7 @@ std::string text_of_trace(const Story& story, const RenderOptions& options) {
   text.add(table.text);
   const std::string left_out = left_out_text(story, options);
   if (!left_out.empty()) text.line(left_out);
-  add_key(text, story, options, table.is_brief);
+  add_key(text, story, options, table);
   add_proof(text, story.explanation);
   add_contrast(text, story, options);
   add_closing(text, story);

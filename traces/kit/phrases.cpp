@@ -27,11 +27,57 @@ std::string differences(const Settings& there, const State& here, const State& o
 
 // Both ways.
 Phrases::Signs signs_by_members(std::span<const kit::FieldPlace> fields, kit::Value value) {
-  const std::string text = kit::describe("", fields, value);
+  const std::string text = kit::describe("", ShownFields(fields).fields, value);
   return text.empty() ? Phrases::Signs{"-", "-"} : Phrases::Signs{text.substr(1), text.substr(1)};
 }
 
 }  // namespace
+
+ShownFields::ShownFields(std::span<const kit::FieldPlace> all) {
+  std::ranges::remove_copy_if(all, std::back_inserter(fields), &kit::FieldPlace::is_hidden);
+  const auto lead_with = [&](kit::FieldKind kind, std::string_view name) {
+    const auto rest = fields.begin() + static_cast<std::ptrdiff_t>(leading);
+    const auto found = std::find_if(rest, fields.end(), [&](const kit::FieldPlace& one) {
+      return one.kind == kind && one.member.empty() &&
+             (name.empty() ? !one.is_quiet : one.name == name);
+    });
+    if (found == fields.end()) return false;
+    std::rotate(rest, found, found + 1);
+    ++leading;
+    return true;
+  };
+  if (!lead_with(kit::FieldKind::choice, "role")) lead_with(kit::FieldKind::choice, "");
+  lead_with(kit::FieldKind::term, "term");
+}
+
+std::string ShownFields::change_text(kit::Value before, kit::Value after) const {
+  const std::span<const kit::FieldPlace> all = fields;
+  std::vector<std::string> parts;
+  bool is_changed = false;
+  for (std::size_t k = 0, end = 0; k < all.size(); k = end) {
+    const kit::FieldPlace& first = all[k];
+    const bool is_whole = first.member.empty();
+    end = k + 1;
+    while (!is_whole && end < all.size() && all[end].member == first.member) ++end;
+    const auto member = all.subspan(k, end - k);
+    if (kit::numbers_in(member, before) == kit::numbers_in(member, after)) continue;
+    is_changed = true;
+    if (k < leading) continue;
+    // describe() leaves out a member that is back at its initial value.
+    std::string text = kit::describe("", member, after);
+    if (text.empty()) {
+      const bool says_all = is_whole && first.kind == kit::FieldKind::flag && !first.words.empty();
+      if (!says_all) text = fmt::format(" {}", is_whole ? first.called() : first.member);
+      text += (is_whole && first.kind == kit::FieldKind::term ? " t" : " ") +
+              kit::text_of(member, 0, after);
+    }
+    parts.insert(first.name == "up" ? parts.begin() : parts.end(), text.substr(1));
+  }
+  if (!is_changed) return "(same view)";
+  if (leading > 0)
+    parts.insert(parts.begin(), kit::describe("", all.first(leading), after).substr(1));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
 
 std::size_t Fork::steps_before() const {
   const auto end = run.step_of.begin() + static_cast<std::ptrdiff_t>(step() - 1);

@@ -72,6 +72,8 @@ class Phrases {
     std::string text;
     std::string brief;
   };
+  /// Whether its signs are short enough to show a whole state in each cell of a table.
+  [[nodiscard]] virtual bool has_short_signs() const { return false; }
   [[nodiscard]] virtual Signs signs_of(const Settings& settings, kit::Value node) const;
   /// The same of a service, by its place.
   [[nodiscard]] virtual Signs signs_of_service(const Settings& settings, std::size_t service,
@@ -125,6 +127,17 @@ class Phrases {
   [[nodiscard]] virtual std::string difference(const Fork& fork, Citations& cite) const;
   /// How the schedule goes on there; a sentence.
   [[nodiscard]] virtual std::string consequence(const Fork& fork, Citations& cite) const;
+};
+
+/// The members that a lane shows. The role (or else the first choice) and the term lead.
+struct ShownFields {
+  explicit ShownFields(std::span<const kit::FieldPlace> all);
+
+  /// "leader t1, heard {}": the leading members, then the others that differ.
+  [[nodiscard]] std::string change_text(kit::Value before, kit::Value after) const;
+
+  std::vector<kit::FieldPlace> fields;
+  std::size_t leading = 0;
 };
 
 /// The steps of the slice after the fork that are not possible there.

@@ -14,6 +14,7 @@
 #include "traces/explain/trial.h"
 #include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
+#include "traces/kit/quorums.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::served {
@@ -45,6 +46,7 @@ std::vector<Member> members_for(const Trial& trial) {
   std::vector<Member> members;
   std::string_view last;
   for (const kit::FieldPlace& field : trial.machine().protocol().node_fields()) {
+    if (field.is_hidden) continue;
     if (field.member.empty() || field.member != last) members.push_back({{&field, std::size_t{0}}});
     last = field.member;
     Member& member = members.back();
@@ -70,7 +72,10 @@ std::vector<Lasting> deciding(const Trial& trial, const WorldPath& path, bool or
   std::vector<Lasting> changed;
   for (ServerId i = 1; i <= trial.machine().bounds().servers; ++i) {
     const kit::Value initial = path.initial.node[at(i)];
-    if (end.node[at(i)] == initial) continue;
+    const auto is_as_first = [&](const Member& one) {
+      return one.of(end.node[at(i)]) == one.of(initial);
+    };
+    if (std::ranges::all_of(all_members, is_as_first)) continue;
     changed.push_back({i, all_members, true});
     if (!matters(i, initial)) continue;
     std::vector<Member> members;
@@ -178,21 +183,54 @@ std::vector<Record> deciding_records(const Trial& trial, const WorldPath& path) 
 class Teller {
  public:
   Teller(const Catalogue& protocol, const Trial& trial, const WorldPath& path,
-         const std::vector<std::size_t>& numbers)
+         const std::vector<std::size_t>& numbers, bool tells_votes)
       : protocol_(protocol),
         trial_(trial),
         path_(path),
         numbers_(numbers),
-        sent_at_(sending_steps(trial.machine(), path)) {}
+        timeline_(trial.machine(), path, numbers),
+        tells_votes_(tells_votes && timeline_.members().has_leaders()) {}
+
+  // Adds the sentence on one thing that decides the property, unless Raft's kind of proof has it.
+  void add(const auto& part, std::vector<Sentence>& proof) {
+    if (!tells_votes_ || !is_left_to_votes(part)) proof.push_back(sentence_on(part));
+  }
+
+  // Returns whether the change takes back a vote within its term; add_votes() then says how.
+  bool takes_lost_vote(const Turn& turn) {
+    if (!tells_votes_ || turn.member.fields.data() != timeline_.members().voted_for) return false;
+    const std::size_t last = path_.steps.size();
+    const ServerId i = turn.server;
+    const voting::Voter before = timeline_.voter(last - 1, i);
+    const voting::Voter after = timeline_.voter(last, i);
+    const std::size_t cast = timeline_.vote_since(i, last - 1);
+    if (before.voted_for == no_server || before.term != after.term || cast == 0) return false;
+    lost_votes_ = lost_vote_sentences(timeline_, i);
+    if (after.voted_for == no_server) return true;
+    lost_votes_ = {double_vote_sentence(timeline_, {i, before.term, before.voted_for, cast},
+                                        {i, after.term, after.voted_for, last})};
+    return true;
+  }
+
+  // Adds Raft's kind of proof for all that was added before, and the lines of the rules it cites.
+  void add_votes(std::vector<Sentence>& proof) {
+    std::vector<Sentence> sentences = quorum_sentences(timeline_, quorums_);
+    sentences.insert(sentences.end(), lost_votes_.begin(), lost_votes_.end());
+    std::vector<std::string> rules;
+    for (std::size_t k = 1; k <= path_.steps.size(); ++k) {
+      const auto cites = [&](const Sentence& one) {
+        return std::ranges::count(one.steps, numbers_[k]) > 0;
+      };
+      const std::string place = std::ranges::any_of(sentences, cites) ? new_place_of(k) : "";
+      if (!place.empty()) rules.push_back(kind_name(k) + place);
+    }
+    proof.insert(proof.end(), sentences.begin(), sentences.end());
+    if (!rules.empty()) proof.push_back({fmt::format("These steps ran {}.", listed(rules)), {}});
+  }
 
   // "decided entry 1:n1 at 1 in t3: at step 19, ReceiveAppendReply(...), which n3 sent at step 16."
   [[nodiscard]] Sentence sentence_on(kit::Value mark) {
-    std::size_t since = 1;
-    const auto is_left = [&](std::size_t k) {
-      const std::vector<kit::Value>& marks = state_after(path_, k).marks;
-      return std::binary_search(marks.begin(), marks.end(), mark);
-    };
-    while (!is_left(since)) ++since;
+    const std::size_t since = step_of(mark);
     const kit::Protocol& protocol = trial_.machine().protocol();
     Citations cite(&numbers_);
     const std::string text =
@@ -203,11 +241,7 @@ class Teller {
 
   // "n1 was elected in term 1 at step 5, ReceiveVote(...), which n2 sent at step 3."
   [[nodiscard]] Sentence sentence_on(const Record& record) {
-    std::size_t since = 1;
-    const auto is_recorded = [&](std::size_t k) {
-      return (state_after(path_, k).records[at(record.server)] >> record.number & 1U) != 0;
-    };
-    while (!is_recorded(since)) ++since;
+    const std::size_t since = step_of(record);
     Citations cite(&numbers_);
     const std::string when = cite.step(since);
     return cite.sentence(fmt::format("n{} was {} at {}, {}.", record.server,
@@ -224,19 +258,16 @@ class Teller {
     for (const Member& member : standing.members) {
       std::ranges::copy_if(member.fields, std::back_inserter(fields), &kit::FieldPlace::limit);
     }
-    const auto members_after = [&](std::size_t k) {
-      return kit::numbers_in(fields, state_after(path_, k).node[at(i)]);
-    };
-    std::size_t since = path_.steps.size();
-    while (since > 1 && members_after(since) == members_after(since - 1)) --since;
+    const std::size_t since = step_of(standing);
     Citations cite(&numbers_);
     std::string text = fmt::format("{} since {}, {}", lasting_text(standing, fields, since),
                                    cite.step(since), cause_text(since, false, cite));
     std::vector<std::string> earlier;
-    for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max; --k) {
+    const bool has_quorum = std::ranges::count(quorums_, i, &Quorum::leader) > 0;
+    for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max && !has_quorum; --k) {
       const bool is_changed =
           state_after(path_, k).node[at(i)] != state_after(path_, k - 1).node[at(i)];
-      if (is_changed && sent_at_[k] != 0) earlier.push_back(cause_text(k, true, cite));
+      if (is_changed && timeline_.sent_at(k) != 0) earlier.push_back(cause_text(k, true, cite));
     }
     if (!earlier.empty())
       text += fmt::format("; before that came {}", fmt::join(earlier, ", and "));
@@ -300,6 +331,54 @@ class Teller {
   }
 
  private:
+  [[nodiscard]] std::size_t step_of(kit::Value mark) const {
+    std::size_t k = 1;
+    while (!std::ranges::binary_search(state_after(path_, k).marks, mark)) ++k;
+    return k;
+  }
+  [[nodiscard]] std::size_t step_of(const Record& record) const {
+    std::size_t k = 1;
+    while ((state_after(path_, k).records[at(record.server)] >> record.number & 1U) == 0) ++k;
+    return k;
+  }
+  [[nodiscard]] std::size_t step_of(const Lasting& standing) const {
+    std::size_t k = path_.steps.size();
+    const auto is_kept = [&](const Member& member) {
+      return member.of(state_after(path_, k).node[at(standing.server)]) ==
+             member.of(state_after(path_, k - 1).node[at(standing.server)]);
+    };
+    while (k > 1 && std::ranges::all_of(standing.members, is_kept)) --k;
+    return k;
+  }
+
+  // These note the quorum or the lost vote behind a part. They return whether that says it all.
+  bool is_left_to_votes(kit::Value mark) {
+    const std::size_t k = step_of(mark);
+    if (auto quorum = quorum_at(timeline_, timeline_.actor(k), k)) quorums_.push_back(*quorum);
+    return false;
+  }
+  bool is_left_to_votes(const Record& record) {
+    const auto quorum = quorum_at(timeline_, record.server, step_of(record));
+    if (quorum) quorums_.push_back(*quorum);
+    return quorum && quorum->is_election && trial_.machine().protocol().record_name() == "elected";
+  }
+  bool is_left_to_votes(const Lasting& standing) {
+    const auto has = [&](const kit::FieldPlace* field) {
+      return std::ranges::count(standing.members, Member{{field, 1}}) > 0;
+    };
+    const bool has_role = has(timeline_.members().role);
+    const std::size_t others =
+        standing.members.size() - (has_role ? 1 : 0) - (has(timeline_.members().term) ? 1 : 0);
+    const std::size_t k = step_of(standing);
+    std::optional<Quorum> quorum;
+    if (has_role) quorum = last_election(timeline_, standing.server);
+    if (!quorum && others > 0 && timeline_.is_delivery(k)) {
+      quorum = quorum_at(timeline_, standing.server, k);
+    }
+    if (quorum) quorums_.push_back(*quorum);
+    return others == 0 && (quorum || (!has_role && !lost_votes_.empty()));
+  }
+
   // "n1 has been leader", "The flag leads of n1 has been true", or "n1: t1 voted_for n2".
   [[nodiscard]] std::string lasting_text(const Lasting& standing,
                                          const std::vector<kit::FieldPlace>& fields,
@@ -316,25 +395,34 @@ class Teller {
                        kit::describe("", fields, state.node[at(i)]));
   }
 
-  // "ReceiveVote(n3>n1) (my-raft.lua:97) at step 6, which n3 sent at step 5". The line of a rule is
-  // said once in a proof.
+  [[nodiscard]] const std::string& kind_name(std::size_t k) const {
+    return trial_.machine().kinds().names.at(timeline_.action(k).kind);
+  }
+  // " (my-raft.lua:97)". A proof gives the line of a rule once.
+  [[nodiscard]] std::string new_place_of(std::size_t k) {
+    const std::string place = protocol_.place_of_step(kind_name(k));
+    const bool is_new = !place.empty() && placed_.insert(timeline_.action(k).kind).second;
+    return is_new ? fmt::format(" ({})", place) : "";
+  }
+
+  // "ReceiveVote(n3>n1) (my-raft.lua:97) at step 6, which n3 sent at step 5".
   [[nodiscard]] std::string cause_text(std::size_t k, bool says_when, Citations& cite) {
-    const kit::Action& action = path_.steps[k - 1].first;
-    std::string text = kit::describe(trial_.machine(), action);
-    const std::string place =
-        protocol_.place_of_step(trial_.machine().kinds().names.at(action.kind));
-    if (!place.empty() && placed_.insert(action.kind).second) text += fmt::format(" ({})", place);
+    const kit::Action& action = timeline_.action(k);
+    std::string text = timeline_.text(k) + new_place_of(k);
     if (says_when) text += " at " + cite.step(k);
-    if (sent_at_[k] == 0) return text;
+    if (timeline_.sent_at(k) == 0) return text;
     const ServerId from = trial_.machine().protocol().envelope(action.message).from;
-    return text + fmt::format(", which n{} sent at {}", from, cite.step(sent_at_[k]));
+    return text + fmt::format(", which n{} sent at {}", from, cite.step(timeline_.sent_at(k)));
   }
 
   const Catalogue& protocol_;
   const Trial& trial_;
   const WorldPath& path_;
   const std::vector<std::size_t>& numbers_;
-  std::vector<std::size_t> sent_at_;
+  voting::Timeline timeline_;
+  bool tells_votes_;
+  std::vector<Quorum> quorums_;
+  std::vector<Sentence> lost_votes_;
   std::set<unsigned> placed_;  // kinds of steps whose line is said
 };
 
@@ -343,10 +431,10 @@ class Teller {
 std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& trial,
                                      const WorldPath& path,
                                      const std::vector<std::size_t>& numbers) const {
-  Teller teller(settings.rulebook->catalogue, trial, path, numbers);
+  Teller teller(settings.rulebook->catalogue, trial, path, numbers, !tells_causes());
   std::vector<Sentence> proof;
   const std::vector<Record> records = deciding_records(trial, path);
-  for (const Record& one : records) proof.push_back(teller.sentence_on(one));
+  for (const Record& one : records) teller.add(one, proof);
   std::vector<Turn> turns = deciding_turns(trial, path);
   const bool is_of_step = trial.property().kind == PropertyKind::step_invariant;
   std::vector<Lasting> standings = deciding(trial, path, records.empty() && turns.empty());
@@ -355,11 +443,11 @@ std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& tria
   } else {
     turns = beside(std::move(turns), standings);
   }
-  for (const Lasting& one : standings) proof.push_back(teller.sentence_on(one));
+  std::erase_if(turns, [&](const Turn& one) { return teller.takes_lost_vote(one); });
+  for (const Lasting& one : standings) teller.add(one, proof);
   for (const Turn& one : turns) proof.push_back(teller.sentence_on(one));
-  for (const kit::Value mark : deciding_marks(trial, path)) {
-    proof.push_back(teller.sentence_on(mark));
-  }
+  for (const kit::Value mark : deciding_marks(trial, path)) teller.add(mark, proof);
+  teller.add_votes(proof);
   if (auto reason = teller.sentence_on_last_input()) proof.push_back(*std::move(reason));
   const bool is_witness = trial.property().kind == PropertyKind::reachable;
   proof.push_back({(is_witness ? "So this is reached: " : "So it is not true that ") +

@@ -2,8 +2,9 @@
 //
 // Idea: without words of the protocol there still is a proof by causes. For each server whose state
 // decides the property: since when it is so, by which message, sent when; and the messages that
-// changed it before. The needed steps, the rule to blame and the contrast are those of
-// `traces/explain/`, and the texts come from the lists of members.
+// changed it before. Where nodes have Raft's members, it speaks of quorums and votes (`quorums.h`).
+// The needed steps, the rule to blame and the contrast are those of `traces/explain/`, and the
+// texts come from the lists of members.
 #pragma once
 
 #include <optional>

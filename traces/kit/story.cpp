@@ -24,7 +24,7 @@ bool is_shown(const FieldPlace& field) { return field.name != "up"; }
 LaneState lane_state(const Settings& settings, std::span<const FieldPlace> fields, kit::Value value,
                      Phrases::Signs signs, bool is_up = true) {
   LaneState lane;
-  for (const FieldPlace& field : fields) {
+  for (const FieldPlace& field : ShownFields(fields).fields) {
     if (!is_shown(field)) continue;
     lane.fields.push_back(settings.rulebook->phrases.text_of(settings, field, value));
     const bool is_tone = lane.tone.empty() && field.kind == FieldKind::choice && !field.is_quiet;
@@ -79,12 +79,14 @@ LaneState lane_state(const Settings& settings, kit::Value node) {
   return lane;
 }
 
-std::vector<std::string> shown_names(std::span<const FieldPlace> fields) {
-  std::vector<std::string> names;
-  for (const FieldPlace& field : fields) {
-    if (is_shown(field)) names.emplace_back(field.called());
+Lane lane_of(const Settings& settings, std::string name, std::span<const FieldPlace> fields) {
+  const ShownFields shown(fields);
+  Lane lane{std::move(name), {}};
+  for (const FieldPlace& field : shown.fields) {
+    if (is_shown(field)) lane.fields.emplace_back(field.called());
   }
-  return names;
+  if (!settings.rulebook->phrases.has_short_signs()) lane.leading = shown.leading;
+  return lane;
 }
 
 // "{ type: Str, from: Int }"
@@ -239,15 +241,19 @@ Moment moment_of(const State* before, const Action* action, const State& state,
     if (before == nullptr) continue;
     moment.lanes.back().is_changed = before->node[at(i)] != state.node[at(i)];
     moment.lanes.back().lost = lost_entries(settings, before->node[at(i)], state.node[at(i)]);
+    moment.lanes.back().change = ShownFields(machine.protocol().node_fields())
+                                     .change_text(before->node[at(i)], state.node[at(i)]);
   }
   const Phrases& phrases = settings.rulebook->phrases;
   for (const std::size_t k : services_with_lanes(settings)) {
     const kit::Value value = state.service[k];
     moment.lanes.push_back(lane_state(settings, machine.protocol().services()[k].fields, value,
                                       phrases.signs_of_service(settings, k, value)));
+    if (before == nullptr) continue;
+    moment.lanes.back().change =
+        ShownFields(machine.protocol().services()[k].fields).change_text(before->service[k], value);
     // It may count what it never tells.
     moment.lanes.back().is_changed =
-        before != nullptr &&
         phrases.signs_of_service(settings, k, before->service[k]).text != moment.lanes.back().text;
   }
   for (const auto& [from, to] : kit::all_links(machine.bounds().servers)) {
@@ -321,11 +327,11 @@ void tell_sequel(Story& story, const KitTrace& trace) {
 std::vector<Lane> lanes_of(const Settings& settings) {
   std::vector<Lane> lanes;
   for (ServerId i = 1; i <= settings.machine->bounds().servers; ++i) {
-    lanes.push_back({fmt::format("n{}", i), shown_names(settings.rules->node_fields())});
+    lanes.push_back(lane_of(settings, fmt::format("n{}", i), settings.rules->node_fields()));
   }
   for (const std::size_t k : services_with_lanes(settings)) {
     const kit::ServiceText& service = settings.rules->services()[k];
-    lanes.push_back({std::string(service.name), shown_names(service.fields)});
+    lanes.push_back(lane_of(settings, std::string(service.name), service.fields));
   }
   return lanes;
 }

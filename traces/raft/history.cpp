@@ -45,14 +45,11 @@ const Ballot& Election::ballot_of(ServerId voter) const {
 
 History::History(const served::Settings& settings, const WorldPath& path,
                  const std::vector<std::size_t>& numbers)
-    : served_(settings),
+    : Timeline(*settings.machine, path, numbers),
       settings_(settings_of(settings.values)),
       codec_(settings.rules->extent()),
-      path_(path),
-      numbers_(numbers),
       members_(path.steps.size() + 1),
-      ballots_(servers_max + 1),
-      sent_at_(sending_steps(*settings.machine, path)) {
+      ballots_(servers_max + 1) {
   for (std::size_t k = 0; k <= length(); ++k) {
     for (ServerId i = 1; i <= settings_.servers; ++i) {
       const bool is_new = k == 0 || world(k).node[at(i)] != world(k - 1).node[at(i)];
@@ -76,7 +73,7 @@ void History::follow(std::size_t k) {
     const Message m = message(k);
     if (is_new || is_counted(settings_.guards, b, a, m)) {
       const bool is_vote = m.type == MessageType::vote;
-      count(i, {m.from, m.term, m.granted, sent_at_[k], k, a.term, b.role, is_vote});
+      count(i, {m.from, m.term, m.granted, sent_at(k), k, a.term, b.role, is_vote});
     }
   }
   if (is_new) count(i, {i, a.term, true, k, k, a.term, b.role, stands});
@@ -122,19 +119,6 @@ const Election* History::last_election(ServerId leader) const {
   return found == elections_.rend() ? nullptr : &*found;
 }
 
-std::size_t History::term_since(ServerId i, std::size_t k) const {
-  while (k > 0 && server(k - 1, i).term == server(k, i).term) --k;
-  return k;
-}
-
-std::size_t History::vote_since(ServerId i, std::size_t k) const {
-  const auto is_same = [&](const Server& b, const Server& a) {
-    return b.term == a.term && b.voted_for == a.voted_for;
-  };
-  while (k > 0 && is_same(server(k - 1, i), server(k, i))) --k;
-  return k;
-}
-
 int disputed_term(const History& h, std::size_t k) {
   for (int t = 1; t <= h.settings().max_term; ++t) {
     int elected = 0;
@@ -152,11 +136,8 @@ std::vector<ServerId> leaders_at(const History& h, std::size_t k) {
   return leaders;
 }
 
-bool stands_behind(const Server& server, int term, ServerId leader) {
-  return server.term > term || (server.term == term && server.voted_for == leader);
-}
 bool stands_behind(const History& h, std::size_t k, ServerId j, ServerId leader) {
-  return stands_behind(h.server(k, j), h.server(k, leader).term, leader);
+  return h.voter(k, j).stands_behind(h.server(k, leader).term, leader);
 }
 
 namespace {
@@ -298,15 +279,6 @@ Sentence repeat_sentence(const History& h, const Election& e, const Item& item) 
 
 }  // namespace
 
-std::string name_of(ServerId i) { return fmt::format("n{}", i); }
-
-std::string name_of(ServerId i, ServerId self) { return i == self ? "itself" : name_of(i); }
-
-std::string majority_text(const Settings& settings) {
-  return fmt::format("a majority of {} is {}", counted(settings.servers, "server"),
-                     settings.servers / 2 + 1);
-}
-
 bool lacks_majority(const Settings& settings, const Election& election) {
   return election.led_before == 0 && election.voters().size() < settings.servers / 2 + 1;
 }
@@ -344,7 +316,7 @@ std::vector<Sentence> bad_vote_sentences(const History& h, const Election& e) {
   Citations cite = h.citations();
   sentences.push_back(cite.sentence(fmt::format("So {} led with {}, and {}.", name_of(e.leader),
                                                 counted(e.voters().size(), "valid vote"),
-                                                majority_text(h.settings()))));
+                                                majority_text(h.settings().servers))));
   return sentences;
 }
 
@@ -364,7 +336,8 @@ Sentence too_few_sentence(const History& h, const std::vector<const Election*>& 
   }
   const std::string who =
       is_pair ? "Neither waited" : name_of(elections[0]->leader) + " did not wait";
-  return cite.sentence(fmt::format("{} for a quorum: {}{}.", who, majority_text(settings), apart));
+  return cite.sentence(
+      fmt::format("{} for a quorum: {}{}.", who, majority_text(settings.servers), apart));
 }
 
 }  // namespace scrutineer::raft

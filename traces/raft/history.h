@@ -13,10 +13,13 @@
 #include <vector>
 
 #include "model/raft/protocols.h"
-#include "traces/explain/wording.h"
+#include "traces/explain/voting.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::raft {
+
+using voting::majority_text;
+using voting::name_of;
 
 /// An answer to a request, or one's own vote, as a candidate counted it.
 struct Ballot {
@@ -44,24 +47,22 @@ struct Election {
   [[nodiscard]] ServerSet voters() const;
   /// The first granted ballot of this term by `voter`. REQUIRES: one of `voters()`.
   [[nodiscard]] const Ballot& ballot_of(ServerId voter) const;
+  [[nodiscard]] voting::Vote vote_of(ServerId voter) const {
+    return {voter, term, leader, ballot_of(voter).cast};
+  }
 };
 
-class History {
+class History final : public voting::Timeline {
  public:
   /// `path`: a behaviour under these settings. `numbers`: what its steps are called in texts, by
   /// step from 0 on. All have to outlive it.
   History(const served::Settings& settings, const WorldPath& path,
           const std::vector<std::size_t>& numbers);
 
-  [[nodiscard]] Citations citations() const { return Citations(&numbers_); }
-
   [[nodiscard]] const Settings& settings() const { return settings_; }
-  [[nodiscard]] const kit::Machine& machine() const { return *served_.machine; }
-  [[nodiscard]] std::size_t length() const { return path_.steps.size(); }
 
   // ---- the state after step `k`, from 0 on
 
-  [[nodiscard]] const kit::World& world(std::size_t k) const { return state_after(path_, k); }
   [[nodiscard]] const mitigations::Member& member(std::size_t k, ServerId i) const {
     return members_[k][at(i)];
   }
@@ -88,30 +89,22 @@ class History {
 
   // ---- step `k`, from 1 on
 
-  [[nodiscard]] const kit::Action& action(std::size_t k) const { return path_.steps[k - 1].first; }
   [[nodiscard]] std::string_view name(std::size_t k) const {
     return machine().kinds().names[action(k).kind];
-  }
-  /// "Timeout(n1)".
-  [[nodiscard]] std::string text(std::size_t k) const {
-    return served::describe(action(k), served_);
   }
   /// Whether it is an action of this name, of this server if one is given.
   [[nodiscard]] bool is(std::size_t k, std::string_view name_of_action,
                         ServerId server = no_server) const {
     return name(k) == name_of_action && (server == no_server || action(k).server == server);
   }
-  [[nodiscard]] ServerId actor(std::size_t k) const { return machine().actor_of(action(k)); }
-  [[nodiscard]] bool is_delivery(std::size_t k) const {
-    return machine().kinds().is_delivery(action(k).kind);
+  [[nodiscard]] bool is_heartbeat(std::size_t k) const override {
+    return is(k, "ReceiveHeartbeat") || is(k, "ReceiveAppend");
   }
   /// What it delivers. REQUIRES: a delivery to a server, or a write.
   [[nodiscard]] Message message(std::size_t k) const { return codec_.message(action(k).message); }
   [[nodiscard]] mitigations::Write write(std::size_t k) const {
     return codec_.write(action(k).message).value();
   }
-  /// The step that put the message into flight that step `k`, a delivery, delivers.
-  [[nodiscard]] std::size_t sent_at(std::size_t k) const { return sent_at_[k]; }
 
   // ---- votes
 
@@ -121,11 +114,6 @@ class History {
   /// The last election of `leader`, or null.
   [[nodiscard]] const Election* last_election(ServerId leader) const;
 
-  /// The last step up to `k` that changed this server's term; 0 if none did.
-  [[nodiscard]] std::size_t term_since(ServerId i, std::size_t k) const;
-  /// The last step up to `k` that changed this server's term or vote; 0 if none did.
-  [[nodiscard]] std::size_t vote_since(ServerId i, std::size_t k) const;
-
   /// What this server had counted after the last step; as many as its `votes`.
   [[nodiscard]] const std::vector<Ballot>& ballots(ServerId i) const { return ballots_[at(i)]; }
 
@@ -134,14 +122,10 @@ class History {
   void count(ServerId candidate, const Ballot& ballot);
   void forget_lost_votes(std::size_t k);
 
-  const served::Settings& served_;
   Settings settings_;
   Codec codec_;
-  const WorldPath& path_;
-  const std::vector<std::size_t>& numbers_;
   std::vector<std::array<mitigations::Member, servers_max + 1>> members_;  // by step
   std::vector<std::vector<Ballot>> ballots_;                               // by server
-  std::vector<std::size_t> sent_at_;                                       // by step
   std::vector<Election> elections_;
 };
 
@@ -151,23 +135,12 @@ class History {
 [[nodiscard]] int disputed_term(const History& history, std::size_t k);
 /// The servers that are leaders then, ascending.
 [[nodiscard]] std::vector<ServerId> leaders_at(const History& history, std::size_t k);
-/// Whether a server stands behind who leads this term: it has voted for it there, or left the term.
-[[nodiscard]] bool stands_behind(const Server& server, int term, ServerId leader);
-/// The same of server `j` after step `k`, in the leader's term then.
+/// Whether server `j` stands behind the leader after step `k`, in the leader's term then.
 [[nodiscard]] bool stands_behind(const History& history, std::size_t k, ServerId j,
                                  ServerId leader);
 
 // -------------------------------------------------------------------------------------------------
 // An election in words: with whose votes, and what was wrong with them.
-
-/// "n3".
-[[nodiscard]] std::string name_of(ServerId i);
-
-/// "itself" for `self`, else the name.
-[[nodiscard]] std::string name_of(ServerId i, ServerId self);
-
-/// "a majority of 3 servers is 2".
-[[nodiscard]] std::string majority_text(const Settings& settings);
 
 /// Whether the votes counted are of too few servers: less than a majority of all granted the leader
 /// a vote of this very term. (Not so where nobody was asked.)

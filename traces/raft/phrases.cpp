@@ -92,6 +92,7 @@ class Phrases final : public served::Phrases {
     if (is_counter && votes > 0) return counted(votes, "vote");
     return served::Phrases::text_of(settings, field, value);
   }
+  [[nodiscard]] bool has_short_signs() const override { return true; }
   [[nodiscard]] Signs signs_of(const served::Settings& settings, kit::Value node) const override {
     const mitigations::Member member = Codec(settings.rules->extent()).member(node);
     const Settings own = settings_of(settings.values);

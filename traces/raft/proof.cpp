@@ -49,7 +49,8 @@ Sentences rival_sentences(const History& h, const Election* a, const Election* b
   append(sentences, removal_sentences(h, {a, b}));
   append(sentences, flaw_sentences(h, {a, b}));
   const ServerId shared = shared_voter(*a, *b);
-  if (shared != no_server) sentences.push_back(double_vote_sentence(h, *a, *b, shared));
+  if (shared == no_server) return sentences;
+  sentences.push_back(double_vote_sentence(h, a->vote_of(shared), b->vote_of(shared)));
   return sentences;
 }
 
@@ -151,14 +152,14 @@ Sentences loss_sentences(const History& h, const Election& e) {
   for (ServerId voter = 1; voter <= h.settings().servers; ++voter) {
     if (!e.voters().contains(voter)) continue;
     if (stands_behind(h, h.length(), voter, e.leader)) continue;
-    const std::size_t cast = e.ballot_of(voter).cast;
-    const auto loss = find_loss(h, voter, e.term, e.leader, cast, h.length());
+    const voting::Vote given = e.vote_of(voter);
+    const auto loss = find_loss(h, given, h.length());
     if (!loss) continue;
     Citations cite = h.citations();
     const std::string vote = fmt::format("{} had voted for {} at {}", name_of(voter),
-                                         name_of(e.leader, voter), cite.step(cast));
+                                         name_of(e.leader, voter), cite.step(given.cast));
     sentences.push_back(
-        cite.sentence(fmt::format("{}, but {}.", vote, loss_clause(h, *loss, cite))));
+        cite.sentence(fmt::format("{}, but {}.", vote, loss_clause(h, given, *loss, cite))));
   }
   return sentences;
 }
@@ -205,26 +206,6 @@ Sentences term_monotonic(const History& h) {
   return sentences;
 }
 
-Sentences vote_once(const History& h) {
-  const std::size_t last = h.length();
-  const ServerId i = h.actor(last);  // a step changes the vote of no other
-  const Server& before = h.server(last - 1, i);
-  const std::size_t cast = h.vote_since(i, last - 1);
-  Citations cite = h.citations();
-  Sentences sentences = {
-      cite.sentence(fmt::format("{} voted for {} in term {} at {}.", name_of(i),
-                                name_of(before.voted_for, i), before.term, cite.step(cast)))};
-  const auto loss = find_loss(h, i, before.term, before.voted_for, cast, last);
-  if (!loss) return sentences;
-  const bool is_free = h.server(last, i).voted_for == no_server;
-  std::string clause = loss_clause(h, *loss, cite);
-  clause[0] = static_cast<char>(clause[0] - 'a' + 'A');
-  const std::string once_more =
-      is_free ? fmt::format(", so it can vote again in term {}", before.term) : "";
-  sentences.push_back(cite.sentence(fmt::format("{}{}.", clause, once_more)));
-  return sentences;
-}
-
 Sentences leader_elected(const History& h) {
   const auto leaders = leaders_at(h, h.length());
   const Election* e = leaders.empty() ? nullptr : h.last_election(leaders[0]);
@@ -248,86 +229,15 @@ std::vector<Sentence> proof_of(const History& history, std::string_view property
   if (property == "single_leader") return single_leader(history);
   if (property == "leader_has_quorum") return leader_has_quorum(history);
   if (property == "term_monotonic") return term_monotonic(history);
-  if (property == "vote_once") return vote_once(history);
+  if (property == "vote_once") {  // a step changes the vote of its actor alone
+    return lost_vote_sentences(history, history.actor(history.length()));
+  }
   if (property == "leader_elected") return leader_elected(history);
   Sentences sentences;
   if (property == "alarm_catches") sentences = election_safety(history);
   append(sentences, surroundings_proof(history, property));
   append(sentences, log_proof(history, property));
   return sentences;
-}
-
-namespace {
-
-LossKind kind_of(const History& h, std::size_t k, const Server& before, const Server& after) {
-  const bool is_lowered = after.term < before.term;
-  if (h.is(k, "Crash")) {
-    return is_lowered ? LossKind::crash_erased_term : LossKind::crash_erased_vote;
-  }
-  if (h.is(k, "ReceiveHeartbeat") || h.is(k, "ReceiveAppend")) {
-    return is_lowered ? LossKind::heartbeat_lowered_term : LossKind::heartbeat_erased_vote;
-  }
-  return after.voted_for == no_server ? LossKind::forgotten : LossKind::vote_given_again;
-}
-
-}  // namespace
-
-std::optional<VoteLoss> find_loss(const History& h, ServerId voter, int term, ServerId candidate,
-                                  std::size_t first, std::size_t last) {
-  for (std::size_t k = first + 1; k <= last; ++k) {
-    const Server& after = h.server(k, voter);
-    if (stands_behind(after, term, candidate)) continue;
-    return VoteLoss{kind_of(h, k, h.server(k - 1, voter), after), k, voter, term};
-  }
-  return std::nullopt;
-}
-
-std::string loss_clause(const History& h, const VoteLoss& loss, Citations& cite) {
-  const Server& before = h.server(loss.step - 1, loss.voter);
-  const Server& after = h.server(loss.step, loss.voter);
-  const std::string when = cite.step(loss.step);
-  switch (loss.kind) {
-    case LossKind::crash_erased_vote: return fmt::format("its crash at {} erased its vote", when);
-    case LossKind::crash_erased_term:
-      return fmt::format("its crash at {} took it back from term {} to term {}", when, before.term,
-                         after.term);
-    case LossKind::heartbeat_erased_vote:
-      return fmt::format("the heartbeat of term {} that it received at {} erased its vote",
-                         after.term, when);
-    case LossKind::heartbeat_lowered_term:
-      return fmt::format(
-          "the heartbeat of term {} that it received at {} took it back from term {}{}", after.term,
-          when, before.term, after.term == loss.term ? ", without its vote" : "");
-    case LossKind::forgotten:
-      return fmt::format("it forgot its vote at {}, {}", when, h.text(loss.step));
-    case LossKind::vote_given_again: break;
-  }
-  return fmt::format("it gave its vote to {} at {}, although its vote still stood",
-                     name_of(after.voted_for, loss.voter), when);
-}
-
-Sentence double_vote_sentence(const History& h, const Election& one, const Election& other,
-                              ServerId voter) {
-  const bool is_in_order = one.ballot_of(voter).cast < other.ballot_of(voter).cast;
-  const Election& first = is_in_order ? one : other;
-  const Election& second = is_in_order ? other : one;
-  const std::size_t begin = first.ballot_of(voter).cast;
-  const std::size_t end = second.ballot_of(voter).cast;
-  Citations cite = h.citations();
-  std::string text =
-      fmt::format("{} voted twice in term {}: at {} for {}, at {} for {}", name_of(voter),
-                  first.term, cite.step(begin), name_of(first.leader, voter), cite.step(end),
-                  name_of(second.leader, voter));
-  const auto loss = find_loss(h, voter, first.term, first.leader, begin, end);
-  if (loss && loss->step == end) {
-    text += ", although its first vote still stood";
-  } else if (loss) {
-    text += ", because " + loss_clause(h, *loss, cite);
-    if (h.server(loss->step, voter).term < first.term) {
-      text += fmt::format(", so term {} was new to it again", first.term);
-    }
-  }
-  return cite.sentence(text + ".");
 }
 
 namespace {

@@ -461,7 +461,7 @@ Sentence misled_sentence(const History& h, const std::vector<const Election*>& e
   return cite.sentence(
       fmt::format("{} a quorum of the members that {} of, but {}{}.",
                   is_pair ? std::string("Both had") : name_of(elections[0]->leader) + " had",
-                  is_pair ? "each knew" : "it knew", majority_text(h.settings()),
+                  is_pair ? "each knew" : "it knew", majority_text(h.settings().servers),
                   is_apart ? ", and their voters have no server in common" : ""));
 }
 

@@ -22,6 +22,9 @@ namespace scrutineer {
 struct Lane {
   std::string name;                 // "n1"; unique
   std::vector<std::string> fields;  // what is shown of it: "role", "term"
+  /// If set, the lane has no short text of its own. Tables and diagrams then show this many fields
+  /// at every change, and the others only when they change.
+  std::optional<std::size_t> leading = {};
 };
 
 /// A lane at one moment. Its rank is 0 for a server as all begin, 1 for one that is on its way to
@@ -35,6 +38,7 @@ struct LaneState {
   bool is_changed = false;             // since the moment before
   std::string text;                    // as `brief`, a little longer: "candidate t1 >n1 {n1 n2}"
   std::vector<std::string> lost = {};  // entries of its log, since the moment before: "1:n1"
+  std::string change = {};             // see Lane::leading: "leader t1, heard {}"
 };
 
 /// A lost entry in a format that cannot strike it through: "~1:n1~".

@@ -31,6 +31,8 @@ std::vector<Word> words_of(const Story& story, std::size_t lane, std::size_t mom
     if (is_down && state.fields[f] == "down") continue;  // said already
     const std::string* earlier =
         before != nullptr && f < before->fields.size() ? &before->fields[f] : nullptr;
+    const bool is_leading = f < story.lanes[lane].leading.value_or(state.fields.size());
+    if (!is_leading && earlier != nullptr && *earlier == state.fields[f]) continue;
     auto word = word_of(story.lanes[lane].fields[f], state.fields[f], earlier, state.tone);
     if (word) words.push_back(*word);
   }

@@ -21,6 +21,7 @@ Ink ink_of(Note::Kind kind) {
   switch (kind) {
     case Note::Kind::message: return Ink::message;
     case Note::Kind::link: return Ink::down;
+    case Note::Kind::log:
     case Note::Kind::property: return Ink::faint;
     case Note::Kind::alarm: return Ink::alarm;
     case Note::Kind::remark: break;
@@ -30,6 +31,25 @@ Ink ink_of(Note::Kind kind) {
 
 // A step that the proof does not need is faint as a whole.
 Ink ink_in(const TableRow& row, Ink usual) { return row.is_needed ? usual : Ink::faint; }
+
+// The bytes of the longest beginning of `text` that fits into `width` columns.
+std::size_t fitting_size(std::string_view text, std::size_t width) {
+  std::size_t size = std::min(text.size(), width);
+  while (size < text.size() && columns_of(text.substr(0, size + 1)) <= width) ++size;
+  return size;
+}
+
+// Takes one line from `text`. It ends at a comma if it can, else at a space, else within a word.
+std::string taken_line(std::string_view& text, std::size_t width) {
+  std::size_t end = fitting_size(text, width);
+  if (end < text.size()) {
+    const std::size_t comma = text.rfind(", ", end);
+    end = comma != text.npos ? comma : std::min(end, text.rfind(' ', end));
+  }
+  const std::string line(text.substr(0, end));
+  text.remove_prefix(std::min(text.size(), text.find_first_not_of(", ", end)));
+  return line;
+}
 
 class Drawing {
  public:
@@ -63,26 +83,48 @@ class Drawing {
     for (std::size_t lane = 0; lane < row.cells.size(); ++lane) {
       cells.emplace_back();
       if (row.cells[lane]) cells[lane] = layout_.lines_of(*row.cells[lane], lane);
+      if (cells[lane].size() > 1 && row.cells[lane]->is_cut) cells[lane] = two_lines(row, lane);
       height = std::max(height, cells[lane].size());
     }
     TextLine line;
     draw_step(line, row);
     if (layout_.is_action_above) finish(line);
     for (std::size_t y = 0; y < height; ++y) {
+      if (y > 0) draw_lanes(line, row);  // below the texts, which may cross them
       for (std::size_t lane = 0; lane < cells.size(); ++lane) {
         if (y >= cells[lane].size()) continue;
         draw_cell(line, row, lane, cells[lane][y]);
       }
       if (y == 0 && row.arrow) draw_arrow(line, row, cells);
-      draw_lanes(line, row);
+      if (y == 0) draw_lanes(line, row);
       finish(line);
     }
     draw_notes(row);
   }
 
   [[nodiscard]] const std::string& text() const { return text_; }
+  [[nodiscard]] bool is_cut() const { return is_cut_; }
 
  private:
+  // The second line may reach the next cell of the row; that of a lone cell may also begin earlier.
+  [[nodiscard]] std::vector<std::string> two_lines(const TableRow& row, std::size_t lane) {
+    std::size_t begin = TextLayout::step_width;
+    std::size_t end = right_edge();
+    for (std::size_t other = 0; other < row.cells.size(); ++other) {
+      if (!row.cells[other] || other == lane) continue;
+      begin = layout_.lane_begin(lane);
+      if (other > lane) end = std::min(end, layout_.lane_begin(other) - 2);
+    }
+    std::string_view rest = row.cells[lane]->brief;
+    const std::string first = taken_line(rest, layout_.widths[lane]);
+    if (columns_of(rest) <= end - begin) return {first, std::string(rest)};
+    is_cut_ = true;
+    return {first, fmt::format("{}...", rest.substr(0, fitting_size(rest, end - begin - 3)))};
+  }
+  [[nodiscard]] std::size_t right_edge() const {
+    return std::max(options_.columns, layout_.total());
+  }
+
   void finish(TextLine& line) {
     if (!bracket_.empty()) line.put(0, std::exchange(bracket_, glyphs_.lane), Ink::alarm);
     text_ += line.rendered(options_.use_color);
@@ -92,7 +134,10 @@ class Drawing {
   // `text`: one line of the cell.
   void draw_cell(TextLine& line, const TableRow& row, std::size_t lane,
                  std::string_view text) const {
-    const std::size_t begin = layout_.lane_begin(lane);
+    const std::size_t begin = std::min(layout_.lane_begin(lane), right_edge() - columns_of(text));
+    if (columns_of(text) > layout_.widths[lane]) {
+      line.put(begin - 1, std::string(columns_of(text) + 2, ' '));
+    }
     line.put(begin, text, ink_in(row, ink_of(*row.cells[lane])));
     for (const std::string& entry : row.cells[lane]->lost) {
       const std::string marked = struck_text(entry);
@@ -176,6 +221,7 @@ class Drawing {
   const Glyphs& glyphs_;
   std::string_view bracket_;  // of the next line
   std::string text_;
+  bool is_cut_ = false;
 };
 
 }  // namespace
@@ -202,7 +248,7 @@ TextTable text_table(const Story& story, const RenderOptions& options) {
     drawing.draw(row);
     if (story.repeats(row.moment) && row.moment == story.length()) drawing.end_bracket();
   }
-  return {drawing.text(), layout.is_brief};
+  return {drawing.text(), layout.is_brief, drawing.is_cut()};
 }
 
 namespace {
@@ -267,6 +313,13 @@ TextLayout stacked_layout(TextLayout layout, const std::vector<TableRow>& rows,
   for (const TableRow& row : rows) {
     for (const auto& cell : row.cells) {
       if (!cell) continue;
+      if (cell->is_long) {
+        constexpr std::size_t head_max = 16;  // "pre-candidate t1"
+        std::string_view text = cell->brief;
+        text = text.substr(0, text.find(','));
+        least = std::max(least, columns_of(taken_line(text, head_max)));
+        continue;
+      }
       for (const std::string& piece : pieces_of(cell->brief, 0)) {
         least = std::max(least, columns_of(piece));
       }
@@ -289,7 +342,12 @@ std::size_t TextLayout::lane_begin(std::size_t lane) const {
 
 std::vector<std::string> TextLayout::lines_of(const TableCell& cell, std::size_t lane) const {
   if (!is_brief) return {cell.text};
-  return pieces_of(cell.brief, widths[lane]);
+  if (!cell.is_long) return pieces_of(cell.brief, widths[lane]);
+  std::vector<std::string> lines;
+  for (std::string_view rest = cell.brief; !rest.empty();) {
+    lines.push_back(taken_line(rest, widths[lane]));
+  }
+  return lines;
 }
 
 TextLayout layout_for(const std::vector<TableRow>& rows, const std::vector<std::string>& names,

@@ -11,7 +11,8 @@
 // a margin of connectors beside the table (wide, and it says nothing about who speaks to whom).
 //
 // The words of a lane shrink with the room: words, letters, letters over several lines, and at last
-// the action on a line of its own.
+// the action on a line of its own. A lane without letters shows what changed, in two lines at most.
+// Its second line may run across the lanes beside it, because most steps change only one.
 #pragma once
 
 #include <cstddef>
@@ -26,6 +27,7 @@ namespace scrutineer {
 struct TextTable {
   std::string text;       // ends with a newline
   bool is_brief = false;  // its lanes speak in letters
+  bool is_cut = false;    // a cell lacks its end
 };
 
 /// The table of the moments, lanes and notes that `options` ask for; no line is wider than

@@ -1,0 +1,47 @@
+// Whom a leader had heard from, when it was elected or decided something.
+//
+// Idea: the kit does not know which message is a vote, but it sees who received whose message, and
+// what the sender's members were when it sent. If the sender's `voted_for` named the leader then,
+// in the leader's term, the message brought a vote. Raft is safe because any two quorums share a
+// server. So a proof compares two quorums: they do not meet, or their shared server voted twice.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "traces/explain/voting.h"
+
+namespace scrutineer::served {
+
+struct Quorum {
+  /// One message from another server: the first that brought a vote, or else the last.
+  struct Heard {
+    ServerId from = no_server;
+    std::size_t delivered = 0;  // a step
+    std::optional<voting::Vote> vote;
+  };
+
+  ServerId leader = no_server;
+  int term = 0;
+  std::size_t step = 0;
+  bool is_election = false;  // else the step of a leader that it had become before
+  std::size_t since = 0;     // messages count after this step
+  std::vector<Heard> heard = {};
+  std::optional<voting::Vote> own_vote = {};
+};
+
+/// Returns the quorum behind step `k` of server `i`; nothing unless it leads after that step.
+[[nodiscard]] std::optional<Quorum> quorum_at(const voting::Timeline& timeline, ServerId i,
+                                              std::size_t k);
+
+/// Returns the quorum that last made `i` a leader; nothing unless a step did, and it leads in the
+/// end.
+[[nodiscard]] std::optional<Quorum> last_election(const voting::Timeline& timeline, ServerId i);
+
+/// "n1 became leader of term 1 at step 4. It had heard from n3 (step 4), which had voted for it at
+/// step 3." for each quorum, in the order of their steps; then how two quorums failed to meet.
+[[nodiscard]] std::vector<Sentence> quorum_sentences(const voting::Timeline& timeline,
+                                                     std::vector<Quorum> quorums);
+
+}  // namespace scrutineer::served
