@@ -41,7 +41,8 @@ Value of_field(const kit::FieldText& field, std::uint64_t number) {
       const kit::Counts counts = kit::Counts::from_mask(number);
       return function(1, field.counted, [&](ServerId i) { return integer(counts.of(i)); });
     }
-    case kit::FieldKind::datum: return text(kit::datum_of(number).json);
+    case kit::FieldKind::datum:
+      return text(field.is_hidden ? kit::text_of(field, number) : kit::datum_of(number).json);
     case kit::FieldKind::term:
     case kit::FieldKind::number:
     case kit::FieldKind::server:

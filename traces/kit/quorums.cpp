@@ -1,6 +1,7 @@
 #include "traces/kit/quorums.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -41,9 +42,9 @@ std::string heard_text(const Timeline& h, const Quorum& quorum, const Quorum::He
   const std::string who = fmt::format("n{} ({})", one.from, cite.step(one.delivered));
   const std::size_t sent = h.sent_at(one.delivered);
   if (one.vote) return fmt::format("{}, which voted for it at {}", who, cite.step(one.vote->cast));
-  if (sent == 0) return who;
+  if (sent == 0 || !quorum.is_election) return who;
   const std::string text = fmt::format("{}, which sent that at {}", who, cite.step(sent));
-  if (!quorum.is_election || h.members().voted_for == nullptr) return text;
+  if (h.members().voted_for == nullptr) return text;
   const voting::Voter sender = h.voter(sent, one.from);
   if (sender.term != quorum.term) return fmt::format("{}, in term {}", text, sender.term);
   if (sender.voted_for == no_server) return text + ", with no vote cast";
@@ -58,8 +59,10 @@ Sentence quorum_sentence(const Timeline& h, const Quorum& quorum) {
   const std::string heard = fmt::format(
       "had heard from {}", fmt::join(parts, parts.size() > 2 ? "; from " : ", and from "));
   if (!quorum.is_election) {
-    return cite.sentence(fmt::format("By {}, n{} as leader of term {} {}{}.", when, quorum.leader,
-                                     quorum.term, heard, parts.empty() ? "nobody" : ""));
+    const std::string start = quorum.since == 0 ? "the start" : cite.step(quorum.since);
+    return cite.sentence(fmt::format("n{} has led term {} since {}. Between then and {}, it {}{}.",
+                                     quorum.leader, quorum.term, start, when, heard,
+                                     parts.empty() ? "nobody" : ""));
   }
   const std::string text =
       fmt::format("n{} became leader of term {} at {}", quorum.leader, quorum.term, when);
@@ -98,12 +101,15 @@ std::optional<Sentence> apart_sentence(const Timeline& h, const Quorum& a, const
     }
     texts.push_back(names.empty() ? "nobody else" : listed(names));
   }
-  return Sentence{
-      fmt::format("n{} had {} from {}, and n{} from {}: the two quorums do not meet ({}).",
-                  a.leader, only_voters ? fmt::format("votes of term {}", a.term) : "heard",
-                  texts[0], b.leader, texts[1],
-                  voting::majority_text(h.machine().bounds().servers)),
-      {}};
+  const std::string what = only_voters ? fmt::format("a vote of term {}", a.term) : "heard";
+  const std::string text =
+      seen.size() == 2
+          ? fmt::format("Neither n{} nor n{} had {} from another server", a.leader, b.leader, what)
+          : fmt::format("n{} had {} from {}, and n{} from {}", a.leader, what, texts[0], b.leader,
+                        texts[1]);
+  return Sentence{fmt::format("{}: the two quorums do not meet ({}).", text,
+                              voting::majority_text(h.machine().bounds().servers)),
+                  {}};
 }
 
 std::optional<voting::Vote> vote_in(const Quorum& quorum, ServerId i) {
@@ -154,8 +160,10 @@ std::optional<Quorum> last_election(const Timeline& h, ServerId i) {
 }
 
 std::vector<Sentence> quorum_sentences(const Timeline& h, std::vector<Quorum> quorums) {
-  std::ranges::stable_sort(quorums, {}, &Quorum::step);
-  const auto key = [](const Quorum& one) { return std::pair(one.step, one.leader); };
+  const auto key = [](const Quorum& one) {
+    return std::tuple(one.is_election, one.step, one.leader);
+  };
+  std::ranges::sort(quorums, {}, key);
   quorums.erase(std::ranges::unique(quorums, {}, key).begin(), quorums.end());
   std::vector<Sentence> sentences;
   for (const Quorum& one : quorums) sentences.push_back(quorum_sentence(h, one));

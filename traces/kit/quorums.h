@@ -25,7 +25,7 @@ struct Quorum {
   ServerId leader = no_server;
   int term = 0;
   std::size_t step = 0;
-  bool is_election = false;  // else the step of a leader that it had become before
+  bool is_election = false;  // else it led this term before the step
   std::size_t since = 0;     // messages count after this step
   std::vector<Heard> heard = {};
   std::optional<voting::Vote> own_vote = {};
@@ -39,8 +39,8 @@ struct Quorum {
 /// end.
 [[nodiscard]] std::optional<Quorum> last_election(const voting::Timeline& timeline, ServerId i);
 
-/// "n1 became leader of term 1 at step 4. It had heard from n3 (step 4), which had voted for it at
-/// step 3." for each quorum, in the order of their steps; then how two quorums failed to meet.
+/// Returns a sentence on each quorum, elections last; then one on two quorums, if they do not meet
+/// or their shared server voted twice.
 [[nodiscard]] std::vector<Sentence> quorum_sentences(const voting::Timeline& timeline,
                                                      std::vector<Quorum> quorums);
 
