@@ -60,14 +60,11 @@ TEST_CASE("protocol trace: of a property about steps it says what the last step 
     return text;
   };
   const std::string vote = why("vote_once_per_term", "vote_once");
-  CHECK_MESSAGE(has(vote, "n2: t1 since step 2, Timeout(n2)"), vote);
-  CHECK_MESSAGE(has(vote,
-                    "The voted_for of n2 had been n2 since step 2, Timeout(n2), and became "
-                    "n1 at step 3, ReceiveRequestVote(t1 n1>n2)"),
+  CHECK_MESSAGE(has(vote, "n2 voted twice in term 1: at step 2 for itself, at step 3 for n1"),
                 vote);
   const std::string lost = why("persist_vote", "vote_once");
-  CHECK_MESSAGE(has(lost, "The voted_for of n1 had been n1 since step 1, Timeout(n1)"), lost);
-  CHECK_MESSAGE(has(lost, "and became nobody at step 2, Crash(n1)"), lost);
+  CHECK_MESSAGE(has(lost, "n1 voted for itself in term 1 at step 1."), lost);
+  CHECK_MESSAGE(has(lost, "Its crash at step 2 erased its vote"), lost);
   const std::string term = why("persist_term", "term_monotonic");
   CHECK_MESSAGE(has(term, "The term of n1 had been "), term);
   CHECK_MESSAGE(has(term, " at step 2, Crash(n1)"), term);

@@ -1,0 +1,69 @@
+// Cells and Raft's kind of proof for protocols that have no words of their own.
+#include <regex>
+
+#include <doctest/doctest.h>
+
+#include "tests/cli/json_run.h"
+#include "tests/run_program.h"
+
+namespace scrutineer::test {
+namespace {
+
+// The report with each paragraph in one line.
+std::string unwrapped(const std::string& text) {
+  return std::regex_replace(text, std::regex("\n {5}(?=\\S)"), " ");
+}
+
+std::string node_report(const std::string& program, const std::string& options) {
+  auto words = words_of("check --max-term 1 " + options);
+  words.insert(words.end(), {"--node", "python3 " SCRUTINEER_SOURCE_DIR "/tests/nodes/" + program});
+  return unwrapped(run_inside(words).out);
+}
+
+}  // namespace
+
+TEST_CASE("voting proof: a decision and a later election have quorums that do not meet") {
+  const std::string out = run_line("check " SCRUTINEER_SOURCE_DIR
+                                   "/tests/cli/protocols/one-change.lua --servers 4 --max-term 3 "
+                                   "--set guards.own_entry_first=false --ascii --columns 100")
+                              .out;
+  CHECK_MESSAGE(
+      has(unwrapped(out), "n2 had heard from n3, and n1 from n4: the two quorums do not meet"),
+      out);
+  CHECK(std::regex_search(out, std::regex("\n   7  Vote t1 +leader t1 <")));
+  CHECK(has(out, "of_term t1, without n2, heard {n1}"));
+  CHECK_FALSE(std::regex_search(out, std::regex("\n {20}.*\n {20}")));  // a cell's third line
+}
+
+TEST_CASE("voting proof: it says what each leader had heard") {
+  const auto why = [](const std::string& guard) {
+    return unwrapped(run_line("check " SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua "
+                              "--property election_safety --set guards." +
+                              guard + "=false")
+                         .out);
+  };
+  CHECK(has(why("wait_for_quorum"), "Timeout(n1), without having heard from anybody."));
+  CHECK(has(why("count_only_grants"), "Neither n1 nor n2 had a vote of term 1 from another"));
+  CHECK(has(why("clear_votes"), "the two quorums do not meet"));
+}
+
+TEST_CASE("voting proof: a node program's second vote has its cause") {
+  const std::string options = "--set max_crashes=1 --property election_safety";
+  CHECK(has(node_report("raft.py", options + " --set persist_vote=false"),
+            "n1 voted twice in term 1: at step 1 for itself, at step 7 for n2, because its crash "
+            "at step 5 erased its vote."));
+  CHECK(has(node_report("odd.py vote-then-store", options),
+            "n3 voted twice in term 1: at step 3 for n1, at step 5 for n2, because it crashed "
+            "inside step 3"));
+}
+
+TEST_CASE("voting proof: a program's log lines are in the page and under --full") {
+  const std::string options = "--property leader_elected";
+  CHECK_FALSE(has(node_report("odd.py chatty", options), "has won"));
+  CHECK(has(node_report("odd.py chatty", options + " --full"), "log: n1 has won <b>term</b> 1"));
+  const std::string page = node_report("odd.py chatty", options + " --format html");
+  CHECK(has(page, "log\">n1 has won &lt;b&gt;term&lt;/b&gt; 1</pre>"));
+  CHECK_FALSE(has(page, "<th scope=\"col\">state</th>"));  // the hidden member
+}
+
+}  // namespace scrutineer::test
