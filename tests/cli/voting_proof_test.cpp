@@ -44,7 +44,7 @@ TEST_CASE("voting proof: it says what each leader had heard") {
   };
   CHECK(has(why("wait_for_quorum"), "Timeout(n1), without having heard from anybody."));
   CHECK(has(why("count_only_grants"), "Neither n1 nor n2 had a vote of term 1 from another"));
-  CHECK(has(why("clear_votes"), "the two quorums do not meet"));
+  CHECK(has(why("check_vote_term"), "the two quorums do not meet"));
 }
 
 TEST_CASE("voting proof: a node program's second vote has its cause") {
@@ -58,10 +58,11 @@ TEST_CASE("voting proof: a node program's second vote has its cause") {
 }
 
 TEST_CASE("voting proof: a program's log lines are in the page and under --full") {
-  const std::string options = "--property leader_elected";
-  CHECK_FALSE(has(node_report("odd.py chatty", options), "has won"));
-  CHECK(has(node_report("odd.py chatty", options + " --full"), "log: n1 has won <b>term</b> 1"));
-  const std::string page = node_report("odd.py chatty", options + " --format html");
+  const std::string options = "--property leader_elected --format";
+  CHECK_FALSE(has(node_report("odd.py chatty", options + " text"), "has won"));
+  CHECK(
+      has(node_report("odd.py chatty", options + " text --full"), "log: n1 has won <b>term</b> 1"));
+  const std::string page = node_report("odd.py chatty", options + " html");
   CHECK(has(page, "log\">n1 has won &lt;b&gt;term&lt;/b&gt; 1</pre>"));
   CHECK_FALSE(has(page, "<th scope=\"col\">state</th>"));  // the hidden member
 }
