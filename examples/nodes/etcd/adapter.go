@@ -1,0 +1,250 @@
+// A node program around etcd's raft package, which is unchanged. This file is the application
+// that the package expects: it stores, sends and applies what Ready hands out.
+
+package main
+
+import (
+	"log"
+	"math"
+	"os"
+	"strings"
+
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
+
+func main() {
+	Serve(Program{
+		Name:     "etcd-raft",
+		Sentence: "etcd's raft package elects at most one leader in each term",
+		Settings: map[string]Setting{
+			"pre_vote":    {Default: false, Sentence: "a server asks before it raises its term"},
+			"store_vote":  {Default: true, Sentence: "the application stores the vote"},
+			"store_first": {Default: true, Sentence: "the application stores before it sends"},
+			"transfers":   {Default: false, Sentence: "a leader may hand over to the next member"},
+			"joiners": {Default: 0, Min: 0, Max: 6,
+				Sentence: "how many of the servers are no members until a leader adds them"},
+		},
+		Start: start,
+	})
+}
+
+// An entry's value is "noop", or the name of the server that it adds.
+type entry struct {
+	Term  uint64 `json:"term"`
+	Value string `json:"value"`
+}
+
+type disk struct {
+	Term   uint64  `json:"term"`
+	Vote   uint64  `json:"vote"`
+	Commit uint64  `json:"commit"`
+	Log    []entry `json:"log"`
+}
+
+// message is pb.Message as a trace should show it. Nothing compacts a log, so it has no snapshot.
+type message struct {
+	Type    string  `json:"type"`
+	Term    uint64  `json:"term"`
+	Index   uint64  `json:"index,omitempty"`
+	LogTerm uint64  `json:"log_term,omitempty"`
+	Entries []entry `json:"entries,omitempty"`
+	Commit  uint64  `json:"commit,omitempty"`
+	Reject  bool    `json:"reject,omitempty"`
+	Hint    uint64  `json:"hint,omitempty"`
+	Context string  `json:"context,omitempty"`
+}
+
+// storage knows the first members without a snapshot, so that the log begins at index 1.
+type storage struct {
+	*raft.MemoryStorage
+	founders []uint64
+}
+
+func (s storage) InitialState() (pb.HardState, pb.ConfState, error) {
+	hard, _, err := s.MemoryStorage.InitialState()
+	return hard, pb.ConfState{Voters: s.founders}, err
+}
+
+type application struct {
+	host    *Host
+	node    *raft.RawNode
+	storage storage
+	applied uint64    // the index of the last change of members that was applied
+	waiting *pb.Entry // the next one, once it is committed
+}
+
+func start(host *Host) Adapter {
+	a := &application{host: host, storage: storage{MemoryStorage: raft.NewMemoryStorage()}}
+	for _, name := range host.Nodes[:len(host.Nodes)-host.Number("joiners")] {
+		a.storage.founders = append(a.storage.founders, idOf(name))
+	}
+	var d disk
+	host.Load(&d)
+	must(a.storage.SetHardState(pb.HardState{Term: d.Term, Vote: d.Vote, Commit: d.Commit}))
+	must(a.storage.Append(unpack(d.Log, 0)))
+	var err error
+	a.node, err = raft.NewRawNode(&raft.Config{
+		ID: idOf(host.Name), Storage: a.storage, PreVote: host.Flag("pre_vote"),
+		ElectionTick:  1 << 30, // never: the input "timeout" is the election timer
+		HeartbeatTick: 1, MaxSizePerMsg: math.MaxUint64, MaxInflightMsgs: 256,
+		Logger: &raft.DefaultLogger{Logger: log.New(os.Stderr, "", 0)},
+	})
+	must(err)
+	a.handleReady()
+	return a
+}
+
+func (a *application) Input(name string) {
+	switch name {
+	case "timeout":
+		must(a.node.Campaign())
+	case "heartbeat":
+		a.node.Tick()
+	case "transfer":
+		a.node.TransferLeader(idOf(a.host.Name)%uint64(len(a.members())) + 1)
+	case "add": // an error says that the package has dropped the proposal, during a transfer
+		_ = a.node.ProposeConfChange(addition(a.host.Nodes[len(a.members())]))
+	case "apply":
+		a.node.ApplyConfChange(changeIn(*a.waiting))
+		a.applied = a.waiting.Index
+	}
+	a.handleReady()
+}
+
+func (a *application) Deliver(src string, body Body) {
+	var m message
+	body.Decode(&m)
+	received := pb.Message{
+		Type: pb.MessageType(pb.MessageType_value[m.Type]), From: idOf(src), To: idOf(a.host.Name),
+		Term: m.Term, Index: m.Index, LogTerm: m.LogTerm, Entries: unpack(m.Entries, m.Index),
+		Commit: m.Commit, Reject: m.Reject, RejectHint: m.Hint, Context: []byte(m.Context),
+	}
+	if err := a.node.Step(received); err != raft.ErrStepPeerNotFound {
+		must(err)
+	}
+	a.handleReady()
+}
+
+func (a *application) handleReady() {
+	ready := a.node.Ready()
+	first, second := a.store, a.send
+	if !a.host.Flag("store_first") {
+		first, second = a.send, a.store
+	}
+	first(ready)
+	if len(ready.Messages) > 0 && ready.MustSync {
+		a.host.CrashPoint()
+	}
+	second(ready)
+
+	// Applying takes time, as it does in etcd: a change of members waits for the input "apply".
+	a.waiting = nil
+	for i, e := range ready.CommittedEntries {
+		if e.Type == pb.EntryConfChange && e.Index > a.applied {
+			a.waiting, ready.CommittedEntries = &e, ready.CommittedEntries[:i]
+			break
+		}
+	}
+	a.node.Advance(ready)
+}
+
+func (a *application) store(ready raft.Ready) {
+	must(a.storage.Append(ready.Entries))
+	hard := a.node.BasicStatus().HardState
+	if !a.host.Flag("store_vote") {
+		hard.Vote = raft.None
+	}
+	a.host.Store(disk{hard.Term, hard.Vote, hard.Commit, a.log()})
+}
+
+func (a *application) send(ready raft.Ready) {
+	for _, m := range ready.Messages {
+		a.host.Send(nameOf(m.To), message{m.Type.String(), m.Term, m.Index, m.LogTerm,
+			pack(m.Entries), m.Commit, m.Reject, m.RejectHint, string(m.Context)})
+	}
+}
+
+func (a *application) Report() Report {
+	status := a.node.BasicStatus()
+	role := strings.ToLower(strings.TrimPrefix(status.RaftState.String(), "State"))
+	view := Object{"role": role, "term": status.Term, "voted_for": nil,
+		"log": a.log(), "commit": status.Commit}
+	if status.Vote != raft.None {
+		view["voted_for"] = nameOf(status.Vote)
+	}
+	if a.host.Number("joiners") > 0 {
+		view["members"] = a.members()
+	}
+	var inputs []string
+	offer := func(name string, isPossible bool) {
+		if isPossible {
+			inputs = append(inputs, name)
+		}
+	}
+	offer("timeout", role != "leader")
+	offer("heartbeat", role == "leader")
+	offer("transfer", role == "leader" && a.host.Flag("transfers"))
+	offer("add", role == "leader" && len(a.members()) < len(a.host.Nodes))
+	offer("apply", a.waiting != nil)
+	state := Dump(a, "logger", "electionElapsed", "heartbeatElapsed", "randomizedElectionTimeout")
+	return Report{State: state, View: view, Inputs: inputs}
+}
+
+// Servers join in order, so the members are always the first ones.
+func (a *application) members() []string {
+	return a.host.Nodes[:len(a.node.Status().Config.Voters.IDs())]
+}
+
+func (a *application) log() []entry {
+	last, _ := a.storage.LastIndex()
+	if last == 0 {
+		return []entry{}
+	}
+	entries, err := a.storage.Entries(1, last+1, math.MaxUint64)
+	must(err)
+	return pack(entries)
+}
+
+func pack(entries []pb.Entry) (packed []entry) {
+	for _, e := range entries {
+		value := "noop"
+		if e.Type == pb.EntryConfChange {
+			value = nameOf(changeIn(e).NodeID)
+		}
+		packed = append(packed, entry{e.Term, value})
+	}
+	return packed
+}
+
+func unpack(packed []entry, after uint64) (entries []pb.Entry) {
+	for i, p := range packed {
+		e := pb.Entry{Term: p.Term, Index: after + 1 + uint64(i)}
+		if p.Value != "noop" {
+			change := addition(p.Value)
+			data, err := change.Marshal()
+			must(err)
+			e.Type, e.Data = pb.EntryConfChange, data
+		}
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+func addition(name string) pb.ConfChange {
+	return pb.ConfChange{Type: pb.ConfChangeAddNode, NodeID: idOf(name)}
+}
+
+func changeIn(e pb.Entry) (change pb.ConfChange) {
+	must(change.Unmarshal(e.Data))
+	return change
+}
+
+func idOf(name string) uint64 { return uint64(name[1] - '0') }
+func nameOf(id uint64) string { return "n" + string(rune('0'+id)) }
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
