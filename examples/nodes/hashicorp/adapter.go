@@ -22,7 +22,6 @@ import (
 )
 
 const timeout = 100 * time.Hour // the library waits between one and two of these, at random
-const never = 1000 * timeout
 
 func main() {
 	runtime.GOMAXPROCS(1)
@@ -91,11 +90,11 @@ func (n *node) step(event func()) { n.work <- event; <-n.done }
 
 func (n *node) boot() {
 	c, store, snapshots := raft.DefaultConfig(), n.InmemStore, raft.NewDiscardSnapshotStore()
+	never, all := 1000*timeout, raft.Configuration{}
 	c.LocalID, c.LogLevel, c.LogOutput = raft.ServerID(n.host.Name), "info", &n.log
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = timeout, timeout, timeout
 	c.CommitTimeout, c.SnapshotInterval, n.log.Writer = never, never, os.Stderr
 	_, n.InmemTransport = raft.NewInmemTransportWithTimeout(raft.ServerAddress(c.LocalID), never)
-	var all raft.Configuration
 	for _, name := range n.host.Nodes {
 		address, peer := raft.NewInmemTransport(raft.ServerAddress(name))
 		all.Servers = append(all.Servers, raft.Server{ID: raft.ServerID(name), Address: address})
