@@ -146,7 +146,8 @@ static void finish_step(void) {
 static void node_start(int id, json_t* disk) {
   static struct raft_fsm machine = {.version = 1};
   if (node.raft.id != 0) raft_close(&node.raft, NULL);
-  node = (struct node){.stored_term = disk != NULL ? wire_number(disk, "term") : 1,
+  node = (struct node){.now = timeout_ms,  // at time 0, a new leader would send no heartbeat
+                       .stored_term = disk != NULL ? wire_number(disk, "term") : 1,
                        .stored_vote = wire_number(disk, "vote")};
   node.io = (struct raft_io){.version = 1,
                              .init = io_init,
