@@ -21,7 +21,7 @@ using kit::FieldKind;
 using Kind = kit::Event::Kind;
 
 constexpr std::array<std::string_view, 2> health_words = {"down", "up"};
-constexpr std::array<std::string_view, 2> panic_words = {"no panic", "panic"};
+constexpr std::array<std::string_view, 2> panic_words = {"calm", "panicked"};
 enum MessageMember : std::uint8_t { of_type, of_term, of_from, of_to, of_body };
 
 kit::FieldPlace field_of(std::string_view name, FieldKind kind, const kit::Extent& extent,

@@ -289,7 +289,8 @@ ServedProtocol asking(const ServedProtocol& protocol, std::span<const std::strin
   }
   if (!served.property_texts.empty()) {
     // Which says what is wrong with them. A file need not be right for every number of servers.
-    (void)asked({3, 2, kit::all_parts});
+    // The members of a node program are known only under its settings.
+    if (!protocol.program) (void)asked({3, 2, kit::all_parts});
     for (auto& one : texts_of(questions, kinds)) {
       if (!is_constraint(one.source)) served.property_texts.push_back(std::move(one));
     }

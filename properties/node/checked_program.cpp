@@ -130,9 +130,6 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return view_witnesses(program->rules_of(extent));
   };
   served.node_fields = [program](const kit::Extent& extent) -> std::vector<kit::FieldPlace> {
-    if (extent.parts == kit::all_parts) {  // only the text of a question is read
-      return {{{"panic", kit::FieldKind::flag}}, {{"up", kit::FieldKind::flag}}};
-    }
     const auto fields = program->rules_of(extent)->node_fields();
     return {fields.begin(), fields.end() - 1};  // the last is hidden
   };

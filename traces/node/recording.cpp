@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
@@ -59,16 +60,24 @@ std::vector<std::string> lines_in(const std::string& text) {
 }
 
 // The text of a panic may be a whole stack, and the log has what an exit leaves behind.
-void tell_panic(const Exchange& one, Moment& moment) {
+void tell_panic(const Exchange& one, Story& story) {
   constexpr std::size_t lines_max = 6;
-  const std::vector<std::string> text = lines_in(*one.answer->panic);
-  const std::vector<std::string> log = lines_in(one.log);
-  for (std::size_t k = 0; k < std::min(text.size(), lines_max); ++k) {
-    moment.remarks.push_back((k == 0 ? fmt::format("n{} panics: ", one.server) : "") + text[k]);
+  std::vector<std::string> text = lines_in(*one.answer->panic);
+  std::vector<std::string> log = lines_in(one.log);
+  text.resize(std::clamp<std::size_t>(text.size(), 1, lines_max));
+  log.erase(log.begin(), log.end() - static_cast<std::ptrdiff_t>(std::min(log.size(), lines_max)));
+  std::vector<std::string>& remarks = story.moments.at(one.step).remarks;
+  remarks.push_back(fmt::format("n{} panics: {}", one.server, text[0]));
+  remarks.insert(remarks.end(), text.begin() + 1, text.end());
+  for (const std::string& line : log) remarks.push_back("standard error: " + line);
+  std::vector<Sentence>& proof = story.explanation.proof;
+  if (proof.empty() || one.step != story.length()) return;
+  std::string quoted =
+      fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
+  if (!log.empty()) {
+    quoted += fmt::format(" Its standard error ends with \"{}\".", fmt::join(log, "\", \""));
   }
-  for (std::size_t k = log.size() - std::min(log.size(), lines_max); k < log.size(); ++k) {
-    moment.remarks.push_back("standard error: " + log[k]);
-  }
+  proof.insert(proof.begin(), {std::move(quoted), {one.step}});
 }
 
 }  // namespace
@@ -172,7 +181,7 @@ Story story_of(served::KitTrace trace) {
     for (const std::string& line : lines_in(one.log)) {
       moment.log.push_back(one.step == 0 ? fmt::format("n{}: {}", one.server, line) : line);
     }
-    if (one.answer->panic) tell_panic(one, moment);
+    if (one.answer->panic) tell_panic(one, story);
     if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) continue;
     const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
     moment.remarks.push_back(fmt::format(

@@ -1,0 +1,118 @@
+// Node programs: the counts of the specification, programs that misbehave, and their traces.
+#include <string>
+#include <vector>
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "tests/cli/json_run.h"
+
+namespace scrutineer::test {
+namespace {
+
+// `program`: a file of tests/nodes with its words.
+std::string node_option(const std::string& program) {
+  return fmt::format("--node 'python3 {}/tests/nodes/{}'", SCRUTINEER_SOURCE_DIR, program);
+}
+
+ProgramResult check_node(const std::string& program, const std::string& options = "") {
+  return run_scrutineer(fmt::format("check {} --progress none {}", node_option(program), options));
+}
+
+// The line of a report that has its counts.
+std::string counts_line(const ProgramResult& result) {
+  for (const std::string& line : lines_of(result.out)) {
+    if (line.starts_with("states  ")) return line;
+  }
+  FAIL("no counts: " << result.out << result.err);
+  return "";
+}
+
+TEST_CASE("node programs: Raft in Python has the counts of the built-in model") {
+  for (const std::string settings :
+       {"--servers 2", "--max-term 1", "--max-term 1 --set max_crashes=2",
+        "--max-term 1 --set network=at-most-once --set max_cuts=2 --set max_crashes=1"}) {
+    CAPTURE(settings);
+    const std::string expected = counts_line(run_line("check raft --no-reduction " + settings));
+    for (const std::string threads : {" --threads 1", " --threads 3"}) {
+      const std::string options = fmt::format("--no-reduction {}{}", settings, threads);
+      CHECK(counts_line(check_node("raft.py", options)) == expected);
+    }
+  }
+}
+
+TEST_CASE("node programs: reductions keep verdicts and lengths") {
+  struct Row {
+    std::string program, options;
+    std::size_t length;
+  };
+  const std::vector<Row> rows = {
+      {"raft.py", "--max-term 1 --set wait_for_quorum=false", 2},
+      {"raft.py", "--max-term 1 --set vote_once_per_term=false", 6},
+      {"raft.py", "--max-term 1 --set persist_vote=false --set max_crashes=1", 8},
+      {"raft.py", "--set check_vote_term=false", 7},
+      {"odd.py first-is-nobody", "--max-term 1", 4}};
+  for (const Row& row : rows) {
+    for (const std::string reduction : {"", "--no-reduction"}) {
+      const std::string options =
+          fmt::format("{} {} --property election_safety --quiet --json -", row.options, reduction);
+      CAPTURE(options);
+      const ProgramResult result = check_node(row.program, options);
+      CHECK(result.exit_status == 1);
+      const auto property = property_in(parse_json(result.out), "election_safety");
+      CHECK(property.at("trace").at("steps").size() == row.length);
+    }
+  }
+}
+
+TEST_CASE("node programs: what goes wrong has its status and its words") {
+  struct Row {
+    std::string mode;
+    int status;
+    std::string words;
+  };
+  const std::vector<Row> rows = {{"panic", 1, "the ballot box is on fire"},
+                                 {"exit", 1, "last words of"},
+                                 {"unreached-panic", 0, "tests that its state is complete"},
+                                 {"random", 65, "answers the same history in two ways"},
+                                 {"forgotten-votes", 65, "its state lacks something"},
+                                 {"two-views", 65, "view.tally"},
+                                 {"counter", 2, "state.statistics.events"},
+                                 {"noise", 65, "hooray, I am the leader"},
+                                 {"stranger", 65, "n99"},
+                                 {"future", 65, "answered hello"}};
+  for (const Row& row : rows) {
+    CAPTURE(row.mode);
+    const ProgramResult result = check_node("odd.py " + row.mode);
+    CHECK(result.exit_status == row.status);
+    CHECK(has(result.out + result.err, row.words));
+  }
+}
+
+TEST_CASE("node programs: the form of the answers does not change the counts") {
+  const std::string expected = counts_line(check_node("odd.py plain"));
+  for (const std::string mode : {"wide", "shuffled", "hashed", "extra", "loud"}) {
+    CAPTURE(mode);
+    CHECK(counts_line(check_node("odd.py " + mode)) == expected);
+  }
+  CHECK(counts_line(check_node("odd.py counter", "--set leave_out.events=true")) == expected);
+}
+
+TEST_CASE("node programs: questions read the view") {
+  CHECK(check_node("odd.py log", "--max-term 1 --holds 'a.commit <= #a.log'").exit_status == 0);
+  CHECK(check_node("raft.py", "--max-term 1 --holds 'a.votes < 1'").exit_status == 1);
+}
+
+TEST_CASE("node programs: a trace is shown without the program, and replayed with it") {
+  const TemporaryFolder folder;
+  const std::string trace = folder.path() + "/trace.json";
+  const std::string options = "--max-term 1 --set wait_for_quorum=false --trace " + trace;
+  REQUIRE(check_node("raft.py", options).exit_status == 1);
+  const ProgramResult shown = run_scrutineer("show " + trace + " --format requests --server n1");
+  REQUIRE(lines_of(shown.out).size() == 3);
+  CHECK(lines_of(shown.out).back() == R"({"type":"input","name":"timeout"})");
+  CHECK(run_scrutineer("replay " + trace + " " + node_option("raft.py")).exit_status == 1);
+}
+
+}  // namespace
+}  // namespace scrutineer::test
