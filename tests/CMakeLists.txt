@@ -173,7 +173,14 @@ if(NOT SCRUTINEER_SANITIZE)
   add_test(NAME debian_package
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_package.sh ${PROJECT_BINARY_DIR}
                    ${CMAKE_CPACK_COMMAND})
-  set_tests_properties(installed_package fetched_package debian_package PROPERTIES
+  # The linters on node programs, and the suites of real code.
+  foreach(name linters incident etcd c-raft pysyncobj)
+    add_test(NAME nodes/${name}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_examples.sh
+                     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
+    list(APPEND node_tests nodes/${name})
+  endforeach()
+  set_tests_properties(installed_package fetched_package debian_package ${node_tests} PROPERTIES
     LABELS slow TIMEOUT 2400 SKIP_RETURN_CODE 77 COST 200)
 endif()
 

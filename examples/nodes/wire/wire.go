@@ -124,6 +124,7 @@ func NameOrNull(name string) any {
 func Serve(program Program) {
 	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(os.Stdout, 1<<16)
 	os.Stdout = os.Stderr
+	debug.SetGCPercent(1000) // the heap is tiny, and nearly all of it is garbage
 	server := wireServer{program: program}
 	for {
 		line, err := in.ReadBytes('\n')
@@ -320,18 +321,40 @@ func (d *wireDumper) elements(v reflect.Value) []any {
 }
 
 func (d *wireDumper) fields(v reflect.Value) Object {
-	object := Object{}
-	for i := 0; i < v.NumField(); i++ {
-		field := v.Type().Field(i)
-		skip := wireSkips(field.Type)
+	fields := wireFields(v.Type())
+	object := make(Object, len(fields))
+	for _, field := range fields {
+		skip := false
 		for _, name := range d.leaveOut {
-			skip = skip || name == field.Name || name == v.Type().Name()+"."+field.Name
+			skip = skip || name == field.name || name == field.fullName
 		}
 		if !skip {
-			object[field.Name] = d.tree(v.Field(i))
+			object[field.name] = d.tree(v.Field(field.index))
 		}
 	}
 	return object
+}
+
+type wireField struct {
+	index          int
+	name, fullName string
+}
+
+// To ask a type for its fields takes longer than all the rest of a dump.
+var wireKnownFields = map[reflect.Type][]wireField{}
+
+func wireFields(t reflect.Type) []wireField {
+	fields, isKnown := wireKnownFields[t]
+	if isKnown {
+		return fields
+	}
+	for i := 0; i < t.NumField(); i++ {
+		if field := t.Field(i); !wireSkips(field.Type) {
+			fields = append(fields, wireField{i, field.Name, t.Name() + "." + field.Name})
+		}
+	}
+	wireKnownFields[t] = fields
+	return fields
 }
 
 func (d *wireDumper) entries(v reflect.Value) Object {
