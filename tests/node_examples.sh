@@ -17,7 +17,6 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/examples"
 cp -R "$1/examples/nodes" "$work/examples"
-cp "$1/setup.cfg" "$work"
 cd "$work"
 export GOCACHE="$work/go-cache"
 
@@ -28,8 +27,8 @@ need_package() {
 case $3 in
   linters)
     need_tools flake8 mypy go gofmt
-    flake8 examples/nodes "$1/tests/nodes"
-    mypy examples/nodes
+    flake8 --config examples/nodes/setup.cfg examples/nodes "$1/tests/nodes"
+    mypy --config-file examples/nodes/setup.cfg examples/nodes
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes | grep .; then exit 1; fi
     go vet node.go

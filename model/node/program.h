@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "model/function_ref.h"
-#include "model/node/process.h"
+#include "model/node/child.h"
 #include "model/node/wire.h"
 
 namespace scrutineer::node {

@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/kit/actions.h"
+#include "model/kit/remembered.h"
 #include "model/kit/texts.h"
 #include "model/kit/why.h"
 #include "model/user_text.h"
@@ -88,7 +89,8 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
       needed_(std::move(needed)),
       words_(std::move(words)),
       settings_(settings),
-      extent_{bounds_.around.servers, bounds_.max_term} {
+      extent_{bounds_.around.servers, bounds_.max_term},
+      remembered_(std::make_shared<kit::Remembered>()) {
   for (ServerId i = 1; i <= extent_.servers; ++i) {
     const History* const first = program_->row(nullptr, {Request::Kind::start, i});
     if (first == nullptr) throw kit::RuleFault(fmt::format("no start of n{} is recorded", i));
@@ -361,7 +363,7 @@ const History* Rules::row_of(const Exchange& asked, kit::Value node) const {
 kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,
                          kit::TurnNotes* notes) const {
   if (notes != nullptr) return run(me, node, event, notes);
-  return remembered_.turn(me, node, event, [&] { return run(me, node, event, nullptr); });
+  return remembered_->turn(me, node, event, [&] { return run(me, node, event, nullptr); });
 }
 
 kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,

@@ -20,8 +20,11 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "model/kit/remembered.h"
 #include "model/node/program.h"
+
+namespace scrutineer::kit {
+class Remembered;
+}  // namespace scrutineer::kit
 
 namespace scrutineer::node {
 
@@ -155,7 +158,7 @@ class Rules final : public kit::Protocol {
   std::vector<std::string> members_;  // by member of a node: its name in the view
   std::vector<kit::FieldPlace> node_, message_, mark_;
 
-  mutable kit::Remembered remembered_;
+  std::shared_ptr<kit::Remembered> remembered_;  // its header has oneTBB
   mutable std::mutex sending_;
   mutable std::set<kit::Value> sent_;
 };

@@ -62,7 +62,8 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   } catch (const std::exception& error) {
     throw kit::ProgramFault(fmt::format(
         R"(the node program's answer to hello is wrong: {}; accepted: "settings": {{NAME: )"
-        R"({{"default": ..., "min": ..., "max": ..., "choices": [...]}}}}, "usual": {{KEY: VALUE}})",
+        R"({{"default": ..., "min": ..., "max": ..., "choices": [...]}}}}, )"
+        R"("usual": {{KEY: VALUE}})",
         printable(error.what())));
   }
   add_rows(all);

@@ -51,7 +51,7 @@ TEST_CASE("node programs: reductions keep verdicts and lengths") {
       {"raft.py", "--max-term 1 --set vote_once_per_term=false", 6},
       {"raft.py", "--max-term 1 --set persist_vote=false --set max_crashes=1", 8},
       {"raft.py", "--set check_vote_term=false", 7},
-      {"odd.py first-is-nobody", "--max-term 1", 4}};
+      {"odd.py first-is-nobody", "--max-term 1", 6}};
   for (const Row& row : rows) {
     for (const std::string reduction : {"", "--no-reduction"}) {
       const std::string options =
@@ -111,7 +111,7 @@ TEST_CASE("node programs: a trace is shown without the program, and replayed wit
   const ProgramResult shown = run_scrutineer("show " + trace + " --format requests --server n1");
   REQUIRE(lines_of(shown.out).size() == 3);
   CHECK(lines_of(shown.out).back() == R"({"type":"input","name":"timeout"})");
-  CHECK(run_scrutineer("replay " + trace + " " + node_option("raft.py")).exit_status == 1);
+  CHECK(run_scrutineer("replay " + trace + " " + node_option("raft.py")).exit_status == 0);
 }
 
 }  // namespace

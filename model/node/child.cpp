@@ -1,4 +1,4 @@
-#include "model/node/process.h"
+#include "model/node/child.h"
 
 #include <algorithm>
 #include <array>
