@@ -164,7 +164,7 @@ end
 )",
              {{"invariant('deaf', '-', function(a) return a.heard[n3] == 0 or a.heard[n2] < 2 end)",
                {"check"},
-               "heard {n2:2, n3:1} last n3"}});
+               "heard {n2:2, n3:1}, last n3"}});
 }
 
 TEST_CASE("protocol answers: a step is told with the whole of a member, before and after") {
