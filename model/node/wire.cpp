@@ -155,7 +155,7 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
     answer.sent.emplace_back(sent_of(to, one["body"])).body = number_of_json(one["body"]);
   }
   for (const json& name : list_in(all, "inputs")) {
-    if (!name.is_string() || name == "") reject("one of inputs", name, "a name");
+    if (!name.is_string() || name == json("")) reject("one of inputs", name, "a name");
     answer.inputs.insert(name.get<std::string>());
   }
   answer.disk = number_of_json(member_of(all, "disk"));
@@ -273,7 +273,7 @@ Answer read_answer(std::string line, const Dialect& dialect) {
   json all = object_in(line);
   if (all.contains("state")) leave_out(all["state"], dialect.left_out);
   Answer answer;
-  if (const json& panic = member_of(all, "panic"); !panic.is_null() && panic != "") {
+  if (const json& panic = member_of(all, "panic"); !panic.is_null() && panic != json("")) {
     answer.panic = panic.is_string() ? panic.get<std::string>() : text_of_json(panic);
   } else if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
     answer = {};

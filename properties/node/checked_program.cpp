@@ -45,7 +45,8 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
     : copies_(std::move(copies)), greeting_(std::move(greeting)) {
   const json hello = object_in(greeting_);
   const auto text_in = [&](const char* name, const char* usual) {
-    const bool is_there = hello.contains(name) && hello[name].is_string() && hello[name] != "";
+    const bool is_there =
+        hello.contains(name) && hello[name].is_string() && hello[name] != json("");
     return kept(printable(is_there ? hello[name].get<std::string>() : usual));
   };
   described_.name = text_in("name", "node");

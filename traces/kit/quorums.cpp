@@ -164,7 +164,8 @@ std::vector<Sentence> quorum_sentences(const Timeline& h, std::vector<Quorum> qu
     return std::tuple(one.is_election, one.step, one.leader);
   };
   std::ranges::sort(quorums, {}, key);
-  quorums.erase(std::ranges::unique(quorums, {}, key).begin(), quorums.end());
+  const auto is_same = [&](const Quorum& a, const Quorum& b) { return key(a) == key(b); };
+  quorums.erase(std::unique(quorums.begin(), quorums.end(), is_same), quorums.end());
   std::vector<Sentence> sentences;
   for (const Quorum& one : quorums) sentences.push_back(quorum_sentence(h, one));
   for (std::size_t later = quorums.size(); later-- > 0;) {
