@@ -66,6 +66,13 @@ func (s storage) InitialState() (pb.HardState, pb.ConfState, error) {
 	return hard, pb.ConfState{Voters: s.founders}, err
 }
 
+type logger struct {
+	raft.Logger
+	host *Host
+}
+
+func (l logger) Infof(format string, values ...any) { l.host.Logf(format, values...) }
+
 type application struct {
 	host    *Host
 	node    *raft.RawNode
@@ -88,7 +95,7 @@ func start(host *Host) Adapter {
 		ID: idOf(host.Name), Storage: a.storage, PreVote: host.Flag("pre_vote"),
 		ElectionTick:  1 << 30, // never: the input "timeout" is the election timer
 		HeartbeatTick: 1, MaxSizePerMsg: math.MaxUint64, MaxInflightMsgs: 256,
-		Logger: &raft.DefaultLogger{Logger: log.New(os.Stderr, "", 0)},
+		Logger: logger{&raft.DefaultLogger{Logger: log.New(os.Stderr, "", 0)}, host},
 	})
 	must(err)
 	a.handleReady()
@@ -130,7 +137,7 @@ func (a *application) handleReady() {
 	ready := a.node.Ready()
 	first, second := a.store, a.send
 	if !a.host.Flag("store_first") {
-		first, second = a.send, a.store
+		first, second = second, first
 	}
 	first(ready)
 	if len(ready.Messages) > 0 && ready.MustSync {
@@ -168,25 +175,16 @@ func (a *application) send(ready raft.Ready) {
 func (a *application) Report() Report {
 	status := a.node.BasicStatus()
 	role := strings.ToLower(strings.TrimPrefix(status.RaftState.String(), "State"))
-	view := Object{"role": role, "term": status.Term, "voted_for": nil,
-		"log": a.log(), "commit": status.Commit}
-	if status.Vote != raft.None {
-		view["voted_for"] = nameOf(status.Vote)
-	}
+	view := Object{"role": role, "term": status.Term, "log": a.log(), "commit": status.Commit,
+		"voted_for": NameOrNull(nameOf(status.Vote))}
 	if a.host.Number("joiners") > 0 {
 		view["members"] = a.members()
 	}
-	var inputs []string
-	offer := func(name string, isPossible bool) {
-		if isPossible {
-			inputs = append(inputs, name)
-		}
-	}
-	offer("timeout", role != "leader")
-	offer("heartbeat", role == "leader")
-	offer("transfer", role == "leader" && a.host.Flag("transfers"))
-	offer("add", role == "leader" && len(a.members()) < len(a.host.Nodes))
-	offer("apply", a.waiting != nil)
+	leads := role == "leader"
+	inputs := Offered(map[string]bool{
+		"timeout": !leads, "heartbeat": leads, "transfer": leads && a.host.Flag("transfers"),
+		"add": leads && len(a.members()) < len(a.host.Nodes), "apply": a.waiting != nil,
+	})
 	state := Dump(a, "logger", "electionElapsed", "heartbeatElapsed", "randomizedElectionTimeout")
 	return Report{State: state, View: view, Inputs: inputs}
 }
@@ -241,7 +239,7 @@ func changeIn(e pb.Entry) (change pb.ConfChange) {
 }
 
 func idOf(name string) uint64 { return uint64(name[1] - '0') }
-func nameOf(id uint64) string { return "n" + string(rune('0'+id)) }
+func nameOf(id uint64) string { return []string{"", "n1", "n2", "n3", "n4", "n5", "n6", "n7"}[id] }
 
 func must(err error) {
 	if err != nil {

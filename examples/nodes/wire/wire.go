@@ -73,6 +73,14 @@ type Host struct {
 	disk        json.RawMessage
 	sent        []Object
 	crashPoints []Object
+	isReplay    bool
+}
+
+// Logf writes a line to standard error, which traces show. It saves the time in a replay.
+func (h *Host) Logf(format string, values ...any) {
+	if !h.isReplay {
+		fmt.Fprintf(os.Stderr, format+"\n", values...)
+	}
 }
 
 // Flag, Number and Word return the value of one of the program's settings.
@@ -120,12 +128,23 @@ func NameOrNull(name string) any {
 	return name
 }
 
+// Offered returns the names that are true, for a report's Inputs.
+func Offered(inputs map[string]bool) (names []string) {
+	for name, isPossible := range inputs {
+		if isPossible {
+			names = append(names, name)
+		}
+	}
+	sort.Strings(names)
+	return names
+}
+
 // Serve answers requests until standard input ends. What the node prints goes to standard error.
 func Serve(program Program) {
 	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(os.Stdout, 1<<16)
 	os.Stdout = os.Stderr
 	debug.SetGCPercent(1000) // the heap is tiny, and nearly all of it is garbage
-	server := wireServer{program: program}
+	server := wireServer{program: program, parsed: map[string]*wireRequest{}}
 	for {
 		line, err := in.ReadBytes('\n')
 		if len(bytes.TrimSpace(line)) > 0 {
@@ -160,6 +179,7 @@ type wireServer struct {
 	settings Object
 	host     *Host
 	node     Adapter
+	parsed   map[string]*wireRequest // the same few requests come again and again
 }
 
 func (s *wireServer) answer(line []byte) (answer []byte) {
@@ -170,9 +190,13 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 			answer = wireJSON(Object{"panic": fmt.Sprint("panic: ", cause)})
 		}
 	}()
-	var request wireRequest
-	if err := json.Unmarshal(line, &request); err != nil {
-		panic(err)
+	request, isKnown := s.parsed[string(line)]
+	if !isKnown {
+		request = &wireRequest{}
+		if err := json.Unmarshal(line, request); err != nil {
+			panic(err)
+		}
+		s.parsed[string(line)] = request
 	}
 	if request.Type == "hello" {
 		return s.hello(request)
@@ -181,15 +205,25 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 	if request.Replay {
 		return []byte("{}")
 	}
-	return wireJSON(struct {
+	// Encoding/json would read the text of a Dump once more.
+	report := s.node.Report()
+	dump, _ := report.State.(json.RawMessage)
+	if dump != nil {
+		report.State = nil
+	}
+	answer = wireJSON(struct {
 		Report
 		Send        []Object        `json:"send,omitempty"`
-		Disk        json.RawMessage `json:"disk,omitempty"`
+		Disk        json.RawMessage `json:"disk"`
 		CrashPoints []Object        `json:"crash_points,omitempty"`
-	}{s.node.Report(), s.host.sent, s.host.disk, s.host.crashPoints})
+	}{report, s.host.sent, s.host.disk, s.host.crashPoints})
+	if dump == nil {
+		return answer
+	}
+	return bytes.Join([][]byte{answer[:len(answer)-1], []byte(`,"state":`), dump, {'}'}}, nil)
 }
 
-func (s *wireServer) hello(request wireRequest) []byte {
+func (s *wireServer) hello(request *wireRequest) []byte {
 	defaults := Object{}
 	for name, setting := range s.program.Settings {
 		defaults[name] = setting.Default
@@ -206,7 +240,7 @@ func (s *wireServer) hello(request wireRequest) []byte {
 	}{1, s.program})
 }
 
-func (s *wireServer) step(request wireRequest) {
+func (s *wireServer) step(request *wireRequest) {
 	if request.Type == "start" {
 		old := s.node
 		s.node = nil
@@ -215,18 +249,19 @@ func (s *wireServer) step(request wireRequest) {
 		}
 		nodes := append([]string(nil), s.nodes...)
 		s.host = &Host{Name: request.Node, Nodes: nodes, settings: s.settings, disk: request.Disk}
+		s.host.isReplay = request.Replay
 		s.node = s.program.Start(s.host)
 		return
 	}
 	if s.node == nil {
 		panic("no node has started")
 	}
-	s.host.sent, s.host.crashPoints = nil, nil
+	s.host.sent, s.host.crashPoints, s.host.isReplay = nil, nil, request.Replay
 	switch request.Type {
 	case "input":
 		s.node.Input(request.Name)
 	case "deliver":
-		s.node.Deliver(request.Src, Body(request.Body))
+		s.node.Deliver(request.Src, append(Body(nil), request.Body...))
 	default:
 		panic("unknown request " + strconv.Quote(request.Type))
 	}
@@ -240,17 +275,21 @@ func wireJSON(value any) json.RawMessage {
 	return text
 }
 
-// Dump returns all that value reaches, unexported fields included, as a tree for Report.State.
+// Dump returns all that value reaches, unexported fields included, as JSON for Report.State.
 // It skips functions, channels, unsafe pointers, locks and the Host, and the fields that leaveOut
 // names as "field" or "Type.field". Leave out loggers, clocks and counters that decide nothing.
-func Dump(value any, leaveOut ...string) any {
-	return (&wireDumper{leaveOut, map[wirePlace]int{}, 0}).tree(reflect.ValueOf(value))
+func Dump(value any, leaveOut ...string) json.RawMessage {
+	d := wireDumper{leaveOut: leaveOut, seen: map[wirePlace]int{}, text: make([]byte, 0, 4096)}
+	d.write(reflect.ValueOf(value))
+	return d.text
 }
 
+// It writes the text itself: a tree for encoding/json would take most of a check's time.
 type wireDumper struct {
 	leaveOut []string
 	seen     map[wirePlace]int // numbered in the order of the walk, since addresses differ
 	count    int
+	text     []byte
 }
 
 type wirePlace struct {
@@ -259,85 +298,101 @@ type wirePlace struct {
 	length  int
 }
 
-func (d *wireDumper) tree(v reflect.Value) any {
+func (d *wireDumper) put(text string) { d.text = append(d.text, text...) }
+
+// Every element ends with a comma, and the bracket replaces the last one.
+func (d *wireDumper) close(bracket byte) {
+	d.text = append(bytes.TrimSuffix(d.text, []byte(",")), bracket)
+}
+
+func (d *wireDumper) write(v reflect.Value) {
 	switch kind := v.Kind(); {
-	case !v.IsValid() || wireSkips(v.Type()):
-		return nil
 	case kind == reflect.Bool:
-		return v.Bool()
+		d.text = strconv.AppendBool(d.text, v.Bool())
 	case v.CanInt():
-		return v.Int()
+		d.text = strconv.AppendInt(d.text, v.Int(), 10)
 	case v.CanUint():
-		return v.Uint()
+		d.text = strconv.AppendUint(d.text, v.Uint(), 10)
 	case kind == reflect.String:
-		return wireText(v.String())
+		d.put(wireText(v.String()))
+	case !v.IsValid() || wireSkips(v.Type()) || kind == reflect.Interface && v.IsNil():
+		d.put("null")
 	case kind == reflect.Struct:
-		return d.fields(v)
+		d.fields(v)
 	case kind == reflect.Array:
-		return d.elements(v)
-	case kind == reflect.Interface && v.IsNil():
-		return nil
+		d.elements(v)
 	case kind == reflect.Interface:
-		return Object{v.Elem().Type().String(): d.tree(v.Elem())}
+		d.put("{" + wireText(v.Elem().Type().String()) + ":")
+		d.write(v.Elem())
+		d.put("}")
 	case kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Slice:
-		return d.target(v)
+		d.target(v)
 	default:
-		return fmt.Sprint(v) // a real or a complex number: JSON has no NaN
+		d.put(wireText(fmt.Sprint(v))) // a real or a complex number: JSON has no NaN
 	}
 }
 
 // A second way to the same target is a reference, which ends cycles.
-func (d *wireDumper) target(v reflect.Value) any {
+func (d *wireDumper) target(v reflect.Value) {
 	place := wirePlace{v.Type(), v.Pointer(), 0}
-	if v.Kind() == reflect.Slice {
+	switch isSlice := v.Kind() == reflect.Slice; {
+	case isSlice && v.Type().Elem().Kind() == reflect.Uint8:
+		d.put(wireText(string(v.Bytes())))
+		return
+	case isSlice && v.Len() == 0:
+		d.put("[]")
+		return
+	case isSlice:
 		place.length = v.Len()
-	} else if v.IsNil() {
-		return nil
+	case v.IsNil():
+		d.put("null")
+		return
 	}
 	if number, ok := d.seen[place]; ok {
-		return Object{"same as": number}
+		d.put(`{"same as":` + strconv.Itoa(number) + "}")
+		return
 	}
 	d.seen[place] = d.count
 	d.count++
 	switch v.Kind() {
 	case reflect.Pointer:
-		return d.tree(v.Elem())
+		d.write(v.Elem())
 	case reflect.Map:
-		return d.entries(v)
+		d.entries(v)
+	default:
+		d.elements(v)
+		delete(d.seen, place) // whether two slices share an array is an accident of append
 	}
-	defer delete(d.seen, place) // whether two slices share an array is an accident of append
-	if v.Type().Elem().Kind() == reflect.Uint8 {
-		return wireText(string(v.Bytes()))
-	}
-	return d.elements(v)
 }
 
-func (d *wireDumper) elements(v reflect.Value) []any {
-	list := make([]any, v.Len())
-	for i := range list {
-		list[i] = d.tree(v.Index(i))
+func (d *wireDumper) elements(v reflect.Value) {
+	d.put("[")
+	for i := 0; i < v.Len(); i++ {
+		d.write(v.Index(i))
+		d.put(",")
 	}
-	return list
+	d.close(']')
 }
 
-func (d *wireDumper) fields(v reflect.Value) Object {
-	fields := wireFields(v.Type())
-	object := make(Object, len(fields))
-	for _, field := range fields {
+func (d *wireDumper) fields(v reflect.Value) {
+	d.put("{")
+	for _, field := range wireFields(v.Type()) {
 		skip := false
 		for _, name := range d.leaveOut {
 			skip = skip || name == field.name || name == field.fullName
 		}
 		if !skip {
-			object[field.name] = d.tree(v.Field(field.index))
+			d.put(field.key)
+			d.write(v.Field(field.index))
+			d.put(",")
 		}
 	}
-	return object
+	d.close('}')
 }
 
 type wireField struct {
-	index          int
-	name, fullName string
+	index               int
+	name, fullName, key string
 }
 
 // To ask a type for its fields takes longer than all the rest of a dump.
@@ -349,37 +404,41 @@ func wireFields(t reflect.Type) []wireField {
 		return fields
 	}
 	for i := 0; i < t.NumField(); i++ {
-		if field := t.Field(i); !wireSkips(field.Type) {
-			fields = append(fields, wireField{i, field.Name, t.Name() + "." + field.Name})
+		if f := t.Field(i); f.Name != "_" && !wireSkips(f.Type) {
+			fields = append(fields, wireField{i, f.Name, t.Name() + "." + f.Name, `"` + f.Name + `":`})
 		}
 	}
 	wireKnownFields[t] = fields
 	return fields
 }
 
-func (d *wireDumper) entries(v reflect.Value) Object {
+func (d *wireDumper) entries(v reflect.Value) {
 	type entry struct {
 		key   string
 		value reflect.Value
 	}
-	var entries []entry
+	entries := make([]entry, 0, v.Len())
 	for next := v.MapRange(); next.Next(); {
-		tree := (&wireDumper{d.leaveOut, d.seenSoFar(next.Key()), d.count}).tree(next.Key())
-		key, isText := tree.(string)
-		if !isText {
-			key = string(wireJSON(tree))
+		keys := wireDumper{d.leaveOut, d.seenSoFar(next.Key()), d.count, nil}
+		keys.write(next.Key())
+		key := string(keys.text)
+		if key[0] != '"' {
+			key = wireText(key)
 		}
 		entries = append(entries, entry{key, next.Value()})
 	}
 	sort.Slice(entries, func(i, j int) bool { return entries[i].key < entries[j].key })
-	object := Object{}
-	for _, one := range entries {
-		for _, taken := object[one.key]; taken; _, taken = object[one.key] {
-			one.key += "'" // pointers to equal values are different keys
+	d.put("{")
+	for i, one := range entries {
+		d.put(one.key[:len(one.key)-1])
+		for k := i - 1; k >= 0 && entries[k].key == one.key; k-- {
+			d.put("'") // pointers to equal values are different keys
 		}
-		object[one.key] = d.tree(one.value)
+		d.put(`":`)
+		d.write(one.value)
+		d.put(",")
 	}
-	return object
+	d.close('}')
 }
 
 // Keys come in random order, so each key that may hold a pointer gets its own copy of the numbers.
@@ -405,9 +464,14 @@ func wireSkips(t reflect.Type) bool {
 }
 
 // JSON would turn all bytes that are not UTF-8 into the same character.
-func wireText(text string) any {
-	if utf8.ValidString(text) {
-		return text
+func wireText(text string) string {
+	if !utf8.ValidString(text) {
+		return fmt.Sprintf(`{"hex":"%x"}`, text)
 	}
-	return Object{"hex": fmt.Sprintf("%x", text)}
+	for _, c := range []byte(text) {
+		if c < ' ' || c == '"' || c == '\\' {
+			return string(wireJSON(text))
+		}
+	}
+	return `"` + text + `"`
 }
