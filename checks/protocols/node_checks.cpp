@@ -43,8 +43,15 @@ void remark_on_view(const Rules& rules, const Check& check, CheckOutcome& outcom
 std::string limit_growth(const served::Rulebook& rulebook, const Settings& values,
                          CheckOptions& options) {
   constexpr std::uint64_t states_max = 100'000;
+  constexpr std::size_t history_rows_max = 8192;
   const auto& program = rulebook.described.program;
-  std::string growth = program == nullptr ? "" : program->growth(values);
+  if (program == nullptr) return "";
+  std::string growth = program->growth(values);
+  // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
+  if (!program->rules(values)->program().evidence().has_state) {
+    options.closure_rows_max = 0;
+    options.table_rows_max = options.table_rows_max.value_or(history_rows_max);
+  }
   if (growth.empty()) return growth;
   options.closure_rows_max = options.table_rows_max = 0;
   options.guesses = false;

@@ -26,7 +26,8 @@ auto with_all_words(const served::Rulebook& rulebook, const Settings& values, co
 }
 
 /// Where local states seem to have no end, tables are of no use, and a search needs a limit.
-/// Changes the options so, and returns what grows. Otherwise it returns "".
+/// Changes the options so, and returns what grows. Otherwise it returns "". A program without
+/// `state` gets small tables only.
 [[nodiscard]] std::string limit_growth(const served::Rulebook& rulebook, const Settings& values,
                                        CheckOptions& options);
 

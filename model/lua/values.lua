@@ -324,6 +324,10 @@ local function compare(site, a, b)
     if op == "==" or op == "~=" or getmetatable(a) == Term or getmetatable(b) == Term then
       a, b = plain(a), plain(b)
     end
+    if op == "==" or op == "~=" then  -- a program's null is both `none` and nil
+      if a == nil then a = nodes[0] end
+      if b == nil then b = nodes[0] end
+    end
     local is_word = rawget(getmetatable(a) or {}, "words") or rawget(getmetatable(b) or {}, "words")
     local is_whole = kind_of(a) == "a node with its members"
     if (op == "==" or op == "~=") and not (is_word or is_whole) then return (a == b) == (op == "==") end

@@ -280,7 +280,7 @@ std::uint64_t Program::test_rows(Requests history, std::span<const History* cons
 
 std::uint64_t Program::test_states(Share share) {
   // The rows that change a state need a replay each. Beyond this, an even sample of them must do.
-  constexpr std::uint64_t requests_max = 400'000;
+  constexpr std::uint64_t requests_max = 150'000;
   constexpr std::uint64_t usual_length = 8;  // real lengths depend on which thread came first
   struct Tested {
     const History* first = nullptr;

@@ -5,28 +5,10 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "tests/cli/json_run.h"
+#include "tests/cli/node_run.h"
 
 namespace scrutineer::test {
 namespace {
-
-// `program`: a file of tests/nodes with its words.
-std::string node_option(const std::string& program) {
-  return fmt::format("--node 'python3 {}/tests/nodes/{}'", SCRUTINEER_SOURCE_DIR, program);
-}
-
-ProgramResult check_node(const std::string& program, const std::string& options = "") {
-  return run_scrutineer(fmt::format("check {} --progress none {}", node_option(program), options));
-}
-
-// The line of a report that has its counts.
-std::string counts_line(const ProgramResult& result) {
-  for (const std::string& line : lines_of(result.out)) {
-    if (line.starts_with("states  ")) return line;
-  }
-  FAIL("no counts: " << result.out << result.err);
-  return "";
-}
 
 TEST_CASE("node programs: Raft in Python has the counts of the built-in model") {
   for (const std::string settings :
@@ -101,6 +83,21 @@ TEST_CASE("node programs: the form of the answers does not change the counts") {
 TEST_CASE("node programs: questions read the view") {
   CHECK(check_node("odd.py log", "--max-term 1 --holds 'a.commit <= #a.log'").exit_status == 0);
   CHECK(check_node("raft.py", "--max-term 1 --holds 'a.votes < 1'").exit_status == 1);
+}
+
+TEST_CASE("node programs: null in a view is nil to a question") {
+  CHECK(check_node("odd.py greeting", "--max-term 1 --holds 'a.voted_for ~= nil'").exit_status ==
+        1);
+}
+
+TEST_CASE("node programs: a trace explains the delivery of what a first start has sent") {
+  for (const std::string network : {"duplicating", "at-most-once", "fifo"}) {
+    CAPTURE(network);
+    const ProgramResult result = check_node(
+        "odd.py greeting", R"(--max-term 1 --holds 'a.greeted == "no"' --set network=)" + network);
+    CHECK(result.exit_status == 1);
+    CHECK(has(result.out, "in 1 step"));
+  }
 }
 
 TEST_CASE("node programs: a trace is shown without the program, and replayed with it") {

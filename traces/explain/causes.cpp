@@ -125,16 +125,17 @@ std::vector<std::size_t> Causes::of(std::size_t k) const {
   std::vector<std::size_t> causes;
   if (sent_at_[k] != 0) causes.push_back(sent_at_[k]);
   // In a queue, what was ahead of the message had to be delivered first.
-  if (trial_.machine().bounds().has_queues() && sent_at_[k] != 0) {
+  const kit::ActionKinds& kinds = trial_.machine().kinds();
+  if (trial_.machine().bounds().has_queues() && kinds.is_delivery(action.kind)) {
     const kit::Protocol& protocol = trial_.machine().protocol();
     const kit::Envelope way = protocol.envelope(action.message);
     std::size_t earlier = k - 1;
     for (; earlier > sent_at_[k]; --earlier) {
-      if (sent_at_[earlier] == 0) continue;
+      if (!kinds.is_delivery(path_.steps[earlier - 1].first.kind)) continue;
       const kit::Envelope other = protocol.envelope(path_.steps[earlier - 1].first.message);
       if (other.from == way.from && other.to == way.to) break;
     }
-    causes.push_back(earlier);
+    if (earlier != 0) causes.push_back(earlier);
   }
   struct Taken {
     World before;

@@ -42,6 +42,7 @@ std::vector<kit::Action> actions_of(const WorldPath& path) {
 std::vector<std::size_t> sending_steps(const kit::Machine& machine, const WorldPath& path) {
   std::vector<std::size_t> sent_at = {0};
   std::map<kit::Value, std::deque<std::size_t>> since;  // of what is in flight; several in queues
+  for (const kit::Value message : path.initial.messages) since[message].push_back(0);
   for (std::size_t k = 1; k <= path.steps.size(); ++k) {
     const auto& [action, after] = path.steps[k - 1];
     sent_at.push_back(0);

@@ -55,8 +55,8 @@ class Trial {
 /// The actions of a path, in order.
 [[nodiscard]] std::vector<kit::Action> actions_of(const WorldPath& path);
 
-/// By step, from 0 on: the step that put the message into flight which it delivers; 0 for none. Of
-/// several equal messages the first is delivered.
+/// By step, from 0 on: the step that put the message into flight which it delivers; 0 for none,
+/// and for a message of a first start. Of several equal messages the first is delivered.
 [[nodiscard]] std::vector<std::size_t> sending_steps(const kit::Machine& machine,
                                                      const WorldPath& path);
 

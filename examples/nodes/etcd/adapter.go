@@ -185,7 +185,9 @@ func (a *application) Report() Report {
 		"timeout": !leads, "heartbeat": leads, "transfer": leads && a.host.Flag("transfers"),
 		"add": leads && len(a.members()) < len(a.host.Nodes), "apply": a.waiting != nil,
 	})
-	state := Dump(a, "logger", "electionElapsed", "heartbeatElapsed", "randomizedElectionTimeout")
+	// No window of 256 messages fills within the bounds, and only CheckQuorum reads RecentActive.
+	state := Dump(a, "logger", "electionElapsed", "heartbeatElapsed", "randomizedElectionTimeout",
+		"Inflights", "RecentActive")
 	return Report{State: state, View: view, Inputs: inputs}
 }
 

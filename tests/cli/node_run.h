@@ -1,0 +1,31 @@
+// Runs the program on the node programs in tests/nodes.
+#pragma once
+
+#include <string>
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "tests/cli/json_run.h"
+
+namespace scrutineer::test {
+
+// `program`: a file of tests/nodes with its words.
+inline std::string node_option(const std::string& program) {
+  return fmt::format("--node 'python3 {}/tests/nodes/{}'", SCRUTINEER_SOURCE_DIR, program);
+}
+
+inline ProgramResult check_node(const std::string& program, const std::string& options = "") {
+  return run_scrutineer(fmt::format("check {} --progress none {}", node_option(program), options));
+}
+
+// The line of a report that has its counts.
+inline std::string counts_line(const ProgramResult& result) {
+  for (const std::string& line : lines_of(result.out)) {
+    if (line.starts_with("states  ")) return line;
+  }
+  FAIL("no counts: " << result.out << result.err);
+  return "";
+}
+
+}  // namespace scrutineer::test
