@@ -265,6 +265,7 @@ function plain(value)
   return meta == Node and value ~= nodes[0] and show(value) or value
 end
 local parsed = {}  -- by text: equal lists are one table
+local Huge = {}  -- of a whole number that Lua would round
 local function parse(text, from)
   local first, at = string.sub(text, from, from), from + 1
   if first == '"' then
@@ -273,6 +274,10 @@ local function parse(text, from)
     return nodes[tonumber(string.match(word, "^n([1-7])$") or "-1")] or word, at + 1
   elseif first ~= "[" and first ~= "{" then
     local word, after = string.match(text, "^([^,%]}]+)()", from)
+    if string.find(word, "^%-?%d+$") and math.type(tonumber(word)) == "float" then
+      parsed[word] = parsed[word] or setmetatable({}, Huge)
+      return parsed[word], after
+    end
     return word == "null" and nodes[0] or tonumber(word) or word == "true", after
   end
   local all = setmetatable({}, first == "[" and List or nil)
@@ -323,6 +328,10 @@ local function compare(site, a, b)
   if run.has_data then
     if op == "==" or op == "~=" or getmetatable(a) == Term or getmetatable(b) == Term then
       a, b = plain(a), plain(b)
+    end
+    local is_rounded = math.type(a) == "float" or math.type(b) == "float"
+    if (getmetatable(a) == Huge or getmetatable(b) == Huge) and (is_rounded or op ~= "==" and op ~= "~=") then
+      fail("a number from 2^63 on can only be tested for equality with another member")
     end
     if op == "==" or op == "~=" then  -- a program's null is both `none` and nil
       if a == nil then a = nodes[0] end

@@ -262,6 +262,7 @@ class PackedModel {
   std::array<std::vector<std::uint8_t>, servers_max + 1> signal_;   // by local state
   std::array<std::vector<std::uint8_t>, servers_max + 1> is_down_;  // by local state
   std::array<State, servers_max + 1> messages_of_{};                // from a node or to it
+  std::array<State, servers_max + 1> messages_to_{};
   std::array<std::vector<Heeded>, servers_max + 1> heeds_;
 };
 
@@ -314,6 +315,7 @@ PackedModel<Count>::PackedModel(std::shared_ptr<const Tables> tables)
     places_[i] = {place.word, place.shift, place.mask()};
     messages_of_[i] =
         messages_where([i](const Envelope& one) { return one.from == id(i) || one.to == id(i); });
+    messages_to_[i] = messages_where([i](const Envelope& one) { return one.to == id(i); });
     for (unsigned k = 0; k < inputs_.size(); ++k) {
       inputs_[k][i] = tables_->of_input(k, id(i)).data();
     }
@@ -366,7 +368,7 @@ typename PackedModel<Count>::Parent PackedModel<Count>::parent_of(const State& s
   if (tables_->bounds().max_cuts > 0) set_links(s, p.failed, p.lost);
   for (std::size_t i = 1; has_calls_ && i <= servers_; ++i) {
     if (is_down_[i][p.local[i]] == 0) continue;
-    for (std::size_t w = 0; w < Count; ++w) p.lost[w] |= messages_of_[i][w];
+    for (std::size_t w = 0; w < Count; ++w) p.lost[w] |= messages_to_[i][w];
   }
   return p;
 }

@@ -395,6 +395,24 @@ class Greeting(Plain):
         return []
 
 
+class Recall(Plain):
+    """Only a restart sends. The view has a number that a double cannot hold."""
+    heard = 0
+
+    def start(self, disk):
+        if disk is not None:
+            self.broadcast("Back", term=0)
+
+    def ask(self):
+        pass
+
+    def on_Back(self, src, body):
+        self.heard = 1
+
+    def view(self):
+        return {**super().view(), "heard": self.heard, "stamp": 2**63 + self.heard}
+
+
 class ToItself(Plain):
     """A candidate's own vote is a message too, so the first leader takes four steps."""
 
@@ -532,6 +550,7 @@ MODES = {
     "store-then-ask": with_crash_points("timeout", stores_first=True),
     "ask-then-store": with_crash_points("timeout", stores_first=False),
     "greeting": Greeting,
+    "recall": Recall,
     "to-itself": ToItself,
     "first-is-nobody": FirstIsNobody,
     "late": Late,
