@@ -47,7 +47,7 @@ case $3 in
     scrutineer show trace.json | grep 'voted twice in term 1'
     scrutineer init node --language c >node.c
     cc -Wall -Wextra -Werror -o node node.c -ljansson
-    scrutineer check --node ./node --crashes 1
+    scrutineer check --node ./node --set max_crashes=1
     exit
     ;;
   hashicorp)

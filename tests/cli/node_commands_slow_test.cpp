@@ -62,7 +62,7 @@ TEST_CASE("node commands: a budget bounds an input of a program and of a protoco
   const std::vector<std::string> commands = {
       fmt::format("check {} --set wait_for_quorum=false --set max_inputs.timeout=",
                   node_option("raft.py")),
-      fmt::format("check {}/examples/protocols/raft.lua --set wait_for_quorum=false "
+      fmt::format("check {}/examples/protocols/raft.lua --set guards.wait_for_quorum=false "
                   "--set max_inputs.Timeout=",
                   SCRUTINEER_SOURCE_DIR)};
   for (const std::string& command : commands) {

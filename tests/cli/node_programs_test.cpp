@@ -103,13 +103,13 @@ TEST_CASE("node programs: a trace explains the delivery of what a first start ha
 TEST_CASE("node programs: what a restart sends arrives in every network") {
   for (const std::string network : {"duplicating", "at-most-once", "fifo", "rpc"}) {
     CAPTURE(network);
-    const std::string bounds = "--max-term 1 --crashes 1 --set network=" + network;
+    const std::string bounds = "--max-term 1 --set max_crashes=1 --set network=" + network;
     CHECK(has(check_node("odd.py recall", bounds + " --holds 'a.heard == 0'").out, "VIOLATED"));
   }
 }
 
 TEST_CASE("node programs: a question never rounds a number") {
-  const std::string bounds = "--max-term 1 --crashes 1 --holds ";
+  const std::string bounds = "--max-term 1 --set max_crashes=1 --holds ";
   CHECK(check_node("odd.py recall", bounds + "'a.stamp == b.stamp'").exit_status == 1);
   const ProgramResult refused =
       check_node("odd.py recall", bounds + "'a.stamp ~= 9223372036854775809'");

@@ -1,7 +1,7 @@
 // A node program for Scrutineer: a small election, behind an adapter.
 //
 //	go build -o node node.go
-//	scrutineer check --node ./node --crashes 1
+//	scrutineer check --node ./node --set max_crashes=1
 //
 // Replace the type election, at the end of this file, with your own code.
 
