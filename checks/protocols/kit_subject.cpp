@@ -219,7 +219,7 @@ CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choic
   const auto begin = std::chrono::steady_clock::now();
   const auto search = [&] {
     CheckOptions left = is_program() ? options.left_since(begin) : options;
-    const std::string growth = node::limit_growth(rulebook_, values, left);
+    const std::string growth = node::fit_options(rulebook_, values, left);
     CheckOutcome outcome = check_once(values, choice, left, in_force);
     if (!growth.empty() && outcome.tables) {
       outcome.tables->obstacle = "the local states seem to have no end";

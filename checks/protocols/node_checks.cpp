@@ -19,36 +19,68 @@ std::string exchange_text(const std::string& request, const std::string& answer)
                      printable(answer.substr(0, size_max)), answer.size() > size_max ? "..." : "");
 }
 
-void remark_on_view(const Rules& rules, const Check& check, CheckOutcome& outcome) {
+// A view decides which properties there are, and a slip in it must not pass for a verdict.
+void remark_on_view(CheckedProgram& program, const Check& check, std::vector<Remark>& remarks) {
+  const Vocabulary words = program.rules(check.settings)->words();
+  const std::set<std::string_view> asked(check.properties.names.begin(),
+                                         check.properties.names.end());
   for (const std::string_view name : check.properties.names) {
     for (const std::string_view premise : check.protocol->premises_of(name)) {
-      const std::string why = obstacle_to(rules, premise);
+      const std::string why = obstacle_to(words, premise);
       if (why.empty()) continue;
-      outcome.remarks.push_back(
+      remarks.push_back(
           {std::string(name),
            fmt::format("nobody has looked whether {} was put to the test: {}", name, why)});
     }
   }
+  for (const std::string member : {"id", "up"}) {
+    if (!words.has(member) || std::ranges::none_of(asked, is_users_question)) continue;
+    remarks.push_back(
+        {"view",
+         fmt::format("the view's {0} is view_{0} to a question; {0} is Scrutineer's own", member)});
+  }
+  if (asked != default_properties(program.first_words(check.settings), check.settings)) return;
+  if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
+    remarks.push_back({"election_safety", "election_safety is off: " + why});
+  }
+  for (const std::string_view name : default_properties(words, check.settings)) {
+    if (asked.contains(name)) continue;
+    remarks.push_back({"view",
+                       fmt::format("{} was not checked, since the first views lack what it reads; "
+                                   "give every view all members",
+                                   name),
+                       true});
+    return;
+  }
+}
+
+void remark_on_settings(const Rules& rules, const Check& check, std::vector<Remark>& remarks) {
   for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
     const Setting& row = setting_named(check.settings.table(), "max_inputs." + name);
     if (rules.words().inputs.contains(name) || most == row.usual) continue;
-    outcome.remarks.push_back(
-        {"max_inputs", fmt::format("{} bounds nothing: no node has offered this input", row.key),
-         true});
+    remarks.push_back({"max_inputs",
+                       fmt::format("{} bounds nothing: no node has offered this input", row.key),
+                       true});
+  }
+  for (const std::string& name : rules.program().dialect.left_out) {
+    if (rules.program().has_in_state(name)) continue;
+    remarks.push_back(
+        {"leave_out", fmt::format("{}{} leaves nothing out: no state has had this member",
+                                  leave_out_prefix, printable(name))});
   }
 }
 
 }  // namespace
 
-std::string limit_growth(const served::Rulebook& rulebook, const Settings& values,
-                         CheckOptions& options) {
+std::string fit_options(const served::Rulebook& rulebook, const Settings& values,
+                        CheckOptions& options) {
   constexpr std::uint64_t states_max = 100'000;
   constexpr std::size_t history_rows_max = 8192;
   const auto& program = rulebook.described.program;
   if (program == nullptr) return "";
   std::string growth = program->growth(values);
   // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
-  if (!program->rules(values)->program().evidence().has_state) {
+  if (!program->rules(values)->program().has_state()) {
     options.closure_rows_max = 0;
     options.table_rows_max = options.table_rows_max.value_or(history_rows_max);
   }
@@ -63,7 +95,8 @@ std::string limit_growth(const served::Rulebook& rulebook, const Settings& value
 void vouch_for(const served::Rulebook& rulebook, const Check& check, const CheckOptions& options,
                CheckOutcome& outcome, bool is_trial) {
   const auto rules = rulebook.described.program->rules(check.settings);
-  remark_on_view(*rules, check, outcome);
+  remark_on_view(*rulebook.described.program, check, outcome.remarks);
+  remark_on_settings(*rules, check, outcome.remarks);
   const auto speaks_of_all = [](const CheckedProperty& one) {
     return one.liveness != nullptr && !is_limit(one.liveness->stop) &&
            one.liveness->stop != StopReason::violation;

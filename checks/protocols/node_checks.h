@@ -14,22 +14,22 @@ namespace scrutineer::node {
 template <class Search>
 auto with_all_words(const served::Rulebook& rulebook, const Settings& values, const Search& search,
                     Checkpoint* checkpoint = nullptr) {
+  const auto& program = rulebook.described.program;
   for (;;) {
+    if (program != nullptr) program->require_unrefused(values);
     try {
       return search();
     } catch (const kit::RuleFault&) {
-      const auto& program = rulebook.described.program;
       if (program == nullptr || !program->learn_words(values)) throw;
     }
     if (checkpoint != nullptr) checkpoint->begin_again();
   }
 }
 
-/// Where local states seem to have no end, tables are of no use, and a search needs a limit.
-/// Changes the options so, and returns what grows. Otherwise it returns "". A program without
-/// `state` gets small tables only.
-[[nodiscard]] std::string limit_growth(const served::Rulebook& rulebook, const Settings& values,
-                                       CheckOptions& options);
+/// Fits the options to a program. Without `state` it gets small tables only. Where its local states
+/// seem to have no end, it gets no tables and a limit, and the result says what grows; else "".
+[[nodiscard]] std::string fit_options(const served::Rulebook& rulebook, const Settings& values,
+                                      CheckOptions& options);
 
 /// Tests that the program's `state` is complete, in a trial or where the outcome speaks of all
 /// runs. Notes on what the outcome rests. Throws kit::ProgramFault.

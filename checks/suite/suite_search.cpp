@@ -68,7 +68,8 @@ class SuiteSearch {
     } catch (const std::exception& error) {
       RunResult result;
       result.status = RunStatus::error;
-      result.is_fault_of_rules = dynamic_cast<const kit::RuleFault*>(&error) != nullptr;
+      result.is_fault_of_rules = dynamic_cast<const kit::RuleFault*>(&error) != nullptr ||
+                                 dynamic_cast<const kit::ProgramFault*>(&error) != nullptr;
       result.reason = result.error = error.what();
       finish(k, std::move(result));
     }

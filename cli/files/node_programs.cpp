@@ -39,6 +39,7 @@ const Subject& program_of(const node::Command& command, std::set<std::string> ke
   const Subject*& subject = programs().current[{command, keys}];
   std::shared_ptr<node::Copies>& copies = programs().copies[command];
   if (copies == nullptr) copies = std::make_shared<node::Copies>(command);
+  copies->deadline = node_options().deadline.value_or(copies->deadline);
   if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(copies, keys));
   return *subject;
 }

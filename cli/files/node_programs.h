@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -17,6 +18,8 @@ namespace scrutineer::cli {
 struct NodeOptions {
   std::string command;
   std::chrono::milliseconds timeout{2000};
+  /// Of --time-limit. The walks that collect a program's words come before any search.
+  std::optional<std::chrono::steady_clock::time_point> deadline;
 };
 [[nodiscard]] NodeOptions& node_options();
 

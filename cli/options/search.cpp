@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/system/errors.h"
 #include "traces/formats/graph_file.h"
@@ -72,6 +73,9 @@ void add_search_options(Command& command, CheckArguments& arguments, SearchKind 
 
 void take_search_options(Command& command, CheckArguments& arguments) {
   command.parse_values();
+  if (arguments.limits.time_max && !arguments.is_estimate) {
+    node_options().deadline = arguments.begun + *arguments.limits.time_max;
+  }
   if (arguments.graph.empty() && command.was_typed(option::graph_states)) {
     throw UsageError("--graph-states goes with --graph");
   }

@@ -86,7 +86,8 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       cuts_(cuts_in(bounds, kinds_)) {
   for (unsigned input = 0; input < protocol_->inputs().size(); ++input) {
     for (std::size_t k = 0; k < bounds.max_inputs.size(); ++k) {
-      if (bounds.max_inputs[k].first != protocol_->inputs()[input].budget) continue;
+      const InputText& text = protocol_->inputs()[input];
+      if (bounds.max_inputs[k].first != (text.budget.empty() ? text.name : text.budget)) continue;
       budgets_[kinds_.kind_of(input)] = static_cast<int>(k);
     }
   }

@@ -80,7 +80,7 @@ struct InputText {
   int amounts = 0;                   // it is about a number: 0, 1, ... as many; 0 for none
   bool waits_for_isolation = false;  // see `company`
   bool is_crash = false;             // the node crashes in it, which counts as any crash
-  std::string_view budget = name;    // of Bounds::max_inputs
+  std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
 
   [[nodiscard]] bool is_alone() const {
     return service < 0 && !has_peer && amounts == 0 && !is_common;

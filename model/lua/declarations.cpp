@@ -158,7 +158,7 @@ Declarations declarations_of(const Interpreter& interpreter) {
   lua_pop(state, 1);
   said.each("inputs", [&] {
     kit::InputText input;
-    input.budget = input.name = all.texts.emplace_back(said.text("name"));
+    input.name = all.texts.emplace_back(said.text("name"));
     input.waits_for_silence = said.flag("waits");
     input.waits_for_isolation = said.flag("is_isolated");
     input.service = said.number("service") - 1;

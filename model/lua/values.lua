@@ -325,28 +325,29 @@ end
 
 local function compare(site, a, b)
   local op = site.op
+  local is_equality = op == "==" or op == "~="
   if run.has_data then
-    if op == "==" or op == "~=" or getmetatable(a) == Term or getmetatable(b) == Term then
+    if is_equality or getmetatable(a) == Term or getmetatable(b) == Term then
       a, b = plain(a), plain(b)
     end
     local is_rounded = math.type(a) == "float" or math.type(b) == "float"
-    if (getmetatable(a) == Huge or getmetatable(b) == Huge) and (is_rounded or op ~= "==" and op ~= "~=") then
+    if (getmetatable(a) == Huge or getmetatable(b) == Huge) and (is_rounded or not is_equality) then
       fail("a number from 2^63 on can only be tested for equality with another member")
     end
-    if op == "==" or op == "~=" then  -- a program's null is both `none` and nil
+    if is_equality then  -- a program's null is both `none` and nil
       if a == nil then a = nodes[0] end
       if b == nil then b = nodes[0] end
     end
     local is_word = rawget(getmetatable(a) or {}, "words") or rawget(getmetatable(b) or {}, "words")
     local is_whole = kind_of(a) == "a node with its members"
-    if (op == "==" or op == "~=") and not (is_word or is_whole) then return (a == b) == (op == "==") end
+    if is_equality and not (is_word or is_whole) then return (a == b) == (op == "==") end
   end
   local kind = type(a)
   -- Most comparisons are of two numbers, or of two values of one kind, and need no further check.
   local is_plain = kind == "number" and type(b) == kind
                    or number_of[a] and getmetatable(a) == getmetatable(b)
   if kind == "string" and type(b) == kind then require_known_word(site, a, b) end
-  if op == "==" or op == "~=" then
+  if is_equality then
     if is_plain then return (a == b) == (op == "==") end
     if a == nil and b == nodes[0] and site.left or b == nil and a == nodes[0] and site.right then
       fail("the value is nil, which is not `none`; accepted: check the length of the list first")

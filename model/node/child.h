@@ -49,7 +49,8 @@ class Process {
   /// Returns the end of what it has written to standard error since the last call.
   [[nodiscard]] std::string take_log();
 
-  std::string greeting;  // the last `hello` that it has answered
+  std::string greeting;      // the last `hello` that it has answered
+  bool was_doubted = false;  // we have waited whether a line of its was an answer
 
  private:
   void spawn(const Command& command);

@@ -46,20 +46,29 @@ std::string log_note(std::string log) {
   return log.empty() ? "" : "; its standard error ends with: " + log;
 }
 
+// A line of a log in JSON has members, but none that the wire knows.
+bool is_foreign(const std::string& line) {
+  constexpr std::array<std::string_view, 7> known = {R"("state")",  R"("view")", R"("send")",
+                                                     R"("inputs")", R"("disk")", R"("panic")",
+                                                     R"("version")"};
+  const auto is_there = [&](std::string_view text) { return line.find(text) != line.npos; };
+  return is_there("\"") && std::ranges::none_of(known, is_there);
+}
+
 // A line too many would be taken for the answer to the next request.
 void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
                      milliseconds wait = {}) {
   for (const std::string& line : heard.lines) {
     if (heard.lines.size() > count) (void)object_in(line);
   }
+  // The wire allows such an answer, so we wait for the real one only once.
+  const auto odd = std::ranges::find_if(heard.lines, is_foreign);
+  if (odd != heard.lines.end() && !std::exchange(process.was_doubted, true)) {
+    wait = milliseconds(200);
+  }
   std::string more = heard.lines.size() > count ? heard.lines[count] : process.stray_output(wait);
   if (more.empty() && heard.lines.size() <= count) return;
   (void)object_in(more.substr(0, more.find('\n')));
-  // A line of a log in JSON has none of the members of an answer.
-  const auto odd = std::ranges::find_if(heard.lines, [](const std::string& line) {
-    const nlohmann::json all = object_in(line);
-    return !all.empty() && !all.contains("view") && !all.contains("state");
-  });
   throw kit::ProgramFault(fmt::format(
       "the node program wrote {} to standard output, and more lines than it got requests; "
       "accepted: one answer a request, each with its newline, and all else on standard error",
@@ -198,19 +207,27 @@ const History* Program::insert(const History* from, const Request& request, cons
         answer->state ? fmt::format("{} {} {}", row.server, *answer->state, answer->disk)
                       : fmt::format("{} {}", key.first, request.line()));
   }
-  const History* same = nullptr;
-  const History* added = nullptr;
-  {
-    const std::lock_guard lock(mutex_);
-    const auto [place, is_new] = rows_.try_emplace(key, nullptr);
-    if (!is_new) return place->second;  // another thread was faster
-    added = place->second = &histories_.emplace_back(row);
-    if (row.local == 0) return added;
-    const History*& shortest = locals_.try_emplace(row.local, added).first->second;
-    same = shortest;
-    if (added->length < shortest->length) shortest = added;
+  const std::lock_guard lock(mutex_);
+  if (const auto found = rows_.find(key); found != rows_.end()) {
+    return found->second;  // another thread was faster
   }
-  if (same->answer->view == answer->view && same->answer->inputs == answer->inputs) return added;
+  // A row that is refused is not kept, so that the next run of a suite is refused too.
+  if (const auto same = locals_.find(row.local); same != locals_.end()) {
+    require_same_view(*same->second, row);
+  }
+  const History* const added = rows_[key] = &histories_.emplace_back(row);
+  if (row.local == 0) return added;
+  const History*& shortest = locals_.try_emplace(row.local, added).first->second;
+  if (added->length < shortest->length) shortest = added;
+  return added;
+}
+
+// ---- tests of the program
+
+void Program::require_same_view(const History& first, const History& second) const {
+  if (first.answer->view == second.answer->view && first.answer->inputs == second.answer->inputs) {
+    return;
+  }
   const auto shown = [&](const Answer& one) {
     nlohmann::json all = defined_part(one, dialect);
     return nlohmann::json{{"view", all["view"]}, {"inputs", all["inputs"]}};
@@ -218,12 +235,10 @@ const History* Program::insert(const History* from, const Request& request, cons
   throw kit::ProgramFault(fmt::format(
       "the node program has one state and disk, but two views or two lists of inputs: {}. The "
       "first history is: {}. The second is: {}. Put all that they depend on into state",
-      first_difference(shown(*same->answer), "after the first history", shown(*answer),
+      first_difference(shown(*first.answer), "after the first history", shown(*second.answer),
                        "after the second"),
-      told(requests_of(same)), told(requests_of(added))));
+      told(requests_of(&first)), told(requests_of(&second))));
 }
-
-// ---- tests of the program
 
 void Program::require_same(const Requests& history, const Answer& first, const Answer& again) {
   if (first.exactly == again.exactly) return;
@@ -323,12 +338,27 @@ std::uint64_t Program::test_states(Share share) {
   return count;
 }
 
-Evidence Program::evidence() const {
+bool Program::has_state() const {
   const std::lock_guard lock(mutex_);
-  Evidence all{rows_.size(), locals_.size()};
+  return std::ranges::any_of(answers_,
+                             [](const auto& one) { return one.second.state.has_value(); });
+}
+
+bool Program::has_in_state(const std::string& member) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(answers_, [&](const auto& one) {
+    return one.second.state &&
+           defined_part(one.second, {}) != defined_part(one.second, {0, {member}});
+  });
+}
+
+Evidence Program::evidence() const {
+  Evidence all{.has_state = has_state()};
+  const std::lock_guard lock(mutex_);
+  all.calls = rows_.size();
+  all.local_states = locals_.size();
   for (const auto& [key, row] : rows_) {
     all.replays += key.first != 0 ? 1 : 0;
-    all.has_state |= row->answer->state.has_value();
     all.has_crash_points |= !row->answer->crash_points.empty();
   }
   return all;

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -39,7 +40,9 @@ class Copies {
   void end_all();
 
   const Command command;
-  std::string first_greeting;  // for the one thread that reads the settings
+  // Only the one thread that reads the settings writes these.
+  std::string first_greeting;
+  std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
 
  private:
   std::mutex mutex_;
@@ -83,6 +86,10 @@ class Program {
   Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect);
 
   [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
+  /// Whether the time limit of the command has passed.
+  [[nodiscard]] bool is_late() const {
+    return is_live() && std::chrono::steady_clock::now() > copies_->deadline;
+  }
   /// The shortest history of a local state; null if there is none.
   [[nodiscard]] const History* history_of(std::uint64_t local) const;
   /// Returns the row of this request; `from` is null for a start. Null if only the code could
@@ -105,6 +112,9 @@ class Program {
   using Share = FunctionRef<void(std::size_t, FunctionRef<void(std::size_t)>)>;
   [[nodiscard]] std::uint64_t test_states(Share share);
   [[nodiscard]] Evidence evidence() const;
+  /// Whether any answer so far has had a `state`; and one with this member, at any depth.
+  [[nodiscard]] bool has_state() const;
+  [[nodiscard]] bool has_in_state(const std::string& member) const;
 
   const std::string hello;
   const Dialect dialect;
@@ -117,6 +127,7 @@ class Program {
   [[nodiscard]] const Answer* answer_of(const Process::Heard& heard);
   [[nodiscard]] std::vector<const Answer*> call(const Requests& requests, std::size_t replayed);
   const History* insert(const History* from, const Request& request, const Answer* answer);
+  void require_same_view(const History& first, const History& second) const;
   void require_same(const Requests& history, const Answer& first, const Answer& again);
   void require_same_effect(const History& row, const Requests& other, const Answer& answer);
   std::uint64_t test_rows(Requests history, std::span<const History* const> in_turn,

@@ -478,14 +478,15 @@ std::string walk_around(const kit::Machine& machine) {
   constexpr std::size_t endless = 160;
   const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
   std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
-  for (int walk = 0; walk < walks && rules.runaways() == 0; ++walk) {
+  const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
+  for (int walk = 0; walk < walks && goes_on(); ++walk) {
     kit::World world = machine.initial();
     std::array<std::set<kit::Value>, servers_max + 1> seen;
     std::array<std::vector<const Answer*>, servers_max + 1> answers;
-    for (int idle = 0; idle < patience && rules.runaways() == 0; ++idle) {
+    for (int idle = 0; idle < patience && goes_on(); ++idle) {
       std::vector<kit::Action> actions = machine.actions_to_try(world);
       std::optional<kit::World> next;
-      while (!actions.empty() && (!next || *next == world)) {
+      while (!actions.empty() && (!next || *next == world) && !rules.program().is_late()) {
         std::swap(actions[random() % actions.size()], actions.back());
         next = machine.after(world, actions.back());
         actions.pop_back();

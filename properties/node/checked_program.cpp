@@ -136,10 +136,10 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return {fields.begin(), fields.end() - 1};  // the last is hidden
   };
   served.is_default = [program](const Settings& values, std::string_view name) {
-    return is_default_property(*program->rules(values), values, name);
+    return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs"};
+    std::vector<std::string> names = {"max_inputs", "leave_out", "view"};
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
@@ -150,7 +150,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     program->require_sensible(values);
   };
   served.require_available = [program](const PropertyChoice& choice, const Settings& values) {
-    require_in_view(*program->rules(values), choice);
+    require_in_view(program->rules(values)->words(), choice);
   };
   return served;
 }
@@ -223,12 +223,36 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values) {
     if (!is_live()) family.words = recorded_words_;
     const auto made = family.rules[terms] = make_rules(values, family);
     if (!is_live() || !family.growth.empty()) break;
-    const kit::Machine machine(made, kit::bounds_of(values));
-    std::string growth;
-    (void)kit::fault_in([&] { growth = walk_around(machine); });  // the search tells of a fault
+    const std::string growth = walk({made, kit::bounds_of(values)}, family);
     if (!learn_words(values)) family.growth[terms] = growth;
   }
+  if (!family.first_words) family.first_words = family.words;
   return family.rules[terms];
+}
+
+// The search tells of a fault, so that only its own run of a suite fails. It may not meet the
+// program's chance again, so a refusal is kept for it.
+std::string CheckedProgram::walk(const kit::Machine& machine, Family& family) {
+  std::string growth;
+  try {
+    (void)kit::fault_in([&] { growth = walk_around(machine); });
+  } catch (const kit::ProgramFault& fault) {
+    if (family.refusal.empty()) family.refusal = fault.what();
+  }
+  return growth;
+}
+
+void CheckedProgram::require_unrefused(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  (void)rules(values);
+  const std::string& refusal = families_[family_key(values)].refusal;
+  if (!refusal.empty()) throw kit::ProgramFault(refusal);
+}
+
+Vocabulary CheckedProgram::first_words(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  (void)rules(values);
+  return *families_[family_key(values)].first_words;
 }
 
 bool CheckedProgram::learn_words(const Settings& values) {
@@ -244,8 +268,10 @@ bool CheckedProgram::learn_words(const Settings& values) {
 std::string CheckedProgram::growth(const Settings& values) {
   const std::lock_guard lock(mutex_);
   const kit::Machine machine(rules(values), kit::bounds_of(values));
-  const auto [place, is_new] = families_[family_key(values)].growth.try_emplace(values["max_term"]);
-  if (is_new) (void)kit::fault_in([&, &text = place->second] { text = walk_around(machine); });
+  Family& family = families_[family_key(values)];
+  const auto [place, is_new] = family.growth.try_emplace(values["max_term"]);
+  if (is_new) place->second = walk(machine, family);
+  require_unrefused(values);
   return place->second;
 }
 

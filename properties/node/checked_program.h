@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -42,6 +43,10 @@ class CheckedProgram {
   [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values);
   /// Takes in the words that steps have needed under these settings. Returns whether there are any.
   bool learn_words(const Settings& values);
+  /// The words that were known before any search, and so have chosen the default properties.
+  [[nodiscard]] Vocabulary first_words(const Settings& values);
+  /// Throws what the walks under these settings have found wrong with the program.
+  void require_unrefused(const Settings& values);
   /// Says what has no end in the local states under these settings; empty if no walk has seen that.
   [[nodiscard]] std::string growth(const Settings& values);
   [[nodiscard]] std::string hello_for(const Settings& values) const;
@@ -60,6 +65,8 @@ class CheckedProgram {
     Vocabulary words = {};                                   // of the rules
     std::map<int, std::shared_ptr<const Rules>> rules = {};  // by max_term
     std::map<int, std::string> growth = {};
+    std::optional<Vocabulary> first_words = {};
+    std::string refusal = {};
   };
 
   void read_settings(const nlohmann::json& hello);
@@ -69,6 +76,7 @@ class CheckedProgram {
   }
   [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family);
   [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
+  [[nodiscard]] static std::string walk(const kit::Machine& machine, Family& family);
   void require_sensible(const Settings& values);
 
   std::shared_ptr<Copies> copies_;

@@ -209,7 +209,7 @@ void add_witnesses(const std::shared_ptr<const Rules>& rules, std::vector<Cluste
     if (name.empty()) continue;
     ClusterProperty& witness = all.emplace_back(view_property({name}, rules));
     witness.premise_of = one.name;
-    if (rules == nullptr || obstacle_to(*rules, name).empty()) continue;
+    if (rules == nullptr || obstacle_to(rules->words(), name).empty()) continue;
     witness.holds = [](const Cluster&) { return true; };
     witness.reads = {"up"};
   }
@@ -227,7 +227,7 @@ std::vector<ClusterProperty> listed_view_properties() {
 std::vector<ClusterProperty> view_properties(const std::shared_ptr<const Rules>& rules) {
   std::vector<ClusterProperty> all;
   for (const Offered& one : offered) {
-    if (obstacle_to(*rules, one.name).empty()) all.push_back(view_property(one, rules));
+    if (obstacle_to(rules->words(), one.name).empty()) all.push_back(view_property(one, rules));
   }
   return all;
 }
@@ -238,7 +238,7 @@ std::vector<ClusterProperty> view_witnesses(const std::shared_ptr<const Rules>& 
   return all;
 }
 
-std::string obstacle_to(const Rules& rules, std::string_view name) {
+std::string obstacle_to(const Vocabulary& words, std::string_view name) {
   static const std::map<std::string_view, std::vector<std::string>> made_of = {
       {"elected", {"role", "term"}},
       {"decided", {"log", "commit"}},
@@ -251,26 +251,36 @@ std::string obstacle_to(const Rules& rules, std::string_view name) {
     const auto parts = made_of.find(read);
     for (const std::string& member :
          parts == made_of.end() ? std::vector{std::string(read)} : parts->second) {
-      if (!rules.words().has(member)) return "the view has no " + member;
+      if (!words.has(member)) return "the view has no " + member;
     }
   }
   const auto one = std::ranges::find(offered, name, &Offered::name);
-  const bool is_off = one != offered.end() && one->counts_majority && rules.words().has("members");
+  const bool is_off = one != offered.end() && one->counts_majority && words.has("members");
   return is_off ? "it counts a majority of all servers, and the view has members" : "";
 }
 
-bool is_default_property(const Rules& rules, const Settings& values, std::string_view name) {
+bool is_default_property(const Vocabulary& words, const Settings& values, std::string_view name) {
   const auto one = std::ranges::find(offered, name, &Offered::name);
   if (one == offered.end()) return false;
   const bool is_wanted = one->is_default || (name == "entry_decided" && values["max_entries"] > 0);
-  return is_wanted && obstacle_to(rules, name).empty();
+  return is_wanted && obstacle_to(words, name).empty();
 }
 
-void require_in_view(const Rules& rules, const PropertyChoice& choice) {
+std::set<std::string_view> default_properties(const Vocabulary& words, const Settings& values) {
+  std::set<std::string_view> names;
+  for (const Offered& one : offered) {
+    if (is_default_property(words, values, one.name)) names.insert(one.name);
+  }
+  return names;
+}
+
+bool is_users_question(std::string_view name) { return text_named(name) == nullptr; }
+
+void require_in_view(const Vocabulary& words, const PropertyChoice& choice) {
   std::vector<std::string_view> names = choice.names;
   for (const LivenessQuestion& one : choice.liveness) names.emplace_back(one.goal);
   for (const std::string_view name : names) {
-    const std::string why = obstacle_to(rules, name);
+    const std::string why = obstacle_to(words, name);
     if (why.empty()) continue;
     throw UnavailableProperty(fmt::format(
         "{} cannot be asked of this node program: {}; accepted: another --property, or a question",

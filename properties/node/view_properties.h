@@ -6,6 +6,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,11 +29,15 @@ inline constexpr std::string_view no_panic = "no_panic";
 [[nodiscard]] std::vector<Property<kit::Cluster>> view_witnesses(
     const std::shared_ptr<const Rules>& rules);
 
-[[nodiscard]] bool is_default_property(const Rules& rules, const Settings& values,
+[[nodiscard]] bool is_default_property(const Vocabulary& words, const Settings& values,
                                        std::string_view name);
+[[nodiscard]] std::set<std::string_view> default_properties(const Vocabulary& words,
+                                                            const Settings& values);
+/// Whether this is none of the properties that a view can switch on.
+[[nodiscard]] bool is_users_question(std::string_view name);
 /// Says why the view cannot express this property or premise; empty if it can.
-[[nodiscard]] std::string obstacle_to(const Rules& rules, std::string_view name);
+[[nodiscard]] std::string obstacle_to(const Vocabulary& words, std::string_view name);
 /// Throws UnavailableProperty.
-void require_in_view(const Rules& rules, const PropertyChoice& choice);
+void require_in_view(const Vocabulary& words, const PropertyChoice& choice);
 
 }  // namespace scrutineer::node

@@ -3,6 +3,7 @@
 
 #include <chrono>
 
+#include "tests/cli/node_run.h"
 #include "tests/cli/rank_runs.h"
 #include "tests/docs/markdown.h"
 #include "tests/sizes.h"
@@ -89,6 +90,21 @@ void kill_and_resume(unsigned jobs) {
 }  // namespace
 
 TEST_CASE("mpi: results are those of one process") { compare_under_mpirun(sized(3U, 10U)); }
+
+TEST_CASE("mpi: a node program has the results of one process") {
+  const TemporaryFolder folder;
+  for (const auto& [program, options] : {std::pair{"raft.py", "--max-term 1 --set max_crashes=1"},
+                                         {"raft.py", "--max-term 1 --set vote_once_per_term=false"},
+                                         {"odd.py late", "--max-term 1 --servers 2"},
+                                         {"odd.py exit", "--max-term 1"}}) {
+    const std::string line =
+        fmt::format("check {} {} --progress none", node_option(program), options);
+    const auto run = [&](const std::string& all) {
+      return run_with_mpi(folder, mpirun(2) + "scrutineer " + all);
+    };
+    CHECK_MESSAGE(all_output(line, run) == all_output(line, run_scrutineer), line);
+  }
+}
 
 TEST_CASE("mpi: a job with a killed rank goes on with another number of ranks") {
   kill_and_resume(sized(2U, 20U));

@@ -55,12 +55,15 @@ TEST_CASE("node programs: what goes wrong has its status and its words") {
   };
   const std::vector<Row> rows = {{"panic", 1, "the ballot box is on fire"},
                                  {"exit", 1, "last words of"},
+                                 {"signal", 1, "SIGKILL"},
                                  {"unreached-panic", 0, "tests that its state is complete"},
                                  {"random", 65, "answers the same history in two ways"},
                                  {"forgotten-votes", 65, "its state lacks something"},
                                  {"two-views", 65, "view.tally"},
+                                 {"two-inputs", 65, "two lists of inputs"},
                                  {"counter", 2, "state.statistics.events"},
                                  {"noise", 65, "hooray, I am the leader"},
+                                 {"json-noise", 65, "hooray"},
                                  {"stranger", 65, "n99"},
                                  {"future", 65, "answered hello"}};
   for (const Row& row : rows) {
@@ -69,6 +72,42 @@ TEST_CASE("node programs: what goes wrong has its status and its words") {
     CHECK(result.exit_status == row.status);
     CHECK(has(result.out + result.err, row.words));
   }
+}
+
+TEST_CASE("node programs: a remark names what a check has left out") {
+  struct Row {
+    std::string mode, options, words;
+  };
+  const std::vector<Row> rows = {
+      {"no-term", "", "election_safety is off: the view has no term"},
+      {"own-id", "--holds 'a.id ~= nil'", "the view's id is view_id"},
+      {"plain", "--set leave_out.vots=true", "leave_out.vots leaves nothing out"},
+      {"late-log", "", "commit_monotonic was not checked"}};
+  for (const Row& row : rows) {
+    CAPTURE(row.mode);
+    CHECK(has(check_node("odd.py " + row.mode, "--max-term 1 " + row.options).out, row.words));
+  }
+  CHECK(!has(check_node("odd.py plain", "--max-term 1").out, "remark"));
+}
+
+TEST_CASE("node programs: a refused program fails its runs of a suite, and no others") {
+  const TemporaryFolder folder;
+  std::string text;
+  for (const auto& [name, mode] :
+       {std::pair{"first", "two-views"}, {"again", "two-views"}, {"sound", "plain"}}) {
+    text += fmt::format(R"([[run]]
+name = "{}"
+node = ["python3", "{}/tests/nodes/odd.py", "{}"]
+)",
+                        name, SCRUTINEER_SOURCE_DIR, mode);
+  }
+  const ProgramResult result = run_scrutineer(fmt::format(
+      "suite {} --json {}/report.json", folder.write("suite.toml", text), folder.path()));
+  CHECK(result.exit_status == 65);
+  std::vector<std::string> statuses;
+  const auto report = parse_json(read_file(folder.path() + "/report.json"));
+  for (const auto& run : report.at("runs")) statuses.push_back(run.at("status"));
+  CHECK(statuses == std::vector<std::string>{"error", "error", "passed"});
 }
 
 TEST_CASE("node programs: the form of the answers does not change the counts") {

@@ -222,6 +222,15 @@ class Noise(Plain):
         super().lead()
 
 
+class JsonNoise(Plain):
+    """Logs a line of JSON to standard output, well before it answers."""
+
+    def lead(self):
+        print(json.dumps({"level": "info", "msg": "hooray"}), flush=True)
+        time.sleep(0.03)
+        super().lead()
+
+
 class Stranger(Plain):
     def ask(self):
         self.send("n99", "RequestVote")
@@ -303,6 +312,12 @@ class SlowHello(Plain):
         return Plain.hello()
 
 
+class Slow(Plain):
+    def handle(self, request):
+        time.sleep(1)
+        super().handle(request)
+
+
 class Chatty(Plain):
     def on_timeout(self):
         super().on_timeout()
@@ -355,6 +370,22 @@ class NoState(Plain):
 class Empty(Plain):
     def answer(self):
         return {}
+
+
+class NoTerm(Plain):
+    def view(self):
+        return {"role": self.role}
+
+    def state(self):
+        return {**super().state(), **super().view()}
+
+    def inputs(self):
+        return ["timeout"] if self.term == 0 else []
+
+
+class OwnId(Plain):
+    def view(self):
+        return {**super().view(), "id": 7}
 
 
 def with_crash_points(event, stores_first):
@@ -453,6 +484,30 @@ class Late(Plain):
         return [] if self.role == "retired" else ["timeout"]
 
 
+class LateLog(Plain):
+    """Leaves empty members out of its view, as Go's omitempty does.
+
+    Only n1 acts. It commits after it has turned left 20 times, which no random walk does.
+    """
+    turns = 0
+
+    def on_left(self):
+        self.turns += 1
+
+    def on_right(self):
+        self.turns = 21
+
+    def inputs(self):
+        return ["left", "right"] if self.name == "n1" and self.turns < 20 else []
+
+    def state(self):
+        return self.turns
+
+    def view(self):
+        late = {"log": [{"term": 0}], "commit": 1} if self.turns == 20 else {}
+        return {**super().view(), **late}
+
+
 class Log(Plain):
     """Correct replication: a leader writes one entry in its term, and sends its whole log."""
 
@@ -532,6 +587,7 @@ MODES = {
     "two-inputs": TwoInputs,
     "counter": Counter,
     "noise": Noise,
+    "json-noise": JsonNoise,
     "stranger": Stranger,
     "future": Future,
     "wide": Wide,
@@ -539,12 +595,15 @@ MODES = {
     "hashed": Hashed,
     "extra": Extra,
     "slow-hello": SlowHello,
+    "slow": Slow,
     "chatty": Chatty,
     "loud": Loud,
     "parent": Parent,
     "hanging-parent": HangingParent,
     "no-state": NoState,
     "empty": Empty,
+    "no-term": NoTerm,
+    "own-id": OwnId,
     "store-then-vote": with_crash_points("RequestVote", stores_first=True),
     "vote-then-store": with_crash_points("RequestVote", stores_first=False),
     "store-then-ask": with_crash_points("timeout", stores_first=True),
@@ -554,6 +613,7 @@ MODES = {
     "to-itself": ToItself,
     "first-is-nobody": FirstIsNobody,
     "late": Late,
+    "late-log": LateLog,
     "log": Log,
     "commit-alone": CommitAlone,
     "commit-falls": CommitFalls,
