@@ -177,10 +177,9 @@ inline Findings check_functions(const SourceFile& file) {
 // Whether the file serves every protocol: the search, the kit, suites and reports, the commands.
 // (An audit reads the logs of clusters that run Raft, and speaks of their elections.)
 inline bool serves_every_protocol(const std::string& path) {
-  // The last three give a proof about votes to each protocol that has Raft's members.
-  for (const char* own :
-       {"cli/files/protocols.", "traces/raft/", "checks/protocols/raft/", "traces/explain/voting.",
-        "traces/kit/quorums.", "traces/kit/proof.cpp"}) {
+  // The last two give a proof about votes to each protocol that has Raft's members.
+  for (const char* own : {"cli/files/protocols.", "traces/raft/", "checks/protocols/raft/",
+                          "traces/explain/voting.", "traces/kit/quorums."}) {
     if (path.starts_with(own)) return false;
   }
   return is_one_of(folder_of(path), {"explorer", "traces", "checks", "cli"}) ||

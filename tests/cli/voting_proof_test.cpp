@@ -57,6 +57,15 @@ TEST_CASE("voting proof: a node program's second vote has its cause") {
             "inside step 3"));
 }
 
+TEST_CASE("voting proof: without Raft's members, it says what a crash has lost") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write(
+      "forget.lua",
+      std::regex_replace(run_line("init").out, std::regex("\npersistent"), "\nvolatile"));
+  CHECK(has(unwrapped(run_line("check --set max_crashes=1 " + file).out),
+            "The crash at step 4 reset the promised of n3 from n1 to nobody."));
+}
+
 TEST_CASE("voting proof: a program's log lines are in the page and under --full") {
   const std::string options = "--property leader_elected --format";
   CHECK_FALSE(has(node_report("odd.py chatty", options + " text"), "has won"));

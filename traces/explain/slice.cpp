@@ -366,12 +366,31 @@ std::string named_steps(const std::set<std::size_t>& steps, const std::vector<st
 
 }  // namespace
 
+namespace {
+
+// "the term of n2 from 1 to 0"; empty unless the step is a crash that loses something.
+std::string lost_in_crash(const kit::Machine& machine, const WorldPath& path, std::size_t k) {
+  if (path.steps[k - 1].first.kind != machine.kinds().crash) return "";
+  const kit::World& before = state_after(path, k - 1);
+  kit::World after = before;
+  after.node = state_after(path, k).node;
+  std::vector<std::string> parts;
+  for (const kit::Change& one : kit::changes_between(machine, before, after)) {
+    if (one.before == "up") continue;
+    parts.push_back(fmt::format("{} from {} to {}", one.what, one.before, one.after));
+  }
+  return parts.empty() ? "" : listed(parts);
+}
+
+}  // namespace
+
 std::vector<Sentence> uncited_causes(const kit::Machine& machine, const WorldPath& path,
                                      const Slice& slice) {
   std::vector<std::string> actions = {""};  // by step
   for (const auto& step : path.steps) actions.push_back(kit::describe(machine, step.first));
-  std::set<std::size_t> told;
-  for (const Sentence& one : slice.proof) told.insert(one.steps.begin(), one.steps.end());
+  std::set<std::size_t> cited;
+  for (const Sentence& one : slice.proof) cited.insert(one.steps.begin(), one.steps.end());
+  std::set<std::size_t> told = cited;
   const std::size_t last = path.steps.size();
   const bool is_last_untold = told.insert(last).second;
   std::vector<Sentence> sentences;
@@ -391,6 +410,13 @@ std::vector<Sentence> uncited_causes(const kit::Machine& machine, const WorldPat
   if (!rest.empty()) {
     sentences.push_back(cite.sentence(
         fmt::format("All this was also made possible by {}.", named_steps(rest, actions, cite))));
+  }
+  for (std::size_t k = 1; k < last; ++k) {
+    const std::string lost =
+        slice.is_needed[k - 1] && !cited.contains(k) ? lost_in_crash(machine, path, k) : "";
+    if (lost.empty()) continue;
+    const std::string step = cite.step(k);
+    sentences.push_back(cite.sentence(fmt::format("The crash at {} reset {}.", step, lost)));
   }
   if (!is_last_untold) return sentences;
   const std::string step = cite.step(last);

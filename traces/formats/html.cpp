@@ -219,17 +219,23 @@ std::string lane_head(const Story& story, std::size_t moment, std::size_t lane) 
 }
 
 // Lanes of one kind, the servers, share the columns of a table; one of another kind (a store) has a
-// row in which each field has its name.
+// row in which each field has its name. So have all, where the card has no room for the columns.
 std::string lanes_table(const Story& story, std::size_t moment) {
   const std::vector<std::string>& columns = story.lanes[0].fields;
-  std::string text = "<table>\n<thead><tr><th></th>";
+  constexpr std::size_t characters_max = 44;
+  std::string heads;
+  std::size_t characters = 0;
   for (const std::string& name : columns) {
-    text += fmt::format("<th scope=\"col\">{}</th>", markup_text(name));
+    heads += fmt::format("<th scope=\"col\">{}</th>", markup_text(name));
+    characters += name.size() + 1;
   }
-  text += "</tr></thead>\n<tbody>\n";
+  const bool has_room = characters <= characters_max;
+  std::string text = "<table>\n";
+  if (has_room) text += "<thead><tr><th></th>" + heads + "</tr></thead>\n";
+  text += "<tbody>\n";
   for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
     const std::vector<std::string>& names = story.lanes[lane].fields;
-    const bool has_columns = names == columns;
+    const bool has_columns = has_room && names == columns;
     text += lane_head(story, moment, lane);
     if (!has_columns) text += fmt::format("<td colspan=\"{}\">", columns.size());
     for (std::size_t f = 0; f < names.size(); ++f) {

@@ -183,39 +183,26 @@ std::vector<Record> deciding_records(const Trial& trial, const WorldPath& path) 
 class Teller {
  public:
   Teller(const Catalogue& protocol, const Trial& trial, const WorldPath& path,
-         const std::vector<std::size_t>& numbers, bool tells_votes)
+         const std::vector<std::size_t>& numbers, bool tells_quorums)
       : protocol_(protocol),
         trial_(trial),
         path_(path),
         numbers_(numbers),
         timeline_(trial.machine(), path, numbers),
-        tells_votes_(tells_votes && timeline_.members().has_leaders()) {}
+        quorums_(timeline_, tells_quorums) {}
 
   // Adds the sentence on one thing that decides the property, unless Raft's kind of proof has it.
   void add(const auto& part, std::vector<Sentence>& proof) {
-    if (!tells_votes_ || !is_left_to_votes(part)) proof.push_back(sentence_on(part));
+    if (!is_left_to_quorums(part)) proof.push_back(sentence_on(part));
   }
 
-  // Returns whether the change takes back a vote within its term; add_votes() then says how.
-  bool takes_lost_vote(const Turn& turn) {
-    if (!tells_votes_ || turn.member.fields.data() != timeline_.members().voted_for) return false;
-    const std::size_t last = path_.steps.size();
-    const ServerId i = turn.server;
-    const voting::Voter before = timeline_.voter(last - 1, i);
-    const voting::Voter after = timeline_.voter(last, i);
-    const std::size_t cast = timeline_.vote_since(i, last - 1);
-    if (before.voted_for == no_server || before.term != after.term || cast == 0) return false;
-    lost_votes_ = lost_vote_sentences(timeline_, i);
-    if (after.voted_for == no_server) return true;
-    lost_votes_ = {double_vote_sentence(timeline_, {i, before.term, before.voted_for, cast},
-                                        {i, after.term, after.voted_for, last})};
-    return true;
+  bool is_left_to_quorums(const Turn& turn) {
+    return quorums_.takes_last_change(turn.server, turn.member.fields.data());
   }
 
   // Adds Raft's kind of proof for all that was added before, and the lines of the rules it cites.
-  void add_votes(std::vector<Sentence>& proof) {
-    std::vector<Sentence> sentences = quorum_sentences(timeline_, quorums_);
-    sentences.insert(sentences.end(), lost_votes_.begin(), lost_votes_.end());
+  void add_quorums(std::vector<Sentence>& proof) {
+    const std::vector<Sentence> sentences = quorums_.sentences();
     std::vector<std::string> rules;
     for (std::size_t k = 1; k <= path_.steps.size(); ++k) {
       const auto cites = [&](const Sentence& one) {
@@ -263,7 +250,7 @@ class Teller {
     std::string text = fmt::format("{} since {}, {}", lasting_text(standing, fields, since),
                                    cite.step(since), cause_text(since, false, cite));
     std::vector<std::string> earlier;
-    const bool has_quorum = std::ranges::count(quorums_, i, &Quorum::leader) > 0;
+    const bool has_quorum = quorums_.has_one_of(i);
     for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max && !has_quorum; --k) {
       const bool is_changed =
           state_after(path_, k).node[at(i)] != state_after(path_, k - 1).node[at(i)];
@@ -351,32 +338,17 @@ class Teller {
     return k;
   }
 
-  // These note the quorum or the lost vote behind a part. They return whether that says it all.
-  bool is_left_to_votes(kit::Value mark) {
-    const std::size_t k = step_of(mark);
-    if (auto quorum = quorum_at(timeline_, timeline_.actor(k), k)) quorums_.push_back(*quorum);
+  bool is_left_to_quorums(kit::Value mark) {
+    quorums_.note_decision(step_of(mark));
     return false;
   }
-  bool is_left_to_votes(const Record& record) {
-    const auto quorum = quorum_at(timeline_, record.server, step_of(record));
-    if (quorum) quorums_.push_back(*quorum);
-    return quorum && quorum->is_election && trial_.machine().protocol().record_name() == "elected";
+  bool is_left_to_quorums(const Record& record) {
+    return quorums_.takes_record(record.server, step_of(record));
   }
-  bool is_left_to_votes(const Lasting& standing) {
-    const auto has = [&](const kit::FieldPlace* field) {
-      return std::ranges::count(standing.members, Member{{field, 1}}) > 0;
-    };
-    const bool has_role = has(timeline_.members().role);
-    const std::size_t others =
-        standing.members.size() - (has_role ? 1 : 0) - (has(timeline_.members().term) ? 1 : 0);
-    const std::size_t k = step_of(standing);
-    std::optional<Quorum> quorum;
-    if (has_role) quorum = last_election(timeline_, standing.server);
-    if (!quorum && others > 0 && timeline_.is_delivery(k)) {
-      quorum = quorum_at(timeline_, standing.server, k);
-    }
-    if (quorum) quorums_.push_back(*quorum);
-    return others == 0 && (quorum || (!has_role && !lost_votes_.empty()));
+  bool is_left_to_quorums(const Lasting& standing) {
+    std::vector<const kit::FieldPlace*> members;
+    for (const Member& one : standing.members) members.push_back(one.fields.data());
+    return quorums_.takes_members(standing.server, members, step_of(standing));
   }
 
   // "n1 has been leader", "The flag leads of n1 has been true", or "n1: t1 voted_for n2".
@@ -420,9 +392,7 @@ class Teller {
   const WorldPath& path_;
   const std::vector<std::size_t>& numbers_;
   voting::Timeline timeline_;
-  bool tells_votes_;
-  std::vector<Quorum> quorums_;
-  std::vector<Sentence> lost_votes_;
+  QuorumProof quorums_;
   std::set<unsigned> placed_;  // kinds of steps whose line is said
 };
 
@@ -443,11 +413,11 @@ std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& tria
   } else {
     turns = beside(std::move(turns), standings);
   }
-  std::erase_if(turns, [&](const Turn& one) { return teller.takes_lost_vote(one); });
+  std::erase_if(turns, [&](const Turn& one) { return teller.is_left_to_quorums(one); });
   for (const Lasting& one : standings) teller.add(one, proof);
   for (const Turn& one : turns) proof.push_back(teller.sentence_on(one));
   for (const kit::Value mark : deciding_marks(trial, path)) teller.add(mark, proof);
-  teller.add_votes(proof);
+  teller.add_quorums(proof);
   if (auto reason = teller.sentence_on_last_input()) proof.push_back(*std::move(reason));
   const bool is_witness = trial.property().kind == PropertyKind::reachable;
   proof.push_back({(is_witness ? "So this is reached: " : "So it is not true that ") +

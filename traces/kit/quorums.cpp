@@ -130,8 +130,7 @@ std::optional<Sentence> pair_sentence(const Timeline& h, const Quorum& a, const 
   return apart_sentence(h, a, b, true);
 }
 
-}  // namespace
-
+// The quorum behind step `k` of server `i`; nothing unless it leads after that step.
 std::optional<Quorum> quorum_at(const Timeline& h, ServerId i, std::size_t k) {
   if (!h.members().has_leaders() || i == no_server || !h.voter(k, i).leads) return std::nullopt;
   const std::size_t elected = leads_since(h, i, k);
@@ -153,6 +152,7 @@ std::optional<Quorum> quorum_at(const Timeline& h, ServerId i, std::size_t k) {
   return quorum;
 }
 
+// The quorum that last made `i` a leader; nothing unless a step did, and it leads in the end.
 std::optional<Quorum> last_election(const Timeline& h, ServerId i) {
   if (!h.members().has_leaders() || !h.voter(h.length(), i).leads) return std::nullopt;
   const std::size_t elected = leads_since(h, i, h.length());
@@ -177,6 +177,58 @@ std::vector<Sentence> quorum_sentences(const Timeline& h, std::vector<Quorum> qu
     }
   }
   return sentences;
+}
+
+}  // namespace
+
+// That is a vote which the step takes back within its term.
+bool QuorumProof::takes_last_change(ServerId i, const kit::FieldPlace* member) {
+  if (!is_on_ || member != timeline_.members().voted_for) return false;
+  const std::size_t last = timeline_.length();
+  const voting::Voter before = timeline_.voter(last - 1, i);
+  const voting::Voter after = timeline_.voter(last, i);
+  const std::size_t cast = timeline_.vote_since(i, last - 1);
+  if (before.voted_for == no_server || before.term != after.term || cast == 0) return false;
+  lost_votes_ = lost_vote_sentences(timeline_, i);
+  if (after.voted_for == no_server) return true;
+  lost_votes_ = {double_vote_sentence(timeline_, {i, before.term, before.voted_for, cast},
+                                      {i, after.term, after.voted_for, last})};
+  return true;
+}
+
+bool QuorumProof::takes_record(ServerId i, std::size_t k) {
+  const auto quorum = is_on_ ? quorum_at(timeline_, i, k) : std::nullopt;
+  if (quorum) quorums_.push_back(*quorum);
+  return quorum && quorum->is_election && timeline_.machine().protocol().record_name() == "elected";
+}
+
+bool QuorumProof::takes_members(ServerId i, const std::vector<const kit::FieldPlace*>& members,
+                                std::size_t k) {
+  if (!is_on_) return false;
+  const voting::Members& known = timeline_.members();
+  const bool has_role = std::ranges::count(members, known.role) > 0;
+  const bool has_others = std::ranges::any_of(
+      members, [&](const kit::FieldPlace* one) { return one != known.role && one != known.term; });
+  std::optional<Quorum> quorum;
+  if (has_role) quorum = last_election(timeline_, i);
+  if (!quorum && has_others && timeline_.is_delivery(k)) quorum = quorum_at(timeline_, i, k);
+  if (quorum) quorums_.push_back(*quorum);
+  return !has_others && (quorum || (!has_role && !lost_votes_.empty()));
+}
+
+void QuorumProof::note_decision(std::size_t k) {
+  const auto quorum = is_on_ ? quorum_at(timeline_, timeline_.actor(k), k) : std::nullopt;
+  if (quorum) quorums_.push_back(*quorum);
+}
+
+bool QuorumProof::has_one_of(ServerId leader) const {
+  return std::ranges::count(quorums_, leader, &Quorum::leader) > 0;
+}
+
+std::vector<Sentence> QuorumProof::sentences() const {
+  std::vector<Sentence> all = quorum_sentences(timeline_, quorums_);
+  all.insert(all.end(), lost_votes_.begin(), lost_votes_.end());
+  return all;
 }
 
 }  // namespace scrutineer::served

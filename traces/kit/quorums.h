@@ -31,17 +31,32 @@ struct Quorum {
   std::optional<voting::Vote> own_vote = {};
 };
 
-/// Returns the quorum behind step `k` of server `i`; nothing unless it leads after that step.
-[[nodiscard]] std::optional<Quorum> quorum_at(const voting::Timeline& timeline, ServerId i,
-                                              std::size_t k);
+/// Takes over those parts of a proof that are about votes. A function `takes_...` notes the quorum
+/// or the lost vote behind a part, and returns whether its sentences will say it all.
+class QuorumProof {
+ public:
+  /// It takes nothing unless it is wanted and the protocol has leaders. It refers to the timeline.
+  QuorumProof(const voting::Timeline& timeline, bool is_wanted)
+      : timeline_(timeline), is_on_(is_wanted && timeline.members().has_leaders()) {}
 
-/// Returns the quorum that last made `i` a leader; nothing unless a step did, and it leads in the
-/// end.
-[[nodiscard]] std::optional<Quorum> last_election(const voting::Timeline& timeline, ServerId i);
+  /// The last step has changed this member.
+  bool takes_last_change(ServerId i, const kit::FieldPlace* member);
+  /// Step `k` has added to the server's history.
+  bool takes_record(ServerId i, std::size_t k);
+  /// These members have had their last values since step `k`.
+  bool takes_members(ServerId i, const std::vector<const kit::FieldPlace*>& members, std::size_t k);
+  void note_decision(std::size_t k);
 
-/// Returns a sentence on each quorum, elections last; then one on two quorums, if they do not meet
-/// or their shared server voted twice.
-[[nodiscard]] std::vector<Sentence> quorum_sentences(const voting::Timeline& timeline,
-                                                     std::vector<Quorum> quorums);
+  [[nodiscard]] bool has_one_of(ServerId leader) const;
+  /// One on each quorum, elections last; then one on two quorums, if they do not meet or their
+  /// shared server voted twice; then some on a lost vote.
+  [[nodiscard]] std::vector<Sentence> sentences() const;
+
+ private:
+  const voting::Timeline& timeline_;
+  bool is_on_;
+  std::vector<Quorum> quorums_;
+  std::vector<Sentence> lost_votes_;
+};
 
 }  // namespace scrutineer::served
