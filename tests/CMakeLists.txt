@@ -45,7 +45,7 @@ file(GLOB election_sources CONFIGURE_DEPENDS election/*.cpp)
 list(FILTER election_sources EXCLUDE REGEX "election/checks")
 add_library(scrutineer_engine_cases OBJECT
   main.cpp run_program.cpp ${election_sources} ${engine_files})
-target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1> ${when_sanitized})
 
 # For the thread sanitizer they are a program of their own, with only the layers below `traces`.
 add_library(scrutineer_core STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:scrutineer_engine>
@@ -132,6 +132,10 @@ if(SCRUTINEER_SANITIZE MATCHES "thread")
   set_tests_properties(thread_sanitizer PROPERTIES LABELS quick TIMEOUT 600)
 endif()
 
+# These search much and read little. They would take a third of the address sanitizer's time.
+string(JOIN "|" long_searches
+  "cli/(forecast|honesty|large_protocols|long_job|proportion|simulate|worth)"
+  "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)" explorer/sleep_sets)
 foreach(file ${test_files})
   set(filters --source-file=*tests/${file})
   if(SCRUTINEER_SANITIZE)
@@ -150,6 +154,9 @@ foreach(file ${test_files})
   set_tests_properties(${name} PROPERTIES
     LABELS quick TIMEOUT 2400 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
   if(name MATCHES "^(oracle|released)/|_slow$")
+    set_tests_properties(${name} PROPERTIES LABELS slow)
+  endif()
+  if(SCRUTINEER_SANITIZE MATCHES "address" AND name MATCHES "^(${long_searches})$")
     set_tests_properties(${name} PROPERTIES LABELS slow)
   endif()
   # The longest begin first, so that no processor is idle at the end.
