@@ -133,9 +133,9 @@ if(SCRUTINEER_SANITIZE MATCHES "thread")
 endif()
 
 # These search much and read little. They would take a third of the address sanitizer's time.
-string(JOIN "|" long_searches
+string(JOIN "|" long_searches explorer/sleep_sets
   "cli/(forecast|honesty|large_protocols|long_job|proportion|simulate|worth)"
-  "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)" explorer/sleep_sets)
+  "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 foreach(file ${test_files})
   set(filters --source-file=*tests/${file})
   if(SCRUTINEER_SANITIZE)

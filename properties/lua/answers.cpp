@@ -62,8 +62,9 @@ Answers::Read Answers::read_of(const OwnProperty& property) const {
 }
 
 // A member that not every message has is a slip that a search may come across late. So what is
-// asked of messages is asked once of each type before.
+// asked of messages is asked once of each type before. A program's messages have no defaults.
 void Answers::rehearse(const char* function) const {
+  if (std::ranges::count(message_, kit::FieldKind::datum, &kit::FieldPlace::kind) > 0) return;
   for (std::size_t place = 0; place < said_.properties.size(); ++place) {
     const OwnProperty& property = said_.properties[place];
     if (!property.has_message || property.parameters > extent_.servers) continue;

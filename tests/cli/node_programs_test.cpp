@@ -124,6 +124,15 @@ TEST_CASE("node programs: questions read the view") {
   CHECK(check_node("raft.py", "--max-term 1 --holds 'a.votes < 1'").exit_status == 1);
 }
 
+TEST_CASE("node programs: questions read a message's body, whichever server it names") {
+  for (const int index : {0, 1, 2, 3}) {
+    CAPTURE(index);
+    const std::string options =
+        fmt::format(R"(--max-term 1 --holds 'm.type ~= "Vote" or m.index ~= {}')", index);
+    CHECK(check_node("odd.py numbered", options).exit_status == (index < 3 ? 1 : 0));
+  }
+}
+
 TEST_CASE("node programs: null in a view is nil to a question") {
   CHECK(check_node("odd.py greeting", "--max-term 1 --holds 'a.voted_for ~= nil'").exit_status ==
         1);

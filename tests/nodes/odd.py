@@ -383,6 +383,13 @@ class NoTerm(Plain):
         return ["timeout"] if self.term == 0 else []
 
 
+class Numbered(Plain):
+    """A message names its sender by a number, which no renaming of the servers can recognise."""
+
+    def send(self, dest, kind):
+        super().send(dest, kind, index=self.nodes.index(self.name))
+
+
 class OwnId(Plain):
     def view(self):
         return {**super().view(), "id": 7}
@@ -603,6 +610,7 @@ MODES = {
     "no-state": NoState,
     "empty": Empty,
     "no-term": NoTerm,
+    "numbered": Numbered,
     "own-id": OwnId,
     "store-then-vote": with_crash_points("RequestVote", stores_first=True),
     "vote-then-store": with_crash_points("RequestVote", stores_first=False),
