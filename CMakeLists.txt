@@ -88,10 +88,6 @@ if(SCRUTINEER_SANITIZE)
     # These take half of the compilation, and the address sanitizer finds most of what they would.
     add_compile_options(-fno-sanitize=null,alignment,object-size,vptr)
   endif()
-  if(SCRUTINEER_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    # The same checks as calls: inline, they take a third of the compilation.
-    add_compile_options(--param=asan-instrumentation-with-call-threshold=0)
-  endif()
   add_link_options(-fsanitize=${SCRUTINEER_SANITIZE})
 endif()
 
@@ -162,9 +158,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
 endif()
 set(each_case -O1)  # of a protocol, a trace or a log
 set(each_run -Og)   # what prints or parses
-if(SCRUTINEER_SANITIZE MATCHES "undefined")
-  set(when_sanitized -Og)  # all but searches: to optimise the checks takes longer than to run them
-endif()
 
 # A part takes up to 2 GB to compile, and a machine may have more processors than room for that.
 if(CMAKE_UNITY_BUILD)
@@ -184,9 +177,6 @@ macro(add_part name how_often)
   set_target_properties(scrutineer_${name} PROPERTIES
     POSITION_INDEPENDENT_CODE ON UNITY_BUILD_BATCH_SIZE 0)
   target_compile_options(scrutineer_${name} PRIVATE "$<$<CONFIG:Release>:${${how_often}}>")
-  if(NOT "${how_often}" STREQUAL each_state)
-    target_compile_options(scrutineer_${name} PRIVATE ${when_sanitized})
-  endif()
   target_link_libraries(scrutineer_${name} PRIVATE scrutineer_needs)
   list(APPEND parts_of_${how_often} $<TARGET_OBJECTS:scrutineer_${name}>)
 endmacro()
@@ -268,7 +258,7 @@ target_link_libraries(scrutineer_library
 file(GLOB_RECURSE cli CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} cli/*.cpp)
 list(REMOVE_ITEM cli cli/main.cpp cli/launch/mpi.cpp cli/launch/no_mpi.cpp)
 add_library(scrutineer_cli STATIC ${cli} ${PROJECT_BINARY_DIR}/templates.cpp)
-target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:${each_run}> ${when_sanitized})
+target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:${each_run}>)
 target_link_libraries(scrutineer_cli PUBLIC scrutineer_library
   PRIVATE $<BUILD_INTERFACE:scrutineer_needs> ${EDIT_LIBRARIES})
 add_library(scrutineer::program ALIAS scrutineer_cli)

@@ -45,7 +45,7 @@ file(GLOB election_sources CONFIGURE_DEPENDS election/*.cpp)
 list(FILTER election_sources EXCLUDE REGEX "election/checks")
 add_library(scrutineer_engine_cases OBJECT
   main.cpp run_program.cpp ${election_sources} ${engine_files})
-target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1> ${when_sanitized})
+target_compile_options(scrutineer_engine_cases PRIVATE $<$<CONFIG:Release>:-O1>)
 
 # For the thread sanitizer they are a program of their own, with only the layers below `traces`.
 add_library(scrutineer_core STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:scrutineer_engine>
