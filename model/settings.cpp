@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <mutex>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,6 +23,28 @@ constexpr std::array<std::string_view, 2> truth_names = {"false", "true"};
 std::span<const std::string_view> names_of(const Setting& setting) {
   if (setting.type == SettingType::boolean) return truth_names;
   return setting.choices;
+}
+
+// The texts that settings have had, by their numbers. Any thread.
+class Texts {
+ public:
+  int number_of(const std::string& text) {
+    const std::lock_guard lock(mutex_);
+    if (std::ranges::count(all_, text) == 0) all_.push_back(text);
+    return static_cast<int>(std::find(all_.begin(), all_.end(), text) - all_.begin());
+  }
+  std::string text_of(int number) {
+    const std::lock_guard lock(mutex_);
+    return all_.at(static_cast<std::size_t>(number));
+  }
+
+ private:
+  std::mutex mutex_;
+  std::vector<std::string> all_;
+};
+Texts& texts() {
+  static Texts all;
+  return all;
 }
 
 }  // namespace
@@ -67,8 +90,13 @@ int checked_value(const Setting& setting, long long value) {
 }
 
 int value_of_text(const Setting& setting, std::string_view text) {
+  if (text == "none" && setting.may_be_none) return no_bound;
+  if (setting.type == SettingType::text) {
+    const std::optional<std::string> spelled = setting.spelled(text);
+    if (!spelled) reject(setting, fmt::format("'{}'", text));
+    return texts().number_of(*spelled);
+  }
   if (setting.type == SettingType::integer) {
-    if (text == "none" && setting.may_be_none) return no_bound;
     int value = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (error != std::errc{} || end != text.data() + text.size()) {
@@ -90,6 +118,7 @@ void assign_text(Settings& settings, std::string_view key, std::string_view text
 std::string value_text(const Setting& setting, int value) {
   if (setting.may_be_none && value == no_bound) return "none";
   if (setting.type == SettingType::integer) return fmt::format("{}", value);
+  if (setting.type == SettingType::text) return texts().text_of(value);
   return std::string(names_of(setting)[static_cast<std::size_t>(value)]);
 }
 
@@ -98,6 +127,7 @@ std::string accepted_values(const Setting& setting) {
     case SettingType::integer:
       return fmt::format("an integer from {} to {}", setting.min, setting.max);
     case SettingType::boolean: return "true or false";
+    case SettingType::text: return std::string(setting.form);
     case SettingType::choice: break;
   }
   return fmt::format("one of {}", fmt::join(setting.choices, ", "));

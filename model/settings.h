@@ -28,10 +28,11 @@ class SettingError : public std::runtime_error {
   std::string key_;
 };
 
-enum class SettingType { integer, boolean, choice };
+enum class SettingType { integer, boolean, choice, text };
 
 /// One row of the table. Values travel as integers: a boolean is 0 or 1, a choice is the position
-/// of its name in `choices`; `min` and `max` bound them all.
+/// of its name in `choices`; `min` and `max` bound them all. A text is a number that this process
+/// has given it, so only `value_text` may leave the process.
 struct Setting {
   std::string_view key;
   SettingType type = SettingType::integer;
@@ -45,6 +46,9 @@ struct Setting {
   /// The setting that switches on what this one is a rule of; empty: it always matters.
   std::string_view belongs_to = {};
   bool may_be_none = false;  // see `no_bound`
+  /// Of a text: which are accepted, in words; and its usual spelling, or nothing if it is not.
+  std::string_view form = {};
+  std::optional<std::string> (*spelled)(std::string_view) = nullptr;
 };
 
 /// The value of a bound that is not set. It is written `none`.
@@ -145,6 +149,7 @@ struct Variant {
   std::string_view violated = {};          // the property that falls, if any does
   std::optional<std::size_t> length = {};  // of the shortest counterexample
   std::string_view family = {};            // a heading in long lists
+  std::string_view kept = {};  // the property that holds, if the variant is about one alone
 };
 
 }  // namespace scrutineer

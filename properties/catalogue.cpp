@@ -72,6 +72,7 @@ void list_variants(const ServedProtocol& protocol, Catalogue& catalogue) {
     }
     catalogue.variants.push_back(
         {own.name, std::move(values), own.sentence, own.source, true, own.violated, own.length});
+    catalogue.variants.back().kept = own.kept;
   }
 }
 

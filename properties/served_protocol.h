@@ -46,6 +46,7 @@ struct ServedVariant {
   std::vector<std::pair<std::string_view, std::string_view>> settings;  // key, value as text
   std::string_view violated = {};          // the property that falls there, if that is known
   std::optional<std::size_t> length = {};  // of the shortest counterexample, if that is known
+  std::string_view kept = {};  // the property that holds there, if it is about one alone
 };
 
 struct ServedProtocol {
@@ -71,6 +72,7 @@ struct ServedProtocol {
   std::vector<Property<kit::Cluster>> property_texts = {};
   /// Of how many different nodes a property speaks, where that is known.
   std::map<std::string, int, std::less<>> nodes_asked = {};
+  std::vector<std::string> service_names = {};  // which questions may read
   /// The members of a node, where no file tells them, and what is recorded of it.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> node_fields = {};
   std::string_view history = {};

@@ -177,7 +177,9 @@ class Combinations {
                            const ShortWays::Sink& sink) {
       auto note = [&](const kit::PackedAction& action, Packed next) {
         // Own inputs and deliveries: what concerns one node alone.
-        if (action.kind >= tables_->kinds().crash || !is_wanted(action)) return;
+        const kit::ActionKinds& kinds = tables_->kinds();
+        if (action.kind >= kinds.crash || kinds.is_no_help[action.kind] || !is_wanted(action))
+          return;
         terms_.forget_history(next);
         sink(action, next);
       };

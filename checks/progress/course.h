@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "checks/progress/futures.h"
+#include "explorer/graph/forked_graph.h"
 #include "explorer/graph/graph_checkpoint.h"
 #include "model/kit/machine.h"
 #include "properties/liveness.h"
@@ -38,10 +39,14 @@ class Course {
 
   /// Finds both graphs, as far as `saved` does not have them. Between rounds it asks `limit`.
   /// Returns why it did not come to its end; nothing if it did. Throws SettingError if the rules or
-  /// the goal name a term.
+  /// the goal name a term, and with fast messages NarrowGaps (`term_classes.h`).
   using Limit = std::function<std::optional<StopReason>(std::size_t states, std::size_t bytes)>;
   virtual std::optional<StopReason> find(Workers& workers, const Limit& limit,
                                          GraphCheckpoint& saved) = 0;
+  /// After `find`: whether it can do without the bound on the lag once it is calm. If so, the next
+  /// `find` makes that calm graph, whose steps may be forks.
+  virtual bool let_terms_run_away() { return false; }
+  [[nodiscard]] virtual ForkedGraph forks() const { return {calm().graph(), {}}; }
 
   [[nodiscard]] virtual const FoundGraph& troubled() const = 0;
   [[nodiscard]] virtual const FoundGraph& calm() const = 0;
@@ -69,8 +74,10 @@ class Course {
   std::uint64_t without_majority_ = 0;
 };
 
-/// Where messages are faster than timers, and where they take any time.
-[[nodiscard]] std::unique_ptr<Course> fast_course(const Asked& asked);
+/// Where messages are faster than timers, and where they take any time. `width`: from which on an
+/// old gap is far; 0 is as 1, within the terms of a trace.
+[[nodiscard]] std::unique_ptr<Course> fast_course(const Asked& asked, const Effort& effort,
+                                                  int width);
 [[nodiscard]] std::unique_ptr<Course> free_course(const Asked& asked);
 
 /// Tasks: what a server does by itself, and about whom; then deliveries.
@@ -118,7 +125,7 @@ class Demands {
     if (fairness_.has(Assumption::chance)) return true;
     if (fairness_.has(Assumption::alone) && is_timeout(input)) return true;
     const bool only_sends =
-        input.server != no_server && before == after && rules_.signal(before) > 0;
+        input.server != no_server && before == after && rules_.signal(input.server, before) > 0;
     return fairness_.has(only_sends ? Assumption::heartbeats : Assumption::timers);
   }
 
@@ -135,7 +142,7 @@ class Demands {
     return true;
   }
 
-  /// Whether a node is up, and linked both ways with a majority whose logs are not newer than its
+  /// Whether a node is up, and linked both ways with a quorum whose logs are not newer than its
   /// own (Raft paper, section 5.4.1).
   [[nodiscard]] bool could_be_elected(const kit::World& state, ServerId i) const {
     const auto age_of = [&](ServerId j) {
@@ -147,12 +154,11 @@ class Demands {
       }
       return age;
     };
-    const ServerSet company = machine_.company_of(state, i);
-    int count = 0;
+    ServerSet company = machine_.company_of(state, i);
     for (ServerId j = 1; j <= rules_.servers(); ++j) {
-      if (company.contains(j) && age_of(j) <= age_of(i)) ++count;
+      if (age_of(j) > age_of(i)) company.erase(j);
     }
-    return rules_.is_up(state.node[at(i)]) && 2 * count > rules_.servers();
+    return rules_.is_up(state.node[at(i)]) && rules_.is_electable(state.node, i, company);
   }
 
  private:

@@ -3,13 +3,17 @@
 // It runs on readable states and on the judge's rules: with fast messages there are few. Faults may
 // end in any state. Where chance decides, those are enough in which nothing is in flight, or
 // something for ever.
+//
+// While anything fails, the lag has its bound: messages for a node that is down would pile up. The
+// calm graph is first made within that bound too, which is enough for most questions.
 #include <bit>
+#include <deque>
 #include <map>
 #include <set>
 
 #include "checks/progress/course.h"
 #include "checks/progress/futures.h"
-#include "model/kit/orderly.h"
+#include "checks/progress/term_classes.h"
 
 namespace scrutineer::served {
 namespace {
@@ -43,62 +47,72 @@ struct WorldCode {
   }
 };
 
+// The classes and the graph of one weather.
+struct Phase {
+  Phase(Settings settings, const Asked& asked, kit::GapWidths widths)
+      : classes(std::move(settings), asked.question, asked.terms, widths) {}
+
+  TermClasses classes;
+  TermClasses::Graph graph;
+};
+
 class FastCourse final : public Course {
  public:
-  explicit FastCourse(const Asked& asked)
-      : machine_(*asked.settings.machine),
-        rules_(machine_, asked.terms),
-        demands_(machine_, asked.question),
-        goal_(goal_of(asked.settings, asked.question)),
-        shifted_goal_(asked.settings, asked.question, 1),
-        may_stay_(!asked.question.assumes(Assumption::chance)) {}
+  FastCourse(const Asked& asked, const Effort& effort, int width)
+      : asked_(asked),
+        effort_(effort),
+        real_(*asked.settings.machine),
+        width_(std::max(width, 1)),
+        has_many_terms_(width > 0),
+        troubled_(has_many_terms_ ? with_many_terms(asked.settings) : asked.settings, asked,
+                  gap_widths(width_, false)),
+        may_stay_(!asked.question.assumes(Assumption::chance)) {
+    calm_.emplace_back(has_many_terms_ ? with_many_terms(asked.settings) : asked.settings, asked,
+                       gap_widths(width_, false));
+  }
 
   std::optional<StopReason> find(Workers& workers, const Limit& limit,
                                  GraphCheckpoint& saved) override {
-    const auto follow = [&](Graph& states, Weather weather, Workers& threads) {
-      return states.follow(
-          threads, [&](Node k, Graph::Expansion& found) { expand(states, k, weather, found); },
-          limit);
-    };
-    troubled_.add(rules_.plain(machine_.initial(), Weather::troubled));
-    saved.take_up<WorldCode>(troubled_);
-    if (const auto stop = follow(troubled_, Weather::troubled, workers)) return stop;
-    require_comparisons_only();
-    shifted_goal_.require_same(
-        troubled_.size(), [&](std::size_t k) { return troubled_.state(static_cast<Node>(k)); });
-    const std::vector<bool> may_end = may_become_quiet();
-    for (Node k = 0; k < troubled_.size(); ++k) {
-      if (!may_stay_ && !is_at_rest(troubled_.graph(), k) && may_end[k]) continue;
-      if (!demands_.may_stay_calm(troubled_.state(k))) continue;
-      const State plain = rules_.plain(troubled_.state(k), Weather::calm);
-      if (has_majority(machine_, plain)) {
-        begins_.push_back({k, calm_.add(plain)});
-      } else {
-        ++without_majority_;
-      }
+    const bool is_first = calm_.size() == 1;
+    if (is_first) {
+      troubled_.graph.add(troubled_.classes.class_of(real_, real_.initial(), Weather::troubled));
+      saved.take_up<WorldCode>(troubled_.graph);
+      if (const auto stop = follow(troubled_, Weather::troubled, workers, limit)) return stop;
     }
-    saved.take_up<WorldCode>(calm_);
-    for (Node k = 0; k < calm_.graph().size(); ++k) number_messages(calm_.state(k));
+    add_begins();
+    Graph& calm = calm_.back().graph;
+    if (is_first) saved.take_up<WorldCode>(calm);
+    for (Node k = 0; k < calm.graph().size(); ++k) number_messages(calm.state(k));
     Workers alone(1);  // messages get their numbers as they are met
-    return follow(calm_, Weather::calm, alone);
+    return follow(calm_.back(), Weather::calm, alone, limit);
   }
 
-  [[nodiscard]] const FoundGraph& troubled() const override { return troubled_; }
-  [[nodiscard]] const FoundGraph& calm() const override { return calm_; }
+  bool let_terms_run_away() override {
+    if (calm_.size() > 1) return false;
+    calm_.emplace_back(with_many_terms(asked_.settings), asked_, gap_widths(width_, true));
+    numbers_.clear();
+    messages_.clear();
+    return true;
+  }
+  [[nodiscard]] ForkedGraph forks() const override { return forks_.of(calm_.back().graph); }
+
+  [[nodiscard]] const FoundGraph& troubled() const override { return troubled_.graph; }
+  [[nodiscard]] const FoundGraph& calm() const override { return calm_.back().graph; }
 
   [[nodiscard]] bool ages(StepGraph::Task task) const override {
     if (task < first_delivery_task) return false;
-    const kit::Protocol& rules = machine_.protocol();
+    const kit::Protocol& rules = calm_.back().classes.machine().protocol();
     const kit::Value message = messages_[task - first_delivery_task];
     return terms_in(rules.message_fields(), message, {}, rules.envelope(message).type).greatest > 0;
   }
 
   [[nodiscard]] std::vector<std::string> untaken() const override {
-    const kit::Protocol& protocol = machine_.protocol();
+    const Graph& calm = calm_.back().graph;
+    const kit::Protocol& protocol = calm_.back().classes.machine().protocol();
     std::set<std::string_view> types;
-    for (Node k = 0; k < calm_.size(); ++k) {
-      if (!calm_.is_at_bound()[k] || !is_at_rest(calm_.graph(), k)) continue;
-      for (const kit::Value message : calm_.state(k).messages) {
+    for (Node k = 0; k < calm.size(); ++k) {
+      if (!calm.is_at_bound()[k] || !is_at_rest(calm.graph(), k)) continue;
+      for (const kit::Value message : calm.state(k).messages) {
         types.insert(protocol.types()[protocol.envelope(message).type]);
       }
     }
@@ -106,17 +120,64 @@ class FastCourse final : public Course {
   }
 
   bool go_to(const Begin& begin, Path<Model>& path) const override {
-    const std::vector<Node> way = troubled_.way_to(begin.troubled);
+    const std::vector<Node> way = troubled_.graph.way_to(begin.troubled);
     return std::all_of(way.begin() + 1, way.end(), [&](Node to) {
-      return take(troubled_.state(to), Weather::troubled, StepGraph::no_task, path);
+      return extend(real_, path, [&](const Action&, const State& next) {
+        return troubled_.classes.class_of(real_, next, Weather::troubled) ==
+               troubled_.graph.state(to);
+      });
     });
   }
+
+  // A real gap may be wider than that of the plain state, so after a fork only the order is known.
   bool take(const StepGraph::Step& step, Path<Model>& path) const override {
-    return take(calm_.state(step.to), Weather::calm, step.task, path);
+    const TermClasses& classes = calm_.back().classes;
+    const State& to = calm_.back().graph.state(step.to);
+    const kit::Orderly order(classes.machine(), asked_.terms, {1, 1});
+    const auto seen = [&](const State& plain) {
+      return classes.may_run_away() ? order.plain(plain, Weather::calm) : plain;
+    };
+    return extend(real_, path, [&](const Action& action, const State& next) {
+      if (!real_.kinds().is_calm(action.kind)) return false;
+      const bool is_input = real_.kinds().is_input(action.kind);
+      if (is_input ? task_of(action) != step.task : step.task < first_delivery_task) return false;
+      return seen(classes.class_of(real_, next, Weather::calm)) == seen(to);
+    });
   }
 
  private:
-  using Graph = GrownGraph<State>;
+  using Graph = TermClasses::Graph;
+
+  std::optional<StopReason> follow(Phase& phase, Weather weather, Workers& workers,
+                                   const Limit& limit) {
+    const auto own = [&](Node k, Graph::Expansion& found) { expand(phase, k, weather, found); };
+    if (const auto stop = phase.graph.follow(workers, own, limit)) return stop;
+    const bool may_have_room = !has_many_terms_ && !phase.classes.may_run_away() &&
+                               phase.graph.is_held_back() &&
+                               extent_of(with_many_terms(asked_.settings)).terms > kit::terms_max;
+    if (may_have_room) throw NarrowGaps(std::string(held_back_text), true);
+    return phase.classes.require_alike(phase.graph, weather, &effort_);
+  }
+
+  void add_begins() {
+    begins_.clear();
+    without_majority_ = 0;
+    const Graph& troubled = troubled_.graph;
+    const TermClasses& classes = calm_.back().classes;
+    const Demands demands(troubled_.classes.machine(), asked_.question);
+    const std::vector<bool> may_end = may_become_quiet();
+    for (Node k = 0; k < troubled.size(); ++k) {
+      if (!may_stay_ && !is_at_rest(troubled.graph(), k) && may_end[k]) continue;
+      if (!demands.may_stay_calm(troubled.state(k))) continue;
+      const State plain =
+          classes.class_of(troubled_.classes.machine(), troubled.state(k), Weather::calm);
+      if (has_majority(classes.machine(), plain)) {
+        begins_.push_back({k, calm_.back().graph.add(plain)});
+      } else {
+        ++without_majority_;
+      }
+    }
+  }
 
   void number_messages(const State& state) {
     for (const kit::Value message : state.messages) {
@@ -128,50 +189,52 @@ class FastCourse final : public Course {
 
   // In trouble, all deliveries are one task.
   [[nodiscard]] StepGraph::Task number_of(const Action& action, Weather weather) const {
-    if (machine_.kinds().is_fault(action.kind)) return StepGraph::no_task;
-    if (machine_.kinds().is_input(action.kind)) return task_of(action);
+    if (real_.kinds().is_fault(action.kind)) return StepGraph::no_task;
+    if (real_.kinds().is_input(action.kind)) return task_of(action);
     return weather == Weather::troubled ? first_delivery_task : numbers_.at(action.message);
   }
 
   // Of a state that is beyond the bound. That a message lags is as if a node did.
-  [[nodiscard]] bool is_kept_back(const State& plain, Weather weather) const {
+  [[nodiscard]] bool is_kept_back(const TermClasses& classes, const State& plain,
+                                  Weather weather) const {
+    const kit::Orderly& rules = classes.rules();
     State nodes = plain;
     nodes.messages.clear();
-    const ServerSet parts = weather == Weather::calm ? rules_.heard(plain) : ServerSet::all();
-    return rules_.is_beyond(rules_.plain(nodes, weather), weather) &&
-           lags_less(machine_.protocol(), plain, parts, rules_.terms());
+    return rules.is_beyond(rules.plain(nodes, weather), weather) &&
+           lags_less(classes.machine().protocol(), plain, rules.parts(plain, weather),
+                     asked_.terms);
   }
 
   // In trouble, the steps that are faults and repairs are marked.
-  void expand(const Graph& states, Node k, Weather weather, Graph::Expansion& found) {
-    const State& state = states.state(k);
+  void expand(const Phase& phase, Node k, Weather weather, Graph::Expansion& found) {
+    const TermClasses& classes = phase.classes;
+    const State& state = phase.graph.state(k);
     if (weather == Weather::calm) number_messages(state);
-    const int term = rules_.latest_term(state, weather);
+    const TermClasses::From from = classes.from(state, weather);
     std::vector<StepGraph::Task> withheld;
-    const auto note = [&](const Action& action, const State& next) {
+    const auto note = [&](const Action& action, State next) {
       const StepGraph::Task task = number_of(action, weather);
-      const State plain = rules_.plain(next, weather);
-      const bool is_withheld = rules_.is_beyond(plain, weather);
+      const TermClasses::Step step = classes.step(from, std::move(next));
       if (task >= first_delivery_task && task != StepGraph::no_task)
-        found.ready.push_back({task, is_withheld});
-      if (is_withheld) {
-        found.is_held_back |= is_kept_back(plain, weather);
+        found.ready.push_back({task, step.is_beyond});
+      if (step.is_beyond) {
+        found.is_held_back |= is_kept_back(classes, step.plain, weather);
         withheld.push_back(task);
-        return;
+      } else if (weather == Weather::calm) {
+        forks_.add(k, step, {0, step.begins_term, step.is_shift, task}, found);
+      } else {
+        found.step(step.plain, {0, real_.kinds().is_fault(action.kind), step.is_shift, task});
       }
-      const int next_term = rules_.latest_term(next, weather);
-      const bool is_marked =
-          weather == Weather::calm ? next_term > term : machine_.kinds().is_fault(action.kind);
-      found.step(plain, {0, is_marked, rules_.latest_term(plain, weather) < next_term, task});
     };
     std::vector<kit::Orderly::Ready> ready;
-    const bool is_quiet = rules_.for_each_step(state, weather, note, &ready);
+    const bool is_quiet = classes.rules().for_each_step(state, weather, note, &ready);
     found.is_at_bound = !withheld.empty();
     if (weather == Weather::troubled) return;
-    found.has_goal = goal_.holds(state);
+    found.has_goal = classes.has_goal(state);
     if (is_quiet && may_stay_) found.step(state);
+    const Demands demands(classes.machine(), asked_.question);
     for (const auto& [input, node] : ready) {
-      if (!demands_.is_demanded(input, state.node[at(input.server)], node)) continue;
+      if (!demands.is_demanded(input, state.node[at(input.server)], node)) continue;
       const StepGraph::Task task = task_of(input);
       found.ready.push_back({task, std::count(withheld.begin(), withheld.end(), task) > 0});
     }
@@ -181,62 +244,34 @@ class FastCourse final : public Course {
   [[nodiscard]] std::vector<bool> may_become_quiet() const {
     StepGraph deliveries;
     std::vector<bool> quiet;
-    for (Node k = 0; k < troubled_.size(); ++k) {
-      const auto steps = troubled_.graph().steps(k);
+    for (Node k = 0; k < troubled().size(); ++k) {
+      const auto steps = troubled().graph().steps(k);
       std::vector<StepGraph::Step> own(steps.begin(), steps.end());
       std::erase_if(own, [](const StepGraph::Step& step) { return step.is_marked; });
-      quiet.push_back(is_at_rest(troubled_.graph(), k));
+      quiet.push_back(is_at_rest(troubled().graph(), k));
       deliveries.add(quiet.back() ? std::vector<StepGraph::Step>{} : std::move(own));
     }
     deliveries.close();
     return deliveries.leading_to(quiet);
   }
 
-  // One term is as good as another if rules and goal only compare them. (The first states have
-  // all sorts of them.)
-  void require_comparisons_only() const {
-    constexpr Node states_looked_at = 500;
-    const auto next_of = [&](const State& state) {
-      std::vector<State> next;
-      rules_.for_each_step(state, Weather::troubled, [&](const Action&, const State& one) {
-        next.push_back(rules_.plain(one, Weather::troubled));
-      });
-      std::sort(next.begin(), next.end());
-      return next;
-    };
-    for (Node k = 0; k < troubled_.size() && k < states_looked_at; ++k) {
-      const State& state = troubled_.state(k);
-      const auto later = rules_.one_term_later(state, Weather::troubled);
-      if (!later) continue;
-      if (goal_.holds(state) != goal_.holds(*later) || next_of(state) != next_of(*later)) {
-        refuse_named_term();
-      }
-    }
-  }
-
-  bool take(const State& to, Weather weather, StepGraph::Task task, Path<Model>& path) const {
-    return extend(machine_, path, [&](const Action& action, const State& next) {
-      if (weather == Weather::calm && machine_.kinds().is_fault(action.kind)) return false;
-      if (task < first_delivery_task && task_of(action) != task) return false;
-      return rules_.plain(next, weather) == to;
-    });
-  }
-
-  const kit::Machine& machine_;
-  kit::Orderly rules_;
-  Demands demands_;
-  Property<kit::Cluster> goal_;
-  ShiftedGoal shifted_goal_;
+  const Asked& asked_;
+  const Effort& effort_;
+  const kit::Machine& real_;  // with the terms of traces
+  int width_;
+  bool has_many_terms_;
+  Phase troubled_;
+  std::deque<Phase> calm_;  // a checkpoint refers to the first one
+  ForkList forks_;
   bool may_stay_;
-  Graph troubled_, calm_;
   std::map<kit::Value, StepGraph::Task> numbers_;  // of messages
   std::vector<kit::Value> messages_;
 };
 
 }  // namespace
 
-std::unique_ptr<Course> fast_course(const Asked& asked) {
-  return std::make_unique<FastCourse>(asked);
+std::unique_ptr<Course> fast_course(const Asked& asked, const Effort& effort, int width) {
+  return std::make_unique<FastCourse>(asked, effort, width);
 }
 
 }  // namespace scrutineer::served

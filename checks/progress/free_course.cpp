@@ -19,13 +19,42 @@
 namespace scrutineer::served {
 namespace {
 
-std::shared_ptr<const kit::Tables> relative_tables(const Settings& settings, Learner& learner) {
+// `real`: the machine of traces, which begins where the user wants it.
+std::shared_ptr<const kit::Tables> relative_tables(const Settings& settings,
+                                                   const kit::Machine& real, Learner& learner) {
   kit::require_copies(*settings.machine);
   kit::Bounds bounds = settings.machine->bounds();
   bounds.has_relative_terms = true;
-  auto tables = learner.tables_of(kit::Machine(settings.rules, bounds));
+  std::optional<State> start;
+  try {
+    const State lower = lowered(real.protocol(), real.initial(), ServerSet::all());
+    if (real.initial() != real.first_state()) start = moved(real, lower, *settings.machine);
+  } catch (const PackedOverflow&) {
+    throw SettingError("max_lag",
+                       "the terms at the start are further apart than max_lag; accepted: a higher "
+                       "one, or fast messages");
+  }
+  auto tables = learner.tables_of(kit::Machine(settings.rules, bounds, start));
   if (tables->layout().bits.word_count() < kit::state_words_max) return tables;
   throw kit::TablesTooLarge("a state leaves no room to say who takes part");
+}
+
+// The way to a loop gets other names for its servers, so it needs a first state that has none.
+kit::Reductions reductions_from_start(const Asked& asked, const Settings& settings,
+                                      const std::shared_ptr<const kit::Tables>& tables) {
+  const kit::Machine& real = *asked.settings.machine;
+  const State first = real.initial();
+  bool is_symmetric = true;
+  for (ServerId i = 1; i < real.bounds().servers; ++i) {
+    kit::NewNames names{0, 1, 2, 3, 4, 5, 6, 7};
+    std::swap(names[at(i)], names[at(i + 1)]);
+    is_symmetric = is_symmetric && renamed(real.protocol(), first, names) == kit::Cluster(first);
+  }
+  ReductionNames kept = asked.reductions;
+  if (!is_symmetric && std::erase(kept, "symmetry") > 0) {
+    asked.options.learner->switch_off({{"symmetry", "the first state tells servers apart"}});
+  }
+  return reductions_for({asked.settings, asked.question, asked.options, kept}, settings, tables);
 }
 
 // Whoever is chosen may be as far ahead as can be, and still has to stand for one term more.
@@ -62,10 +91,10 @@ class FreeCourse final : public Course {
         settings_(with_values(
             asked.settings,
             kit::with_last_term(asked.settings.values, kit::terms_for_span(calm_span_)))),
-        tables_(relative_tables(settings_, *asked.options.learner)),
+        tables_(relative_tables(settings_, real_, *asked.options.learner)),
         machine_(tables_->machine()),
         terms_(tables_),
-        reduced_(reductions_for(asked, settings_, tables_)),
+        reduced_(reductions_from_start(asked, settings_, tables_)),
         space_(tables_),
         hearing_(machine_, asked.terms),
         demands_(machine_, question_),
@@ -129,7 +158,7 @@ class FreeCourse final : public Course {
     const Packed& to = calm_.state(step.to);
     const auto leads_there = [&](const Action& action, const State& next) {
       const bool is_input = real_.kinds().is_input(action.kind);
-      if (real_.kinds().is_fault(action.kind) || (is_input && task_of(action) != step.task)) {
+      if (!real_.kinds().is_calm(action.kind) || (is_input && task_of(action) != step.task)) {
         return false;
       }
       if (!is_input && (step.task < first_delivery_task || !is_on_link(action, step.task))) {
@@ -228,7 +257,7 @@ class FreeCourse final : public Course {
       state.node[at(i)] = rules.initial(i);
     }
     state = lowered(rules, std::move(state), parts);
-    Packed words = space_.pack(moved(rules, std::move(state), machine_.protocol()));
+    Packed words = space_.pack(moved(from, std::move(state), machine_));
     for (ServerId i = 1; i <= rules.servers(); ++i) {
       const kit::Effect& crash = tables_->of_crash(i)[0];
       if (down.contains(i) && crash.is_marked()) tables_->meet(crash, {});
@@ -305,7 +334,7 @@ class FreeCourse final : public Course {
     const Packed kept = kept_in(cluster, parts);
     std::vector<Found> all;
     auto note = [&](const kit::PackedAction& packed_action, Packed next) {
-      if (kinds.is_fault(packed_action.kind)) return;
+      if (!kinds.is_calm(packed_action.kind)) return;
       const Action action = space_.unpack(packed_action);
       const ServerId i = action.server;
       if (!demands_.allows(action, chosen_in(marked)) || (i != no_server && !parts.contains(i)))

@@ -8,8 +8,10 @@
 #include "checks/safety/kit_check.h"
 #include "checks/safety/learner.h"
 #include "model/kit/condition.h"
+#include "model/kit/term_gaps.h"
 #include "model/reduction/relative_terms.h"
 #include "properties/lua/question_text.h"
+#include "traces/judge.h"
 
 namespace scrutineer::served {
 namespace {
@@ -38,6 +40,23 @@ void require_span(int span) {
                                  kit::span_max));
 }
 
+Progress progress_of(const FoundGraph& found) {
+  Progress progress;
+  progress.distinct = found.size();
+  progress.expanded = found.graph().size();
+  progress.generated = std::max(found.graph().step_count(), found.size());
+  if (found.size() == 0) return progress;
+  const auto next = static_cast<StepGraph::Node>(std::min(found.graph().size(), found.size() - 1));
+  progress.level = found.depth(next);
+  for (StepGraph::Node k = 0; k < found.size(); ++k) {
+    progress.level_sizes.resize(found.depth(k) + 1);
+    ++progress.level_sizes.back();
+    if (k >= progress.expanded && found.depth(k) == progress.level) ++progress.frontier_left;
+  }
+  progress.frontier = progress.level_sizes[progress.level];
+  return progress;
+}
+
 }  // namespace
 
 std::optional<StopReason> Effort::is_over() const {
@@ -48,15 +67,17 @@ std::optional<StopReason> Effort::is_over() const {
   return std::nullopt;
 }
 
-std::optional<StopReason> Effort::operator()(std::size_t states, std::size_t bytes) const {
+std::optional<StopReason> Effort::operator()(const FoundGraph& growing, std::size_t bytes,
+                                             std::size_t earlier) const {
   const Limits& limits = options_.limits;
-  if (limits.states_max && states > *limits.states_max) return StopReason::state_limit;
+  if (limits.states_max && growing.size() > *limits.states_max) return StopReason::state_limit;
   if (limits.memory_bytes_max && bytes > *limits.memory_bytes_max) return StopReason::memory_limit;
   if (options_.on_progress && Clock::now() - told_ >= options_.progress_interval) {
     told_ = Clock::now();
-    Progress progress;
-    progress.distinct = states;
-    progress.level_sizes = {states};
+    Progress progress = progress_of(growing);
+    progress.distinct += earlier;
+    progress.expanded += earlier;
+    progress.generated += earlier;
     progress.memory_bytes = bytes;
     progress.elapsed = told_ - begin_ + options_.elapsed_before;
     options_.on_progress(progress);
@@ -123,32 +144,69 @@ bool can_tell_links(const kit::Machine& machine) {
 }
 
 bool has_majority(const kit::Machine& machine, const State& state) {
-  const int servers = machine.bounds().servers;
-  for (ServerId i = 1; i <= servers; ++i) {
-    const bool is_up = machine.protocol().is_up(state.node[at(i)]);
-    if (is_up && 2 * machine.company_of(state, i).size() > servers) return true;
+  const kit::Protocol& rules = machine.protocol();
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (!rules.is_up(state.node[at(i)])) continue;
+    if (rules.is_electable(state.node, i, machine.company_of(state, i))) return true;
   }
   return false;
 }
 
-State moved(const kit::Protocol& from, State state, const kit::Protocol& to) {
-  using Fields = std::span<const kit::FieldPlace>;
-  const auto move = [](Fields here, kit::Value& value, Fields there) {
-    const std::vector<std::uint64_t> numbers = numbers_in(here, value);
-    if (!std::ranges::equal(numbers, there, std::less_equal(), {}, &kit::FieldPlace::limit)) {
-      throw PackedOverflow("a member is beyond the bounds");
-    }
-    value = value_of(there, numbers);
-  };
-  for (ServerId i = 1; i <= from.servers(); ++i) {
-    move(from.node_fields(), state.node[at(i)], to.node_fields());
+kit::Value moved(std::span<const kit::FieldPlace> from, kit::Value value,
+                 std::span<const kit::FieldPlace> to) {
+  const std::vector<std::uint64_t> numbers = numbers_in(from, value);
+  if (!std::ranges::equal(numbers, to, std::less_equal(), {}, &kit::FieldPlace::limit)) {
+    throw PackedOverflow("a member is beyond the bounds");
   }
-  for (std::size_t k = 0; k < from.services().size(); ++k) {
-    move(from.services()[k].fields, state.service[k], to.services()[k].fields);
+  return value_of(to, numbers);
+}
+
+State moved(const kit::Machine& from, State state, const kit::Machine& to) {
+  const kit::Protocol& here = from.protocol();
+  const kit::Protocol& there = to.protocol();
+  if (&here == &there) return state;
+  for (ServerId i = 1; i <= here.servers(); ++i) {
+    state.node[at(i)] = moved(here.node_fields(), state.node[at(i)], there.node_fields());
   }
-  for (kit::Value& one : state.marks) move(from.mark_fields(), one, to.mark_fields());
-  for (kit::Value& one : state.messages) move(from.message_fields(), one, to.message_fields());
+  for (std::size_t k = 0; k < here.services().size(); ++k) {
+    state.service[k] =
+        moved(here.services()[k].fields, state.service[k], there.services()[k].fields);
+  }
+  for (kit::Value& one : state.marks) one = moved(here.mark_fields(), one, there.mark_fields());
+  for (kit::Value& one : state.messages) {
+    one = moved(here.message_fields(), one, there.message_fields());
+  }
+  to.sort_messages(state);
   return state;
+}
+
+// An entry of a log has three bits for its term.
+Settings with_many_terms(const Settings& settings) {
+  const kit::Protocol& rules = *settings.rules;
+  const auto has_log = [](std::span<const kit::FieldPlace> fields) {
+    return std::ranges::any_of(fields, [](const kit::FieldPlace& one) {
+      return one.kind == kit::FieldKind::entries && one.limit > 0;
+    });
+  };
+  const bool takes_many =
+      rules.takes_many_terms() && !has_log(rules.node_fields()) &&
+      !has_log(rules.message_fields()) &&
+      std::ranges::none_of(rules.services(), has_log, &kit::ServiceText::fields);
+  try {
+    const int last = takes_many ? kit::many_terms : kit::terms_max;
+    return with_values(settings, kit::with_last_term(settings.values, last));
+  } catch (const SettingError&) {  // a node has no room for more
+    return settings;
+  }
+}
+
+Settings as_assumed(const Settings& settings, const LivenessQuestion& question) {
+  const Setting* const timeouts = find_setting(settings.values.table(), "timeouts");
+  const bool has_to_wait = question.assumes(Assumption::fast) && timeouts != nullptr;
+  if (!has_to_wait || settings.machine->bounds().needs_suspicion) return settings;
+  scrutineer::Settings values = settings.values;
+  values.set(*timeouts, 1);
+  return with_values(settings, values);
 }
 
 bool extend(const kit::Machine& machine, Path<Model>& path, const StepCondition& is_right) {
@@ -187,6 +245,9 @@ ReductionPlan plan_liveness(const Settings& settings, const LivenessQuestion& qu
       plan.switched_off.push_back({name, "a timer waits for every message"});
     } else if (question.is_of_end() && !has_copies && name != "symmetry") {
       plan.switched_off.push_back({name, "a loop has to deliver each message"});
+    } else if (name == "symmetry" && question.kind != LivenessKind::possible &&
+               settings.rules->has_own_quorums()) {
+      plan.switched_off.push_back({name, "who is electable may tell servers apart"});
     } else if (name == "symmetry" && !goal.is_symmetric && !goal.tells_names) {
       plan.switched_off.push_back({name, goal.name + " may tell servers apart"});
     } else {
@@ -213,6 +274,14 @@ Settings for_traps(const LivenessCheck& check, const scrutineer::Settings& value
   settings.machine = std::make_shared<const kit::Machine>(
       settings.rules, bounds, end_of(path_after(Model(settings), check.subject.start())));
   return settings;
+}
+
+void put_start_first(const LivenessCheck& check, LivenessResult& found) {
+  std::vector<std::string> actions = check.subject.start();
+  if (!found.trace || actions.empty()) return;
+  if (check.question.is_of_end()) found.sequel.calm_from += actions.size();
+  for (const auto& step : found.trace->steps) actions.push_back(step.first.text);
+  found.trace = replayed(*check.subject.model(found.settings), no_property, actions);
 }
 
 LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
@@ -273,32 +342,60 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
   if (is_relative) found.span = span;
   found.is_cut = is_relative;
 
-  if (!found.trace || start.empty()) return found;
-  std::vector<std::string> actions = start;
-  for (const auto& step : found.trace->steps) actions.push_back(step.first.text);
-  found.trace = replayed(*check.subject.model(found.settings), no_property, actions);
+  put_start_first(check, found);
   return found;
 }
 
-LivenessResult answer_once(const LivenessCheck& check, const Visit& visit) {
-  const LivenessQuestion& question = check.question;
-  if (!question.is_of_end()) return check_traps(check, visit);
+// The settings of a trace that begins with the steps before `--start`. Their timers need not wait.
+scrutineer::Settings allowing_start(const LivenessCheck& check, scrutineer::Settings values) {
+  std::string reason;
+  for (const bool keeps_timeouts : {false, true}) {
+    const Setting* const timeouts = find_setting(values.table(), "timeouts");
+    if (keeps_timeouts && timeouts != nullptr) values.set(*timeouts, check.values["timeouts"]);
+    try {
+      (void)replayed(*check.subject.model(values), no_property, check.subject.start());
+      return values;
+    } catch (const TraceRejected& error) {
+      reason = error.what();
+    }
+  }
+  throw SettingError("network",
+                     fmt::format("fast messages arrive once, and the trace is no behaviour then: "
+                                 "{}; accepted: a trace with network=at-most-once, or assumptions "
+                                 "without fast and chance",
+                                 reason));
+}
+
+LivenessResult check_loops(const LivenessCheck& check) {
   if (check.rulebook.described.program || !kit::bounds_of(check.values).max_inputs.empty()) {
     throw SettingError("",
                        "a question about what goes on for ever needs relative terms and endless "
                        "inputs, so it goes with neither a node program nor max_inputs; accepted: "
                        "an 'always possible' question");
   }
-  if (!check.subject.start().empty()) {
-    throw SettingError("",
-                       "whether elections settle can only be checked from the initial state; "
-                       "accepted when starting from a trace: an 'always possible' question");
-  }
+  const std::vector<std::string>& start = check.subject.start();
+  // A trace has room for all terms, which says nothing about how far apart servers may be.
+  const bool is_of_trace = !start.empty() && !kit::has_relative_terms(check.values);
   const int span = kit::span_of(check.values);
-  require_span(span);
-  const Settings settings = check.rulebook.configured(for_loops(check.values, question));
-  require_askable(settings, question, true);
-  return find_unrest({settings, question, check.options, check.reductions, span});
+  if (!is_of_trace) require_span(span);
+  Settings settings = check.rulebook.configured(for_loops(check.values, check.question));
+  require_askable(settings, check.question, true);
+  scrutineer::Settings values = settings.values;
+  if (!start.empty()) {
+    values = allowing_start(check, values);
+    const Settings told = check.rulebook.configured(values);
+    settings.machine = std::make_shared<const kit::Machine>(
+        settings.rules, settings.machine->bounds(), end_of(path_after(Model(told), start)));
+  }
+  LivenessResult found = find_unrest(
+      {settings, check.question, check.options, check.reductions, span > kit::span_max ? 2 : span});
+  if (found.trace) found.settings = values;
+  put_start_first(check, found);
+  return found;
+}
+
+LivenessResult answer_once(const LivenessCheck& check, const Visit& visit) {
+  return check.question.is_of_end() ? check_loops(check) : check_traps(check, visit);
 }
 
 // A check of no property finds a shortest way to the failure, unless that needs lost messages or

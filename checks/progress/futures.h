@@ -11,6 +11,7 @@
 #include "checks/subject/liveness.h"
 #include "checks/subject/options.h"
 #include "checks/subject/subject.h"
+#include "explorer/graph/grown_graph.h"
 #include "explorer/options.h"
 #include "explorer/verdict.h"
 #include "model/kit/bounds.h"
@@ -29,8 +30,10 @@ class Effort {
  public:
   /// `options` must outlive it.
   explicit Effort(const SearchOptions& options) : options_(options) {}
-  /// The limit that is reached; nothing if there is none. One thread.
-  std::optional<StopReason> operator()(std::size_t states, std::size_t bytes) const;
+  /// The limit that is reached; nothing if there is none. `earlier`: the states of other graphs,
+  /// which count for the progress alone. One thread.
+  std::optional<StopReason> operator()(const FoundGraph& growing, std::size_t bytes,
+                                       std::size_t earlier = 0) const;
   /// The same without regard to size. Any thread.
   [[nodiscard]] std::optional<StopReason> is_over() const;
 
@@ -113,16 +116,28 @@ inline constexpr std::string_view held_back_text =
 [[nodiscard]] State lowered(const kit::Protocol& rules, State state, ServerSet parts);
 /// For a goal that is true in some terms and not in the same state a term later.
 [[noreturn]] void refuse_named_term();
+/// Whether the way to the goal may take such a step, once all faults are spent.
+[[nodiscard]] inline bool may_help(const kit::ActionKinds& kinds, unsigned kind,
+                                   const LivenessQuestion& question) {
+  return question.kind == LivenessKind::possible ? !kinds.is_no_help[kind] : kinds.is_calm(kind);
+}
 /// Whether what a node does may depend on which links work.
 [[nodiscard]] bool can_tell_links(const kit::Machine& machine);
 
-/// Whether a node is linked both ways with a majority of all nodes, itself included, and they are
-/// up.
+/// Whether a live node is linked both ways with enough live nodes to be elected: see
+/// kit::Protocol::is_electable.
 [[nodiscard]] bool has_majority(const kit::Machine& machine, const State& state);
 
 /// The same state of the same protocol under other bounds. Throws PackedOverflow if it does not
 /// fit.
-[[nodiscard]] State moved(const kit::Protocol& from, State state, const kit::Protocol& to);
+[[nodiscard]] State moved(const kit::Machine& from, State state, const kit::Machine& to);
+[[nodiscard]] kit::Value moved(std::span<const kit::FieldPlace> from, kit::Value value,
+                               std::span<const kit::FieldPlace> to);
+/// The same configuration with as many terms as its rules take, up to kit::many_terms.
+[[nodiscard]] Settings with_many_terms(const Settings& settings);
+/// The same configuration, in which timers wait while they hear a signal if the question says so.
+/// Only the steps before `--start` may have done otherwise.
+[[nodiscard]] Settings as_assumed(const Settings& settings, const LivenessQuestion& question);
 
 [[nodiscard]] inline const State& end_of(const Path<Model>& path) {
   return state_after(path, path.steps.size());
@@ -144,27 +159,26 @@ using StepCondition = std::function<bool(const Action&, const State& next)>;
 /// Any thread. It refers to the rules of the settings that it is made of.
 class ShiftedGoal {
  public:
-  /// `first`: the term that states are lowered to.
-  ShiftedGoal(const Settings& settings, const LivenessQuestion& question,
-              int first = kit::least_relative_term)
-      : first_(first),
-        rules_(*settings.rules),
+  ShiftedGoal(const Settings& settings, const LivenessQuestion& question)
+      : rules_(*settings.rules),
         goal_(goal_of(settings, question)),
-        wide_(with_all_terms(settings)),
+        machine_(*settings.machine),
+        wide_(with_many_terms(settings)),
         wide_goal_(goal_of(wide_, question)) {}
 
   /// Throws SettingError if the answer for this state is another in other terms. A state in an
-  /// earlier term than `first` stands for no later one, and passes; so does one with more than
-  /// nodes and links.
+  /// earlier term than lowering gives stands for no later one, and passes; so does one with more
+  /// than nodes and links.
   void require_same(const State& given) const {
     const kit::TermRange terms = terms_of_nodes(rules_, given, ServerSet::all());
-    if (terms.greatest == 0 || terms.least < first_) return;
+    if (terms.greatest == 0 || terms.least < kit::least_relative_term) return;
     if (!rules_.services().empty() || !given.marks.empty()) return;
     const kit::Protocol& wide = *wide_.rules;
     const bool answer = goal_.holds(given);
-    const State state = moved(rules_, given, wide);
+    const State state = moved(machine_, given, *wide_.machine);
     State other = state;
-    for (int by = terms.least - first_; terms.greatest - by <= wide.extent().terms; --by) {
+    for (int by = terms.least - kit::least_relative_term;
+         terms.greatest - by <= wide.extent().terms; --by) {
       for (ServerId i = 1; i <= wide.servers(); ++i) {
         other.node[at(i)] = with_lower_terms(wide.node_fields(), state.node[at(i)], by);
       }
@@ -179,18 +193,9 @@ class ShiftedGoal {
   }
 
  private:
-  // As they are, where a node has no room for more.
-  [[nodiscard]] static Settings with_all_terms(const Settings& settings) {
-    try {
-      return with_values(settings, kit::with_last_term(settings.values, kit::terms_max));
-    } catch (const SettingError&) {
-      return settings;
-    }
-  }
-
-  int first_;
   const kit::Protocol& rules_;
   Property<kit::Cluster> goal_;
+  const kit::Machine& machine_;
   Settings wide_;
   Property<kit::Cluster> wide_goal_;
 };

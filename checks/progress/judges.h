@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
+#include "model/kit/orderly.h"
 #include "properties/liveness.h"
 #include "traces/kit/rulebook.h"
 #include "traces/story/sequel.h"
@@ -31,12 +32,16 @@ struct Objection {
                                                          const Sequel& sequel);
 /// How much later the latest term is of those who take part.
 [[nodiscard]] int terms_between(const Settings& settings, const State& before, const State& after);
+/// The nodes whose terms rise in a round, if another one that takes part stays in its term.
+[[nodiscard]] ServerSet running_away(const kit::Orderly& rules, const State& before,
+                                     const State& after);
 
 /// What can follow from a state by calm steps, nearest first.
 struct CalmFuture {
   std::uint64_t states = 0;
   bool is_whole = true;                    // else there are more than were looked at
   bool is_at_bound = false;                // max_term or a full queue withholds a step from one
+  bool is_endless = false;                 // terms rise for ever, and none brings the goal
   std::optional<State> end;                // the nearest from which nothing follows
   std::optional<std::vector<Action>> way;  // to the goal; then the others say nothing
 };
@@ -44,9 +49,16 @@ inline constexpr std::size_t judged_states_max = 200'000;
 /// Where several losses are tried.
 inline constexpr std::size_t tried_states_max = 5000;
 /// With or without repairs, and in as many steps, as the question says.
+[[nodiscard]] CalmFuture bounded_future(const Settings& settings, const State& begin,
+                                        const LivenessQuestion& question, std::size_t states_max);
+/// The same, but no bound is in the way if it is certain that no goal lies beyond it.
 [[nodiscard]] CalmFuture calm_future(const Settings& settings, const State& begin,
                                      const LivenessQuestion& question,
                                      std::size_t states_max = judged_states_max);
+/// Of the nearest states, with as many terms as the rules take. Its way and its end are states and
+/// actions of `wide`; it is at a bound where a handler fails.
+[[nodiscard]] CalmFuture later_future(const Settings& settings, const Settings& wide,
+                                      const State& begin, const LivenessQuestion& question);
 
 /// The state after all losses of a sequel.
 [[nodiscard]] State after_losses(const kit::Machine& machine, const State& state,
@@ -72,7 +84,7 @@ void explain_sequel(Story& story, const KitTrace& trace);
 class TermBound {
  public:
   explicit TermBound(const kit::Machine& machine)
-      : machine_(machine), rules_(machine.protocol()), inputs_(machine.all_inputs()) {}
+      : machine_(machine), rules_(machine.protocol()), inputs_(machine.helpful_inputs()) {}
 
   bool stops(ServerId i, kit::Value node, kit::Value message) {
     kit::Event event;
@@ -97,7 +109,7 @@ class TermBound {
     bool is_dropped = false;
     if (!machine_.bounds().has_queues()) return false;
     machine_.for_each_step(state, [&](const Action& action, const State& next) {
-      if (machine_.kinds().is_fault(action.kind)) return;
+      if (!machine_.kinds().is_calm(action.kind)) return;
       for (const auto& [node, event] : machine_.events_of(state, action)) {
         const auto sent = rules_.turn(node, state.node[at(node)], event).sent;
         for (const kit::Value message : sent) {
@@ -130,7 +142,6 @@ class TermBound {
     return is_any_stopped;
   }
 
- private:
   bool stops(ServerId i, kit::Value node, const kit::Event& event) {
     const auto [place, is_new] = known_.emplace(std::tuple(i, node, event), false);
     if (!is_new || !rules_.is_up(node)) return place->second;
@@ -144,6 +155,7 @@ class TermBound {
     return place->second;
   }
 
+ private:
   const kit::Machine& machine_;
   const kit::Protocol& rules_;
   std::vector<Action> inputs_;

@@ -7,6 +7,9 @@
 // loop where it changes no node, or does just what the step there does; and if the same is true of
 // the answers to it. A message that is left for later grows old with each round, so it is judged as
 // an old one.
+//
+// With fast messages a round may also end with wider gaps between its terms, if none is narrower.
+// Such a round is taken again with real terms, and judged each time.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -16,7 +19,7 @@
 #include "checks/progress/course.h"
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
-#include "explorer/graph/grown_graph.h"
+#include "checks/progress/term_classes.h"
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 
@@ -45,23 +48,31 @@ class LoopJudge {
         old_term_(terms_of_nodes(rules_, state(begin_), parts_).least - 1) {}
 
   std::optional<Objection> run() {
-    for (const auto part :
-         {&LoopJudge::of_calm, &LoopJudge::of_closing, &LoopJudge::of_goal, &LoopJudge::of_inputs,
-          &LoopJudge::of_deliveries, &LoopJudge::of_ways_out}) {
-      if (auto objection = (this->*part)()) return objection;
-    }
-    return std::nullopt;
+    if (auto objection = of_round()) return objection;
+    if (auto objection = of_later_rounds()) return objection;
+    return of_ways_out();
   }
 
  private:
   using Messages = std::set<kit::Value>;
   using Found = std::optional<Objection>;
 
+  Found of_round() {
+    for (const auto part : {&LoopJudge::of_calm, &LoopJudge::of_closing, &LoopJudge::of_goal,
+                            &LoopJudge::of_inputs, &LoopJudge::of_deliveries}) {
+      if (auto objection = (this->*part)()) return objection;
+    }
+    return std::nullopt;
+  }
+
   [[nodiscard]] const State& state(std::size_t k) const { return state_after(path_, k); }
   // The step after that state.
   [[nodiscard]] const Action& action(std::size_t k) const { return path_.steps[k].first; }
   [[nodiscard]] State plain(std::size_t k) const {
     return orderly_.plain(state(k), kit::Weather::calm);
+  }
+  [[nodiscard]] State stripped(std::size_t k) const {
+    return orderly_.stripped(state(k), kit::Weather::calm);
   }
   [[nodiscard]] Action delivery_of(kit::Value message) const {
     return {machine_.kinds().delivery_of(rules_.envelope(message).type), no_server, message};
@@ -128,6 +139,10 @@ class LoopJudge {
     }
     for (std::size_t k = sequel_.calm_from; k < end_; ++k) {
       if (machine_.kinds().is_fault(action(k).kind)) return at_step(k, "is a fault or a repair");
+      if (machine_.kinds().is_no_help[action(k).kind]) return at_step(k, "ends when failures do");
+      if (k >= begin_ && !machine_.after(state(k), action(k))) {
+        return at_step(k, "comes although its node hears a signal");
+      }
       if (!demands_.allows(action(k), sequel_.chosen))
         return at_step(k, "is the timer of another server");
       const bool is_input = machine_.kinds().is_input(action(k).kind);
@@ -148,11 +163,56 @@ class LoopJudge {
                      old_term_);
   }
 
+  [[nodiscard]] bool has_only_wider_gaps() const {
+    const kit::Orderly order(machine_, kit::terms_max, {1, 1});
+    const auto terms_at = [&](std::size_t k) {
+      return order.gaps().terms_of(stripped(k), parts_).all;
+    };
+    return order.plain(state(begin_), kit::Weather::calm) ==
+               order.plain(state(end_), kit::Weather::calm) &&
+           kit::has_no_gap_shrunk(terms_at(begin_), terms_at(end_));
+  }
+
+  // Ten more, or as many as the rules have terms for. A step is known by the order of its terms.
+  Found of_later_rounds() {
+    constexpr int rounds_max = 10;
+    if (!is_fast_ || (plain(begin_) == plain(end_) && sequel_.terms_later == 0))
+      return std::nullopt;
+    const Settings wide = with_many_terms(settings_);
+    const kit::Machine& machine = *wide.machine;
+    const kit::Orderly order(machine, kit::terms_max, {1, 1});
+    const bool has_many = wide.rules->extent().terms > kit::terms_max;
+    Path<Model> later{{moved(machine_, has_many ? stripped(end_) : plain(end_), machine), {}}};
+    Sequel sequel = sequel_;
+    sequel.calm_from = 0;
+    for (int rounds = 0; rounds < rounds_max; ++rounds) {
+      const int needed = order.latest_term(end_of(later), parts_) + sequel_.terms_later;
+      if (needed + wide.rules->terms_ahead() > wide.rules->extent().terms) {
+        if (rounds > 0 || plain(begin_) == plain(end_)) break;
+        return Objection{"its gaps grow, and there is no room for the terms of one more round"};
+      }
+      for (std::size_t k = begin_; k < end_; ++k) {
+        const State goal = order.plain(moved(machine_, state(k + 1), machine), kit::Weather::calm);
+        const auto is_same = [&](const Action& one, const State& next) {
+          return task_of(one) == task_of(action(k)) &&
+                 order.plain(next, kit::Weather::calm) == goal;
+        };
+        if (!extend(machine, later, is_same)) return at_step(k, "does not repeat in a later round");
+      }
+      const State& begin = state_after(later, later.steps.size() - sequel.round);
+      sequel.terms_later = terms_between(wide, begin, end_of(later));
+      if (const Found objection = LoopJudge(wide, later, question_, sequel).of_round()) {
+        return Objection{"in a later round, " + objection->text};
+      }
+    }
+    return std::nullopt;
+  }
+
   Found of_closing() {
     const Objection is_open{"the last state does not match the state where the loop begins"};
     const int by = sequel_.terms_later;
     if (by != terms_between(settings_, state(begin_), state(end_))) return is_open;
-    if (is_fast_) return plain(begin_) == plain(end_) ? Found() : is_open;
+    if (is_fast_) return plain(begin_) == plain(end_) || has_only_wider_gaps() ? Found() : is_open;
     if (state(begin_).service != state(end_).service || (by > 0 && old_term_ < 1)) return is_open;
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
       const int own = parts_.contains(i) ? by : 0;
@@ -197,18 +257,28 @@ class LoopJudge {
       if (question_.kind == LivenessKind::settles) continue;
       return Objection{fmt::format("{} is true after step {}", question_.goal, k)};
     }
-    for (std::size_t k = begin_; k < end_; ++k) {
-      if (terms_between(settings_, state(k), state(k + 1)) > 0) return std::nullopt;
-    }
     if (with_goal <= last_point_ - begin_) return std::nullopt;
-    return Objection{fmt::format("{} stays true, and no new term begins", question_.goal)};
+    const ServerSet ahead = running_away(orderly_, state(begin_), state(end_));
+    bool is_needless = !ahead.is_empty();  // the others have the goal by themselves
+    for (std::size_t k = begin_; k <= last_point_ && is_needless; ++k) {
+      is_needless = goal.holds(orderly_.without(orderly_.without_unheard(state(k)), ahead));
+    }
+    const ServerSet counted =
+        ServerSet::from_mask(parts_.mask() & ~(is_needless ? ahead.mask() : 0));
+    for (std::size_t k = begin_; k < end_; ++k) {
+      if (orderly_.latest_term(state(k + 1), counted) > orderly_.latest_term(state(k), counted)) {
+        return std::nullopt;
+      }
+    }
+    return Objection{fmt::format("{} stays true, and no new term begins{}", question_.goal,
+                                 is_needless ? " but those that run away" : "")};
   }
 
   // What has to happen in the end if it stays as possible as it is here; by its task.
   std::map<StepGraph::Task, Action> demanded_at(std::size_t k) {
     std::map<StepGraph::Task, Action> all;
-    const State here = is_fast_ ? plain(k) : state(k);
-    for (const Action& input : machine_.all_inputs()) {
+    const State here = is_fast_ ? stripped(k) : state(k);
+    for (const Action& input : machine_.helpful_inputs()) {
       const ServerId i = input.server;
       if ((i != no_server && !parts_.contains(i)) || !demands_.allows(input, sequel_.chosen))
         continue;
@@ -254,32 +324,51 @@ class LoopJudge {
     return std::nullopt;
   }
 
-  // Chance takes every way that stays open. So each one has to lead back.
+  // Chance takes every way that stays open. So none may lead out, in classes of some width.
   Found of_ways_out() {
     if (!question_.assumes(Assumption::chance)) return std::nullopt;
-    const kit::Orderly rules(machine_, kit::span_max);
-    const Property<kit::Cluster> goal = goal_of(settings_, question_);
-    GrownGraph<State> all;
-    all.add(plain(begin_));
-    bool is_open = false;
-    const auto expand = [&](StepGraph::Node k, GrownGraph<State>::Expansion& found) {
-      is_open = is_open || (question_.kind == LivenessKind::recurs && goal.holds(all.state(k)));
-      rules.for_each_step(all.state(k), kit::Weather::calm, [&](const Action&, const State& next) {
-        const State one = rules.plain(next, kit::Weather::calm);
-        is_open = is_open || rules.is_beyond(one, kit::Weather::calm);
-        found.step(one);
-      });
+    const Settings wide = with_many_terms(settings_);
+    const Objection is_left{
+        "another order of its steps leads out of the loop, and chance finds it"};
+    for (int width = 1; width <= gap_width_max; ++width) {
+      for (const bool may_run_away : {false, true}) {
+        try {
+          const TermClasses classes(wide, question_, kit::span_max,
+                                    gap_widths(width, may_run_away));
+          if (const auto is_closed = is_never_left(classes)) return *is_closed ? Found() : is_left;
+        } catch (const NarrowGaps&) {  // wider ones may do
+        }
+      }
+    }
+    return is_left;
+  }
+
+  // Nothing if these classes cannot tell.
+  [[nodiscard]] std::optional<bool> is_never_left(const TermClasses& classes) const {
+    const bool is_recurring = question_.kind == LivenessKind::recurs;
+    TermClasses::Graph all;
+    all.add(classes.class_of(machine_, state(begin_), kit::Weather::calm));
+    ForkList forks;
+    bool is_at_bound = false;
+    const auto expand = [&](StepGraph::Node k, TermClasses::Graph::Expansion& found) {
+      found.has_goal = classes.has_goal(all.state(k));
+      const TermClasses::From from = classes.from(all.state(k), kit::Weather::calm);
+      const auto note = [&](const Action&, State next) {
+        const TermClasses::Step step = classes.step(from, std::move(next));
+        is_at_bound = is_at_bound || step.is_beyond;
+        if (!step.is_beyond) forks.add(k, step, {0, step.begins_term}, found);
+      };
+      classes.rules().for_each_step(all.state(k), kit::Weather::calm, note);
     };
     const auto limit = [&](std::size_t, std::size_t) {
-      return is_open ? std::optional(StopReason::violation) : std::nullopt;
+      return is_at_bound ? std::optional(StopReason::max_term) : std::nullopt;
     };
     Workers alone(1);
-    if (!all.follow(alone, expand, limit) && !is_open) {
-      std::vector<bool> first(all.size());
-      first[0] = true;
-      if (all.graph().leading_to(first) == std::vector<bool>(all.size(), true)) return std::nullopt;
-    }
-    return Objection{"another order of its steps leads out of the loop, and chance finds it"};
+    if (all.follow(alone, expand, limit) || is_at_bound) return std::nullopt;
+    (void)classes.require_alike(all, kit::Weather::calm);
+    const ForkedGraph forked = forks.of(all);
+    if (never_settling(all, forked, is_recurring).front()) return true;
+    return forked.has_forks() ? std::nullopt : std::optional(false);
   }
 
   // The answers to a message for each point at which it can arrive without harm to the loop.
@@ -359,7 +448,19 @@ class LoopJudge {
 
 std::optional<Objection> objection_to_loop(const Settings& settings, const Path<Model>& path,
                                            const LivenessQuestion& question, const Sequel& sequel) {
-  return LoopJudge(settings, path, question, sequel).run();
+  return LoopJudge(as_assumed(settings, question), path, question, sequel).run();
+}
+
+ServerSet running_away(const kit::Orderly& rules, const State& before, const State& after) {
+  const ServerSet parts = rules.heard(before);
+  ServerSet rising;
+  for (ServerId i = 1; i <= rules.machine().bounds().servers; ++i) {
+    const ServerSet one = ServerSet::from_mask(1U << (i - 1));
+    if (parts.contains(i) && rules.latest_term(after, one) > rules.latest_term(before, one)) {
+      rising.insert(i);
+    }
+  }
+  return rising == parts ? ServerSet() : rising;
 }
 
 int terms_between(const Settings& settings, const State& before, const State& after) {

@@ -5,13 +5,14 @@
 // follows is made once, with every step, and walked backwards from the goal. What is not met is a
 // trap, unless it leads to where a bound withholds a step. The shortest way into one is the witness
 // of another search. Where the way may take so many steps only, a state from which it is longer
-// counts as a trap.
+// counts as a trap. What a bound leaves open is asked again of later terms (`later_terms.h`).
 //
 // Ranks share the two searches. Each makes the whole graph of what follows.
 #include <algorithm>
 
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
+#include "checks/progress/later_terms.h"
 #include "checks/progress/short_ways.h"
 #include "checks/progress/situations.h"
 #include "checks/safety/kit_properties.h"
@@ -56,12 +57,11 @@ class TrapSearch {
         return situations_.space().unpack(situations_.all()[k]);
       });
     }
-    const auto stop = asked_.options.search.ranks->any(judge_situations(found, widen));
+    auto stop = asked_.options.search.ranks->any(judge_situations(found, widen));
     if (stop == StopReason::max_term) return std::nullopt;
-    if (!stop && traps_.empty() && !open_.empty()) {
-      if (widen()) return std::nullopt;
-      if (!asked_.options.search.ranks->any(!have_ways_a_term_later(found))) open_.clear();
-      found.at_bound = open_.size();
+    if (!stop && !open_.empty()) {
+      if (traps_.empty() && widen()) return std::nullopt;
+      stop = asked_.options.search.ranks->any(look_beyond_bounds(found));
     }
     if (stop) {
       found.stop = *stop;
@@ -86,7 +86,7 @@ class TrapSearch {
   void for_each_step(const Packed& state, const ShortWays::Wanted& is_wanted,
                      const ShortWays::Sink& sink) const {
     auto note = [&](const kit::PackedAction& action, const Packed& next) {
-      if ((!has_repairs_ && machine_.kinds().is_fault(action.kind)) || !is_wanted(action)) return;
+      if (!may_help(machine_.kinds(), action.kind, asked_.question) || !is_wanted(action)) return;
       const Packed simple = situations_.simplified(next);
       if (machine_.bounds().has_relative_terms && goal_.holds(simple) != goal_.holds(next)) {
         refuse_named_term();
@@ -150,7 +150,7 @@ class TrapSearch {
     for (const Packed& one : far) future.add(one);
     const auto own = [&](StepGraph::Node k, Graph::Expansion& one) { expand(future, k, one); };
     const auto limit = [&](std::size_t states, std::size_t bytes) {
-      return states > large && widen() ? StopReason::max_term : effort_(states, bytes);
+      return states > large && widen() ? StopReason::max_term : effort_(future, bytes);
     };
     if (const auto stop = future.follow(workers_, own, limit)) return stop;
     const std::uint32_t steps_max = steps_max_ > 0 ? steps_max_ : StepGraph::never - 1;
@@ -177,41 +177,65 @@ class TrapSearch {
     return std::nullopt;
   }
 
-  // Where no tables have room for the one term more that a leader needs, the plain rules do.
-  bool have_ways_a_term_later(LivenessResult& found) const {
+  // The plain rules have room for terms that no tables have. A program is asked for one term more
+  // than the user's, and no further.
+  [[nodiscard]] std::optional<Settings> with_later_terms() const {
     const int last = kit::max_term_of(settings_.values);
-    if (is_relative_ || last != asked_.terms || last == 0 || last == kit::terms_max) return false;
-    std::uint32_t steps_at_most = found.steps_at_most;
+    if (!machine_.protocol().is_opaque()) return with_many_terms(settings_);
+    if (last != asked_.terms || last == 0 || last == kit::terms_max) return std::nullopt;
     try {
-      const Settings wide = with_values(settings_, kit::with_last_term(settings_.values, last + 1));
-      for (const Packed& one : open_) {
-        const State state =
-            moved(machine_.protocol(), situations_.space().unpack(one), *wide.rules);
-        const auto way = calm_future(wide, state, asked_.question, tried_states_max).way;
-        if (!way || effort_.is_over()) return false;
-        steps_at_most = std::max(steps_at_most, static_cast<std::uint32_t>(way->size()));
-      }
-    } catch (const SettingError&) {  // nor have the members of a node
-      return false;
-    } catch (const kit::RuleFault&) {
-      return false;
+      return with_values(settings_, kit::with_last_term(settings_.values, last + 1));
+    } catch (const SettingError&) {
+      return std::nullopt;
     }
-    found.steps_at_most = steps_at_most;
-    return true;
+  }
+
+  // Decides what it can of the open situations. Ways are sought only while all might have one.
+  // Returns why it did not come to its end; nothing if it did.
+  std::optional<StopReason> look_beyond_bounds(LivenessResult& found) {
+    const std::optional<Settings> wide = with_later_terms();
+    if (!wide) return std::nullopt;
+    LaterTerms later(settings_, asked_.question);
+    std::vector<Packed> still_open;
+    for (const Packed& one : open_) {
+      if (const auto stop = effort_.is_over()) return stop;
+      const State state = situations_.space().unpack(one);
+      bool is_trap = false;
+      if (traps_.empty() && still_open.empty()) {
+        const CalmFuture future = later_future(settings_, *wide, state, asked_.question);
+        if (future.way) {
+          const auto steps = static_cast<std::uint32_t>(future.way->size());
+          found.steps_at_most = std::max(found.steps_at_most, steps);
+          continue;
+        }
+        is_trap = future.is_whole && !future.is_at_bound && !machine_.protocol().is_opaque();
+      }
+      (is_trap || later.rules_out_goal(state) ? traps_ : still_open).push_back(one);
+    }
+    std::sort(traps_.begin(), traps_.end());
+    open_ = std::move(still_open);
+    found.at_bound = open_.size();
+    found.failing = traps_.size();
+    return std::nullopt;
   }
 
   void go_to_bound(LivenessResult& found) const {
     if (const auto path = situations_.way_into(open_, found.stop)) {
       found.first_open = actions_of(trace_of(asked_.settings, *path));
     }
-    found.open_reason = has_full_queue_
-                            ? "the way may need a longer queue; a higher max_queue can decide it"
-                        : !machine_.bounds().max_inputs.empty() || machine_.protocol().is_opaque()
-                            ? "the way may go beyond max_term, max_inputs or max_entries; higher "
-                              "ones can decide it"
-                        : asked_.terms < kit::terms_max
-                            ? "the way may go beyond max_term; a higher one can decide it"
-                            : "the way may go beyond max_term, and no higher one can be asked for";
+    // The way has been sought in all terms that a user could ask for, so a higher one is no advice.
+    const bool has_budgets =
+        !machine_.bounds().max_inputs.empty() || machine_.protocol().is_opaque();
+    const Setting* const entries = find_setting(settings_.values.table(), "max_entries");
+    const bool has_entries = entries != nullptr && settings_.values.get(*entries) > 0;
+    found.open_reason =
+        has_full_queue_ ? "the way may need a longer queue; a higher max_queue may decide it"
+        : has_budgets   ? "the way may go beyond max_term, max_inputs or max_entries; higher ones "
+                          "may decide it"
+        : has_entries
+            ? "the way may go beyond max_term or max_entries; later terms showed none, "
+              "and did not rule one out"
+            : "the way may go beyond max_term; later terms showed none, and did not rule one out";
   }
 
   // With the least loss that makes it one; judged on plain states.

@@ -20,7 +20,7 @@ class SequelProof {
  public:
   explicit SequelProof(const KitTrace& trace)
       : trace_(trace),
-        settings_(trace.settings),
+        settings_(as_assumed(trace.settings, question_of(trace))),
         machine_(*settings_.machine),
         sequel_(*trace.sequel),
         question_(question_of(trace)),
@@ -37,6 +37,7 @@ class SequelProof {
     of_round();
     of_absent();
     of_new_terms();
+    of_runaway();
     if (sequel_.terms_later == 0) of_refusals(state(last_), "", orderly_.heard(state(last_)));
     of_way_out();
     return std::move(proof_);
@@ -57,19 +58,27 @@ class SequelProof {
     const CalmFuture future = calm_future(settings_, trap, question_);
     if (sequel_.losses() > 0) {
       const bool would_help =
-          calm_future(settings_, state(last_), question_, tried_states_max).way.has_value();
+          bounded_future(settings_, state(last_), question_, tried_states_max).way.has_value();
       say(fmt::format("{} in flight after step {} are lost{}.",
                       sequel_.loses_all ? "All messages" : "Some messages", last_,
                       would_help ? "; they could still have helped" : ""),
           {last_ + 1});
+    }
+    const std::string_view unrepaired =
+        question_.kind == LivenessKind::possible ? "" : " or is repaired";
+    if (future.is_endless) {
+      say(fmt::format("If nothing fails any more{}, the nodes can go on beyond the bounds; but in "
+                      "whichever later terms they meet, {} does not become true.",
+                      unrepaired, question_.goal),
+          {last_ + sequel_.losses()});
+      return of_refusals(trap, "", ServerSet::all());
     }
     const std::string following =
         future.states == 1
             ? "no other state can follow"
             : fmt::format("{}{} states can follow{}", future.is_whole ? "" : "more than ",
                           count_text(future.states), question_.bound_text());
-    say(fmt::format("If nothing fails any more{}, {}; {} is true in none{}.",
-                    question_.kind == LivenessKind::possible ? "" : " or is repaired", following,
+    say(fmt::format("If nothing fails any more{}, {}; {} is true in none{}.", unrepaired, following,
                     question_.goal,
                     future.is_whole ? "" : " of the states that were checked again"),
         {last_ + sequel_.losses()});
@@ -81,7 +90,7 @@ class SequelProof {
 
   // For everything that a node might do by itself and cannot: "Timeout(n1): it hears n2".
   void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
-    for (const Action& input : machine_.all_inputs()) {
+    for (const Action& input : machine_.helpful_inputs()) {
       if (input.server != no_server && !nodes.contains(input.server)) continue;
       const kit::ActionConditions conditions = conditions_of(settings_, here, input);
       if (conditions.is_enabled()) continue;
@@ -184,6 +193,23 @@ class SequelProof {
     }
   }
 
+  void of_runaway() {
+    const ServerSet ahead = running_away(orderly_, state(begin_), state(last_));
+    if (ahead.is_empty()) return;
+    const ServerSet heard = orderly_.heard(state(last_));
+    std::vector<std::string> rising;
+    std::vector<std::string> staying;
+    for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
+      const int term = orderly_.latest_term(state(last_), ServerSet::from_mask(1U << (i - 1)));
+      if (ahead.contains(i)) rising.push_back(fmt::format("n{}", i));
+      if (ahead.contains(i) || !heard.contains(i)) continue;
+      staying.push_back(fmt::format("n{} stays in term {}", i, term));
+    }
+    say(fmt::format("The term of {} runs away: it is further ahead after each round, while {}.",
+                    fmt::join(rising, " and "), fmt::join(staying, " and ")),
+        {last_});
+  }
+
   // The fewest steps from any point of the loop to the goal.
   void of_way_out() {
     constexpr std::size_t states_max = 2000;
@@ -192,7 +218,7 @@ class SequelProof {
     std::optional<std::pair<std::size_t, std::vector<Action>>> best;
     for (std::size_t k = begin_; k < std::max(last_, begin_ + 1); ++k) {
       const CalmFuture future =
-          calm_future(settings_, orderly_.without_unheard(state(k)), asked, states_max);
+          bounded_future(settings_, orderly_.without_unheard(state(k)), asked, states_max);
       const auto& way = future.way;
       if (way && (!best || way->size() < best->second.size())) best.emplace(k, *way);
     }
@@ -215,7 +241,7 @@ class SequelProof {
   }
 
   const KitTrace& trace_;
-  const Settings& settings_;
+  Settings settings_;
   const kit::Machine& machine_;
   const Sequel& sequel_;
   LivenessQuestion question_;

@@ -6,6 +6,9 @@
 // whatever is assumed. Where chance decides, that is all. Else a loop may go on for ever though a
 // way leads out of it, so each fair one counts too (`explorer/graph/step_graph.h`).
 //
+// Where terms may run away, a step can be a fork. It counts as a way to settle only if each of its
+// ends is one, and as a way to unrest if any is.
+//
 // The counterexample is the shortest way onto any of these loops, and once around. It is taken
 // again with real terms, and judged (`loop_judge.cpp`).
 #include <algorithm>
@@ -15,6 +18,7 @@
 
 #include "checks/progress/course.h"
 #include "checks/progress/judges.h"
+#include "checks/progress/term_classes.h"
 #include "checks/safety/learner.h"
 #include "explorer/graph/step_graph.h"
 #include "model/kit/bounds.h"
@@ -26,39 +30,37 @@ namespace {
 using Node = StepGraph::Node;
 using Step = StepGraph::Step;
 
+constexpr std::string_view narrowing_text =
+    "the answer depends on a server that catches up with a term far ahead, and on how far that is";
+constexpr std::string_view no_room_text =
+    "the terms of a state are too many, or too far apart, for the members that hold them";
+
 bool has_wide_values(const kit::Protocol& rules) {
   const auto is_wide_service = [](const kit::ServiceText& one) { return is_wide(one.fields); };
   return is_wide(rules.node_fields()) || is_wide(rules.message_fields()) ||
          is_wide(rules.mark_fields()) || std::ranges::any_of(rules.services(), is_wide_service);
 }
 
+bool is_any(const std::vector<bool>& all) { return std::ranges::count(all, true) > 0; }
+
+// What the graphs of a course say, once they are whole.
 class Settling {
  public:
-  explicit Settling(const Asked& asked)
+  Settling(const Asked& asked, const Course& course, Workers& workers, bool may_run_away)
       : asked_(asked),
         is_recurring_(asked.question.kind == LivenessKind::recurs),
-        workers_(asked.options.search.threads),
-        course_(asked.question.assumes(Assumption::fast) ? fast_course(asked) : free_course(asked)),
-        calm_(course_->calm()),
-        graph_(calm_.graph()) {}
+        may_run_away_(may_run_away),
+        workers_(workers),
+        course_(course),
+        calm_(course.calm()),
+        graph_(calm_.graph()),
+        forked_(course.forks()) {}
 
-  LivenessResult run() {
-    LivenessResult found;
-    found.settings = asked_.settings.values;
-    found.span = asked_.terms;
-    const auto stop = find_graphs();
-    found.without_majority = course_->without_majority();
-    found.situations = course_->begins().size() + found.without_majority;
-    found.stop = stop.value_or(StopReason::exhausted);
-    if (stop || asked_.options.learner->is_outgrown()) return found;
-    const auto is_any = [](const std::vector<bool>& all) {
-      return std::find(all.begin(), all.end(), true) != all.end();
-    };
-    found.is_cut = is_any(course_->troubled().is_at_bound()) || is_any(calm_.is_at_bound());
+  void answer(LivenessResult& found) {
     judge();
     const std::vector<bool> leads_to_unrest = graph_.leading_to(is_lost_);
-    const std::vector<bool> leads_to_bound = graph_.leading_to(is_undecided_);
-    for (const Course::Begin& begin : course_->begins()) {
+    const std::vector<bool> leads_to_bound = forked_.all().leading_to(is_undecided_);
+    for (const Course::Begin& begin : course_.begins()) {
       if (leads_to_unrest[begin.calm]) {
         ++found.failing;
       } else if (leads_to_bound[begin.calm]) {
@@ -67,55 +69,31 @@ class Settling {
     }
     if (found.failing > 0) {
       tell_nearest(found);
-    } else if (found.at_bound > 0 || course_->is_held_back()) {
+    } else if (found.at_bound > 0 || course_.is_held_back()) {
       found.stop = StopReason::max_term;
       found.open_reason = open_reason();
     } else {
       found.is_vacuous = is_recurring_ && !is_any(without_goal_);
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
     }
-    complete(asked_.options.search);
-    return found;
   }
 
  private:
-  std::optional<StopReason> find_graphs() {
-    const Effort effort(asked_.options.search);
-    // Readable states are stored as their values, and a wide value means nothing to a later run.
-    SearchOptions saving = asked_.options.search;
-    if (asked_.question.assumes(Assumption::fast) && has_wide_values(*asked_.settings.rules)) {
-      saving.checkpoint = nullptr;
-    }
-    GraphCheckpoint saved(saving);
-    const auto limit = [&](std::size_t states, std::size_t bytes) {
-      const std::optional<StopReason> stop = effort(states, bytes);
-      // A checkpoint would forget that steps are missing.
-      if (!asked_.options.learner->is_outgrown()) saved.write_if_due(stop.has_value());
-      return stop;
-    };
-    return course_->find(workers_, limit, saved);
-  }
-
   // Of each calm state, what may become of it.
   void judge() {
     const std::size_t size = calm_.size();
+    const StepGraph& all = forked_.all();
     without_goal_ = calm_.has_goal();
     without_goal_.flip();
-    std::vector<bool> is_restless = without_goal_;
-    for (Node k = 0; k < size; ++k) {
-      for (const Step& step : graph_.steps(k)) is_restless[k] = is_restless[k] || step.is_marked;
+    const std::vector<bool> may_pass_bound = all.leading_to(calm_.is_at_bound());
+    std::vector<bool> is_settled = calm_.has_goal();
+    if (!is_recurring_) {
+      is_settled = all.leading_to(restless_states(calm_));
+      for (Node k = 0; k < size; ++k) is_settled[k] = !is_settled[k] && !may_pass_bound[k];
     }
-    const std::vector<bool> may_pass_bound = graph_.leading_to(calm_.is_at_bound());
-    std::vector<bool> is_settled =
-        is_recurring_ ? calm_.has_goal() : graph_.leading_to(is_restless);
-    for (Node k = 0; k < size && !is_recurring_; ++k) {
-      is_settled[k] = !is_settled[k] && !may_pass_bound[k];
-    }
-    const std::vector<bool> may_settle = graph_.leading_to(is_settled);
-    for (Node k = 0; k < size; ++k) {
-      is_lost_.push_back(!may_settle[k] && !may_pass_bound[k]);
-      is_undecided_.push_back(!may_settle[k] && may_pass_bound[k]);
-    }
+    const std::vector<bool> settles = forked_.surely_leading_to(is_settled);
+    is_lost_ = never_settling(calm_, forked_, is_recurring_);
+    for (Node k = 0; k < size; ++k) is_undecided_.push_back(!settles[k]);
     std::vector<bool> inside = is_recurring_ ? without_goal_ : std::vector<bool>(size, true);
     add_loops(inside, 0);
     const LivenessQuestion& question = asked_.question;
@@ -133,7 +111,7 @@ class Settling {
   };
   [[nodiscard]] LoopQuestion asking(const Loops& loops, const std::vector<bool>& sought) const {
     return {graph_, loops.components, sought,
-            [&](StepGraph::Task task) { return course_->ages(task); }, loops.first_demanded};
+            [&](StepGraph::Task task) { return course_.ages(task); }, loops.first_demanded};
   }
 
   // Those that need not be left. Where the bound on terms withholds what somebody waits for, nobody
@@ -142,10 +120,12 @@ class Settling {
     Loops& loops = loops_.emplace_back(Loops{strong_components(graph_, inside, workers_),
                                              first_demanded, std::vector<bool>(calm_.size())});
     if (asked_.question.assumes(Assumption::chance)) return;
-    LoopQuestion question = asking(loops, without_goal_);
+    const LoopQuestion question = asking(loops, without_goal_);
     const std::vector<bool> fair = fair_loops(question);
-    question.demands_withheld = false;
-    const std::vector<bool> perhaps = fair_loops(question);
+    const std::vector<Node> wider =
+        forked_.has_forks() ? strong_components(forked_.all(), inside, workers_) : loops.components;
+    const std::vector<bool> perhaps =
+        fair_loops({forked_.all(), wider, without_goal_, question.ages, first_demanded, false});
     for (Node k = 0; k < calm_.size(); ++k) {
       if (!inside[k]) continue;  // though it may have a step to itself
       loops.is_on_fair_one[k] = fair[k];
@@ -155,17 +135,22 @@ class Settling {
   }
 
   [[nodiscard]] std::string open_reason() const {
-    if (course_->is_held_back()) return std::string(held_back_text);
-    const std::vector<std::string> untaken = course_->untaken();
+    if (course_.is_held_back()) return std::string(held_back_text);
+    const std::vector<std::string> untaken = course_.untaken();
     if (!untaken.empty()) {
       return fmt::format(
           "{} is refused and stays in flight, its old term with it, so that no max_lag is enough; "
           "a function that returns takes a message, one that `needs` something else does not",
           fmt::join(untaken, ", "));
     }
+    if (may_run_away_) {
+      return std::string(is_any(calm_.is_at_bound()) ? no_room_text : narrowing_text);
+    }
     return asked_.terms < kit::span_max
-               ? "the way may go beyond max_lag; a higher one can decide it"
-               : "the way may go beyond max_lag, and no higher one can be asked for";
+               ? "the way may go beyond max_lag; a higher one may decide it, and fast messages "
+                 "need none"
+               : "the way may go beyond max_lag, and no higher one can be asked for; fast messages "
+                 "need none";
   }
 
   // What is known of a component, at its least state.
@@ -219,39 +204,64 @@ class Settling {
     for (Node k = 0; k < calm_.size() && loops_.size() > 1; ++k) {
       is_entry[k] = is_entry[k] || loops_.back().is_on_fair_one[k];
     }
-    const std::vector<std::uint32_t> steps = graph_.steps_to(is_entry);
-    const auto& begins = course_->begins();
-    const Course::Begin& begin = *std::ranges::min_element(begins, {}, [&](const auto& one) {
-      return std::uint64_t{course_->troubled().depth(one.troubled)} + steps[one.calm];
-    });
-    const std::vector<Node> way = graph_.way(begin.calm, [&](Node k) { return is_entry[k]; });
-    // What is never left is shown with the terms that it begins.
-    const Node entry = way.back();
-    const Loops& loops = is_first_kind[entry] ? loops_.front() : loops_.back();
-    const bool seeks_term =
-        !loops.is_on_fair_one[entry] && all[loops.components[entry]].has_later_terms;
-    const std::vector<bool> sought = seeks_term ? std::vector<bool>(calm_.size()) : without_goal_;
-    const FairRound round = fair_round(asking(loops, sought), entry);
-    found.sequel.chosen = begin.chosen;
-    found.sequel.is_shortest = round.is_shortest;
-    if (!tell(begin, way, round.steps, found)) {
-      found.stop = StopReason::max_term;
-      found.open_reason = fmt::format(
-          "a loop was found, but a trace of it needs more than {} terms, so it was not judged",
-          kit::terms_max);
+    // Real gaps may be wider than plain ones, and then a way through a fork is none.
+    constexpr int tries_max = 16;
+    bool has_room = true;
+    for (int tries = 0; tries < (may_run_away_ ? tries_max : 1); ++tries) {
+      const std::vector<std::uint32_t> steps = graph_.steps_to(is_entry);
+      const auto length = [&](const Course::Begin& one) {
+        return std::uint64_t{course_.troubled().depth(one.troubled)} + steps[one.calm];
+      };
+      const Course::Begin& begin = *std::ranges::min_element(course_.begins(), {}, length);
+      if (steps[begin.calm] == StepGraph::never) break;
+      const std::vector<Node> way = graph_.way(begin.calm, [&](Node k) { return is_entry[k]; });
+      // What is never left is shown with the terms that it begins.
+      const Node entry = way.back();
+      const Loops& loops = is_first_kind[entry] ? loops_.front() : loops_.back();
+      const bool seeks_term =
+          !loops.is_on_fair_one[entry] && all[loops.components[entry]].has_later_terms;
+      const std::vector<bool> sought = seeks_term ? std::vector<bool>(calm_.size()) : without_goal_;
+      const FairRound round = fair_round(asking(loops, sought), entry);
+      found.sequel.chosen = begin.chosen;
+      found.sequel.is_shortest = round.is_shortest;
+      Path<Model> path;
+      if (tell(begin, way, round.steps, path, found)) return count_sure_ones(entry, found);
+      const kit::Orderly real(*asked_.settings.machine, kit::terms_max);
+      has_room = has_room && real.latest_term(end_of(path), ServerSet::all()) < kit::terms_max;
+      is_entry[entry] = false;
     }
+    found.stop = StopReason::max_term;
+    found.open_reason = has_room && forked_.has_forks()
+                            ? std::string(narrowing_text)
+                            : fmt::format(
+                                  "a loop was found, but a trace of it needs more than {} "
+                                  "terms, so it was not judged",
+                                  kit::terms_max);
+    if (may_run_away_) found.at_bound += std::exchange(found.failing, 0);
+  }
+
+  // Beyond a fork, only a judged loop is certain; where chance decides, all that is lost is.
+  void count_sure_ones(Node entry, LivenessResult& found) const {
+    if (!forked_.has_forks()) return;
+    std::vector<bool> is_sure = is_lost_;
+    if (!asked_.question.assumes(Assumption::chance)) is_sure.assign(calm_.size(), false);
+    is_sure[entry] = true;
+    is_sure = forked_.surely_leading_to(is_sure);
+    const auto count = std::ranges::count_if(
+        course_.begins(), [&](const Course::Begin& one) -> bool { return is_sure[one.calm]; });
+    const std::uint64_t failing = std::max<std::uint64_t>(static_cast<std::uint64_t>(count), 1);
+    found.at_bound += std::exchange(found.failing, failing) - failing;
   }
 
   bool tell(const Course::Begin& begin, const std::vector<Node>& way,
-            const std::vector<Step>& round, LivenessResult& found) const {
-    Path<Model> path;
+            const std::vector<Step>& round, Path<Model>& path, LivenessResult& found) const {
     path.initial = asked_.settings.machine->initial();
     Node at = way.front();
     const auto take = [&](const Step& step) {
       const bool stays = step == Step{std::exchange(at, step.to)};
-      return stays || course_->take(step, path);
+      return stays || course_.take(step, path);
     };
-    if (!course_->go_to(begin, path)) return false;
+    if (!course_.go_to(begin, path)) return false;
     Sequel& sequel = found.sequel;
     sequel.calm_from = path.steps.size();
     for (std::size_t k = 1; k < way.size(); ++k) {
@@ -267,26 +277,120 @@ class Settling {
       sequel.terms_later = terms_between(asked_.settings, state_after(path, before), end_of(path));
       objection = objection_to_loop(asked_.settings, path, asked_.question, sequel);
       if (objection) continue;
-      if (sequel.chosen == no_server) {
-        sequel.calm_from = last_fault(*asked_.settings.machine, path, sequel.calm_from);
+      const kit::ActionKinds& kinds = asked_.settings.machine->kinds();
+      while (sequel.chosen == no_server && sequel.calm_from > 0 &&
+             kinds.is_calm(path.steps[sequel.calm_from - 1].first.kind)) {
+        --sequel.calm_from;
       }
       found.verdict = Verdict::violated;
       found.trace = trace_of(asked_.settings, path);
       return true;
     }
+    if (may_run_away_) return false;
     throw TraceRejected("the supposed loop is not a loop: " + objection->text);
   }
 
   const Asked& asked_;
-  bool is_recurring_;
-  Workers workers_;
-  std::unique_ptr<Course> course_;
+  bool is_recurring_, may_run_away_;
+  Workers& workers_;
+  const Course& course_;
   const FoundGraph& calm_;
   const StepGraph& graph_;
+  ForkedGraph forked_;
   std::vector<bool> without_goal_;
   std::vector<bool> is_lost_;  // never to settle again, or not for certain
   std::vector<bool> is_undecided_;
   std::vector<Loops> loops_;  // all; with fast messages and no chance, then those without a rest
+};
+
+// Asks within the bound on the lag, and again without it if that was in the way.
+class UnrestSearch {
+ public:
+  explicit UnrestSearch(const Asked& asked)
+      : asked_(asked), effort_(asked.options.search), workers_(asked.options.search.threads) {}
+
+  LivenessResult run() {
+    if (!asked_.question.assumes(Assumption::fast)) return answer(*free_course(asked_), true);
+    const kit::Protocol& rules = *asked_.settings.rules;
+    for (int width = rules.term_period() > 1 ? 1 : 0;;) {
+      try {
+        // Readable states are stored as their values, and a wide value means nothing to a later
+        // run.
+        return answer(*fast_course(asked_, effort_, width), width == 0 && !has_wide_values(rules));
+      } catch (const NarrowGaps& narrow) {
+        width = width == 0 && narrow.needs_only_room ? 1 : std::max(width, 1) + 1;
+        if (width <= gap_width_max) continue;
+        if (within_lag_) return *std::move(within_lag_);
+        throw SettingError(
+            "", fmt::format("the question is about any number of terms, and {} depends on how "
+                            "wide a gap of {} terms or more is; accepted: rules that look fewer "
+                            "terms ahead, and name no later term",
+                            narrow.what(), gap_width_max));
+      }
+    }
+  }
+
+ private:
+  LivenessResult answer(Course& course, bool is_saved) {
+    SearchOptions saving = asked_.options.search;
+    if (!is_saved) saving.checkpoint = nullptr;
+    GraphCheckpoint saved(saving);
+    within_lag_ = answer_once(course, saved, false);
+    const bool is_open = within_lag_->verdict != Verdict::violated && !has_ended(*within_lag_) &&
+                         is_any(course.calm().is_at_bound());
+    if (!is_open || !course.let_terms_run_away()) return *within_lag_;
+    LivenessResult found = answer_once(course, saved, true);
+    const bool says_less = found.verdict == Verdict::incomplete &&
+                           within_lag_->verdict != Verdict::incomplete &&
+                           found.stop != StopReason::interrupted;
+    return says_less ? *within_lag_ : found;
+  }
+
+  LivenessResult answer_once(Course& course, GraphCheckpoint& saved, bool may_run_away) {
+    const auto limit = [&](std::size_t, std::size_t bytes) {
+      const bool is_calm = course.calm().size() > 0;
+      const std::optional<StopReason> stop =
+          is_calm ? effort_(course.calm(), bytes, course.troubled().size())
+                  : effort_(course.troubled(), bytes);
+      // A checkpoint would forget that steps are missing.
+      if (!asked_.options.learner->is_outgrown()) saved.write_if_due(stop.has_value());
+      return stop;
+    };
+    LivenessResult found;
+    found.settings = asked_.settings.values;
+    found.span = asked_.terms;
+    found.stop = course.find(workers_, limit, saved).value_or(StopReason::exhausted);
+    found.without_majority = course.without_majority();
+    found.situations = course.begins().size() + found.without_majority;
+    if (has_ended(found)) {
+      found.visited = course.troubled().size() + course.calm().size();
+      return found;
+    }
+    const bool is_calm_cut = is_any(course.calm().is_at_bound());
+    found.has_far_gaps = may_run_away && !is_calm_cut;
+    found.is_cut = is_calm_cut || (is_any(course.troubled().is_at_bound()) &&
+                                   (!found.has_far_gaps || has_trouble()));
+    Settling(asked_, course, workers_, may_run_away).answer(found);
+    return found;
+  }
+
+  // Without any, each state follows calmly from the first one.
+  [[nodiscard]] bool has_trouble() const {
+    const kit::Machine& machine = *asked_.settings.machine;
+    return machine.bounds().max_crashes + machine.bounds().max_cuts > 0 ||
+           is_any(machine.kinds().is_no_help) ||
+           std::ranges::any_of(machine.protocol().inputs(), &kit::InputText::is_crash);
+  }
+
+  [[nodiscard]] bool has_ended(const LivenessResult& found) const {
+    return (is_limit(found.stop) && found.stop != StopReason::max_term) ||
+           asked_.options.learner->is_outgrown();
+  }
+
+  const Asked& asked_;
+  Effort effort_;
+  Workers workers_;
+  std::optional<LivenessResult> within_lag_;
 };
 
 }  // namespace
@@ -316,6 +420,10 @@ scrutineer::Settings for_loops(const scrutineer::Settings& given,
   return values;
 }
 
-LivenessResult find_unrest(const Asked& asked) { return Settling(asked).run(); }
+LivenessResult find_unrest(const Asked& asked) {
+  LivenessResult found = UnrestSearch(asked).run();
+  if (found.visited == 0) complete(asked.options.search);
+  return found;
+}
 
 }  // namespace scrutineer::served

@@ -103,7 +103,7 @@ std::vector<kit::LinkSet> Situations::cuts_to_add() const {
   }
   std::set<kit::LinkSet> all = {{}};
   if (bounds.cut == kit::CutKind::groups) {
-    for (const kit::LinkSet& split : kit::partition_splits(bounds.servers)) all.insert(split);
+    for (const kit::LinkSet& split : kit::splits_of(bounds)) all.insert(split);
   }
   for (int k = 0; bounds.cut == kit::CutKind::links && k < bounds.max_cuts; ++k) {
     for (const kit::LinkSet& fewer : std::set(all)) {
@@ -149,7 +149,7 @@ StopReason Situations::take_over(const Situations& narrower) {
   if (keeps_messages_) return collect(options);
   for (const Packed& one : narrower.all_) {
     const State state = narrower.space_.unpack(one);
-    all_.push_back(space_.pack(moved(narrower.machine_.protocol(), state, machine_.protocol())));
+    all_.push_back(space_.pack(moved(narrower.machine_, state, machine_)));
     rename(all_.back());
   }
   std::sort(all_.begin(), all_.end());

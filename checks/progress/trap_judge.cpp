@@ -7,7 +7,9 @@
 
 #include "checks/progress/futures.h"
 #include "checks/progress/judges.h"
+#include "checks/progress/later_terms.h"
 #include "explorer/base/small_search.h"
+#include "model/kit/condition.h"
 #include "properties/lua/question_text.h"
 #include "traces/text/amounts.h"
 
@@ -43,9 +45,36 @@ std::optional<Objection> objection_to_trap(const Settings& settings, const Path<
 
 CalmFuture calm_future(const Settings& settings, const State& begin,
                        const LivenessQuestion& question, std::size_t states_max) {
+  CalmFuture future = bounded_future(settings, begin, question, tried_states_max);
+  if (!future.way && !future.is_at_bound && !future.is_whole && states_max > tried_states_max) {
+    future = bounded_future(settings, begin, question, states_max);
+  }
+  if (future.way || !future.is_at_bound || settings.rules->is_opaque()) return future;
+  if (LaterTerms(settings, question).rules_out_goal(begin)) {
+    future.is_at_bound = false;
+    future.is_whole = future.is_endless = true;
+    future.end.reset();
+    return future;
+  }
+  CalmFuture later = later_future(settings, with_many_terms(settings), begin, question);
+  later.end.reset();
+  if (!later.way && later.is_whole && !later.is_at_bound) return later;
+  return future.is_whole ? future : bounded_future(settings, begin, question, states_max);
+}
+
+CalmFuture later_future(const Settings& settings, const Settings& wide, const State& begin,
+                        const LivenessQuestion& question) {
+  CalmFuture future;
+  future.is_at_bound = true;
+  const State state = moved(*settings.machine, begin, *wide.machine);
+  (void)kit::fault_in([&] { future = bounded_future(wide, state, question, tried_states_max); });
+  return future;
+}
+
+CalmFuture bounded_future(const Settings& settings, const State& begin,
+                          const LivenessQuestion& question, std::size_t states_max) {
   const kit::Machine& machine = *settings.machine;
   const Property<kit::Cluster> goal = goal_of(settings, question);
-  const bool has_repairs = question.kind == LivenessKind::possible;
   const bool is_relative = kit::has_relative_terms(settings.values);
   TermBound bound(machine);
   SmallSearch<State, Action> search(machine.with_faults_spent(begin));
@@ -63,7 +92,7 @@ CalmFuture calm_future(const Settings& settings, const State& begin,
     bool is_end = true;
     machine.for_each_step(state, [&](const Action& action, State next) {
       if (is_relative) next = lowered(machine.protocol(), std::move(next), ServerSet::all());
-      if (!has_repairs && machine.kinds().is_fault(action.kind)) return;
+      if (!may_help(machine.kinds(), action.kind, question)) return;
       is_end = is_end && next == state;
       search.add(next, action);
     });

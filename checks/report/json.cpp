@@ -68,6 +68,7 @@ Json future_json(const LivenessResult& future) {
       {"settings", settings_json(future.settings)},
       {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
       {"situations", future.situations},
+      {"visited", future.visited},
       {"combinations", future.combinations},
       {"failing", future.failing},
       {"at_bound", future.at_bound},

@@ -35,6 +35,8 @@ std::string future_text(const One& one) {
   if (one.verdict == PropertyVerdict::violated) {
     text = fmt::format("violated in {}, and in {} of {}", length_text(one),
                        count_text(future.failing), all);
+  } else if (future.visited > 0) {
+    text = fmt::format("undecided; {} states were visited", count_text(future.visited));
   } else if (one.verdict == PropertyVerdict::undecided) {
     text = fmt::format("undecided; {} were found", all);
   } else if (future.is_vacuous) {
@@ -131,12 +133,38 @@ std::string code_text(const CheckOutcome& outcome) {
       code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
 }
 
+// What makes a search for loops smaller, of what is not yet as small as it can be.
+std::string smaller_loops_text(const LivenessResult& future) {
+  const kit::Bounds bounds = kit::bounds_of(future.settings);
+  const bool is_fast = future.question.assumes(Assumption::fast);
+  std::vector<std::string> changes;
+  if (!is_fast) changes.emplace_back("--fairness chance (fast messages)");
+  if (is_fast && bounds.max_crashes > 0 && !bounds.are_messages_lost_in_crash()) {
+    changes.emplace_back("--set network=rpc (no message waits for a server that is down)");
+  }
+  if (future.span > 2) changes.push_back(fmt::format("--set max_lag={}", future.span - 2));
+  if (bounds.max_crashes > 0) {
+    changes.push_back(fmt::format("--set max_crashes={}", bounds.max_crashes - 1));
+  }
+  if (bounds.max_cuts > 0 && bounds.failing_links.empty()) {
+    changes.push_back(fmt::format("--set max_cuts={}", bounds.max_cuts - 1));
+    changes.emplace_back("--set failing_links=n1-n2 (a known topology)");
+  }
+  if (bounds.servers > 3 || changes.empty()) changes.emplace_back("fewer servers");
+  return fmt::format("next        a smaller search may show a loop: {}\n",
+                     fmt::join(changes, "\n            or "));
+}
+
 // What to do after a limit. Only the kit's protocols have tables, and only they can be hunted.
 std::string advice_text(const CheckOutcome& outcome) {
   const StopReason stop = outcome.stop;
   const bool is_too_large = stop == StopReason::state_limit || stop == StopReason::memory_limit ||
                             stop == StopReason::time_limit || stop == StopReason::disk_full;
-  if (!is_too_large || !outcome.tables || outcome.verdict == Verdict::violated) return "";
+  if (!is_too_large || outcome.verdict == Verdict::violated) return "";
+  for (const One& one : outcome.properties) {
+    if (one.liveness && one.liveness->visited > 0) return smaller_loops_text(*one.liveness);
+  }
+  if (!outcome.tables) return "";
   std::string text;
   if (!outcome.tables->endless.empty()) {
     text = fmt::format("growth      has no end in {}\n", outcome.tables->endless);
@@ -248,13 +276,14 @@ std::string future_bounds(const Check& check, const LivenessResult& future) {
   if (!constraint.empty()) parts.push_back(printable(constraint));
   if (future.span > 0) {
     const std::string distance =
-        fmt::format(", while no server{} is more than max_lag behind",
-                    future.question.assumes(Assumption::fast) ? " or message" : "");
+        fmt::format(", while no server{} is more than max_lag behind{}",
+                    future.question.assumes(Assumption::fast) ? " or message" : "",
+                    future.has_far_gaps ? " until failures stop" : "");
     parts.push_back("any number of terms" + (future.is_cut ? distance : ""));
   }
   if (future.question.is_of_end()) {
     parts.push_back(future.question.fairness.sentences());
-    if (settings["max_crashes"] + settings["max_cuts"] > 0) {
+    if (settings["max_crashes"] + kit::bounds_of(settings).max_cuts > 0) {
       parts.emplace_back(
           "who is down or unheard in the end counts as down, with the state that it began in");
     }

@@ -40,6 +40,7 @@ struct LivenessResult {
   /// Where no search was needed: how many combinations of the states of nodes have a way, reachable
   /// or not. `situations` then counts the cases that they fall into. Else 0.
   std::uint64_t combinations = 0;
+  std::uint64_t visited = 0;           // states, by a search for loops that a limit has ended
   std::uint64_t failing = 0;           // traps among them, or those that may never settle
   std::uint64_t at_bound = 0;          // where only a step that a bound withholds can tell
   std::uint64_t without_majority = 0;  // that were not asked: nobody could be elected
@@ -47,7 +48,8 @@ struct LivenessResult {
   /// Of an answer about any number of terms: no server is so many behind another. 0 where terms
   /// have their bound.
   int span = 0;
-  bool is_cut = false;  // that span was ever in the way
+  bool is_cut = false;        // that span was ever in the way
+  bool has_far_gaps = false;  // it was not so once failures had stopped: terms could run away
   /// Of what has to come about again and again: it is true in every state, so nothing is proved.
   bool is_vacuous = false;
 

@@ -59,10 +59,9 @@ std::string open_text(const CheckOutcome& outcome) {
     if (!one.liveness || one.liveness->open_reason.empty()) continue;
     const LivenessResult& future = *one.liveness;
     if (future.failing > 0 || future.at_bound == 0) return future.open_reason;
-    return fmt::format("{} within the bounds, {} situation{} undecided: {}",
-                       future.question.is_of_end() ? "no loop" : "possible",
-                       count_text(future.at_bound), future.at_bound == 1 ? "" : "s",
-                       future.open_reason);
+    return fmt::format("no {} within the bounds, {} situation{} undecided: {}",
+                       future.question.is_of_end() ? "loop" : "trap", count_text(future.at_bound),
+                       future.at_bound == 1 ? "" : "s", future.open_reason);
   }
   return fmt::format("only terms beyond max_term decide {}; a higher one shows how",
                      fmt::join(undecided, ", "));

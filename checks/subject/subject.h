@@ -47,6 +47,7 @@ struct Check {
   /// What a settings file asks if the user names no property, and the questions that it defines.
   std::vector<std::string> properties_in_file = {};
   QuestionTable questions = {};
+  std::string asked_at_start = {};  // the question of the trace that the check starts from, if any
   std::uint64_t peak_memory_bytes = 0;  // of the process; for the report
 };
 

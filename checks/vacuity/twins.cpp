@@ -186,7 +186,7 @@ class TwinProtocol final : public kit::Protocol {
   unsigned records() const override { return one_.records() + 1; }
   std::span<const FieldPlace> node_fields() const override { return fields_; }
   bool is_up(Value node) const override { return one_.is_up(first(node)); }
-  int signal(Value node) const override { return one_.signal(first(node)); }
+  int signal(ServerId me, Value node) const override { return one_.signal(me, first(node)); }
   kit::Heed heeds(ServerId me, Value node) const override { return one_.heeds(me, first(node)); }
   int company(Value node) const override { return one_.company(first(node)); }
 
@@ -237,7 +237,7 @@ class TwinProtocol final : public kit::Protocol {
   [[nodiscard]] bool notice_the_same(ServerId i, Value node) const {
     const auto noticed = [i](const kit::Protocol& rules, Value value) {
       const kit::Heed heed = rules.heeds(i, value);
-      return std::tuple(rules.signal(value), rules.company(value), heed.least, heed.of);
+      return std::tuple(rules.signal(i, value), rules.company(value), heed.least, heed.of);
     };
     return is_up(node) == other_.is_up(second(node)) &&
            (!is_up(node) || noticed(one_, first(node)) == noticed(other_, second(node)));

@@ -57,7 +57,7 @@ class SearchRemarks {
       for (std::size_t k = 0; k < outcome_.properties.size(); ++k) {
         remark_on(outcome_.properties[k], asked[k]);
       }
-      if (check_.settings["max_cuts"] > 0 && settings_.rules->types().empty()) {
+      if (kit::bounds_of(check_.settings).max_cuts > 0 && settings_.rules->types().empty()) {
         add("max_cuts",
             "failed links lose nothing: there are no messages, and a service is always reached");
       }

@@ -47,6 +47,9 @@ repaired either: a link that has failed stays down. The answer depends on --fair
 Exit status: 0 elections come to an end, 1 they may go on for ever, or nothing happens any more,
 2 incomplete, 3 a guard is off and cannot matter; others: {0} help)"};
 
+constexpr const char* start_of_question_help =
+    "ask only about what can follow the end of this trace file, with its settings";
+
 Fairness fairness_named(const std::string& names) {
   try {
     return Fairness::named(names);
@@ -88,9 +91,7 @@ class PossibleCommand final : public LivenessCommand {
   PossibleCommand() : LivenessCommand(possible_help) {
     add(option::no_repairs, &is_unrepaired_);
     add(option::within_steps, &steps_max_);
-    add_start_options(
-        *this, arguments.target,
-        "ask only about what can follow the end of this trace file, with its settings");
+    add_start_options(*this, arguments.target, start_of_question_help);
     add_search_options(*this, arguments, SearchKind::liveness);
   }
 
@@ -111,6 +112,7 @@ class SettleCommand final : public LivenessCommand {
   SettleCommand() : LivenessCommand(settle_help) {
     add(option::again, &is_recurring_);
     add(option::fairness, &fairness_);
+    add_start_options(*this, arguments.target, start_of_question_help);
     add_search_options(*this, arguments, SearchKind::liveness);
   }
 

@@ -70,11 +70,12 @@ void apply_setting(Settings& settings, const std::string& path, const std::strin
                    const toml::node& node) {
   try {
     const Setting& setting = setting_named(settings.table(), key);
+    const bool is_word = setting.type == SettingType::choice || setting.type == SettingType::text;
     if (setting.type == SettingType::integer && node.is_integer()) {
       settings.set(setting, checked_value(setting, node.as_integer()->get()));
     } else if (setting.type == SettingType::boolean && node.is_boolean()) {
       settings.set(setting, node.as_boolean()->get() ? 1 : 0);
-    } else if (setting.type == SettingType::choice && node.is_string()) {
+    } else if (is_word && node.is_string()) {
       assign_text(settings, key, node.as_string()->get());
     } else {
       reject_node(path, node,

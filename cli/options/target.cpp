@@ -141,7 +141,7 @@ Check check_from_trace(const std::string& trace, const std::string& at,
   check.description = fmt::format("from step {} of {} on", step, trace);
   // Where nobody names a property, the question that the trace answers is asked on.
   const std::string question = asked_as(check.protocol->properties, from.property);
-  if (is_question(question)) check.properties_in_file.push_back(question);
+  if (is_question(question)) check.asked_at_start = question;
   return check;
 }
 
@@ -236,6 +236,7 @@ void take_properties(const PropertyWords& typed, Check& check) {
   for (const std::string& text : check.properties_in_file) {
     if (!are_named || is_constraint(text)) names.push_back(text);
   }
+  if (!are_named && !check.asked_at_start.empty()) names.push_back(check.asked_at_start);
   for (std::string& name : names) {
     const auto future = liveness_question(name);
     if (future && future->goal.empty()) name = with_goal_of_file(*future, check);

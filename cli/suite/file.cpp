@@ -356,6 +356,7 @@ Suite suite_of_protocol(const std::string& path) {
     try {
       std::vector<std::string> names;  // what falls goes alone: others may fall before it
       if (!variant.violated.empty()) names.emplace_back(variant.violated);
+      if (!variant.kept.empty()) names.emplace_back(variant.kept);
       run.properties = protocol.choose(run.settings, names);
     } catch (const UnknownProperty& error) {  // there is none
       throw ConfigurationError(error.what());

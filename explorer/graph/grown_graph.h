@@ -91,6 +91,8 @@ class GrownGraph : public FoundGraph {
   /// A state to begin with. REQUIRES: nothing was followed yet.
   Node add(const State& state) { return number_of(state, static_cast<Node>(size()), 0); }
   [[nodiscard]] const State& state(Node k) const { return states_[k]; }
+  /// REQUIRES: a state of the graph.
+  [[nodiscard]] Node number(const State& state) const { return states_.find(state); }
 
   /// Calls expand(k, Expansion&), from any thread, for each state that is reached, and closes the
   /// graph. In between it asks limit(states, bytes) whether to end. Returns why it did not come to

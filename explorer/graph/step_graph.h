@@ -45,6 +45,7 @@ class StepGraph {
   void close();
 
   [[nodiscard]] std::size_t size() const { return steps_.size(); }
+  [[nodiscard]] std::size_t step_count() const { return steps_.all.size(); }
   [[nodiscard]] std::size_t bytes() const;
   /// REQUIRES of these three: a state that was added; of the last one, that the graph is closed.
   [[nodiscard]] std::span<const Step> steps(Node from) const { return steps_.of(from); }

@@ -67,6 +67,7 @@ ActionKinds::ActionKinds(const Protocol& protocol)
   for (unsigned kind = 0; kind < count; ++kind) {
     is_crash.push_back(is_input(kind) ? protocol.inputs()[input_of(kind)].is_crash
                                       : kind == crash || kind >= torn);
+    is_no_help.push_back(is_input(kind) && protocol.inputs()[input_of(kind)].is_no_help);
   }
 }
 

@@ -34,6 +34,7 @@ struct ActionKinds {
   unsigned count;
   std::vector<std::string> names;  // "Timeout", "ReceiveVote", "Crash"
   std::vector<bool> is_crash;      // by kind: whether it counts against max_crashes
+  std::vector<bool> is_no_help;    // by kind: see InputText
 
   [[nodiscard]] std::vector<std::string_view> all_names() const {
     return {names.begin(), names.end()};
@@ -49,6 +50,8 @@ struct ActionKinds {
   [[nodiscard]] bool is_fault(unsigned kind) const {
     return (kind >= crash && kind < first_shared) || is_crash[kind];
   }
+  /// Whether it goes on once nothing fails any more and nothing is repaired.
+  [[nodiscard]] bool is_calm(unsigned kind) const { return !is_fault(kind) && !is_no_help[kind]; }
   [[nodiscard]] bool is_of_links(unsigned kind) const {
     return kind >= partition && kind < first_shared;
   }

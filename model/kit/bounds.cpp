@@ -1,5 +1,10 @@
 #include "model/kit/bounds.h"
 
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "model/kit/links.h"
 #include "model/kit/renaming.h"
 #include "model/servers.h"
 
@@ -45,6 +50,34 @@ Setting max_losses_setting() {
       "most losses before a trap; a loss takes all messages in flight, or all on one link"));
 }
 
+const Setting& failing_links_setting() {
+  static const Setting row = [] {
+    Setting one = bound_setting("failing_links", "the only links that fail, all at once");
+    one.type = SettingType::text;
+    one.min = one.max = no_bound;
+    one.form = "none; groups, as n1,n2/n3; or links, as n1-n2 (both ways) and n1>n2, with commas";
+    one.spelled = spelled_links;
+    return one;
+  }();
+  return row;
+}
+
+Bounds with_failing_links(Bounds bounds, int value) {
+  if (value == no_bound) return bounds;
+  bounds.failing_links = value_text(failing_links_setting(), value);
+  bounds.cut = CutKind::groups;
+  bounds.max_cuts = std::max(bounds.max_cuts, 1);
+  const LinkSet links = splits_of(bounds).back();
+  for (const auto& [from, to] : all_links(servers_max)) {
+    if (std::max(from, to) <= bounds.servers || !links.contains(from, to)) continue;
+    throw SettingError(
+        "failing_links",
+        fmt::format("failing_links names n{}, and servers is {}; accepted: n1 to n{}",
+                    std::max(from, to), bounds.servers, bounds.servers));
+  }
+  return bounds;
+}
+
 std::vector<Setting> surrounding_settings(const Surroundings& of) {
   std::vector<Setting> all = {
       integer_setting("servers", 1, servers_max, 3, "how many servers, n1 to nN"),
@@ -64,7 +97,7 @@ std::vector<Setting> surrounding_settings(const Surroundings& of) {
   } else {
     all.erase(all.begin() + 1);
   }
-  all.push_back(max_losses_setting());
+  all.insert(all.end(), {max_losses_setting(), failing_links_setting()});
   return all;
 }
 
@@ -87,7 +120,8 @@ Bounds bounds_of(const Settings& settings) {
     }
     bounds.max_inputs.emplace_back(row.key.substr(budget_prefix.size()), settings.get(row));
   }
-  return bounds;
+  const Setting* const failing = find_setting(settings.table(), failing_links_setting().key);
+  return with_failing_links(bounds, failing == nullptr ? no_bound : settings.get(*failing));
 }
 
 int max_term_of(const Settings& settings) { return value_or_0(settings, "max_term"); }

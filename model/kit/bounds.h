@@ -39,6 +39,7 @@ struct Bounds {
   bool has_relative_terms = false;  // tables are closed under lowering: see `renaming.h`
   // How often some inputs may happen in a run, at all nodes together.
   std::vector<std::pair<std::string, int>> max_inputs = {};
+  std::string failing_links = {};  // see `with_failing_links`; empty: any
 
   bool operator==(const Bounds&) const = default;
 
@@ -70,6 +71,12 @@ inline constexpr std::size_t budgets_max = 8;
 [[nodiscard]] Setting max_lag_setting();
 [[nodiscard]] Setting max_losses_setting();
 
+/// The row that names the links which fail; and the bounds under its value. Only these links fail
+/// then, all at once as in a partition, and at least once. Throws SettingError for a server that is
+/// not there.
+[[nodiscard]] const Setting& failing_links_setting();
+[[nodiscard]] Bounds with_failing_links(Bounds bounds, int value);
+
 /// Terms and a suspicion are settings only where the protocol has something of the kind.
 struct Surroundings {
   bool has_terms = false;
@@ -77,7 +84,7 @@ struct Surroundings {
 };
 
 /// servers, max_term, max_crashes, max_cuts, network, max_queue, cut, cut_messages, timeouts,
-/// terms, max_lag, max_losses: in this order.
+/// terms, max_lag, max_losses, failing_links: in this order.
 [[nodiscard]] std::vector<Setting> surrounding_settings(const Surroundings& of);
 
 /// The bounds under settings that have these rows. Throws SettingError for too many budgets.

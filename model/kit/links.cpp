@@ -52,7 +52,84 @@ bool is_least_of_its_group(ServerId i, const LinkSet& links) {
   return true;
 }
 
+bool is_split(const LinkSet& links, int servers) {
+  std::vector<ServerId> block_of(1, no_server);
+  for (ServerId i = 1; i <= servers; ++i) {
+    ServerId least = 1;
+    while (least < i && links.contains(i, least)) ++least;
+    block_of.push_back(least);
+  }
+  return split(block_of) == links;
+}
+
+// The servers of a text, each with the sign before it: ',' for the first, and for a blank.
+using Named = std::vector<std::pair<char, ServerId>>;
+std::optional<Named> named_in(std::string_view text) {
+  Named all;
+  char sign = ' ';
+  for (std::size_t k = 0; k < text.size(); ++k) {
+    const char c = text[k] == '|' ? '/' : text[k];
+    const int number = k + 1 < text.size() ? text[k + 1] - '0' : 0;
+    if (c == 'n' && number >= 1 && number <= servers_max) {
+      all.emplace_back(sign == ' ' ? ',' : sign, number);
+      sign = ' ';
+      ++k;
+    } else if (c != ' ') {
+      if (all.empty() || sign != ' ' ||
+          std::string_view(",/->").find(c) == std::string_view::npos) {
+        return std::nullopt;
+      }
+      sign = c;
+    }
+  }
+  return sign == ' ' && all.size() > 1 ? std::optional(all) : std::nullopt;
+}
+
+// A server that is in no group keeps all its links.
+std::optional<LinkSet> links_between_groups(const Named& all) {
+  LinkSet links;
+  std::size_t group = 0;  // where it begins
+  for (std::size_t k = 0; k < all.size(); ++k) {
+    const auto [sign, server] = all[k];
+    if (sign == '/') group = k;
+    if (sign != '/' && sign != ',') return std::nullopt;
+    if (std::ranges::count(all, server, &Named::value_type::second) > 1) return std::nullopt;
+    for (std::size_t j = 0; j < group; ++j) {
+      links.insert(server, all[j].second);
+      links.insert(all[j].second, server);
+    }
+  }
+  return links;
+}
+
+std::optional<LinkSet> links_of(const Named& all) {
+  if (std::ranges::count(all, '/', &Named::value_type::first) > 0) return links_between_groups(all);
+  if (all.size() % 2 != 0) return std::nullopt;
+  LinkSet links;
+  for (std::size_t k = 0; k < all.size(); k += 2) {
+    const ServerId from = all[k].second;
+    const auto [sign, to] = all[k + 1];
+    if (all[k].first != ',' || sign == ',' || from == to) return std::nullopt;
+    links.insert(from, to);
+    if (sign == '-') links.insert(to, from);
+  }
+  return links;
+}
+
 }  // namespace
+
+std::optional<std::string> spelled_links(std::string_view text) {
+  const std::optional<Named> all = named_in(text);
+  if (!all || !links_of(*all)) return std::nullopt;
+  std::string spelled;
+  for (const auto& [sign, server] : *all) spelled += fmt::format("{}n{}", sign, server);
+  return spelled.substr(1);
+}
+
+std::vector<LinkSet> splits_of(const Bounds& bounds) {
+  if (bounds.failing_links.empty()) return partition_splits(bounds.servers);
+  return {LinkSet(), links_of(named_in(bounds.failing_links).value()).value()};
+}
 
 std::vector<LinkSet> partition_splits(int servers) {
   std::vector<LinkSet> splits;
@@ -72,6 +149,7 @@ std::vector<std::pair<ServerId, ServerId>> all_links(int servers) {
 }
 
 std::string groups_text(const LinkSet& links, int servers) {
+  if (!is_split(links, servers)) return links_text(links, servers);
   std::vector<std::string> parts;
   for (ServerId i = 1; i <= servers; ++i) {
     if (is_least_of_its_group(i, links)) parts.push_back(group_of(i, links, servers));
@@ -95,7 +173,7 @@ std::string describe(const LinkSet& links, CutKind cut, int servers) {
 CutCode::CutCode(const Bounds& bounds) : kind_(bounds.cut) {
   if (bounds.max_cuts == 0 || bounds.servers == 1) return;
   if (kind_ == CutKind::groups) {
-    splits_ = partition_splits(bounds.servers);
+    splits_ = splits_of(bounds);
     greatest_ = splits_.size() - 1;
   } else {
     links_ = all_links(bounds.servers);

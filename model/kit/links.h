@@ -5,7 +5,9 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -40,10 +42,17 @@ class LinkSet {
 /// functions "server -> least member of its block". The first is the whole (no link fails).
 [[nodiscard]] std::vector<LinkSet> partition_splits(int servers);
 
+/// The same where these bounds name no links; else no link, and then the named ones.
+[[nodiscard]] std::vector<LinkSet> splits_of(const Bounds& bounds);
+/// The usual spelling of a text that names links or groups: "n1-n2,n3>n1", "n1,n2/n3". Nothing for
+/// any other text.
+[[nodiscard]] std::optional<std::string> spelled_links(std::string_view text);
+
 /// All directed links, by `from`, then by `to`.
 [[nodiscard]] std::vector<std::pair<ServerId, ServerId>> all_links(int servers);
 
-/// "{n1} {n2 n3}": the groups into which the links split the servers.
+/// "{n1} {n2 n3}": the groups into which the links split the servers. If they do not, the
+/// links.
 [[nodiscard]] std::string groups_text(const LinkSet& links, int servers);
 /// "n1>n2 n3>n1"
 [[nodiscard]] std::string links_text(const LinkSet& links, int servers);

@@ -42,7 +42,7 @@ std::vector<Action> cuts_in(const Bounds& bounds, const ActionKinds& kinds) {
   std::vector<Action> all;
   if (bounds.max_cuts == 0) return all;
   if (bounds.cut == CutKind::groups) {
-    for (const LinkSet& split : partition_splits(bounds.servers)) {
+    for (const LinkSet& split : splits_of(bounds)) {
       all.push_back({kinds.partition, no_server, 0, split});
     }
     return all;
@@ -173,6 +173,18 @@ std::vector<Action> Machine::all_inputs() const {
   return all;
 }
 
+std::vector<Action> Machine::helpful_inputs() const {
+  std::vector<Action> all = all_inputs();
+  std::erase_if(all, [&](const Action& input) { return kinds_.is_no_help[input.kind]; });
+  return all;
+}
+
+void Machine::sort_messages(World& world) const {
+  std::vector<Value>& all = world.messages;
+  const auto is_unordered = [&](Value one) { return !bounds_.has_queues() || is_post(one); };
+  std::sort(std::find_if(all.begin(), all.end(), is_unordered), all.end());
+}
+
 World Machine::with_faults_spent(World world) const {
   world.crashes = static_cast<std::uint8_t>(bounds_.max_crashes);
   world.cuts = static_cast<std::uint8_t>(bounds_.max_cuts);
@@ -243,7 +255,7 @@ void Machine::hang_up(World& world, ServerId i) const {
 
 int Machine::signal_in(const World& world, ServerId i) const {
   const Value node = world.node[at(i)];
-  return protocol_->is_up(node) ? protocol_->signal(node) : 0;
+  return protocol_->is_up(node) ? protocol_->signal(i, node) : 0;
 }
 
 // What the nodes show together after a step is never forgotten.

@@ -88,8 +88,9 @@ class Machine {
   [[nodiscard]] int service_in(const NodeEvent& what) const;
   /// Every action of this kind, that of an input, possible or not; in their order.
   [[nodiscard]] std::vector<Action> all_of(unsigned input_kind) const;
-  /// The same of all inputs.
+  /// The same of all inputs; and without the inputs that are no help to progress.
   [[nodiscard]] std::vector<Action> all_inputs() const;
+  [[nodiscard]] std::vector<Action> helpful_inputs() const;
   [[nodiscard]] Envelope envelope_of(Value message) const;
   /// The node at which it happens; `no_server` if it is not one alone.
   [[nodiscard]] ServerId actor_of(const Action& action) const;
@@ -110,6 +111,8 @@ class Machine {
 
   /// The same state with all crashes and cuts used up, so that only repairs are left.
   [[nodiscard]] World with_faults_spent(World world) const;
+  /// Puts the messages in their order again, after their values have changed.
+  void sort_messages(World& world) const;
   /// What happens to messages where node i goes down: some networks lose all of its links' ones.
   void hang_up(World& world, ServerId i) const;
 

@@ -7,20 +7,20 @@
 
 namespace scrutineer::kit {
 
-Orderly::Orderly(const Machine& machine, int terms)
+Orderly::Orderly(const Machine& machine, int terms, GapWidths widths)
     : machine_(machine),
       terms_(terms),
+      gaps_(machine, widths),
       has_common_inputs_(std::any_of(machine.protocol().inputs().begin(),
                                      machine.protocol().inputs().end(),
                                      [](const InputText& input) { return input.is_common; })) {
   const Bounds& bounds = machine.bounds();
-  const Protocol& protocol = machine.protocol();
   if (bounds.max_crashes == 0 && bounds.max_cuts == 0) return;  // all are heard
-  Event crash;
-  crash.kind = Event::Kind::crash;
-  for (ServerId i = 1; i <= protocol.servers(); ++i) {
-    down_[at(i)] = protocol.turn(i, protocol.initial(i), crash).node;
-  }
+  for (ServerId i = 1; i <= bounds.servers; ++i) down_[at(i)] = down(i);
+}
+
+Value Orderly::down(ServerId i) const {
+  return machine_.protocol().turn(i, machine_.protocol().initial(i), {Event::Kind::crash}).node;
 }
 
 // By somebody who is up.
@@ -45,12 +45,23 @@ ServerSet Orderly::heard(const World& world) const {
   World cluster;
   cluster.node = world.node;
   cluster.cut = world.cut;
-  cluster = without_unheard(std::move(cluster));
+  return parts(without_unheard(std::move(cluster)), Weather::calm);
+}
+
+ServerSet Orderly::parts(const World& stripped, Weather weather) const {
   ServerSet all;
   for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
-    if (!is_left_out(cluster, i, Weather::calm)) all.insert(i);
+    if (!is_left_out(stripped, i, weather)) all.insert(i);
   }
   return all;
+}
+
+World Orderly::without(World world, ServerSet nodes) const {
+  for (const auto& [from, to] : all_links(machine_.bounds().servers)) {
+    if (nodes.contains(from)) world.node[at(from)] = down(from);
+    if (nodes.contains(from) || nodes.contains(to)) world.cut.insert(from, to);
+  }
+  return world;
 }
 
 // That may leave another one unheard. An input of all nodes may need those that are down.
@@ -72,59 +83,34 @@ World Orderly::without_unheard(World world) const {
   return world;
 }
 
-TermRange Orderly::terms_of_nodes(const World& world, Weather weather) const {
+int Orderly::latest_term(const World& world, ServerSet nodes) const {
   const Protocol& protocol = machine_.protocol();
-  TermRange range{servers_max + 1, 0};
+  StateTerms terms;
   for (ServerId i = 1; i <= protocol.servers(); ++i) {
-    if (is_left_out(world, i, weather)) continue;
-    range = terms_in(protocol.node_fields(), world.node[at(i)], range);
+    if (nodes.contains(i)) terms.all |= term_set(protocol.node_fields(), world.node[at(i)]);
   }
-  return range;
+  return terms.latest();
 }
 
-// Calls visit(fields, value, type, is_node) for all that has terms.
-template <class Visit, class AnyWorld>
-void Orderly::for_each_value(AnyWorld& world, Weather weather, const Visit& visit) const {
-  const Protocol& protocol = machine_.protocol();
-  for (ServerId i = 1; i <= protocol.servers(); ++i) {
-    if (!is_left_out(world, i, weather)) visit(protocol.node_fields(), world.node[at(i)], 0U, true);
-  }
-  for (std::size_t k = 0; k < protocol.services().size(); ++k) {
-    visit(protocol.services()[k].fields, world.service[k], 0U, true);
-  }
-  for (auto& message : world.messages) {
-    visit(protocol.message_fields(), message, protocol.envelope(message).type, false);
-  }
-}
-
-// In a message 0 may be the term of an entry that is not there.
-Orderly::Terms Orderly::terms_of(const World& world, Weather weather) const {
-  unsigned of_entries = 0;
-  unsigned of_nodes = 0;
-  unsigned of_messages = 0;
-  for_each_value(world, weather, [&](auto fields, Value value, unsigned type, bool is_node) {
-    for (const FieldPlace& field : fields) {
-      unsigned& all = field.kind == FieldKind::entries ? of_entries
-                      : is_node                        ? of_nodes
-                                                       : of_messages;
-      (void)with_terms(
-          {&field, 1}, value, [&](int term) { return all |= 1U << term, term; }, type);
-    }
-  });
-  const unsigned live = of_nodes | (of_messages & ~of_entries & ~1U);
-  const unsigned old = of_entries & ((live & -live) - 1);
-  return {old, live | (of_entries & ~old)};
-}
-
-bool Orderly::is_beyond(const World& plain, Weather weather) const {
-  const Terms terms = terms_of(plain, weather);
-  const int latest = static_cast<int>(std::bit_width(terms.live)) - 1;
+// Who has no term yet is as far behind as one in the first. Where gaps can be far, only messages
+// that pile up bring ever more terms.
+bool Orderly::is_beyond(const StateTerms& terms) const {
+  if (terms.all == 1) return false;
   // Under the machine's own bound there has to be room to see that a term is missing.
-  return latest > terms_ + std::popcount(terms.old) ||
-         (terms.old != 0 && latest + 1 >= machine_.protocol().extent().terms);
+  if (terms.latest() + 1 >= machine_.protocol().extent().terms) return true;
+  if (gaps_.widths().live != GapWidths::exact) {
+    return std::popcount(terms.live) > machine_.bounds().servers + terms_;
+  }
+  return terms.latest() >= std::max(std::countr_zero(terms.live), 1) + terms_;
 }
 
 World Orderly::plain(World world, Weather weather) const {
+  world = stripped(std::move(world), weather);
+  const ServerSet nodes = parts(world, weather);
+  return gaps_.narrowed(std::move(world), nodes);
+}
+
+World Orderly::stripped(World world, Weather weather) const {
   const Protocol& protocol = machine_.protocol();
   const bool is_calm = weather == Weather::calm;
   if (!has_common_inputs_) {  // which may read what became history
@@ -142,26 +128,6 @@ World Orderly::plain(World world, Weather weather) const {
     return world.cut.contains(envelope.from, envelope.to) ||
            !protocol.is_up(world.node[at(envelope.to)]);
   });
-  const Terms terms = terms_of(world, weather);
-  const int by = std::countr_zero(terms.live) - std::popcount(terms.old) - 1;
-  if (terms.live == 0 || by <= 0) return world;
-  const auto lower = [&](int term) {
-    const unsigned up_to_it = (2U << term) - 1;
-    return (terms.live & up_to_it) != 0 ? term - by : std::popcount(terms.old & up_to_it);
-  };
-  for_each_value(world, weather, [&](auto fields, Value& value, unsigned type, bool) {
-    value = with_terms(fields, value, lower, type);
-  });
-  return world;
-}
-
-std::optional<World> Orderly::one_term_later(World world, Weather weather) const {
-  const Terms terms = terms_of(world, weather);
-  if (terms.live == 0 || (terms.live & 1U) != 0) return std::nullopt;
-  const auto later = [](int term) { return term == 0 ? 0 : term + 1; };
-  for_each_value(world, weather, [&](auto fields, Value& value, unsigned type, bool) {
-    value = with_terms(fields, value, later, type);
-  });
   return world;
 }
 
@@ -171,8 +137,9 @@ bool Orderly::for_each_step(const World& world, Weather weather, const Sink& sin
   std::vector<std::pair<Action, World>> own;
   bool is_quiet = true;
   machine_.for_each_step(world, [&](const Action& action, World next) {
+    if (weather == Weather::calm && !kinds.is_calm(action.kind)) return;
     if (kinds.is_fault(action.kind)) {
-      if (weather == Weather::troubled) sink(action, std::move(next));
+      sink(action, std::move(next));
     } else if (kinds.is_delivery(action.kind)) {
       is_quiet = false;
       sink(action, std::move(next));

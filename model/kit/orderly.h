@@ -6,10 +6,9 @@
 // questions have short answers: will the elections come to an end, and who goes on disturbing them.
 //
 // What cannot matter is taken out of a state (`plain`), so that few are left:
-//   - All terms are lowered by the same amount, to 1 for whoever is furthest behind. Handlers only
-//     compare terms, so a cluster that holds elections for ever comes back to a state it was in.
-//     Entries of logs keep their terms for ever. Those that all have left behind keep their order
-//     only: they get the first terms, and all others come after them.
+//   - The width of far gaps between terms (`term_gaps.h`). So a cluster that holds elections for
+//   ever
+//     comes back to a state it was in.
 //   - What became history, which no handler reads.
 //   - Once it is calm, when nothing fails any more and nothing is repaired: the state of a node
 //     that is down or that nobody can hear, and all that goes to it. It is down and without links
@@ -24,6 +23,7 @@
 
 #include "model/kit/machine.h"
 #include "model/kit/renaming.h"
+#include "model/kit/term_gaps.h"
 
 namespace scrutineer::kit {
 
@@ -33,25 +33,30 @@ enum class Weather : std::uint8_t { troubled, calm };
 /// Immutable; any thread.
 class Orderly {
  public:
-  /// `terms`: in a plain state no term goes beyond this one. The machine's own bound on terms may
-  /// be higher. REQUIRES: a network in which a delivered message is gone.
-  Orderly(const Machine& machine, int terms);
+  /// `terms`: of how many terms no node or message is behind another, where live gaps are exact.
+  /// REQUIRES: a network in which a delivered message is gone.
+  Orderly(const Machine& machine, int terms, GapWidths widths = {});
 
   [[nodiscard]] const Machine& machine() const { return machine_; }
   [[nodiscard]] int terms() const { return terms_; }
+  [[nodiscard]] const TermGaps& gaps() const { return gaps_; }
   /// The state without what cannot matter. The same of all states that can do the same from then
   /// on.
   [[nodiscard]] World plain(World world, Weather weather) const;
+  /// The same with its terms as they are; and of such a state, the nodes whose terms count.
+  [[nodiscard]] World stripped(World world, Weather weather) const;
+  [[nodiscard]] ServerSet parts(const World& stripped, Weather weather) const;
 
-  /// The state with all terms one later; nothing if a node has no term yet.
-  [[nodiscard]] std::optional<World> one_term_later(World world, Weather weather) const;
-
-  /// Whether a plain state has gone beyond the bound on terms.
-  [[nodiscard]] bool is_beyond(const World& plain, Weather weather) const;
+  /// Whether a plain state with these terms has gone beyond the bound on terms.
+  [[nodiscard]] bool is_beyond(const StateTerms& terms) const;
+  [[nodiscard]] bool is_beyond(const World& plain, Weather weather) const {
+    return is_beyond(gaps_.terms_of(plain, parts(plain, weather)));
+  }
   /// The latest term that a node is in, of those that matter. A message may ask for a later one.
   [[nodiscard]] int latest_term(const World& world, Weather weather) const {
-    return terms_of_nodes(world, weather).greatest;
+    return latest_term(world, parts(world, weather));
   }
+  [[nodiscard]] int latest_term(const World& world, ServerSet nodes) const;
 
   /// Calls sink(action, next) for every step; `next` is not plain. Returns whether nothing is left
   /// to be delivered. `ready`, if given, gets what nodes could do by themselves, also while they
@@ -68,22 +73,17 @@ class Orderly {
   [[nodiscard]] ServerSet heard(const World& world) const;
   /// All others are down then, as if they had just begun, and without links.
   [[nodiscard]] World without_unheard(World world) const;
+  /// The same done to these nodes alone.
+  [[nodiscard]] World without(World world, ServerSet nodes) const;
 
  private:
   [[nodiscard]] bool is_left_out(const World& plain, ServerId i, Weather weather) const;
   [[nodiscard]] bool is_heard(const World& world, ServerId i) const;
-  [[nodiscard]] TermRange terms_of_nodes(const World& world, Weather weather) const;
-  // Sets of terms, as bits.
-  struct Terms {
-    unsigned old = 0;   // of entries, and before all others
-    unsigned live = 0;  // with 0 if a node has no term yet
-  };
-  [[nodiscard]] Terms terms_of(const World& world, Weather weather) const;
-  template <class Visit, class AnyWorld>
-  void for_each_value(AnyWorld& world, Weather weather, const Visit& visit) const;
+  [[nodiscard]] Value down(ServerId i) const;
 
   const Machine& machine_;
   int terms_;
+  TermGaps gaps_;
   bool has_common_inputs_;
   std::array<Value, servers_max + 1> down_{};  // by server: as it begins, but down
 };

@@ -81,6 +81,7 @@ struct InputText {
   bool waits_for_isolation = false;  // see `company`
   bool is_crash = false;             // the node crashes in it, which counts as any crash
   std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
+  bool is_no_help = false;           // a request from outside: progress has to do without it
 
   [[nodiscard]] bool is_alone() const {
     return service < 0 && !has_peer && amounts == 0 && !is_common;
@@ -169,7 +170,7 @@ class Protocol {
   /// What others notice of a node that is up, as long as their link works: 0 for nothing, up to
   /// 255. Where timeouts need a suspicion, an input that waits for silence is possible only while
   /// no signal that the node heeds reaches it.
-  [[nodiscard]] virtual int signal(Value node) const = 0;
+  [[nodiscard]] virtual int signal(ServerId me, Value node) const = 0;
   [[nodiscard]] virtual Heed heeds(ServerId me, Value node) const = 0;
   /// Who gives such a signal: "a coordinator".
   [[nodiscard]] virtual std::string_view signaller() const = 0;
@@ -183,6 +184,27 @@ class Protocol {
   /// With how many live nodes, itself included, a node has to be linked both ways. Where timeouts
   /// need a suspicion, an input that waits for isolation is possible only with fewer.
   [[nodiscard]] virtual int company(Value node) const = 0;
+
+  /// Whether the nodes of `company`, among them `me`, are enough to elect `me`: a majority of all,
+  /// unless the protocol `has_own_quorums`. `nodes`: by server.
+  [[nodiscard]] virtual bool is_electable(std::span<const Value> /*nodes*/, ServerId /*me*/,
+                                          ServerSet company) const {
+    return 2 * company.size() > servers();
+  }
+  [[nodiscard]] virtual bool has_own_quorums() const { return false; }
+
+  /// Rules behave alike in terms that are this many apart: more than 1 where terms go round.
+  [[nodiscard]] virtual int term_period() const { return 1; }
+  /// How often in a row any call so far has gone on to the next term: 2 for `term + 1 + 1`.
+  [[nodiscard]] virtual int terms_ahead() const { return 1; }
+  /// Whether the same rules can be made for more than `terms_max` terms.
+  [[nodiscard]] virtual bool takes_many_terms() const { return false; }
+  /// Where a turn assigns this member, or else where its handler begins: "line 12". Empty where
+  /// rules have no text.
+  [[nodiscard]] virtual std::string line_of(ServerId /*me*/, Value /*node*/, const Event& /*event*/,
+                                            std::string_view /*member*/) const {
+    return {};
+  }
 
   /// Whether a crash may come in the middle of a delivery of this type; and what that is called.
   [[nodiscard]] virtual bool tears(unsigned type) const = 0;

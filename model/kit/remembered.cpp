@@ -127,9 +127,9 @@ Outcome Remembered::turn(ServerId me, Value node, const Event& event, FunctionRe
   return outcome;
 }
 
-int Remembered::signal(Value node, FunctionRef<int()> ask) {
+int Remembered::signal(ServerId me, Value node, FunctionRef<int()> ask) {
   Answer answer;
-  find({node, 0, 0, asks_signal}, answer,
+  find({node, static_cast<std::uint64_t>(me), 0, asks_signal}, answer,
        [&] { answer = {static_cast<std::uint64_t>(ask()) << 32U}; });
   return static_cast<int>(answer[0] >> 32U);
 }

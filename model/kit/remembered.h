@@ -24,7 +24,7 @@ class Remembered {
  public:
   [[nodiscard]] Outcome turn(ServerId me, Value node, const Event& event,
                              FunctionRef<Outcome()> ask);
-  [[nodiscard]] int signal(Value node, FunctionRef<int()> ask);
+  [[nodiscard]] int signal(ServerId me, Value node, FunctionRef<int()> ask);
   [[nodiscard]] Heed heeds(ServerId me, Value node, FunctionRef<Heed()> ask);
 
  private:

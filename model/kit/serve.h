@@ -16,6 +16,7 @@
 //   tears(type), torn_name, receive_torn(Turn&, const Message&)   the same of crashes in the middle
 //   is_used(type, const GuardList&), type_names(), service_count()   if they are not the same under
 //                         all settings
+//   takes_many_terms      a constant, where nothing in the rules is sized by `terms_max`
 // A Turn may have a third type, of marks: a struct with fields() and a static `name`.
 #pragma once
 
@@ -138,13 +139,16 @@ class Served final : public Protocol {
     const typename P::Message m = messages_.unpack(message);
     return {static_cast<unsigned>(m.type), m.from, m.to};
   }
-  [[nodiscard]] int signal(Value node) const override {
+  [[nodiscard]] int signal(ServerId, Value node) const override {
     if constexpr (has_signal) return P::signal(nodes_.unpack(node));
     return 0;
   }
   [[nodiscard]] Heed heeds(ServerId me, Value node) const override {
     if constexpr (has_signal) return P::heeds(me, nodes_.unpack(node));
     return {};
+  }
+  [[nodiscard]] bool takes_many_terms() const override {
+    return requires { P::takes_many_terms; };
   }
   [[nodiscard]] std::string_view signaller() const override {
     if constexpr (has_signal) return P::signaller;

@@ -174,6 +174,31 @@ std::string describe(const Machine& machine, const Action& action) {
   return fmt::format("{}({})", name, chosen.empty() ? "" : chosen.append(common->chosen));
 }
 
+const FieldPlace* first_difference(std::span<const FieldPlace> fields, Value one, Value other) {
+  const auto found = std::ranges::find_if(fields, [&](const FieldPlace& field) {
+    return field.number_in(one) != field.number_in(other);
+  });
+  return found == fields.end() ? nullptr : &*found;
+}
+
+std::string describe_turn(const Protocol& protocol, ServerId i, Value node, const Event& event,
+                          const FieldPlace* member) {
+  std::string what = event.kind == Event::Kind::crash ? "Crash" : "Restart";
+  if (event.kind == Event::Kind::input) what = protocol.inputs()[event.number].name;
+  if (event.kind == Event::Kind::delivery) what = describe(protocol, event.message);
+  std::vector<std::string> places;
+  std::string_view name;
+  if (member != nullptr) {
+    name = member->member.empty() ? member->name : member->member;
+    places.push_back(fmt::format("member {}", name));
+  }
+  if (std::string line = protocol.line_of(i, node, event, name); !line.empty()) {
+    places.push_back(std::move(line));
+  }
+  const std::string where = places.empty() ? "" : fmt::format(" ({})", fmt::join(places, ", "));
+  return fmt::format("{} at {}{}", what, describe(protocol, i, node), where);
+}
+
 std::string describe(const Machine& machine, const World& world) {
   const Protocol& protocol = machine.protocol();
   const Bounds& bounds = machine.bounds();

@@ -37,6 +37,14 @@ namespace scrutineer::kit {
 /// choice or a term.
 [[nodiscard]] std::string describe(const Protocol& protocol, ServerId i, Value node);
 
+/// The first member in which two structs differ; null if none does.
+[[nodiscard]] const FieldPlace* first_difference(std::span<const FieldPlace> fields, Value one,
+                                                 Value other);
+/// "Next at n1 t2 leads (member since, line 6)": a turn, and where it assigns a member, if one is
+/// meant.
+[[nodiscard]] std::string describe_turn(const Protocol& protocol, ServerId i, Value node,
+                                        const Event& event, const FieldPlace* member);
+
 /// Every node, the failed links, the messages in flight: "n1 normal coordinator n3; n2 normal
 /// down; Answer n2>n1".
 [[nodiscard]] std::string describe(const Machine& machine, const World& world);

@@ -59,12 +59,15 @@ Condition has_cut_left(const Bounds& bounds, const World& world) {
 }
 
 Conditions enabling_partition(const Bounds& bounds, const World& world, const LinkSet& links) {
-  const std::vector<LinkSet> splits = partition_splits(bounds.servers);
+  const std::vector<LinkSet> splits = splits_of(bounds);
   const bool is_split = std::find(splits.begin(), splits.end(), links) != splits.end();
   const std::string cut = describe(world.cut, bounds.cut, bounds.servers);
   Conditions all = may_fail(bounds, CutKind::groups);
-  all.push_back(told("these links split the servers into groups",
-                     "these links do not split the servers into groups", is_split));
+  all.push_back(bounds.failing_links.empty()
+                    ? told("these links split the servers into groups",
+                           "these links do not split the servers into groups", is_split)
+                    : told("these links are the failing_links",
+                           "these links are not the failing_links", is_split, "failing_links"));
   all.push_back(told(fmt::format("the failed links change (they are: {})", cut),
                      fmt::format("these links have already failed ({})", cut),
                      !(links == world.cut)));

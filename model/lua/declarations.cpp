@@ -131,6 +131,7 @@ Declarations declarations_of(const Interpreter& interpreter) {
   all.signaller = printable(said.text("signaller"));
   all.company = said.number("company");
   all.history = said.text("history");
+  all.has_own_quorums = said.flag("electable");
   said.each("steps", [&] { all.steps.push_back(said.named()); });
   said.each("guards", [&] { all.guards.push_back(said.named()); });
   said.each("settings", [&] {
@@ -141,14 +142,14 @@ Declarations declarations_of(const Interpreter& interpreter) {
     all.properties.push_back({said.named(), said.number("kind"), said.number("parameters"),
                               said.flag("has_others"), said.flag("has_links"),
                               said.flag("has_message"), said.texts("reads"),
-                              said.text("premise_of")});
+                              said.flag("has_services"), said.text("premise_of")});
   });
   said.each("questions", [&] {
     all.questions.push_back({said.named(), printable(said.text("asks"))});
   });
   said.each("variants", [&] {
     all.variants.push_back({said.named(), said.texts("keys"), said.texts("values"),
-                            said.text("violated"), said.number("length")});
+                            said.text("violated"), said.number("length"), said.text("kept")});
   });
   if (said.push("usual") == LUA_TTABLE) {
     all.usual.line = said.number("line");
@@ -164,6 +165,7 @@ Declarations declarations_of(const Interpreter& interpreter) {
     input.service = said.number("service") - 1;
     input.has_peer = said.flag("has_peer");
     input.is_common = said.flag("is_common");
+    input.is_no_help = said.flag("is_no_help");
     if (input.is_common) input.chosen = "late";
     all.inputs.push_back(input);
   });

@@ -32,6 +32,7 @@ struct OwnProperty : NamedText {
   bool has_links = false;               // it asks who reaches whom
   bool has_message = false;             // it is about a message in flight, too
   std::vector<std::string> reads = {};  // members of nodes and the history; empty: unknown
+  bool has_services = false;            // it reads a service
   std::string premise_of = {};          // the property that says nothing without it
 };
 
@@ -45,6 +46,7 @@ struct OwnVariant : NamedText {
   std::vector<std::string> values;
   std::string violated;  // a property, or nothing
   int length = -1;       // of the shortest counterexample; -1: unknown
+  std::string kept;      // a property that holds, or nothing
 };
 
 /// All views refer to the object itself.
@@ -63,6 +65,7 @@ struct Declarations {
   std::string signaller;    // "" if no input waits for silence
   int company = 0;          // with how many live nodes one is not isolated
   std::string history;      // "" if there is none
+  bool has_own_quorums = false;
 
   struct Service {
     std::string name;

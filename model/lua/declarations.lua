@@ -174,7 +174,8 @@ local Draft = new_kind("a message to send")
 function env.message(name)
   return begun("message", name, function(fields)
     local type = { name = new_name(said.types, name, "a message"), members = {} }
-    if env[name] ~= nil then fail("'%s' is already defined", name) end
+    if env[name] ~= nil and not run.yields[name] then fail("'%s' is already defined", name) end
+    run.yields[name] = nil
     type.line = line_here()
     said.types[#said.types + 1] = type
     type.number, type.bit = #said.types - 1, 1 << (#said.types - 1)
@@ -276,6 +277,25 @@ function env.waits_for_isolation(name, company)
   waiting_input(name).is_isolated, said.company = true, company
 end
 
+function env.no_help(name) input_called(name).is_no_help = true end
+
+local function require_once(name, f, parameters, form)
+  if said[name] then fail("a protocol can have only one %s", name) end
+  if type(f) ~= "function" or debug.getinfo(f, "u").nparams ~= parameters then
+    fail("%s takes a function(%s)", name, form)
+  end
+end
+function env.initially(f)
+  require_once("initially", f, 1, "me")
+  said.initially = f
+end
+function env.electable(f)
+  require_once("electable", f, 2, "a, company")
+  said.electable = { name = "electable", run = f, parameters = 1, line = line_here() }
+end
+-- Files may use these names for something of their own.
+run.yields = { no_help = true, initially = true, electable = true }
+
 function env.history(name)
   if said.history then fail("a protocol can have only one history") end
   said.history, said.history_line = new_name({}, name, "a history"), line_here()
@@ -305,8 +325,10 @@ function env.variant(name, sentence, settings, violated, length, source)
   if type(settings) ~= "table" then
     fail("a variant takes a table of settings: { NAME = VALUE }")
   end
+  one.kept = ""
+  if violated and length == "holds" then one.kept, violated, length = violated, nil, nil end
   if length and (math.type(length) ~= "integer" or length < 0) then
-    fail("the length of a variant is a number of steps, 0 or more")
+    fail('the length of a variant is a number of steps, 0 or more, or "holds" after a property')
   end
   one.keys, one.values = {}, {}
   add_values(one, settings)
@@ -338,7 +360,9 @@ local function add_property(what, key, sentence, f, source, line)
       fail("'%s' must come after the nodes; accepted: (a, b, c, m, others), or some of them", name)
     end
     for _, service in ipairs(said.services) do
-      if service.name == name then fail("a property sees nodes and messages, not '%s'", name) end
+      if service.name == name then
+        fail("'%s' is a service; accepted: read it by its name, without a parameter", name)
+      end
     end
   end
   local first = debug.getlocal(f, 1)
@@ -349,7 +373,8 @@ local function add_property(what, key, sentence, f, source, line)
   if kind == 1 and (one.parameters ~= 2 or one.has_others or one.has_message or is_swapped) then
     fail("a step_invariant takes (before, after)")
   end
-  if one.parameters > 3 or one.parameters == 0 and not (one.has_message or one.has_others) then
+  local has_subject = one.parameters > 0 or one.has_message or one.has_others or #said.services > 0
+  if one.parameters > 3 or not has_subject then
     fail("a property takes 1 to 3 nodes, all `others`, or a message m")
   end
   said.properties[#said.properties + 1] = one

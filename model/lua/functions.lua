@@ -34,7 +34,7 @@ function setting(name, usual, most, sentence) end
 ---@param sentence string
 ---@param settings table a guard or a setting each: { persist_vote = false, max_crashes = 1 }
 ---@param violated? string the property that falls; without it, all hold
----@param length? integer steps of the shortest counterexample
+---@param length? integer|"holds" steps of the shortest counterexample, or that there is none
 ---@param source? string
 function variant(name, sentence, settings, violated, length, source) end
 
@@ -150,7 +150,22 @@ function waits_for_silence(name, who) end
 ---@param company integer
 function waits_for_isolation(name, company) end
 
----What others notice of a live node, whoever it is: false for no signal, true, a number or a term.
+---The input is a request from outside, such as a client's. It ends when failures end, so no answer
+---about progress rests on it.
+---@param name string the input
+function no_help(name) end
+
+---What the members are in the first state: function(me) ... end assigns them, and may read `me.id`.
+---@param assign function
+function initially(assign) end
+
+---Whether a live node could be elected by itself and its `company`, the list of the other live nodes
+---that it is linked with both ways: function(a, company) ... end. Questions about progress apply
+---only where some node could. Without it that takes a majority of all nodes.
+---@param condition function
+function electable(condition) end
+
+---What others notice of a live node: false for no signal, true, a number or a term.
 function signal(me) end
 
 ---Whose signals a node listens to, and from which one on.
@@ -161,7 +176,7 @@ function heeds(me) end
 ---What is true of all choices of different nodes: function(a, b) ... end. A last parameter that is
 ---called `others` is the list of all other nodes; alone, that of all. After the nodes, `m` is a message in flight, each of
 ---them, with `type`, `from` and `to`. Beside its members a node has `id`, `up`, its history,
----and `a:reaches(b)`: whether the link works in this direction.
+---and `a:reaches(b)`: whether the link works in this direction. A service is read by its name.
 ---@param name string
 ---@param sentence string
 ---@param condition function

@@ -69,6 +69,18 @@ void push_numbers(lua_State* state, std::span<const kit::FieldPlace> places, kit
   }
 }
 
+void show_node(Interpreter& lua, std::size_t k, ServerId id, std::uint32_t records,
+               std::span<const kit::FieldPlace> places, kit::Value node) {
+  lua_State* const state = lua.state();
+  lua.push("show_node");
+  lua_pushinteger(state, static_cast<lua_Integer>(k) + 1);
+  lua_pushinteger(state, id);
+  lua_pushboolean(state, places.back().number_in(node) != 0 ? 1 : 0);
+  lua_pushinteger(state, records);
+  push_numbers(state, places, node);
+  (void)lua.call(5, 0);
+}
+
 ScriptedProtocol::ScriptedProtocol(const std::shared_ptr<const Script>& script,
                                    const Configuration& configuration)
     : extent_(extent_of(configuration)),
@@ -97,6 +109,30 @@ ScriptedProtocol::ScriptedProtocol(const std::shared_ptr<const Script>& script,
   for (const Site& site : script->rewritten.sites) {
     site_names_.push_back(fmt::format("line {}", site.line));
   }
+  for (const FreeName& one : script->rewritten.free_names) {
+    if (one.name == "turn_of") term_period_ = extent_.servers;
+  }
+}
+
+// It is remembered as a restart, for which no function runs.
+kit::Outcome ScriptedProtocol::begin(ServerId node) const {
+  return remembered_.turn(node, 0, {kit::Event::Kind::restart}, [&] {
+    const InterpreterPool::Loan lua = interpreters_.borrow();
+    lua_State* const state = lua->state();
+    push_numbers(state, node_, 0);
+    lua->push("take_start");
+    lua_pushinteger(state, node);
+    lua_pushvalue(state, -3);
+    if (!lua->call(2, 1)) {
+      throw kit::RuleFault(
+          fmt::format("{}: `initially` gives n{} a term above {}; accepted: a higher max_term",
+                      lua->script().places.file, node, extent_.terms));
+    }
+    kit::Outcome outcome;
+    read_outcome(*lua, outcome);
+    outcome.is_wanted = true;
+    return outcome;
+  });
 }
 
 unsigned ScriptedProtocol::records() const {
@@ -146,6 +182,7 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
       if (const Runaway* known = runaway_like(me, node, event)) throw kit::RuleFault(known->fault);
     }
     outcome.is_possible = run_handler(*lua, me, node, event);
+    note_terms_ahead(*lua);
   } catch (const kit::RuleFault& fault) {
     // Notes take memory too, so a turn with notes says nothing of a turn without.
     const std::lock_guard lock(runaways_mutex_);
@@ -174,6 +211,37 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
     }
   }
   return outcome;
+}
+
+void ScriptedProtocol::note_terms_ahead(const Interpreter& lua) const {
+  lua.push("terms_ahead");
+  const auto ahead = static_cast<int>(lua_tointeger(lua.state(), -1));
+  lua_pop(lua.state(), 1);
+  int known = terms_ahead_;
+  while (known < ahead && !terms_ahead_.compare_exchange_weak(known, ahead)) {
+  }
+}
+
+// A turn with notes leaves in them, by the name of each member, the line that assigned it.
+std::string ScriptedProtocol::line_of(ServerId me, kit::Value node, const kit::Event& event,
+                                      std::string_view member) const {
+  if (event.kind == kit::Event::Kind::restart) return {};
+  const InterpreterPool::Loan lua = interpreters_.borrow();
+  lua_State* const state = lua->state();
+  lua_newtable(state);
+  lua_setfield(state, 1, "notes");
+  (void)kit::fault_in([&] { (void)run_handler(*lua, me, node, event); });
+  lua->push("notes");
+  if (lua_getfield(state, -1, std::string(member).c_str()) == LUA_TNUMBER) {
+    return fmt::format("line {}", lua_tointeger(state, -1));
+  }
+  std::string step = "Crash";
+  if (event.kind == kit::Event::Kind::input) step = said_.inputs[event.number].name;
+  if (event.kind == kit::Event::Kind::delivery) {
+    step = fmt::format("Receive{}", said_.types[envelope(event.message).type]);
+  }
+  const auto found = std::ranges::find(said_.steps, step, &NamedText::name);
+  return found == said_.steps.end() ? "" : fmt::format("line {}", found->line);
 }
 
 std::size_t ScriptedProtocol::runaways() const {
@@ -314,14 +382,16 @@ std::string ScriptedProtocol::told(ServerId me, kit::Value node, const kit::Even
       event.kind == kit::Event::Kind::crash ? "which crashes" : said_.inputs[event.number].name);
 }
 
-int ScriptedProtocol::signal(kit::Value node) const {
-  return remembered_.signal(node, [&] {
+int ScriptedProtocol::signal(ServerId me, kit::Value node) const {
+  return remembered_.signal(me, node, [&] {
     const InterpreterPool::Loan lua = interpreters_.borrow();
     lua_State* const state = lua->state();
     lua->push("signal");
-    lua_pushinteger(state, 0);
+    lua_pushinteger(state, me);
     push_numbers(state, node_, node);
-    return lua->call(2, 1) ? static_cast<int>(lua_tointeger(state, -1)) : 0;
+    const bool has_signal = lua->call(2, 1);
+    note_terms_ahead(*lua);
+    return has_signal ? static_cast<int>(lua_tointeger(state, -1)) : 0;
   });
 }
 
@@ -332,10 +402,26 @@ kit::Heed ScriptedProtocol::heeds(ServerId me, kit::Value node) const {
     lua->push("heeds");
     lua_pushinteger(state, me);
     push_numbers(state, node_, node);
-    if (!lua->call(2, 2)) return {};
+    const bool heeds_any = lua->call(2, 2);
+    note_terms_ahead(*lua);
+    if (!heeds_any) return {};
     return {static_cast<int>(lua_tointeger(state, -2)),
             ServerSet::from_mask(static_cast<std::uint64_t>(lua_tointeger(state, -1)))};
   });
+}
+
+bool ScriptedProtocol::is_electable(std::span<const kit::Value> nodes, ServerId me,
+                                    ServerSet company) const {
+  if (!said_.has_own_quorums) return Protocol::is_electable(nodes, me, company);
+  const InterpreterPool::Loan lua = interpreters_.borrow();
+  std::size_t shown = 0;
+  show_node(*lua, shown++, me, 0, node_, nodes[at(me)]);
+  for (ServerId i = 1; i <= servers(); ++i) {
+    if (i != me && company.contains(i)) show_node(*lua, shown++, i, 0, node_, nodes[at(i)]);
+  }
+  lua->push("is_electable");
+  lua_pushinteger(lua->state(), static_cast<lua_Integer>(shown));
+  return lua->call(1, 1) && lua_toboolean(lua->state(), -1) != 0;
 }
 
 }  // namespace scrutineer::script

@@ -6,6 +6,7 @@
 // the answers are remembered.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <span>
@@ -24,6 +25,9 @@ namespace scrutineer::script {
                                                      const kit::Extent& extent);
 /// Pushes a list with one number a member.
 void push_numbers(lua_State* state, std::span<const kit::FieldPlace> places, kit::Value value);
+/// Shows a node to the next question, as the k-th one from 0. `places` end with `up`.
+void show_node(Interpreter& lua, std::size_t k, ServerId id, std::uint32_t records,
+               std::span<const kit::FieldPlace> places, kit::Value node);
 
 /// Turns throw kit::RuleFault. Any thread.
 class ScriptedProtocol final : public kit::Protocol {
@@ -51,7 +55,8 @@ class ScriptedProtocol final : public kit::Protocol {
   [[nodiscard]] std::span<const kit::FieldPlace> node_fields() const override { return node_; }
   [[nodiscard]] std::span<const kit::FieldPlace> message_fields() const override { return shown_; }
 
-  [[nodiscard]] kit::Value initial(ServerId) const override { return 0; }
+  [[nodiscard]] kit::Value initial(ServerId node) const override { return begin(node).node; }
+  [[nodiscard]] kit::Outcome begin(ServerId node) const override;
   [[nodiscard]] bool is_up(kit::Value node) const override {
     return node_.back().number_in(node) != 0;
   }
@@ -59,11 +64,19 @@ class ScriptedProtocol final : public kit::Protocol {
   [[nodiscard]] kit::Outcome turn(ServerId me, kit::Value node, const kit::Event& event,
                                   kit::TurnNotes* notes = nullptr) const override;
 
-  [[nodiscard]] int signal(kit::Value node) const override;
+  [[nodiscard]] int signal(ServerId me, kit::Value node) const override;
   [[nodiscard]] kit::Heed heeds(ServerId me, kit::Value node) const override;
   [[nodiscard]] std::string_view signaller() const override { return said_.signaller; }
   [[nodiscard]] bool listens(unsigned type) const override { return said_.hears[type]; }
   [[nodiscard]] int company(kit::Value) const override { return said_.company; }
+  [[nodiscard]] bool is_electable(std::span<const kit::Value> nodes, ServerId me,
+                                  ServerSet company) const override;
+  [[nodiscard]] bool has_own_quorums() const override { return said_.has_own_quorums; }
+  [[nodiscard]] int term_period() const override { return term_period_; }
+  [[nodiscard]] int terms_ahead() const override { return terms_ahead_; }
+  [[nodiscard]] bool takes_many_terms() const override { return true; }
+  [[nodiscard]] std::string line_of(ServerId me, kit::Value node, const kit::Event& event,
+                                    std::string_view member) const override;
   [[nodiscard]] bool tears(unsigned) const override { return false; }
   [[nodiscard]] std::string_view torn_name() const override { return {}; }
   [[nodiscard]] bool is_used(unsigned) const override { return true; }
@@ -86,6 +99,7 @@ class ScriptedProtocol final : public kit::Protocol {
   [[nodiscard]] const Runaway* runaway_like(ServerId me, kit::Value node,
                                             const kit::Event& event) const;
   [[nodiscard]] std::span<const kit::FieldPlace> service_in(const kit::Event& event) const;
+  void note_terms_ahead(const Interpreter& lua) const;
   void read_outcome(const Interpreter& lua, kit::Outcome& outcome) const;
   [[nodiscard]] kit::Value pack_sent(lua_State* state) const;
   void read_notes(const Interpreter& lua, kit::TurnNotes& notes) const;
@@ -100,7 +114,9 @@ class ScriptedProtocol final : public kit::Protocol {
   std::vector<std::vector<kit::FieldPlace>> service_fields_;
   std::vector<kit::ServiceText> services_;
   std::vector<std::string> site_names_;  // "line 12"
+  int term_period_ = 1;
 
+  mutable std::atomic<int> terms_ahead_ = 1;
   mutable kit::Remembered remembered_;
   mutable std::mutex runaways_mutex_;
   mutable std::vector<Runaway> runaways_;

@@ -22,9 +22,6 @@ local function new_record(kind, fields, state, what)
         read_in[name] = run.turn
         return member.type.read(state.raw, member.place)
       end
-      if name == "id" and state.id == 0 then
-        fail("a signal cannot read me.id; accepted: other members of `me`, such as a flag")
-      end
       if name == "id" and state.id then return nodes[state.id] end
       unknown(name)
     end,
@@ -32,6 +29,8 @@ local function new_record(kind, fields, state, what)
       local member = fields.named[name]
       if name == "id" and state.id then fail("the name of a node cannot be changed") end
       if not member then unknown(name) end
+      if run.is_asking then fail("a property cannot change anything") end
+      if run.notes then run.notes[name] = debug.getinfo(2, "l").currentline end
       member.type.write(value, state.raw, member.place)
     end,
   })
@@ -86,6 +85,7 @@ end
 local function begin(id, raw)
   me_number, of_me.id, of_me.raw, sent, records = id, id, raw, {}, 0
   run.is_wanted, run.is_turn, run.is_receiving, run.is_common = false, false, false, false
+  run.is_asking = false
   if run.notes then asked, atoms = {}, {} end
   rounds, run.sent, run.turn = 0, sent, run.turn + 1
 end
@@ -122,6 +122,12 @@ function run.take_crash(id, raw)
   begin(id, raw)
   env.reset(me)
   if run.crash then run.crash(me) end
+  return records
+end
+
+function run.take_start(id, raw)
+  begin(id, raw)
+  if said.initially then said.initially(me) end
   return records
 end
 
@@ -184,12 +190,16 @@ function run.show_node(k, id, up, recorded, raw)
   state.id, state.up, state.records, state.raw = id, up, recorded, raw
 end
 function run.show_message(raw) m_raw = raw end
-local function look(place, working_links)  -- the value of a property's function
+function run.show_service(k, raw) services[k].raw = raw end
+local function begin_look(one, working_links)
   links, run.is_turn, run.is_asking = working_links, false, true
-  rounds, asked, atoms = 0, {}, {}
-  local one, shown = said.properties[place], {}
+  rounds, asked, atoms, run.turn = 0, {}, {}, run.turn + 1
   nodes_chosen, run.sees_others, run.tells_names = one.parameters, false, run.keeps_nodes
   names_read, read = one.names, {}
+end
+local function look(place, working_links)  -- the value of a property's function
+  local one, shown = said.properties[place], {}
+  begin_look(one, working_links)
   for k = 1, one.parameters do shown[k] = views[k].view end
   if one.has_message then shown[#shown + 1] = m end
   if one.has_others then shown[#shown + 1] = others[one.parameters] end
@@ -224,6 +234,18 @@ function run.value(place, working_links)  -- true, false or a text
   local value = look(place, working_links)
   if type(value) == "boolean" then return value end
   return value == nil and "nothing" or show(value)
+end
+
+-- Of the first node that is shown, with `size` nodes shown in all.
+function run.is_electable(size)
+  local company = {}
+  for k = 2, size do company[k - 1] = views[k].view end
+  begin_look(said.electable, -1)
+  local value = said.electable.run(views[1].view, new_others(company))
+  run.line = said.electable.line
+  if type(value) ~= "boolean" then fail("electable gives %s; accepted: true or false", show(value)) end
+  run.line = nil
+  return value
 end
 
 -- What others notice of a node, and whom it heeds from which signal on. No signal is 0; that of
@@ -311,11 +333,15 @@ end
 local own = {}  -- the names that the file gives
 local hooks = { crash = true, signal = true, heeds = true }
 
+local function place_of_service(name)
+  for place, one in ipairs(said.services) do
+    if one.name == name then return place end
+  end
+end
 local function unknown_name(name)
-  for _, one in ipairs(said.services) do
-    if one.name == name then
-      fail("'%s' is a service; accepted: as a parameter of an input, not in a property", name)
-    end
+  if place_of_service(name) then
+    fail("'%s' is a service; accepted: in an invariant, in a reachable property, or as a parameter "
+         .. "of an input", name)
   end
   if string.find(name, "^n[1-9]$") then
     fail("%s is not a node; there are %d", name, host.servers)
@@ -377,6 +403,7 @@ end
 local function names_read_by(f)
   local read = { names = {}, texts = {}, seen = {} }
   add_read(f, read)
+  for _, one in ipairs(said.services) do read.names[one] = read.texts[one.name] end
   if not read.is_by_text then return read.names end
   for name in pairs(read.texts) do read.names[name] = true end
   for _, one in ipairs(said.node) do
@@ -391,6 +418,14 @@ local function find_what_is_read(property)
   for _, one in ipairs(said.node) do
     if names[one.member or one.name] then property.reads[#property.reads + 1] = one.name end
   end
+  -- A step invariant has two states, so a service has no one value in it.
+  local may_read_services = property.kind and property.kind ~= property_kinds.step_invariant
+  for _, service in ipairs(said.services) do
+    names[service] = may_read_services and names[service]
+    for _, one in ipairs(names[service] and service.fields or {}) do
+      property.reads[#property.reads + 1], property.has_services = one.name, true
+    end
+  end
   if names.reaches then
     property.has_links = true
     property.reads[#property.reads + 1] = "cut"
@@ -404,7 +439,7 @@ end
 local function refuse_hidden(own_names)
   for _, one in ipairs(own_names) do
     run.line = one.line
-    if type(env[one.name]) == "function" then
+    if type(env[one.name]) == "function" and not run.yields[one.name] then
       fail("'%s' is already defined", one.name)
     end
     if hooks[one.name] then  -- a habit of Lua's: `local function crash(me)`
@@ -439,7 +474,7 @@ function run.finish(free_names, own_names, members)
   run.line = nil
   refuse_half_said(free_names)
   for _, free in ipairs(free_names) do
-    if env[free.name] == nil and own[free.name] == nil then
+    if env[free.name] == nil and own[free.name] == nil and not place_of_service(free.name) then
       run.line = free.line
       unknown_name(free.name)
     end
@@ -499,12 +534,14 @@ function run.finish(free_names, own_names, members)
   run.crash, run.signal_of, run.heeded_by = own.crash, own.signal, own.heeds
   refuse_unknown_members(members)
   for _, one in ipairs(said.properties) do find_what_is_read(one) end
+  if said.electable then find_what_is_read(said.electable) end
   local seen = {}
   for _, list in ipairs({ run, env }) do
     for _, value in pairs(list) do seen[value] = true end
   end
   for name, value in pairs(own) do freeze(value, seen, name) end
-  for _, list in ipairs({ said.inputs, received, said.properties }) do
+  freeze(said.initially, seen, "initially")
+  for _, list in ipairs({ said.inputs, received, said.properties, { said.electable } }) do
     for _, one in ipairs(list) do freeze(one.run, seen, one.name) end
   end
   run.is_finished = true
@@ -513,6 +550,8 @@ end
 run.environment = setmetatable({}, {
   __index = function(_, name)
     if own[name] ~= nil then return own[name] end
+    local service = run.is_asking and place_of_service(name)
+    if service and names_read[said.services[service]] then return services[service].record end
     if env[name] ~= nil then
       if named[env[name]] then run.tells_names = true end
       return env[name]
@@ -521,7 +560,7 @@ run.environment = setmetatable({}, {
   end,
   __newindex = function(_, name, value)
     if run.is_finished then fail("a function may change only `me`, not '%s'", name) end
-    if env[name] ~= nil then fail("'%s' is already defined", name) end
+    if env[name] ~= nil and not run.yields[name] then fail("'%s' is already defined", name) end
     if type(own[name]) == "function" then fail("'%s' is already a function", name) end
     own[name] = value
   end,
@@ -531,7 +570,8 @@ run.environment = setmetatable({}, {
 local says = { protocol = true, guard = true, setting = true, usual = true, variant = true,
                persistent = true, volatile = true, message = true, service = true, history = true,
                invariant = true, step_invariant = true, reachable = true, question = true, premise = true,
-               waits_for_silence = true, waits_for_isolation = true }
+               waits_for_silence = true, waits_for_isolation = true, no_help = true,
+               initially = true, electable = true }
 for name, f in pairs(env) do
   local info = type(f) == "function" and debug.getinfo(f, "u")
   if info and not info.isvararg then

@@ -94,10 +94,20 @@ end
 Term.show = function(term) return tostring(number_of[term]) end
 Term.__lt = function(a, b) a, b = ordered(Term, a, b); return a < b end
 Term.__le = function(a, b) a, b = ordered(Term, a, b); return a <= b end
+-- By term, the last turn that came to it by `+ 1`. A row of such terms says how far a rule looks.
+local reached_in = {}
+run.terms_ahead = 1
+local function note_reached(number)
+  reached_in[number] = run.turn
+  local ahead = 1
+  while reached_in[number - ahead] == run.turn do ahead = ahead + 1 end
+  if ahead > run.terms_ahead then run.terms_ahead = ahead end
+end
 Term.__add = function(term, one)
   if one ~= 1 or getmetatable(term) ~= Term then fail("only 1 can be added to a term") end
   -- The bound on terms withholds whatever would go beyond it.
   local number = number_of[term] + 1
+  note_reached(number)
   if not terms[number] and run.is_asking then  -- a question compares terms, and none is entered
     terms[number] = setmetatable({}, Term)
     number_of[terms[number]] = number

@@ -105,7 +105,7 @@ class Rules final : public kit::Protocol {
   /// The answer that describes a node which is up and has not panicked; else null.
   [[nodiscard]] const Answer* answer_in(kit::Value node) const;
 
-  [[nodiscard]] int signal(kit::Value node) const override { return leads(node) ? 1 : 0; }
+  [[nodiscard]] int signal(ServerId, kit::Value node) const override { return leads(node) ? 1 : 0; }
   [[nodiscard]] kit::Heed heeds(ServerId, kit::Value) const override { return {}; }
   [[nodiscard]] std::string_view signaller() const override { return {}; }
   [[nodiscard]] bool listens(unsigned) const override { return false; }

@@ -210,7 +210,7 @@ class Tables::Survey {
   std::uint32_t local(ServerId i, Value value) {
     const auto require = [&] { require_sound_node(protocol_, i, value); };
     return number(node(i), value, require, [&] {
-      const int signal = protocol_.is_up(value) ? protocol_.signal(value) : 0;
+      const int signal = protocol_.is_up(value) ? protocol_.signal(i, value) : 0;
       while (greatest_signal_ < signal) add_shared_inputs(++greatest_signal_);
       if (const auto lower = tables_.lowered_node(value)) (void)local(i, *lower);
       const TermRange terms = terms_in(protocol_.node_fields(), value, {terms_max, 0});

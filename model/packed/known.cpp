@@ -199,7 +199,7 @@ bool has_symmetric_steps(const Machine& machine, const World& world) {
 }
 
 void require_sound_node(const Protocol& protocol, ServerId i, Value node) {
-  if (protocol.is_up(node)) (void)protocol.signal(node);
+  if (protocol.is_up(node)) (void)protocol.signal(i, node);
   (void)protocol.heeds(i, node);
 }
 

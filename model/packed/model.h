@@ -323,7 +323,7 @@ PackedModel<Count>::PackedModel(std::shared_ptr<const Tables> tables)
       const Protocol& protocol = tables_->protocol();
       const bool is_up = protocol.is_up(node);
       has_faults_ = has_faults_ || !is_up;
-      signal_[i].push_back(static_cast<std::uint8_t>(is_up ? protocol.signal(node) : 0));
+      signal_[i].push_back(static_cast<std::uint8_t>(is_up ? protocol.signal(id(i), node) : 0));
       is_down_[i].push_back(is_up ? 0 : 1);
       const Heed heed = protocol.heeds(id(i), node);
       heeds_[i].push_back({static_cast<std::uint8_t>(heed.least), heed.of});
@@ -813,7 +813,7 @@ void PackedModel<Count>::index_links() {
     }
     return;
   }
-  const std::vector<LinkSet> splits = partition_splits(tables_->bounds().servers);
+  const std::vector<LinkSet> splits = splits_of(tables_->bounds());
   splits_ = splits.size();
   for (const LinkSet& from : splits) {
     messages_over_.push_back(messages_where(

@@ -38,6 +38,7 @@ class Raft {
   using Message = raft::Message;
   using Turn = kit::Turn<Server, raft::Message, Decided>;
   using Services = std::tuple<Transfers>;
+  static constexpr bool takes_many_terms = true;
 
   /// `is_full`: with the messages of all of Raft, whether or not the settings need them.
   explicit Raft(const Settings& settings, bool is_full = false)

@@ -154,6 +154,8 @@ std::span<const Setting> full_table() {
                    [](Settings& s, int value) { s.max_lag = value; }});
     all.push_back({kit::max_losses_setting(), [](const Settings& s) { return s.max_losses; },
                    [](Settings& s, int value) { s.max_losses = value; }});
+    all.push_back({kit::failing_links_setting(), [](const Settings& s) { return s.failing_links; },
+                   [](Settings& s, int value) { s.failing_links = value; }});
     for (Setting& setting : all) setting.usual = setting.get({});
     return all;
   }();
@@ -198,6 +200,9 @@ Settings settings_of(const scrutineer::Settings& values) {
     settings.terms = Terms::relative;
     settings.max_term = kit::span_of(values);
   }
+  const kit::Bounds around = surroundings_of(settings);
+  settings.max_cuts = around.max_cuts;
+  settings.cut = around.cut;
   return settings;
 }
 

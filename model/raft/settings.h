@@ -103,6 +103,7 @@ struct Settings {
   Terms terms = Terms::bounded;
   int max_lag = 0;  // `settings_of` spells it out, in `terms` and `max_term`
   int max_losses = 1;
+  int failing_links = no_bound;  // `settings_of` spells out what it means for `max_cuts` and `cut`
 
   bool operator==(const Settings&) const = default;
 };
@@ -118,15 +119,10 @@ struct Settings {
 }
 
 /// What surrounds the servers.
-[[nodiscard]] constexpr kit::Bounds surroundings_of(const Settings& s) {
-  return {s.servers,
-          s.max_crashes,
-          s.max_cuts,
-          s.network,
-          s.cut,
-          s.cut_messages,
-          s.timeouts == Timeouts::suspect,
-          s.max_queue};
+[[nodiscard]] inline kit::Bounds surroundings_of(const Settings& s) {
+  return kit::with_failing_links({s.servers, s.max_crashes, s.max_cuts, s.network, s.cut,
+                                  s.cut_messages, s.timeouts == Timeouts::suspect, s.max_queue},
+                                 s.failing_links);
 }
 
 /// Votes needed to lead among `members` servers (at least 1, oneself included), by a rule; at

@@ -22,7 +22,8 @@ bool has_terms(std::span<const FieldPlace> fields) {
 
 [[noreturn]] void refuse_terms(const std::string& why) {
   throw SettingError("", fmt::format("the question is about any number of terms, and {}; accepted: "
-                                     "rules that only compare terms and never go back",
+                                     "rules that only compare terms and never go back; for other "
+                                     "rules, max_term without max_lag, or loops with fast messages",
                                      why));
 }
 
@@ -38,17 +39,18 @@ class RowCheck {
 
   void run() const {
     const ActionKinds& kinds = tables_.kinds();
-    const auto own = [&](unsigned kind, const auto& effects) {
-      compare(effects, effects, true, [&] { return kinds.names[kind]; });
+    const auto own = [&](const Event& event, const auto& effects) {
+      compare(effects, effects, true, event);
     };
     for (unsigned kind = 0; kind < kinds.first_delivery; ++kind) {
-      own(kind, tables_.of_input(kind, i_));
+      own({Event::Kind::input, kind}, tables_.of_input(kind, i_));
     }
-    own(kinds.crash, tables_.of_crash(i_));
-    own(kinds.restart, tables_.of_restart(i_));
+    own({Event::Kind::crash}, tables_.of_crash(i_));
+    own({Event::Kind::restart}, tables_.of_restart(i_));
     for (unsigned kind = kinds.first_shared; kind < kinds.first_post; ++kind) {
-      for (const SharedEffects& by_service : tables_.of_shared(kinds.input_of(kind), i_)) {
-        for (const auto& effects : by_service) own(kind, effects);
+      const Event event{Event::Kind::input, kinds.input_of(kind)};
+      for (const SharedEffects& by_service : tables_.of_shared(event.number, i_)) {
+        for (const auto& effects : by_service) own(event, effects);
       }
     }
     for (std::size_t m = 0; m < tables_.messages().size(); ++m) {
@@ -73,14 +75,14 @@ class RowCheck {
     for (const std::size_t way : tables_.ways_of(m)) {
       compare(tables_.of_delivery(m, way),
               lower ? tables_.of_delivery(*lower, way) : Tables::Effects{}, is_in_reach,
-              [&] { return describe(rules_, letter.value); });
+              {Event::Kind::delivery, 0, letter.value});
     }
   }
 
   // `lower`: empty if the event is never lowered. `is_in_reach`: no bound may withhold it.
-  template <class Effects, class Name>
+  template <class Effects>
   void compare(const Effects& effects, const Effects& lower, bool is_in_reach,
-               const Name& name) const {
+               const Event& event) const {
     tables_.poll();
     for (const std::size_t l : by_value_) {
       const TermRange terms = terms_of(l);
@@ -89,17 +91,37 @@ class RowCheck {
       const bool is_idle = !effects[l].is_possible() ||
                            (effects[l].next == l && tables_.gains()[effects[l].gain].sent.empty());
       if (terms.greatest >= rules_.extent().terms && is_idle) continue;
-      const auto row = [&] { return fmt::format("{} at {}", name(), text_of(l)); };
       if (effects[l].is_possible() && terms_of(effects[l].next).least < least_relative_term) {
-        refuse_terms(fmt::format("{} goes back to {}", row(), text_of(effects[l].next)));
+        refuse_fall(l, event, effects[l].next);
       }
       const auto before = tables_.lowered(i_, l);
       if (!before || lower.empty() || (!is_in_reach && !effects[l].is_possible())) continue;
       if (is_put_off(effects[l], lower[*before])) continue;
-      if (!is_same(effects[l], lower[*before])) {
-        refuse_terms(fmt::format("{} behaves differently one term earlier", row()));
-      }
+      if (!is_same(effects[l], lower[*before])) refuse_change(l, event, effects[l], lower[*before]);
     }
+  }
+
+  [[noreturn]] void refuse_fall(std::size_t local, const Event& event, std::size_t next) const {
+    const auto fields = rules_.node_fields();
+    const auto least_in = [&](const FieldPlace& one) {
+      return terms_in({&one, 1}, locals_[next], no_terms).least;
+    };
+    const FieldPlace& member = *std::ranges::min_element(fields, {}, least_in);
+    refuse_terms(fmt::format("{} goes back to term {}",
+                             describe_turn(rules_, i_, locals_[local], event, &member),
+                             least_in(member)));
+  }
+
+  [[noreturn]] void refuse_change(std::size_t local, const Event& event, const Effect& effect,
+                                  const Effect& lower) const {
+    const bool are_steps = effect.is_possible() && lower.is_possible();
+    const auto lowered = are_steps ? tables_.lowered(i_, effect.next) : std::nullopt;
+    const FieldPlace* const member =
+        lowered ? first_difference(rules_.node_fields(), locals_[*lowered], locals_[lower.next])
+                : nullptr;
+    refuse_terms(fmt::format("{} behaves differently one term earlier{}",
+                             describe_turn(rules_, i_, locals_[local], event, member),
+                             rules_.term_period() > 1 ? ", as turn_of does" : ""));
   }
 
   // A search that comes to a marked lower row is not believed, so that row needs no comparison yet.
@@ -126,10 +148,6 @@ class RowCheck {
            (!effect.is_possible() || effect.service == lower.service);
   }
 
-  [[nodiscard]] std::string text_of(std::size_t local) const {
-    return describe(rules_, i_, locals_[local]);
-  }
-
   const Tables& tables_;
   const Protocol& rules_;
   ServerId i_;
@@ -148,7 +166,7 @@ void compare_signals(const Tables& tables) {
       const Value node = tables.locals(i)[l];
       if (!lower || !rules.is_up(node)) continue;
       const Value before = tables.locals(i)[*lower];
-      signals.emplace(rules.signal(node), rules.signal(before));
+      signals.emplace(rules.signal(i, node), rules.signal(i, before));
       heeded.emplace(rules.heeds(i, node).least, rules.heeds(i, before).least);
       if (rules.heeds(i, node).of != rules.heeds(i, before).of ||
           rules.company(node) != rules.company(before)) {

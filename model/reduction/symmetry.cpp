@@ -278,6 +278,8 @@ class Exchange {
       renaming_.mark[m] = *number;
     }
     const CutCode& cuts = tables_.cut_code();
+    const bool is_named = !tables_.bounds().failing_links.empty();
+    if (is_named && renamed(cuts.decode(1), renaming_.to) != cuts.decode(1)) return false;
     for (std::size_t c = 0; c < renaming_.cut.size(); ++c) {
       const bool is_of_links = tables_.bounds().cut == CutKind::links;
       const std::uint64_t code = is_of_links ? std::uint64_t{1} << c : c;
@@ -420,7 +422,7 @@ class Exchange {
       const Heed heed = protocol().heeds(i, node);
       const Heed heed_there = protocol().heeds(to(i), other);
       const bool is_up = protocol().is_up(node);
-      if (is_up && protocol().signal(node) != protocol().signal(other)) return false;
+      if (is_up && protocol().signal(i, node) != protocol().signal(to(i), other)) return false;
       if (heed.least != heed_there.least) return false;
       for (ServerId j = 1; j <= servers_; ++j) {
         if (heed.of.contains(j) != heed_there.of.contains(to(j))) return false;

@@ -41,6 +41,9 @@ Answers::Answers(const std::shared_ptr<const Script>& script, const kit::Extent&
       node_(places ? std::move(places->node) : places_of(said_.node, extent)),
       message_(places ? places_among(places->message, said_.message)
                       : places_of(said_.message, extent)) {
+  for (const Declarations::Service& service : said_.services) {
+    services_.push_back(places_of(service.fields, extent));
+  }
   for (const OwnProperty& property : said_.properties) {
     read_.push_back(read_of(property));
     tells_names_.emplace_back(false);
@@ -144,6 +147,7 @@ std::uint64_t Answers::links_among(const Question& question, const kit::Cluster&
 
 template <class Visit>
 bool Answers::visit_all(Question& question, const kit::Cluster& cluster, const Visit& visit) const {
+  if (said_.properties[question.place].has_services) question.services = cluster.service;
   if (!said_.properties[question.place].has_message) return visit_choices(question, cluster, visit);
   return std::all_of(cluster.messages.begin(), cluster.messages.end(), [&](kit::Value message) {
     question.message = message;
@@ -199,6 +203,7 @@ Answers::Question Answers::read_by(const Question& question, std::size_t nodes) 
   asked.size = nodes;
   asked.links = question.links;
   asked.message = question.message;
+  asked.services = question.services;
   for (std::size_t k = 0; k < nodes; ++k) {
     const Seen& one = question.seen.at(k);
     asked.seen.at(k) = {one.id, one.records & read.records,
@@ -258,13 +263,14 @@ bool Answers::call(Interpreter& lua, const char* function, const Question& quest
   lua_State* const state = lua.state();
   for (std::size_t k = 0; k < question.size; ++k) {
     const Seen& one = question.seen.at(k);
-    lua.push("show_node");
+    show_node(lua, k, one.id, one.records, node_, one.node);
+  }
+  const bool has_services = said_.properties[question.place].has_services;
+  for (std::size_t k = 0; has_services && k < services_.size(); ++k) {
+    lua.push("show_service");
     lua_pushinteger(state, static_cast<lua_Integer>(k) + 1);
-    lua_pushinteger(state, one.id);
-    lua_pushboolean(state, node_.back().number_in(one.node) != 0 ? 1 : 0);
-    lua_pushinteger(state, one.records);
-    push_numbers(state, node_, one.node);
-    (void)lua.call(5, 0);
+    push_numbers(state, services_[k], question.services.at(k));
+    (void)lua.call(2, 0);
   }
   if (said_.properties[question.place].has_message) {
     lua.push("show_message");

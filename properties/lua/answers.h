@@ -73,11 +73,13 @@ class Answers {
     std::size_t size = 0;
     std::uint64_t links = 0;  // bit 7i+j: the link from the i-th one to the j-th works
     kit::Value message = 0;   // where it is about one
+    std::array<kit::Value, kit::services_max> services{};  // where it reads one
     bool operator==(const Question&) const = default;
     friend std::size_t hash_value(const Question& question) {
       std::size_t seed = question.place;
       boost::hash_combine(seed, question.links);
       boost::hash_combine(seed, question.message);
+      boost::hash_range(seed, question.services.begin(), question.services.end());
       boost::hash_range(seed, question.seen.begin(), question.seen.begin() + question.size);
       return seed;
     }
@@ -117,7 +119,8 @@ class Answers {
   Declarations said_;
   std::vector<kit::FieldPlace> node_;
   std::vector<kit::FieldPlace> message_;  // type, from, to, and the members in their order
-  std::vector<Read> read_;                // by property
+  std::vector<std::vector<kit::FieldPlace>> services_;
+  std::vector<Read> read_;  // by property
   mutable std::deque<std::atomic<bool>> tells_names_;
   mutable tbb::enumerable_thread_specific<Known> known_;
 };

@@ -62,6 +62,7 @@ Setting setting_of(const script::OwnSetting& own) {
 
 ServedVariant variant_of(const script::OwnVariant& own) {
   ServedVariant variant{own.name, own.sentence, own.source, {}, own.violated};
+  variant.kept = own.kept;
   if (own.length >= 0) variant.length = static_cast<std::size_t>(own.length);
   for (std::size_t k = 0; k < own.keys.size(); ++k) {
     variant.settings.emplace_back(own.keys[k], own.values[k]);
@@ -188,6 +189,7 @@ ServedProtocol read_protocol(std::string file, std::string text) {
   served.edition = read->edition;
   served.lines = lines_in(said);
   served.questions = read->questions;
+  for (const auto& service : said.services) served.service_names.push_back(service.name);
   for (const script::NamedText& guard : said.guards) {
     served.guards.push_back({guard.name, guard.sentence, guard.source});
   }

@@ -57,7 +57,8 @@ class KnownMessages {
 };
 
 // The parameters of its function: those of the names that it uses, and the nodes before them.
-std::string parameters_of(const std::string& question, const std::string& expression) {
+std::string parameters_of(const std::string& question, const std::string& expression,
+                          std::span<const std::string> services) {
   const std::array added = {script::AddedText{"return " + expression, question}};
   const auto script = script::read_script(question, "", added);
   const auto& names = script->rewritten.free_names;
@@ -81,7 +82,7 @@ std::string parameters_of(const std::string& question, const std::string& expres
     if (uses(name)) parameters += fmt::format("{}{}", parameters.empty() ? "" : ", ", name);
   }
   if (parameters.empty() && uses("others")) return "others";
-  if (parameters.empty()) {
+  if (parameters.empty() && std::ranges::none_of(services, uses)) {
     const bool has_name = std::any_of(names.begin(), names.end(), [](const auto& one) {
       return one.name.size() == 2 && one.name[0] == 'n' && one.name[1] >= '1' && one.name[1] <= '9';
     });
@@ -100,10 +101,10 @@ struct Declared {
   int nodes = 1;  // of how many different ones it speaks
 };
 
-Declared declare(const std::string& question, std::size_t number) {
+Declared declare(const ServedProtocol& protocol, const std::string& question, std::size_t number) {
   const bool seeks = is_sought(question);
   const std::string expression = expression_of(question);
-  const std::string parameters = parameters_of(question, expression);
+  const std::string parameters = parameters_of(question, expression, protocol.service_names);
   const bool is_of_step = parameters == "before, after";
   if (is_of_step && !question.starts_with(holds_prefix)) {
     throw kit::RuleFault(question + ": before and after refer to a step; accepted: in holds only");
@@ -253,7 +254,7 @@ ServedProtocol asking(const ServedProtocol& protocol, std::span<const std::strin
     if (!is_question(name)) continue;
     questions.push_back(read_question(name));
     const std::string& question = questions.back().question;
-    const Declared declared = declare(question, questions.size());
+    const Declared declared = declare(protocol, question, questions.size());
     texts.push_back({declared.text, question});
     kinds.push_back(declared.kind);
     if (!is_constraint(question)) nodes_asked.emplace(questions.back().name, declared.nodes);
@@ -310,7 +311,7 @@ std::function<std::vector<Reading>(const kit::Cluster&)> reader_of(
   std::vector<script::AddedText> questions;
   for (const std::string& expression : expressions) {
     const std::string question = "expression: " + expression;
-    questions.push_back({declare(question, questions.size() + 1).text, question});
+    questions.push_back({declare(protocol, question, questions.size() + 1).text, question});
   }
   const auto answers =
       answers_for(protocol, questions, rules->extent(), message_members(*rules), false);

@@ -10,12 +10,14 @@
 namespace scrutineer {
 
 bool Trial::decides(const kit::World& before, const kit::World& after) const {
-  switch (property_.kind) {
-    case PropertyKind::step_invariant: return !property_.holds_on_step(before, after);
-    case PropertyKind::reachable: return property_.holds(after);
-    case PropertyKind::invariant: break;
-  }
-  return !property_.holds(after);
+  // A trial may ask about a state that no run reaches, for which the property was not written.
+  bool is_decided = false;
+  (void)kit::fault_in([&] {
+    is_decided = property_.kind == PropertyKind::step_invariant
+                     ? !property_.holds_on_step(before, after)
+                     : property_.holds(after) == (property_.kind == PropertyKind::reachable);
+  });
+  return is_decided;
 }
 
 std::optional<std::vector<kit::World>> Trial::proof(kit::World world,

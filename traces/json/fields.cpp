@@ -143,6 +143,7 @@ Json settings_json(const Settings& settings) {
     switch (setting.type) {
       case SettingType::integer: value = settings.get(setting); break;
       case SettingType::boolean: value = settings.get(setting) != 0; break;
+      case SettingType::text:
       case SettingType::choice: value = value_text(setting, settings); break;
     }
     const std::size_t dot = setting.key.find('.');
@@ -191,6 +192,10 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
       case SettingType::choice:
         settings.set(setting, static_cast<int>(value.choice(setting.choices)));
         break;
+      case SettingType::text:
+        if (!setting.spelled(value.string())) value.reject(setting.form);
+        settings.set(setting, value_of_text(setting, value.string()));
+        break;
     }
   }
   return settings;
@@ -204,6 +209,7 @@ std::vector<NamedValue> setting_values(const Settings& settings) {
     switch (setting.type) {
       case SettingType::integer: value = {std::int64_t{settings.get(setting)}}; break;
       case SettingType::boolean: value = {settings.get(setting) != 0}; break;
+      case SettingType::text:
       case SettingType::choice: value = {value_text(setting, settings)}; break;
     }
     values.emplace_back(setting.key, std::move(value));

@@ -192,14 +192,15 @@ std::string Phrases::consequence(const Fork& fork, Citations& cite) const {
 
 std::string Phrases::bounds_text(const scrutineer::Settings& values,
                                  std::optional<int> max_lag) const {
-  const bool has_cuts = values["max_cuts"] > 0;
-  const bool has_queues = kit::bounds_of(values).has_queues();
+  const kit::Bounds bounds = kit::bounds_of(values);
   return settings_text(values, [&](const Setting& row, std::string usual) {
     if (row.key == "max_term" && max_lag) return fmt::format("max_lag {}", *max_lag);
+    if (row.key == "max_cuts") return fmt::format("max_cuts {}", bounds.max_cuts);
     const bool is_of_terms = row.key == "terms" || row.key == "max_lag";
     const bool is_idle = row.key == "max_losses" || (is_of_terms && values.get(row) == 0) ||
-                         (!has_cuts && row.key.starts_with("cut")) ||
-                         (!has_queues && row.key == "max_queue");
+                         (bounds.max_cuts == 0 && row.key.starts_with("cut")) ||
+                         (!bounds.failing_links.empty() && row.key == "cut") ||
+                         (!bounds.has_queues() && row.key == "max_queue");
     return is_idle ? std::string() : std::move(usual);
   });
 }

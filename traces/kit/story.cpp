@@ -63,7 +63,7 @@ std::vector<std::string> lost_entries(const Settings& settings, kit::Value befor
   return lost;
 }
 
-LaneState lane_state(const Settings& settings, kit::Value node) {
+LaneState lane_state(const Settings& settings, ServerId i, kit::Value node) {
   const kit::Protocol& protocol = *settings.rules;
   const bool is_up = protocol.is_up(node);
   LaneState lane = lane_state(settings, protocol.node_fields(), node,
@@ -75,7 +75,7 @@ LaneState lane_state(const Settings& settings, kit::Value node) {
     const bool is_state = field.kind == FieldKind::choice || field.kind == FieldKind::flag;
     if (is_state && is_shown(field) && field.number_in(node) != field.made) lane.rank = 1;
   }
-  if (protocol.signal(node) > 0) lane.rank = 2;
+  if (protocol.signal(i, node) > 0) lane.rank = 2;
   return lane;
 }
 
@@ -237,7 +237,7 @@ Moment moment_of(const State* before, const Action* action, const State& state,
   moment.action = "(initial)";
   if (action != nullptr) tell_action(moment, *action, settings);
   for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-    moment.lanes.push_back(lane_state(settings, state.node[at(i)]));
+    moment.lanes.push_back(lane_state(settings, i, state.node[at(i)]));
     if (before == nullptr) continue;
     moment.lanes.back().is_changed = before->node[at(i)] != state.node[at(i)];
     moment.lanes.back().lost = lost_entries(settings, before->node[at(i)], state.node[at(i)]);

@@ -146,7 +146,8 @@ std::string bounds_text(const Settings& settings, std::optional<int> max_lag) {
                                  value_text(setting_named("network"), settings));
   if (settings.network == Network::fifo) text += fmt::format(", max_queue {}", settings.max_queue);
   if (settings.max_cuts > 0) {
-    text += fmt::format(", cut {}, cut_messages {}", value_text(setting_named("cut"), settings),
+    const std::string_view key = settings.failing_links == no_bound ? "cut" : "failing_links";
+    text += fmt::format(", {} {}, cut_messages {}", key, value_text(setting_named(key), settings),
                         value_text(setting_named("cut_messages"), settings));
   }
   return fmt::format("{}; timeouts {}{}; {}{}", text,

@@ -49,7 +49,8 @@ void require_askable(const PropertyChoice& choice, const Values& values) {
   const bool needs_partition =
       std::ranges::count(choice.liveness, despite_partial_partition, &LivenessQuestion::called) > 0;
   const bool has_links = static_cast<kit::CutKind>(values["cut"]) == kit::CutKind::links;
-  if (!needs_partition || (has_links && values["max_cuts"] >= 2)) return;
+  if (!needs_partition || values["failing_links"] != no_bound) return;
+  if (has_links && values["max_cuts"] >= 2) return;
   throw UnavailableProperty(
       fmt::format("question {} needs two servers that do not hear each other; set cut to "
                   "links, and max_cuts to 2 or more",
@@ -188,6 +189,7 @@ class Representatives final : public served::OwnRepresentatives {
                                 const auto& each) {
       Settings within = settings;
       within.max_cuts = bounds.max_cuts;
+      if (bounds.max_cuts == 0) within.failing_links = no_bound;
       return visit_relative(within, in_force, options, each);
     };
   }

@@ -41,7 +41,7 @@ NormalFormWriter::NormalFormWriter(const SnapshotCodec& codec, const Premises& p
       votes_are_a_set_(premises.voters_are_a_set),
       are_cleared_(premises.votes_are_cleared) {
   const Settings& settings = codec.layout().settings;
-  if (settings.max_cuts == 0) return;
+  if (settings.max_cuts == 0 || settings.failing_links != no_bound) return;
   if (settings.cut == CutKind::links) {
     for (const auto& [from, to] : all_links(servers_)) cut_pairs_.push_back(pair_bit(from, to));
     return;
@@ -74,6 +74,7 @@ bool NormalFormWriter::is_cut(const Snapshot& snapshot, ServerId from, ServerId 
 }
 
 std::uint64_t NormalFormWriter::renumbered_cut(std::uint64_t cut, const ServerOrder& order) const {
+  if (cut_pairs_.empty()) return cut;  // the links have names, and symmetry is off
   if (!least_.empty()) {
     const std::array<std::uint8_t, 8>& old = least_[cut];
     std::array<std::uint8_t, 8> least{};

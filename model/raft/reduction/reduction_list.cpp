@@ -10,6 +10,9 @@ namespace {
 
 std::string reason_in_settings(const ReductionText& text, const Settings& settings) {
   if (settings.mitigations.max_removals > 0) return "remove-peer makes servers' quorums differ";
+  if (text.name == "symmetry" && settings.failing_links != no_bound) {
+    return "failing_links tells servers apart";
+  }
   const bool is_queued = settings.network == Network::fifo;
   if (is_queued && text.name != "symmetry") return "a dead message holds its place";
   const bool may_go_down = settings.max_crashes > 0 || settings.mitigations.max_repairs > 0;

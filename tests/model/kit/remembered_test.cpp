@@ -44,7 +44,7 @@ TEST_CASE("remembered: each member of an event makes another question, which is 
         }
       }
     }
-    CHECK(remembered.signal(0, [&] { return ++calls, 255; }) == 255);
+    CHECK(remembered.signal(1, 0, [&] { return ++calls, 255; }) == 255);
     const Heed heed = remembered.heeds(1, 0, [&] {
       return ++calls, Heed{255, ServerSet::from_mask(127)};
     });
@@ -56,11 +56,11 @@ TEST_CASE("remembered: each member of an event makes another question, which is 
 
 TEST_CASE("remembered: a fault is thrown again, and any other exception leaves nothing behind") {
   Remembered remembered;
-  CHECK_THROWS_AS((void)remembered.signal(1, []() -> int { throw std::bad_alloc(); }),
+  CHECK_THROWS_AS((void)remembered.signal(1, 1, []() -> int { throw std::bad_alloc(); }),
                   std::bad_alloc);
-  CHECK_THROWS_WITH_AS((void)remembered.signal(1, []() -> int { throw RuleFault("8 bytes."); }),
+  CHECK_THROWS_WITH_AS((void)remembered.signal(1, 1, []() -> int { throw RuleFault("8 bytes."); }),
                        "8 bytes.", RuleFault);
-  CHECK_THROWS_WITH_AS((void)remembered.signal(1, [] { return 0; }), "8 bytes.", RuleFault);
+  CHECK_THROWS_WITH_AS((void)remembered.signal(1, 1, [] { return 0; }), "8 bytes.", RuleFault);
 }
 
 TEST_CASE("remembered: a full memory forgets old answers and keeps new ones") {
@@ -72,7 +72,7 @@ TEST_CASE("remembered: a full memory forgets old answers and keeps new ones") {
     throw RuleFault(text);
   };
   const auto ask = [&](Value node) {
-    CHECK_THROWS_AS((void)remembered.signal(node, fail), RuleFault);
+    CHECK_THROWS_AS((void)remembered.signal(1, node, fail), RuleFault);
   };
   for (Value node = 0; node < 4'000; ++node) {
     ask(node);

@@ -123,7 +123,7 @@ function signal(me) return 2 * me.n end
         answers.emplace_back(fault.what());
       }
       try {
-        answers.push_back(std::to_string(rules.signal(node)));
+        answers.push_back(std::to_string(rules.signal(1, node)));
       } catch (const kit::RuleFault& fault) {
         answers.emplace_back(fault.what());
       }
