@@ -10,6 +10,7 @@
 #include "checks/progress/judges.h"
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
+#include "model/kit/texts.h"
 #include "traces/kit/phrases.h"
 #include "traces/text/amounts.h"
 
@@ -71,7 +72,8 @@ class SequelProof {
                       "whichever later terms they meet, {} does not become true.",
                       unrepaired, question_.goal),
           {last_ + sequel_.losses()});
-      return of_refusals(trap, "", ServerSet::all());
+      (void)kit::fault_in([&] { of_attempt(trap); });
+      return;
     }
     const std::string following =
         future.states == 1
@@ -86,6 +88,52 @@ class SequelProof {
     if (question_.steps_max > 0) return;
     const bool goes_on = future.end && future.states > 1;
     of_refusals(future.end.value_or(trap), goes_on ? ", in the end" : "", ServerSet::all());
+  }
+
+  // One attempt, after every repair and with every delivery, shows what all later ones lack.
+  void of_attempt(const State& trap) {
+    constexpr std::size_t steps_max = 16;
+    const Settings wide = with_many_terms(settings_);
+    const kit::Machine& machine = *wide.machine;
+    const kit::ActionKinds& kinds = machine.kinds();
+    const kit::Orderly terms(machine, kit::terms_max);
+    Path<Model> path{{machine.with_faults_spent(moved(machine_, trap, machine)), {}}};
+    const auto take = [&](const auto& fits) {
+      return path.steps.size() < steps_max &&
+             extend(machine, path, [&](const Action& action, const State& next) {
+               return may_help(kinds, action.kind, question_) && fits(action, next);
+             });
+    };
+    while (take([&](const Action& action, const State&) { return kinds.is_fault(action.kind); })) {
+    }
+    const bool begins_term = take([&](const Action& action, const State& next) {
+      if (!kinds.is_input(action.kind) || action.server == no_server) return false;
+      const ServerSet own = ServerSet::from_mask(1U << (action.server - 1));
+      return terms.latest_term(next, own) > terms.latest_term(end_of(path), own);
+    });
+    if (!begins_term) return;
+    while (take([&](const Action& action, const State&) {
+      const auto is_same = [&](const auto& step) { return step.first == action; };
+      return kinds.is_delivery(action.kind) && std::ranges::none_of(path.steps, is_same);
+    })) {
+    }
+    std::vector<std::string> texts;
+    ServerSet changed;
+    for (std::size_t k = 0; k < path.steps.size(); ++k) {
+      const auto& [action, after] = path.steps[k];
+      const State& before = state_after(path, k);
+      const bool is_idle = kinds.is_delivery(action.kind) && before.node == after.node &&
+                           std::ranges::includes(before.messages, after.messages);
+      texts.push_back(describe(action, wide) + (is_idle ? ", which changes nothing" : ""));
+      for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
+        if (before.node[at(i)] != after.node[at(i)]) changed.insert(i);
+      }
+    }
+    say(fmt::format("One attempt goes like this: {}.", fmt::join(texts, "; ")));
+    for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
+      if (!changed.contains(i)) continue;
+      say(fmt::format("After it: {}.", describe(*wide.rules, i, end_of(path).node[at(i)])));
+    }
   }
 
   // For everything that a node might do by itself and cannot: "Timeout(n1): it hears n2".

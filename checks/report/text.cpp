@@ -133,6 +133,10 @@ std::string code_text(const CheckOutcome& outcome) {
       code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
 }
 
+bool has_search(const CheckOutcome& outcome) {
+  return outcome.properties.empty() || outcome.properties[0].liveness == nullptr;
+}
+
 // What makes a search for loops smaller, of what is not yet as small as it can be.
 std::string smaller_loops_text(const LivenessResult& future) {
   const kit::Bounds bounds = kit::bounds_of(future.settings);
@@ -164,7 +168,7 @@ std::string advice_text(const CheckOutcome& outcome) {
   for (const One& one : outcome.properties) {
     if (one.liveness && one.liveness->visited > 0) return smaller_loops_text(*one.liveness);
   }
-  if (!outcome.tables) return "";
+  if (!outcome.tables || !has_search(outcome)) return "";
   std::string text;
   if (!outcome.tables->endless.empty()) {
     text = fmt::format("growth      has no end in {}\n", outcome.tables->endless);
@@ -260,10 +264,6 @@ std::string reductions_text(const ReductionPlan& plan) {
   }
   if (!parts.empty()) text += fmt::format(" ({})", fmt::join(parts, "; "));
   return text;
-}
-
-bool has_search(const CheckOutcome& outcome) {
-  return outcome.properties.empty() || outcome.properties[0].liveness == nullptr;
 }
 
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
@@ -459,7 +459,7 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
   if (!outcome.properties.empty()) text += "properties\n";
   for (const One& one : outcome.properties) text += property_line(one, outcome, check.others_max);
   text += remarks_text(outcome.remarks);
-  if (has_search(outcome)) text += counts_text(check, outcome);
+  text += has_search(outcome) ? counts_text(check, outcome) : advice_text(outcome);
   return text + verdict_line(check, outcome);
 }
 

@@ -29,14 +29,14 @@ std::string entry_of(const std::string& text, const std::string& name) {
   return entry;
 }
 
-struct Row {
+struct ListedRow {
   std::string key;
   std::string accepted;
   std::string default_value;
 };
 
 // The specification's three tables.
-const std::array<Row, 54> specified = {{
+const std::array<ListedRow, 54> specified = {{
     {"servers", "an integer from 1 to 7", "3"},
     {"max_term", "an integer from 1 to 7", "2"},
     {"max_crashes", "an integer from 0 to 7", "0"},
@@ -97,7 +97,7 @@ const std::array<Row, 54> specified = {{
 
 TEST_CASE("cli: list settings shows every setting with accepted values and default") {
   const std::string text = list_text("settings");
-  for (const Row& row : specified) {
+  for (const ListedRow& row : specified) {
     CAPTURE(row.key);
     const std::string entry = entry_of(text, row.key);
     CHECK(has(entry, row.accepted + "; default " + row.default_value + "\n"));
