@@ -132,13 +132,18 @@ TEST_CASE("docs: every example of settings ends as its head says" *
 
 TEST_CASE("docs: every suite of the examples passes a strict gate" *
           doctest::test_suite("unsanitized")) {
-  // Each takes seconds. The case of the workflow, below, runs raft.toml.
-  const std::set<std::string> large = {"incident-split-brain.toml", "museum.toml", "progress.toml",
-                                       "raft.toml", "raft-full.lua"};
+  // Each takes seconds, or minutes. The case of the workflow, below, runs raft.toml.
+  const std::set<std::string> large = {"incident-split-brain.toml",
+                                       "members.toml",
+                                       "museum.toml",
+                                       "progress.toml",
+                                       "raft.toml",
+                                       "raft-full.lua"};
   std::size_t count = 0;
   for (const char* folder : {"suites", "protocols"}) {
     for (const auto& entry : fs::directory_iterator(root / "examples" / folder)) {
       const std::string file = entry.path().string();
+      if (entry.path().filename() == "raft-members.lua") continue;  // cli/raft_members_test.cpp
       if (large.contains(entry.path().filename().string()) && !runs_all()) continue;
       const auto result = run_inside({"suite", file, "--strict", "--no-cache", "--quiet"});
       CHECK_MESSAGE(result.exit_status == 0, file << "\n" << result.out << result.err);
