@@ -72,14 +72,17 @@ class GapCheck {
 
  private:
   [[nodiscard]] int room() const { return rules_.extent().terms; }
+  // Unlike a goal, a rule cannot look beyond the last term.
+  [[nodiscard]] int last_with_room() const { return room() - rules_.terms_ahead(); }
 
-  // A rule that looks k terms ahead cannot tell gaps apart that are wider than k.
+  // A rule that looks k terms ahead cannot tell gaps apart that are wider than k. No term goes
+  // beyond `last`.
   template <class Visit>
-  void for_each_widening(int ahead, const Visit& visit) const {
+  void for_each_widening(int ahead, int last, const Visit& visit) const {
     const int period = rules_.term_period();
     for (const int gap : kit::terms_in(far_)) {
       for (int by = period; by < ahead + period; by += period) {
-        if (latest_ + by + rules_.terms_ahead() <= room()) visit(gap, by);
+        if (latest_ + by <= last) visit(gap, by);
       }
     }
   }
@@ -116,7 +119,7 @@ class GapCheck {
     const int service = machine_.service_in({i, event});
     const auto of_service =
         service < 0 ? std::span<const kit::FieldPlace>() : rules_.services()[at(service)].fields;
-    for_each_widening(rules_.terms_ahead(), [&](int gap, int by) {
+    for_each_widening(rules_.terms_ahead(), last_with_room(), [&](int gap, int by) {
       const auto later = [&](int term) { return term < gap ? term : term + by; };
       const auto widen = [&](kit::Value& message) {
         const unsigned type = rules_.envelope(message).type;
@@ -146,14 +149,14 @@ class GapCheck {
     const bool has_goal = goal_.holds(state);
     const int ahead = clusters_.size() <= tried_in_full ? room() : rules_.terms_ahead();
     const kit::StateTerms terms = gaps_.terms_of(state, parts);
-    for_each_widening(ahead, [&](int gap, int by) {
+    for_each_widening(ahead, room(), [&](int gap, int by) {
       const State other = gaps_.widened(state, parts, gap, by);
       if (goal_.holds(other) != has_goal) {
         const bool is_first = gap == std::countr_zero(terms.all - 1) && (terms.live & 1U) == 0;
         if (is_first) refuse_named_term();
         throw NarrowGaps(fmt::format("the goal {}", goal_.name));
       }
-      for (ServerId i = 1; i <= rules_.servers(); ++i) {
+      for (ServerId i = 1; i <= rules_.servers() && latest_ + by <= last_with_room(); ++i) {
         if (!parts.contains(i) || !rules_.is_up(state.node[at(i)])) continue;
         if (machine_.heard_by(other, i) == machine_.heard_by(state, i)) continue;
         throw NarrowGaps(fmt::format("whom {} hears", describe(rules_, i, state.node[at(i)])));

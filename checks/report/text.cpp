@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/report/advice.h"
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
 #include "explorer/graph/step_graph.h"
@@ -131,56 +132,6 @@ std::string code_text(const CheckOutcome& outcome) {
       "rests on    these bounds; steps that are atomic{}; {} tests that it is deterministic; {}\n",
       count_text(code.calls), count_text(code.local_states),
       code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
-}
-
-bool has_search(const CheckOutcome& outcome) {
-  return outcome.properties.empty() || outcome.properties[0].liveness == nullptr;
-}
-
-// What makes a search for loops smaller, of what is not yet as small as it can be.
-std::string smaller_loops_text(const LivenessResult& future) {
-  const kit::Bounds bounds = kit::bounds_of(future.settings);
-  const bool is_fast = future.question.assumes(Assumption::fast);
-  std::vector<std::string> changes;
-  if (!is_fast) changes.emplace_back("--fairness chance (fast messages)");
-  if (is_fast && bounds.max_crashes > 0 && !bounds.are_messages_lost_in_crash()) {
-    changes.emplace_back("--set network=rpc (no message waits for a server that is down)");
-  }
-  if (future.span > 2) changes.push_back(fmt::format("--set max_lag={}", future.span - 2));
-  if (bounds.max_crashes > 0) {
-    changes.push_back(fmt::format("--set max_crashes={}", bounds.max_crashes - 1));
-  }
-  if (bounds.max_cuts > 0 && bounds.failing_links.empty()) {
-    changes.push_back(fmt::format("--set max_cuts={}", bounds.max_cuts - 1));
-    changes.emplace_back("--set failing_links=n1-n2 (a known topology)");
-  }
-  if (bounds.servers > 3 || changes.empty()) changes.emplace_back("fewer servers");
-  return fmt::format("next        a smaller search may show a loop: {}\n",
-                     fmt::join(changes, "\n            or "));
-}
-
-// What to do after a limit. Only the kit's protocols have tables, and only they can be hunted.
-std::string advice_text(const CheckOutcome& outcome) {
-  const StopReason stop = outcome.stop;
-  const bool is_too_large = stop == StopReason::state_limit || stop == StopReason::memory_limit ||
-                            stop == StopReason::time_limit || stop == StopReason::disk_full;
-  if (!is_too_large || outcome.verdict == Verdict::violated) return "";
-  for (const One& one : outcome.properties) {
-    if (one.liveness && one.liveness->visited > 0) return smaller_loops_text(*one.liveness);
-  }
-  if (!outcome.tables || !has_search(outcome)) return "";
-  std::string text;
-  if (!outcome.tables->endless.empty()) {
-    text = fmt::format("growth      has no end in {}\n", outcome.tables->endless);
-  } else if (outcome.code) {
-    text = "growth      can be bounded by max_term, max_entries and max_inputs.NAME\n";
-  } else if (!outcome.tables->widest.empty()) {
-    text = fmt::format(
-        "growth      is fastest in {}; lower their ranges, or the bounds on terms, entries and "
-        "servers\n",
-        printable(outcome.tables->widest));
-  }
-  return text + "next        the command hunt looks for violations in bounds that are too large\n";
 }
 
 std::string counts_text(const Check& check, const CheckOutcome& outcome) {
@@ -460,7 +411,7 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
   for (const One& one : outcome.properties) text += property_line(one, outcome, check.others_max);
   text += remarks_text(outcome.remarks);
   text += has_search(outcome) ? counts_text(check, outcome) : advice_text(outcome);
-  return text + verdict_line(check, outcome);
+  return text + unasked_text(check) + verdict_line(check, outcome);
 }
 
 namespace {

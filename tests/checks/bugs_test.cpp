@@ -250,6 +250,7 @@ TEST_CASE("suite: the key of a record changes with everything that the outcome d
     auto other = run;
     const int value = run.settings.get(setting);
     other.settings.set(setting, value == setting.max ? setting.min : value + 1);
+    if (setting.type == SettingType::text) assign_text(other.settings, setting.key, "n1-n2");
     CHECK(keys.insert(record_key("a", other, {})).second);
   }
   auto other = run;

@@ -102,7 +102,7 @@ TEST_CASE("cli: list settings shows every setting with accepted values and defau
     const std::string entry = entry_of(text, row.key);
     CHECK(has(entry, row.accepted + "; default " + row.default_value + "\n"));
   }
-  const std::size_t count = specified.size() + 3;  // with terms, max_lag and max_losses
+  const std::size_t count = specified.size() + 4;  // terms, max_lag, max_losses, failing_links
   CHECK(raft::full_table().size() == count);
   for (const raft::Setting& setting : raft::full_table()) {
     const std::string entry = entry_of(text, std::string(setting.key));

@@ -68,8 +68,8 @@ function signal(me) return me.leads end
 function heeds(me) return nobody end
 reachable("led", "somebody leads", function(a) return a.leads end)
 )";
-  check_rows(rules, {{"", {"settle", "--max-term", "1"}, "a higher one can decide it"},
-                     {"", {"settle", "--max-term", "5"}, "no higher one can be asked for"},
+  check_rows(rules, {{"", {"settle", "--max-term", "1"}, "VIOLATED"},
+                     {"", {"settle", "--max-term", "5"}, "VIOLATED"},
                      {"", {"settle", "--max-term", "6"}, "accepted: 1 to 5"},
                      {"", {"settle", "--max-term", "7"}, "accepted: 1 to 5"}});
 }

@@ -101,6 +101,10 @@ question("q", "a leader stays possible", "always possible: leader")
   };
   CHECK(status("variant('v', 's', {}, 'q', 'holds')") == 0);
   CHECK(status("variant('v', 's', { again = false }, 'q', 'holds')") == 3);
+  const TemporaryFolder folder;
+  const std::string file = folder.write("v.lua", rules + "variant('v', 's', {}, 'q', 'holds')");
+  CHECK(has(run_inside({"check", file + ":v"}).out, "add --property q"));
+  CHECK(!has(run_inside({"check", file + ":v", "--property", "q"}).out, "add --property"));
   CHECK(status("variant('v', 's', {}, nil, 'holds')") == 65);
 }
 

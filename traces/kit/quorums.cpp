@@ -107,9 +107,11 @@ std::optional<Sentence> apart_sentence(const Timeline& h, const Quorum& a, const
           ? fmt::format("Neither n{} nor n{} had {} from another server", a.leader, b.leader, what)
           : fmt::format("n{} had {} from {}, and n{} from {}", a.leader, what, texts[0], b.leader,
                         texts[1]);
-  return Sentence{fmt::format("{}: the two quorums do not meet ({}).", text,
-                              voting::majority_text(h.machine().bounds().servers)),
-                  {}};
+  const std::string majority =
+      h.machine().protocol().has_own_quorums()
+          ? ""
+          : fmt::format(" ({})", voting::majority_text(h.machine().bounds().servers));
+  return Sentence{fmt::format("{}: the two quorums do not meet{}.", text, majority), {}};
 }
 
 std::optional<voting::Vote> vote_in(const Quorum& quorum, ServerId i) {

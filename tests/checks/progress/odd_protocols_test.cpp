@@ -63,7 +63,7 @@ TEST_CASE("odd protocols: a loop of messages alone is fair, and chance leaves it
   CHECK(run_inside({"replay", "-"}, file.dump()).out.find("chance finds it") != std::string::npos);
 }
 
-TEST_CASE("odd protocols: a member that keeps an old term leaves later terms undecided") {
+TEST_CASE("odd protocols: a member that keeps an old term leaves only slow messages undecided") {
   const auto rules = [](const std::string& member) {
     return "persistent { term = term" + member + R"( }
 volatile { role = one_of("follower", "leader"), tries = up_to(3) }
@@ -88,8 +88,10 @@ end
     const ProgramResult plain = asked_of(rules(""), words);
     CHECK_MESSAGE(plain.exit_status == 1, plain.out << plain.err);
     const ProgramResult held = asked_of(rules(", led = term"), words);
-    CHECK_MESSAGE(held.out.find("so terms cannot be lowered") != std::string::npos,
-                  held.out << held.err);
+    const bool is_fast = words[0] == "settle" && words[1] != "--again";
+    CHECK_MESSAGE(
+        held.out.find(is_fast ? "VIOLATED" : "so terms cannot be lowered") != std::string::npos,
+        held.out << held.err);
   }
 }
 

@@ -311,11 +311,17 @@ TEST_CASE("possible: the report says what keeps each server from anything, and t
     CHECK_MESSAGE(trap.out.find(part) != std::string::npos, part);
   }
 
-  // No later term leads there either, but that is not known.
-  const ProgramResult open = run_inside({"possible", "raft", "--reaches", "a.term == term_0"});
+  // No later term leads back.
+  const ProgramResult left = run_inside({"possible", "raft", "--reaches", "a.term == term_0"});
+  CHECK(left.exit_status == 1);
+  // Each node alone can become a leader, so only a search of all terms could rule this out.
+  const ProgramResult open =
+      run_inside({"possible", "raft", "--servers", "2", "--reaches",
+                  "a.role == 'leader' and b.role == 'leader' and a.term == b.term"});
   CHECK(open.exit_status == 2);
-  CHECK(open.out.find("INCOMPLETE: possible within the bounds, ") != std::string::npos);
-  CHECK(open.out.find("first after Timeout(n1), ") != std::string::npos);
+  CHECK(open.out.find("INCOMPLETE: no trap within the bounds, ") != std::string::npos);
+  CHECK(open.out.find("possible within") == std::string::npos);
+  CHECK(open.out.find("higher") == std::string::npos);
   CHECK(run_inside({"possible", "raft", "--property", "election_safety"}).exit_status == 64);
 }
 
