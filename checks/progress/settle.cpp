@@ -60,11 +60,12 @@ class Settling {
     judge();
     const std::vector<bool> leads_to_unrest = graph_.leading_to(is_lost_);
     const std::vector<bool> leads_to_bound = forked_.all().leading_to(is_undecided_);
+    const Course::Begin* first_open = nullptr;
     for (const Course::Begin& begin : course_.begins()) {
       if (leads_to_unrest[begin.calm]) {
         ++found.failing;
-      } else if (leads_to_bound[begin.calm]) {
-        ++found.at_bound;
+      } else if (leads_to_bound[begin.calm] && found.at_bound++ == 0) {
+        first_open = &begin;
       }
     }
     if (found.failing > 0) {
@@ -72,6 +73,10 @@ class Settling {
     } else if (found.at_bound > 0 || course_.is_held_back()) {
       found.stop = StopReason::max_term;
       found.open_reason = open_reason();
+      Path<Model> path{{asked_.settings.machine->initial(), {}}};
+      if (first_open != nullptr && course_.go_to(*first_open, path)) {
+        found.first_open = actions_of(trace_of(asked_.settings, path));
+      }
     } else {
       found.is_vacuous = is_recurring_ && !is_any(without_goal_);
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
@@ -347,8 +352,13 @@ class UnrestSearch {
   }
 
   LivenessResult answer_once(Course& course, GraphCheckpoint& saved, bool may_run_away) {
+    // The graphs of a course are in memory together.
+    std::size_t earlier_bytes = may_run_away ? bytes_so_far_ : 0;
     const auto limit = [&](std::size_t, std::size_t bytes) {
       const bool is_calm = course.calm().size() > 0;
+      bytes += is_calm ? earlier_bytes : 0;
+      bytes_so_far_ = bytes;
+      if (!is_calm) earlier_bytes = bytes;
       const std::optional<StopReason> stop =
           is_calm ? effort_(course.calm(), bytes, course.troubled().size())
                   : effort_(course.troubled(), bytes);
@@ -391,6 +401,7 @@ class UnrestSearch {
   Effort effort_;
   Workers workers_;
   std::optional<LivenessResult> within_lag_;
+  std::size_t bytes_so_far_ = 0;
 };
 
 }  // namespace

@@ -59,7 +59,7 @@ std::string open_text(const CheckOutcome& outcome) {
     if (!one.liveness || one.liveness->open_reason.empty()) continue;
     const LivenessResult& future = *one.liveness;
     if (future.failing > 0 || future.at_bound == 0) return future.open_reason;
-    return fmt::format("no {} within the bounds, {} situation{} undecided: {}",
+    return fmt::format("no {} was found, {} situation{} undecided: {}",
                        future.question.is_of_end() ? "loop" : "trap", count_text(future.at_bound),
                        future.at_bound == 1 ? "" : "s", future.open_reason);
   }

@@ -319,7 +319,7 @@ TEST_CASE("possible: the report says what keeps each server from anything, and t
       run_inside({"possible", "raft", "--servers", "2", "--reaches",
                   "a.role == 'leader' and b.role == 'leader' and a.term == b.term"});
   CHECK(open.exit_status == 2);
-  CHECK(open.out.find("INCOMPLETE: no trap within the bounds, ") != std::string::npos);
+  CHECK(open.out.find("INCOMPLETE: no trap was found, ") != std::string::npos);
   CHECK(open.out.find("possible within") == std::string::npos);
   CHECK(open.out.find("higher") == std::string::npos);
   CHECK(run_inside({"possible", "raft", "--property", "election_safety"}).exit_status == 64);
