@@ -46,7 +46,7 @@ class Course {
   /// After `find`: whether it can do without the bound on the lag once it is calm. If so, the next
   /// `find` makes that calm graph, whose steps may be forks.
   virtual bool let_terms_run_away() { return false; }
-  [[nodiscard]] virtual ForkedGraph forks() const { return {calm().graph(), {}}; }
+  [[nodiscard]] virtual ForkedGraph forks() const { return {calm().graph(), {}, {}}; }
 
   [[nodiscard]] virtual const FoundGraph& troubled() const = 0;
   [[nodiscard]] virtual const FoundGraph& calm() const = 0;

@@ -194,15 +194,17 @@ class FastCourse final : public Course {
     return weather == Weather::troubled ? first_delivery_task : numbers_.at(action.message);
   }
 
-  // Of a state that is beyond the bound. That a message lags is as if a node did.
+  // Of a state that is beyond the bound. That a message or a service lags is as if a node did.
   [[nodiscard]] bool is_kept_back(const TermClasses& classes, const State& plain,
                                   Weather weather) const {
     const kit::Orderly& rules = classes.rules();
     State nodes = plain;
     nodes.messages.clear();
-    return rules.is_beyond(rules.plain(nodes, weather), weather) &&
-           lags_less(classes.machine().protocol(), plain, rules.parts(plain, weather),
-                     asked_.terms);
+    const ServerSet parts = rules.parts(plain, weather);
+    const kit::TermSet live = rules.gaps().terms_of(nodes, parts).live;
+    const int lag =
+        static_cast<int>(std::bit_width(live)) - 1 - std::max(std::countr_zero(live), 1);
+    return lag < asked_.terms && rules.is_beyond(rules.plain(nodes, weather), weather);
   }
 
   // In trouble, the steps that are faults and repairs are marked.

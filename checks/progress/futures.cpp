@@ -294,7 +294,9 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
   const bool is_lowered = is_relative && !visit;  // by the kit
   const int terms = kit::span_of(values);
   if (is_lowered && !start.empty()) {
-    throw SettingError("terms", "terms is relative; accepted when starting from a trace: bounded");
+    throw SettingError("terms",
+                       "max_lag makes terms relative, and a trace has real ones; accepted when "
+                       "starting from a trace: max_term");
   }
   if (is_lowered) require_span(terms);
   const int span = is_lowered ? terms : terms - kit::least_relative_term + 1;
@@ -375,7 +377,8 @@ LivenessResult check_loops(const LivenessCheck& check) {
   }
   const std::vector<std::string>& start = check.subject.start();
   // A trace has room for all terms, which says nothing about how far apart servers may be.
-  const bool is_of_trace = !start.empty() && !kit::has_relative_terms(check.values);
+  const bool is_of_trace =
+      check.subject.starts_in_trace() && !kit::has_relative_terms(check.values);
   const int span = kit::span_of(check.values);
   if (!is_of_trace) require_span(span);
   Settings settings = check.rulebook.configured(for_loops(check.values, check.question));

@@ -351,14 +351,15 @@ class LoopJudge {
     ForkList forks;
     bool is_at_bound = false;
     const auto expand = [&](StepGraph::Node k, TermClasses::Graph::Expansion& found) {
-      found.has_goal = classes.has_goal(all.state(k));
-      const TermClasses::From from = classes.from(all.state(k), kit::Weather::calm);
+      const State& plain = all.state(k);
+      found.has_goal = classes.has_goal(plain);
+      const TermClasses::From from = classes.from(plain, kit::Weather::calm);
       const auto note = [&](const Action&, State next) {
         const TermClasses::Step step = classes.step(from, std::move(next));
         is_at_bound = is_at_bound || step.is_beyond;
         if (!step.is_beyond) forks.add(k, step, {0, step.begins_term}, found);
       };
-      classes.rules().for_each_step(all.state(k), kit::Weather::calm, note);
+      classes.rules().for_each_step(plain, kit::Weather::calm, note);
     };
     const auto limit = [&](std::size_t, std::size_t) {
       return is_at_bound ? std::optional(StopReason::max_term) : std::nullopt;

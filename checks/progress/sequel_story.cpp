@@ -65,6 +65,7 @@ class SequelProof {
                       would_help ? "; they could still have helped" : ""),
           {last_ + 1});
     }
+    of_no_help(trap);
     const std::string_view unrepaired =
         question_.kind == LivenessKind::possible ? "" : " or is repaired";
     if (future.is_endless) {
@@ -88,6 +89,14 @@ class SequelProof {
     if (question_.steps_max > 0) return;
     const bool goes_on = future.end && future.states > 1;
     of_refusals(future.end.value_or(trap), goes_on ? ", in the end" : "", ServerSet::all());
+  }
+
+  void of_no_help(const State& trap) {
+    for (const Action& input : machine_.all_inputs()) {
+      if (!machine_.kinds().is_no_help[input.kind] || !machine_.after(trap, input)) continue;
+      return say(fmt::format("{} is possible, but it is declared no_help, so it does not count.",
+                             describe(input, settings_)));
+    }
   }
 
   // One attempt, after every repair and with every delivery, shows what all later ones lack.

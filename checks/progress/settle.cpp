@@ -78,7 +78,7 @@ class Settling {
         found.first_open = actions_of(trace_of(asked_.settings, path));
       }
     } else {
-      found.is_vacuous = is_recurring_ && !is_any(without_goal_);
+      found.is_vacuous = course_.begins().empty() || (is_recurring_ && !is_any(without_goal_));
       found.verdict = found.is_vacuous ? Verdict::expectation_not_met : Verdict::holds;
     }
   }
@@ -242,7 +242,10 @@ class Settling {
                                   "a loop was found, but a trace of it needs more than {} "
                                   "terms, so it was not judged",
                                   kit::terms_max);
-    if (may_run_away_) found.at_bound += std::exchange(found.failing, 0);
+    // Under chance, and without forks, the loop is certain though nobody can be shown it.
+    if (forked_.has_forks() && (has_room || !asked_.question.assumes(Assumption::chance))) {
+      found.at_bound += std::exchange(found.failing, 0);
+    }
   }
 
   // Beyond a fork, only a judged loop is certain; where chance decides, all that is lost is.
@@ -325,12 +328,17 @@ class UnrestSearch {
       } catch (const NarrowGaps& narrow) {
         width = width == 0 && narrow.needs_only_room ? 1 : std::max(width, 1) + 1;
         if (width <= gap_width_max) continue;
-        if (within_lag_) return *std::move(within_lag_);
-        throw SettingError(
-            "", fmt::format("the question is about any number of terms, and {} depends on how "
-                            "wide a gap of {} terms or more is; accepted: rules that look fewer "
-                            "terms ahead, and name no later term",
-                            narrow.what(), gap_width_max));
+        if (!within_lag_) {
+          throw SettingError("", fmt::format("the question is about any number of terms, and {}; "
+                                             "accepted: rules that look fewer than {} terms ahead, "
+                                             "and name no term",
+                                             narrow.what(), gap_width_max));
+        }
+        if (!within_lag_->open_reason.empty()) {
+          within_lag_->open_reason =
+              fmt::format("the way may go beyond max_lag, where {}", narrow.what());
+        }
+        return *std::move(within_lag_);
       }
     }
   }
@@ -345,7 +353,7 @@ class UnrestSearch {
                          is_any(course.calm().is_at_bound());
     if (!is_open || !course.let_terms_run_away()) return *within_lag_;
     LivenessResult found = answer_once(course, saved, true);
-    const bool says_less = found.verdict == Verdict::incomplete &&
+    const bool says_less = found.verdict == Verdict::incomplete && found.failing == 0 &&
                            within_lag_->verdict != Verdict::incomplete &&
                            found.stop != StopReason::interrupted;
     return says_less ? *within_lag_ : found;
@@ -369,6 +377,7 @@ class UnrestSearch {
     LivenessResult found;
     found.settings = asked_.settings.values;
     found.span = asked_.terms;
+    found.has_services = !asked_.settings.rules->services().empty();
     found.stop = course.find(workers_, limit, saved).value_or(StopReason::exhausted);
     found.without_majority = course.without_majority();
     found.situations = course.begins().size() + found.without_majority;

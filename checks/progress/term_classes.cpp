@@ -15,6 +15,12 @@ namespace {
 
 using kit::Weather;
 
+constexpr std::string_view looks_far_text = "a rule looks too many terms ahead";
+
+std::string depends_on_width(const std::string& what) {
+  return what + " depends on the exact width of a far gap between terms";
+}
+
 // Holds what happens in a plain state against what happens where one far gap is wider.
 class GapCheck {
  public:
@@ -37,7 +43,7 @@ class GapCheck {
     const kit::StateTerms terms = own_.gaps().terms_of(plain, parts);
     const kit::Protocol& own = own_.machine().protocol();
     if (terms.all != 1 && terms.latest() + own.terms_ahead() > own.extent().terms) {
-      throw NarrowGaps("a rule looks beyond the last term", own.extent().terms < room());
+      throw NarrowGaps(std::string(looks_far_text), own.extent().terms < room());
     }
     far_ = own_.gaps().far_gaps(terms);
     if (far_ == 0) return;
@@ -75,18 +81,6 @@ class GapCheck {
   // Unlike a goal, a rule cannot look beyond the last term.
   [[nodiscard]] int last_with_room() const { return room() - rules_.terms_ahead(); }
 
-  // A rule that looks k terms ahead cannot tell gaps apart that are wider than k. No term goes
-  // beyond `last`.
-  template <class Visit>
-  void for_each_widening(int ahead, int last, const Visit& visit) const {
-    const int period = rules_.term_period();
-    for (const int gap : kit::terms_in(far_)) {
-      for (int by = period; by < ahead + period; by += period) {
-        if (latest_ + by <= last) visit(gap, by);
-      }
-    }
-  }
-
   // Nothing where the handler fails. History does not count.
   [[nodiscard]] std::optional<kit::Outcome> turn(ServerId i, kit::Value node,
                                                  const kit::Event& event) const {
@@ -119,7 +113,7 @@ class GapCheck {
     const int service = machine_.service_in({i, event});
     const auto of_service =
         service < 0 ? std::span<const kit::FieldPlace>() : rules_.services()[at(service)].fields;
-    for_each_widening(rules_.terms_ahead(), last_with_room(), [&](int gap, int by) {
+    const auto compare = [&](int gap, int by) {
       const auto later = [&](int term) { return term < gap ? term : term + by; };
       const auto widen = [&](kit::Value& message) {
         const unsigned type = rules_.envelope(message).type;
@@ -139,29 +133,52 @@ class GapCheck {
       const bool are_steps = found && found->is_possible && expected.is_possible;
       const kit::FieldPlace* const member =
           are_steps ? first_difference(rules_.node_fields(), found->node, expected.node) : nullptr;
-      throw NarrowGaps(describe_turn(rules_, i, node, event, member));
-    });
+      throw NarrowGaps(depends_on_width(describe_turn(rules_, i, node, event, member)));
+    };
+    // A rule that looks k terms ahead cannot tell gaps apart that are wider than k. One that counts
+    // its way across a gap looks further with each width, until there is no room to follow it.
+    const int period = rules_.term_period();
+    for (const int gap : kit::terms_in(far_)) {
+      for (int by = period; by < rules_.terms_ahead() + period; by += period) {
+        const int ahead = rules_.terms_ahead();
+        if (latest_ + by > last_with_room()) {
+          if (ahead <= 2) break;
+          throw NarrowGaps(std::string(looks_far_text));
+        }
+        compare(gap, by);
+        if (rules_.terms_ahead() == ahead || latest_ + by < last_with_room()) continue;
+        throw NarrowGaps(depends_on_width(describe_turn(rules_, i, node, event, nullptr)));
+      }
+    }
   }
 
   // Nobody knows how far a goal looks, so the first states are tried with every width.
   void compare_sights(const State& state, ServerSet parts) const {
     constexpr std::size_t tried_in_full = 500;
     const bool has_goal = goal_.holds(state);
+    const int period = rules_.term_period();
     const int ahead = clusters_.size() <= tried_in_full ? room() : rules_.terms_ahead();
     const kit::StateTerms terms = gaps_.terms_of(state, parts);
-    for_each_widening(ahead, room(), [&](int gap, int by) {
-      const State other = gaps_.widened(state, parts, gap, by);
-      if (goal_.holds(other) != has_goal) {
-        const bool is_first = gap == std::countr_zero(terms.all - 1) && (terms.live & 1U) == 0;
-        if (is_first) refuse_named_term();
-        throw NarrowGaps(fmt::format("the goal {}", goal_.name));
+    for (const int gap : kit::terms_in(far_)) {
+      for (int by = period; by < ahead + period && latest_ + by <= room(); by += period) {
+        const State other = gaps_.widened(state, parts, gap, by);
+        if (goal_.holds(other) != has_goal) {
+          const bool is_first = gap == std::countr_zero(terms.all - 1) && (terms.live & 1U) == 0;
+          if (is_first) refuse_named_term();
+          throw NarrowGaps(depends_on_width(fmt::format("the goal {}", goal_.name)));
+        }
+        if (latest_ + by <= last_with_room()) compare_hearing(state, other, parts);
       }
-      for (ServerId i = 1; i <= rules_.servers() && latest_ + by <= last_with_room(); ++i) {
-        if (!parts.contains(i) || !rules_.is_up(state.node[at(i)])) continue;
-        if (machine_.heard_by(other, i) == machine_.heard_by(state, i)) continue;
-        throw NarrowGaps(fmt::format("whom {} hears", describe(rules_, i, state.node[at(i)])));
-      }
-    });
+    }
+  }
+
+  void compare_hearing(const State& state, const State& other, ServerSet parts) const {
+    for (ServerId i = 1; i <= rules_.servers(); ++i) {
+      if (!parts.contains(i) || !rules_.is_up(state.node[at(i)])) continue;
+      if (machine_.heard_by(other, i) == machine_.heard_by(state, i)) continue;
+      throw NarrowGaps(
+          depends_on_width(fmt::format("whom {} hears", describe(rules_, i, state.node[at(i)]))));
+    }
   }
 
   using Turn = std::array<std::uint64_t, 3 + kit::services_max>;
@@ -207,9 +224,9 @@ TermClasses::From TermClasses::from(const State& plain, Weather weather) const {
     }
     if (ahead.is_empty() || behind.is_empty()) continue;
     if (!has_goal(rules_.without(plain, ahead))) continue;
-    return {weather, terms, behind, rules_.latest_term(plain, behind)};
+    return {plain, weather, terms, behind, rules_.latest_term(plain, behind)};
   }
-  return {weather, terms, parts, rules_.latest_term(plain, parts)};
+  return {plain, weather, terms, parts, rules_.latest_term(plain, parts)};
 }
 
 TermClasses::Step TermClasses::step(const From& from, State next) const {
@@ -219,16 +236,41 @@ TermClasses::Step TermClasses::step(const From& from, State next) const {
   const ServerSet parts = rules_.parts(next, from.weather);
   const kit::StateTerms terms = gaps.terms_of(next, parts);
   const kit::TermSet unknown = gaps.narrowed_gaps(from.terms, terms);
+  const Rise rise = may_run_away() ? rise_of(from, next, terms) : Rise::none;
   const State whole = unknown == 0 ? State() : next;
   Step step{gaps.narrowed(std::move(next), parts, terms)};
   step.begins_term = begins_term;
   const kit::StateTerms plain_terms = gaps.narrowed(terms);
   step.is_shift = plain_terms.all != terms.all;
-  step.is_beyond = rules_.is_beyond(plain_terms);
+  step.is_beyond = is_beyond(from, plain_terms);
+  step.rise = rise;
   if (unknown == 0 || step.is_beyond) return step;
-  if (!may_run_away()) throw NarrowGaps("a node goes back to a term that all have left behind");
-  step.is_beyond = !add_wider(whole, unknown, step);
+  // Somebody goes on from an old term. Within the bound on the lag, its gap has to be exact.
+  if (!may_run_away() && gaps.widths().old <= rules_.terms()) {
+    throw NarrowGaps("a node takes up a term that all have left behind");
+  }
+  step.is_beyond = !may_run_away() || !add_wider(whole, unknown, step);
   return step;
+}
+
+// A trace may end with more terms in flight than the bound allows. They can still be delivered.
+bool TermClasses::is_beyond(const From& from, const kit::StateTerms& plain) const {
+  const bool has_fewer = may_run_away() && plain.latest() <= from.terms.latest() &&
+                         std::popcount(plain.live) <= std::popcount(from.terms.live);
+  return !has_fewer && rules_.is_beyond(plain);
+}
+
+TermClasses::Rise TermClasses::rise_of(const From& from, const State& next,
+                                       const kit::StateTerms& terms) const {
+  if (terms.latest() > from.terms.latest()) return Rise::other;
+  Rise rise = Rise::none;
+  for (ServerId i = 1; i <= machine().bounds().servers; ++i) {
+    const ServerSet own = ServerSet::from_mask(1U << (i - 1));
+    const int by = rules_.latest_term(next, own) - rules_.latest_term(from.plain, own);
+    if (by < 0) return Rise::other;
+    if (by > 0) rise = Rise::from_behind;
+  }
+  return rise;
 }
 
 // Returns whether all ends of the fork have room.
@@ -293,7 +335,12 @@ void ForkList::add(StepGraph::Node from, const TermClasses::Step& step, StepGrap
                    TermClasses::Graph::Expansion& found) {
   found.step(step.plain, marks);
   for (const State& end : step.wider) found.reach(end);
-  if (!step.wider.empty()) forks_.push_back({from, marks, step});
+  using Rise = TermClasses::Rise;
+  const bool is_fork = !step.wider.empty();
+  if (is_fork) forks_.push_back({from, marks, step});
+  if (step.rise == Rise::other || (is_fork && step.rise == Rise::none)) {
+    setbacks_.emplace_back(from, marks.task);
+  }
 }
 
 ForkedGraph ForkList::of(const TermClasses::Graph& states) const {
@@ -303,7 +350,7 @@ ForkedGraph ForkList::of(const TermClasses::Graph& states) const {
     step.to = states.number(fork.step.plain);
     for (const State& end : fork.step.wider) all[{fork.from, step}].push_back(states.number(end));
   }
-  return {states.graph(), std::move(all)};
+  return {states.graph(), std::move(all), setbacks_};
 }
 
 }  // namespace scrutineer::served

@@ -18,7 +18,7 @@
 
 namespace scrutineer::served {
 
-/// The rules tell states of a class apart, and `what()` says where; or a class has no room.
+/// The rules tell states of a class apart, or a class has no room. `what()` is a whole clause.
 class NarrowGaps : public std::runtime_error {
  public:
   explicit NarrowGaps(const std::string& where, bool only_room = false)
@@ -54,6 +54,7 @@ class TermClasses {
 
   /// What all steps from a plain state have in common.
   struct From {
+    const State& plain;
     kit::Weather weather;
     kit::StateTerms terms;
     ServerSet counted;  // a later term than any of these nodes has is a new one
@@ -61,12 +62,16 @@ class TermClasses {
   };
   [[nodiscard]] From from(const State& plain, kit::Weather weather) const;
 
+  /// What a step does to the terms of the nodes. A node can rise from behind only so often, unless
+  /// something else happens: a term begins that is later than all, or a node's term falls.
+  enum class Rise : std::uint8_t { none, from_behind, other };
   struct Step {
     State plain;
     std::vector<State> wider = {};  // the other ends of a fork
     bool is_beyond = false;
     bool begins_term = false;
-    bool is_shift = false;  // terms have other numbers after it
+    bool is_shift = false;   // terms have other numbers after it
+    Rise rise = Rise::none;  // only where terms may run away
   };
   /// Throws NarrowGaps.
   [[nodiscard]] Step step(const From& from, State next) const;
@@ -78,6 +83,9 @@ class TermClasses {
                                           const Effort* effort = nullptr) const;
 
  private:
+  [[nodiscard]] bool is_beyond(const From& from, const kit::StateTerms& plain) const;
+  [[nodiscard]] Rise rise_of(const From& from, const State& next,
+                             const kit::StateTerms& terms) const;
   [[nodiscard]] bool add_wider(const State& next, kit::TermSet gaps, Step& step) const;
 
   Settings settings_;
@@ -109,6 +117,7 @@ class ForkList {
     TermClasses::Step step;
   };
   std::vector<Fork> forks_;
+  ForkedGraph::Setbacks setbacks_;
 };
 
 }  // namespace scrutineer::served

@@ -105,7 +105,6 @@ class KitSubject final : public Subject {
   Rulebook rulebook_;
   const OwnRepresentatives* representatives_;
   std::size_t own_properties_;  // the user's questions follow them in the catalogue
-  std::string start_name_;
 };
 
 /// Returns the model of this configuration for traces of `property`.

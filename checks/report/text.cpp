@@ -30,7 +30,8 @@ std::string future_text(const One& one) {
   const LivenessResult& future = *one.liveness;
   if (future.stop == StopReason::violation)
     return "undecided; the check ended before it came to this question";
-  const std::string all = fmt::format("{} situations", count_text(future.situations));
+  const std::string all = fmt::format("{} situation{}", count_text(future.situations),
+                                      future.situations == 1 ? "" : "s");
   const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
   std::string text;
   if (one.verdict == PropertyVerdict::violated) {
@@ -39,7 +40,7 @@ std::string future_text(const One& one) {
   } else if (future.visited > 0) {
     text = fmt::format("undecided; {} states were visited", count_text(future.visited));
   } else if (one.verdict == PropertyVerdict::undecided) {
-    text = fmt::format("undecided; {} were found", all);
+    text = fmt::format("undecided; {} {} found", all, future.situations == 1 ? "was" : "were");
   } else if (future.is_vacuous) {
     text = answered == 0
                ? fmt::format("vacuous: the question applies to none of {}", all)
@@ -226,10 +227,11 @@ std::string future_bounds(const Check& check, const LivenessResult& future) {
   const std::string constraint = check.protocol->constraint;
   if (!constraint.empty()) parts.push_back(printable(constraint));
   if (future.span > 0) {
-    const std::string distance =
-        fmt::format(", while no server{} is more than max_lag behind{}",
-                    future.question.assumes(Assumption::fast) ? " or message" : "",
-                    future.has_far_gaps ? " until failures stop" : "");
+    const std::string distance = fmt::format(", while no server{} is more than max_lag behind{}",
+                                             !future.question.assumes(Assumption::fast) ? ""
+                                             : future.has_services ? ", service or message"
+                                                                   : " or message",
+                                             future.has_far_gaps ? " until failures stop" : "");
     parts.push_back("any number of terms" + (future.is_cut ? distance : ""));
   }
   if (future.question.is_of_end()) {

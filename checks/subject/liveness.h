@@ -50,6 +50,7 @@ struct LivenessResult {
   int span = 0;
   bool is_cut = false;        // that span was ever in the way
   bool has_far_gaps = false;  // it was not so once failures had stopped: terms could run away
+  bool has_services = false;  // which have to keep up too, where messages are fast
   /// Of what has to come about again and again: it is true in every state, so nothing is proved.
   bool is_vacuous = false;
 

@@ -144,9 +144,12 @@ class Subject : public Catalogue {
                                       const Settings& values) const;
   /// The actions that lead to where searches begin; see `starting`.
   [[nodiscard]] const std::vector<std::string>& start() const { return start_; }
+  /// Whether they begin in a trace, if only at its step 0.
+  [[nodiscard]] bool starts_in_trace() const { return !start_name_.empty(); }
 
  protected:
   std::vector<std::string> start_;
+  std::string start_name_;
 };
 
 /// Returns one of a property's traces with all that its file would say.

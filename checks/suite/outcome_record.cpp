@@ -73,6 +73,8 @@ struct Record<LivenessResult> {
     field("steps_at_most", answer.steps_at_most);
     field("without_majority", answer.without_majority);
     field("is_cut", answer.is_cut);
+    field("has_far_gaps", answer.has_far_gaps);
+    field("has_services", answer.has_services);
     field("is_vacuous", answer.is_vacuous);
     field("span", answer.span);
   }

@@ -2,6 +2,9 @@
 //
 // Idea: such a *fork* can do harm by each of its ends, so whatever has to be ruled out is asked of
 // the graph with all of them. But it helps only if each of its ends does.
+//
+// A real run takes forks only finitely often, unless it takes *setbacks* between them. So a fork
+// also helps if its other ends lead back to such a fork without a setback.
 #pragma once
 
 #include <map>
@@ -18,9 +21,11 @@ class ForkedGraph {
   using Node = StepGraph::Node;
   /// By a state and one of its steps: where else that step may lead.
   using Forks = std::map<std::pair<Node, StepGraph::Step>, std::vector<Node>>;
+  /// By a state and a task: its steps that may make room for more forks.
+  using Setbacks = std::vector<std::pair<Node, StepGraph::Task>>;
 
   /// `graph` is closed, and must outlive it.
-  ForkedGraph(const StepGraph& graph, Forks forks);
+  ForkedGraph(const StepGraph& graph, Forks forks, Setbacks setbacks);
 
   [[nodiscard]] bool has_forks() const { return !forks_.empty(); }
   /// With a step to each end of each fork.
@@ -29,8 +34,13 @@ class ForkedGraph {
   [[nodiscard]] std::vector<bool> surely_leading_to(std::vector<bool> marked) const;
 
  private:
+  [[nodiscard]] bool ends_within(Node from, const StepGraph::Step& step,
+                                 const std::vector<bool>& states) const;
+  [[nodiscard]] std::vector<bool> leading_by_repetition(const std::vector<bool>& marked) const;
+
   const StepGraph& graph_;
   Forks forks_;
+  Setbacks setbacks_;  // sorted
   StepGraph all_;
 };
 

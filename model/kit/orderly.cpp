@@ -23,6 +23,13 @@ Value Orderly::down(ServerId i) const {
   return machine_.protocol().turn(i, machine_.protocol().initial(i), {Event::Kind::crash}).node;
 }
 
+// Such a node needs nobody to hear it.
+bool Orderly::is_own_quorum(const World& world, ServerId i) const {
+  const Protocol& protocol = machine_.protocol();
+  return protocol.has_own_quorums() && protocol.is_up(world.node[at(i)]) &&
+         protocol.is_electable(world.node, i, ServerSet::from_mask(1U << (i - 1)));
+}
+
 // By somebody who is up.
 bool Orderly::is_heard(const World& world, ServerId i) const {
   const Protocol& protocol = machine_.protocol();
@@ -30,7 +37,7 @@ bool Orderly::is_heard(const World& world, ServerId i) const {
   for (ServerId j = 1; j <= protocol.servers(); ++j) {
     if (j != i && !world.cut.contains(i, j) && protocol.is_up(world.node[at(j)])) return true;
   }
-  return protocol.servers() == 1;
+  return protocol.servers() == 1 || is_own_quorum(world, i);
 }
 
 bool Orderly::is_left_out(const World& world, ServerId i, Weather weather) const {
@@ -38,7 +45,7 @@ bool Orderly::is_left_out(const World& world, ServerId i, Weather weather) const
   for (ServerId j = 1; j <= machine_.bounds().servers; ++j) {
     if (j != i && !(world.cut.contains(i, j) && world.cut.contains(j, i))) return false;
   }
-  return machine_.bounds().servers > 1;
+  return machine_.bounds().servers > 1 && !is_own_quorum(world, i);
 }
 
 ServerSet Orderly::heard(const World& world) const {

@@ -6,9 +6,8 @@
 // questions have short answers: will the elections come to an end, and who goes on disturbing them.
 //
 // What cannot matter is taken out of a state (`plain`), so that few are left:
-//   - The width of far gaps between terms (`term_gaps.h`). So a cluster that holds elections for
-//   ever
-//     comes back to a state it was in.
+//   - The width of far gaps between terms (`term_gaps.h`). So a cluster that holds elections
+//     for ever comes back to a state it was in.
 //   - What became history, which no handler reads.
 //   - Once it is calm, when nothing fails any more and nothing is repaired: the state of a node
 //     that is down or that nobody can hear, and all that goes to it. It is down and without links
@@ -69,7 +68,8 @@ class Orderly {
   /// Whether nothing is left to be delivered, once it is calm.
   [[nodiscard]] bool is_at_rest(const World& world) const;
 
-  /// Those who take part once it is calm: they are up, and another one of them hears them.
+  /// Those who take part once it is calm: they are up, and another one of them hears them, or they
+  /// are a quorum by themselves.
   [[nodiscard]] ServerSet heard(const World& world) const;
   /// All others are down then, as if they had just begun, and without links.
   [[nodiscard]] World without_unheard(World world) const;
@@ -78,6 +78,7 @@ class Orderly {
 
  private:
   [[nodiscard]] bool is_left_out(const World& plain, ServerId i, Weather weather) const;
+  [[nodiscard]] bool is_own_quorum(const World& world, ServerId i) const;
   [[nodiscard]] bool is_heard(const World& world, ServerId i) const;
   [[nodiscard]] Value down(ServerId i) const;
 

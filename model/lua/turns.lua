@@ -16,6 +16,11 @@ local function new_record(kind, fields, state, what)
   end
   return setmetatable({}, {
     kind = kind,
+    show = function(record)
+      local texts = {}
+      for k, name in ipairs(names_of(fields)) do texts[k] = name .. " " .. show(record[name]) end
+      return "{" .. table.concat(texts, ", ") .. "}"
+    end,
     __index = function(_, name)
       local member = fields.named[name]
       if member then
@@ -404,13 +409,13 @@ local function names_read_by(f)
   local read = { names = {}, texts = {}, seen = {} }
   add_read(f, read)
   for _, one in ipairs(said.services) do read.names[one] = read.texts[one.name] end
-  if not read.is_by_text then return read.names end
+  if not read.is_by_text then return read.names, read.texts end
   for name in pairs(read.texts) do read.names[name] = true end
   for _, one in ipairs(said.node) do
     if read.is_by_any then read.names[one.member or one.name] = true end
     for _, word in ipairs(rawget(one.type, "words") or {}) do read.names[word] = true end
   end
-  return read.names
+  return read.names, read.texts
 end
 local function find_what_is_read(property)
   local names = names_read_by(property.run)
@@ -535,6 +540,11 @@ function run.finish(free_names, own_names, members)
   refuse_unknown_members(members)
   for _, one in ipairs(said.properties) do find_what_is_read(one) end
   if said.electable then find_what_is_read(said.electable) end
+  -- Checks of progress vary the last term, and all of them must begin in one state.
+  if said.initially and select(2, names_read_by(said.initially)).max_term then
+    run.line = debug.getinfo(said.initially, "S").linedefined
+    fail("initially cannot read max_term; accepted: term_0, and the terms after it")
+  end
   local seen = {}
   for _, list in ipairs({ run, env }) do
     for _, value in pairs(list) do seen[value] = true end

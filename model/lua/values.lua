@@ -102,6 +102,10 @@ local function note_reached(number)
   local ahead = 1
   while reached_in[number - ahead] == run.turn do ahead = ahead + 1 end
   if ahead > run.terms_ahead then run.terms_ahead = ahead end
+  -- Only arguments about all terms have more than 7, and they could not follow such a goal.
+  if run.is_asking and ahead > 10 and host.max_term > 7 then
+    fail("a goal looks more than 10 terms ahead; accepted for any number of terms: 10 or fewer")
+  end
 end
 Term.__add = function(term, one)
   if one ~= 1 or getmetatable(term) ~= Term then fail("only 1 can be added to a term") end

@@ -252,6 +252,7 @@ Answers::Run Answers::run(const Question& question) const {
       const Seen& one = question.seen.at(k);
       nodes.push_back(kit::describe(fmt::format("n{}", one.id), node_, one.node));
     }
+    if (nodes.empty()) throw;
     throw kit::RuleFault(fmt::format("{} (evaluated on {})", fault.what(), fmt::join(nodes, ", ")));
   }
   done.sees_others = noted("sees_others");

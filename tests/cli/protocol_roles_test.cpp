@@ -25,6 +25,7 @@ initially(function(me) me.founder, me.leads = me.id == n1, me.id == n1 end)
       "protocol('bad', 's') volatile { count = up_to(2) } function input.Go(me) end\n"
       "invariant('i', 's', function(a) return true end)\n",
       {{"initially(function(me) me.count = 3 end)", {"check"}, "rows.lua:3"},
+       {"initially(function(me) me.count = max_term end)", {"check"}, "cannot read max_term"},
        {"initially(3)", {"check"}, "rows.lua:3"}});
 }
 
@@ -35,6 +36,8 @@ TEST_CASE("protocol roles: properties and questions read a service") {
   const ProgramResult held = run_inside({"check", file, "--holds", "lock.holder ~= n2"});
   CHECK(held.exit_status == 1);
   CHECK(has(held.out, "Take(n2)"));
+  CHECK(has(run_inside({"check", file, "--holds", "not a.leads", "--show", "lock"}).out,
+            "{holder n1}"));
   CHECK(run_inside({"possible", file, "--reaches", "lock.holder == n3"}).exit_status == 1);
   CHECK(run_inside({"possible", file, "--reaches", "lock.holder ~= none"}).exit_status == 0);
 }
@@ -65,6 +68,7 @@ reachable("awake", "a node is awake", function(a) return a.awake end)
   const std::string wake = "function input.Wake(me) me.awake = true end ";
   check_rows(rules, {{"", {"possible"}, "HOLDS"},
                      {"no_help('Request')", {"possible"}, "in 0 steps"},
+                     {"no_help('Request')", {"possible"}, "it is declared no_help"},
                      {wake, {"settle"}, "VIOLATED"},
                      {wake + "no_help('Request')", {"settle"}, "HOLDS"},
                      {"no_help('Reqest')", {"possible"}, "Reqest"}});
@@ -83,6 +87,31 @@ reachable("leader", "a live node leads", function(a) return a.up and a.leads end
        {words_of("settle --set max_crashes=1"),
         words_of("possible --no-repairs --set max_crashes=1")}) {
     check_rows(rules, {{"", words, "VIOLATED"}, {voter, words, "HOLDS"}});
+  }
+}
+
+TEST_CASE("protocol roles: a sole voter takes part though nobody hears it") {
+  const std::string rules = R"(protocol("sole", "n1 is the only voter")
+usual { servers = 2, max_crashes = 1, timeouts = "suspect" }
+volatile { leads = flag }
+message "Ask" {}
+message "Yes" {}
+function receive.Ask(me, m) send(m.from, Yes {}) end
+function receive.Yes(me, m) me.leads = true end
+function input.Wait(me) needs(false) end
+waits_for_silence("Wait", "nobody")
+function signal(me) return false end
+reachable("leader", "a live node leads", function(a) return a.up and a.leads end)
+)";
+  const std::string voter = " electable(function(a, company) return a.id == n1 end)";
+  const std::string alone = "function input.Lead(me) needs(me.id == n1) me.leads = true end";
+  const std::string asks =
+      "function input.Lead(me) needs(me.id == n1 and not me.leads) send(n2, Ask {}) end";
+  for (const char* line : {"settle", "settle --fairness delivery,timers"}) {
+    check_rows(rules, {{alone + voter, words_of(line), "HOLDS"},
+                       {asks + voter, words_of(line), "VIOLATED"},
+                       {alone + " electable(function(a, company) return false end)", words_of(line),
+                        "EXPECTATION NOT MET"}});
   }
 }
 

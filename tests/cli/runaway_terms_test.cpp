@@ -43,6 +43,10 @@ TEST_CASE("runaway terms: a goal that no state has is a trap at once") {
   check_answer(line, 1, "in 0 steps");
   check_answer(line + " --set max_lag=2", 1, "in 0 steps");
   CHECK(replayed_trace(line).at("steps").empty());
+  // This goal is true after 26 timeouts, which no search sees.
+  std::string distant = "a.term>b.term";
+  for (int k = 0; k < 25; ++k) distant += "+1";
+  check_answer(line + " --servers 2 --reaches " + distant, 2, "INCOMPLETE");
 }
 
 TEST_CASE("runaway terms: a gap that narrows is no way to the goal") {
@@ -90,6 +94,93 @@ reachable("leader", "some node leads", function(a) return a.leads end)
   check_answer("settle " + file + " --set ahead=5 --set behind=5", 2, "catches up");
 }
 
+TEST_CASE("runaway terms: a node that can rise for as long as it takes draws level") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("catch.lua", R"(protocol("catch", "n2 has to pass n1")
+usual { servers = 2 }
+persistent { term = term, leads = flag }
+message "Ask" { term = term }
+message "Yes" {}
+function input.Timeout(me)
+  needs(not me.leads)
+  me.term = me.term + 1
+  if me.id == n2 then send(n1, Ask { term = me.term }) end
+end
+function receive.Ask(me, m) if m.term > me.term then send(n2, Yes {}) end end
+function receive.Yes(me, m) me.leads = true end
+waits_for_silence("Timeout", "leader")
+function signal(me) return me.leads end
+function heeds(me) return all_nodes - me.id end
+reachable("leader", "some node leads", function(a) return a.leads end)
+)");
+  const nlohmann::json result = parse_json(run_line("settle " + file + " --quiet --json -").out);
+  CHECK(result.at("verdict") == "holds");
+  CHECK(result.at("properties").at(0).at("future").at("cut") == false);
+  check_answer("settle " + file + " --fairness fast,timers", 1, "VIOLATED");
+}
+
+TEST_CASE("runaway terms: what happens only after many terms is never ruled out") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("late.lua", R"(protocol("late", "n1 deposes n2 in the end")
+setting("after", 3, 30, "how many terms that takes")
+setting("by", { "gap", "count" }, "whether n2 measures the gap, or n1 counts")
+usual { servers = 2 }
+persistent { term = term, tries = up_to(30), leads = flag }
+message "Ask" { term = term, is_enough = flag }
+initially(function(me) me.leads = me.id == n2 end)
+function input.Timeout(me)
+  needs(me.id == n1)
+  me.term = me.term + 1
+  if settings.by == "count" then me.tries = min(me.tries + 1, settings.after) end
+  send(n2, Ask { term = me.term, is_enough = me.tries == settings.after })
+end
+function receive.Ask(me, m)
+  local term = me.term
+  for _ = 1, settings.by == "gap" and settings.after or 0 do
+    if term >= m.term then return end
+    term = term + 1
+  end
+  if settings.by == "gap" or m.is_enough then me.leads = false end
+end
+waits_for_silence("Timeout", "leader")
+function signal(me) return false end
+reachable("leader", "some node leads", function(a) return a.leads end)
+)");
+  for (const char* by : {"gap", "count"}) {
+    for (const int after : {2, 3, 5, 8, 12, 25}) {
+      const std::string line = fmt::format("settle {} --set by={} --set after={}", file, by, after);
+      check_answer(line, after <= 5 ? 1 : 2, after <= 5 ? "VIOLATED" : "INCOMPLETE");
+    }
+  }
+  check_answer("settle " + file + " --again --set by=count --set after=8", 2, "a loop was found");
+}
+
+TEST_CASE("runaway terms: a service runs away, or a node goes on from its older term") {
+  const std::string ending = R"(
+waits_for_silence("Timeout", "leader")
+function signal(me) return me.leads end
+function heeds(me) return all_nodes - me.id end
+reachable("leader", "some node leads", function(a) return a.leads end)
+)";
+  const TemporaryFolder folder;
+  const std::string registry = folder.write("registry.lua", R"(protocol("registry", "n3 flaps")
+service "registry" { epoch = term }
+volatile { leads = flag }
+function input.Timeout(me) needs(me.id == n1) me.leads = true end
+function input.Flap(me, registry) needs(me.id == n3) registry.epoch = registry.epoch + 1 end)" +
+                                                                ending);
+  check_answer("settle " + registry, 0, "HOLDS");
+  check_answer("settle " + registry + " --set max_cuts=1", 1, "VIOLATED");  // n1 is cut off
+  const std::string ballots = folder.write("ballots.lua", R"(protocol("ballots", "two terms a node")
+usual { servers = 2 }
+persistent { ballot = term, promised = term, leads = flag }
+message "Prepare" { ballot = term }
+function input.Timeout(me) me.ballot = me.ballot + 1 broadcast(Prepare { ballot = me.ballot }) end
+function receive.Prepare(me, m) me.promised = max(me.promised, m.ballot) end)" +
+                                                              ending);
+  check_answer("settle " + ballots, 1, "VIOLATED");
+}
+
 TEST_CASE("runaway terms: turns go round, and a refusal names the member and the line") {
   check_answer("settle " + kept_protocol("settle-turns") + " --set max_crashes=1", 0, "HOLDS");
   check_answer("possible " + kept_protocol("reset-term-member") + " --set max_lag=2", 65,
@@ -119,6 +210,11 @@ TEST_CASE("after --start the goal is the protocol's, and a loop begins with the 
   check_answer("possible --start " + trace, 0, "leader_followed");
   check_answer("settle --start " + trace, 0, "leader_followed");
   check_answer("check --start " + trace, 0, "a.role == 'candidate'");
+
+  start_where(kept_protocol("runaway-term") + " --max-term 7 --set network=at-most-once",
+              "a.term > b.term + 1 + 1 + 1 + 1");
+  check_answer("settle --at 0 --start " + trace, 1, "in 6 steps");
+  check_answer("settle --set who_leads=n2 --start " + trace, 0, "HOLDS");
 
   start_where(kept_protocol("runaway-term"), "a.term > b.term + 1");
   const nlohmann::json loop = replayed_trace("settle --start " + trace);

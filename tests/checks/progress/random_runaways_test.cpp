@@ -59,7 +59,8 @@ reachable("leader", "some node leads", function(a) return a.leads end)
 )";
   }
 
-  std::string one_of(const std::vector<std::string>& all) { return all[random_() % all.size()]; }
+  std::string one_of(const std::vector<std::string>& all) { return all[below(all.size())]; }
+  std::size_t below(std::size_t count) { return random_() % count; }
 
  private:
   // A list in braces is evaluated from left to right, so a seed means the same to every compiler.
@@ -133,13 +134,21 @@ class NumberedRun {
     return !states_.empty();
   }
 
-  [[nodiscard]] bool finds_leader_nearby() const {
+  // With fast messages.
+  void walk(int steps, RandomElection& lots) {
+    for (; steps > 0; --steps) {
+      const auto all = steps_of(states_.front(), true);
+      if (!all.empty()) states_ = {all[lots.below(all.size())].second};
+    }
+  }
+
+  [[nodiscard]] bool finds_leader_within(std::size_t states_max, bool is_fast) const {
     const Property<TraceState> leader = model_->property("leader");
     std::vector<TraceState> all = {states_.front()};
     std::set<std::string> seen;
-    for (std::size_t k = 0; k < all.size() && k < 60; ++k) {
+    for (std::size_t k = 0; k < all.size() && k < states_max; ++k) {
       if (leader.holds(all[k])) return true;
-      for (const auto& step : model_->steps(all[k])) {
+      for (const auto& step : steps_of(all[k], is_fast)) {
         if (seen.insert(model_->lines(step.second)).second) all.push_back(step.second);
       }
     }
@@ -147,6 +156,14 @@ class NumberedRun {
   }
 
  private:
+  [[nodiscard]] std::vector<TraceModel::Step> steps_of(const TraceState& state,
+                                                       bool is_fast) const {
+    std::vector<TraceModel::Step> all = model_->steps(state);
+    const auto is_timeout = [](const auto& step) { return step.first.text.starts_with("Timeout"); };
+    if (is_fast && !std::ranges::all_of(all, is_timeout)) std::erase_if(all, is_timeout);
+    return all;
+  }
+
   nlohmann::json steps_;
   std::shared_ptr<const TraceModel> model_;
   std::vector<TraceState> states_;
@@ -181,6 +198,15 @@ TEST_CASE("random runaways: a loop replays ten times with numbers, and no lag ch
       }
       tally["runs away"] += has(found.err, "runs away") ? 1U : 0U;
     }
+    if (found.exit_status == 0 && fault.empty()) {
+      const nlohmann::json result = parse_json(run_line(line + " --quiet --json -").out);
+      nlohmann::json future = result.at("properties").at(0).at("future");
+      future["steps"] = nlohmann::json::array();
+      NumberedRun run(folder.write(fmt::format("{}n.lua", seed), election.text("up_to(200)")),
+                      future);
+      run.walk(future.at("cut") == true ? 0 : 15, election);
+      CHECK(run.finds_leader_within(50'000, true));
+    }
     // While anything fails, a higher lag lets more happen.
     const int wide = fault.empty() ? run_line(line + " --set max_lag=4").exit_status : 2;
     if (wide == 2 || found.exit_status == 2) continue;
@@ -210,7 +236,7 @@ TEST_CASE("random runaways: no leader follows a trap where terms are numbers") {
     NumberedRun run(folder.write(fmt::format("{}n.lua", seed), election.text("up_to(200)")),
                     parse_json(found.out));
     REQUIRE(run.takes_steps_from(0));
-    CHECK(!run.finds_leader_nearby());
+    CHECK(!run.finds_leader_within(60, false));
     CHECK(run_line(line + " --max-term 3").exit_status == 1);
   }
   CHECK(traps > seeds / 8);
