@@ -27,6 +27,7 @@ class ServerSet {
   void insert(ServerId i) { bits_ = static_cast<std::uint8_t>(bits_ | (1U << i)); }
   void erase(ServerId i) { bits_ = static_cast<std::uint8_t>(bits_ & ~(1U << i)); }
   void clear() { bits_ = 0; }
+  [[nodiscard]] static ServerSet only(ServerId i) { return from_mask(1U << (i - 1)); }
   /// All that there can be.
   [[nodiscard]] static ServerSet all() { return from_mask((1U << servers_max) - 1); }
   /// The set as a number: bit i-1 for server i. `from_mask` is its inverse.

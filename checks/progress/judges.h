@@ -83,8 +83,12 @@ void explain_sequel(Story& story, const KitTrace& trace);
 /// or from what it would do with a message. One thread.
 class TermBound {
  public:
-  explicit TermBound(const kit::Machine& machine)
-      : machine_(machine), rules_(machine.protocol()), inputs_(machine.helpful_inputs()) {}
+  /// Without `counts_entries`, a full log is a rule like any other.
+  explicit TermBound(const kit::Machine& machine, bool counts_entries = true)
+      : machine_(machine),
+        rules_(machine.protocol()),
+        inputs_(machine.helpful_inputs()),
+        counts_entries_(counts_entries) {}
 
   bool stops(ServerId i, kit::Value node, kit::Value message) {
     kit::Event event;
@@ -148,8 +152,9 @@ class TermBound {
     kit::TurnNotes notes;
     notes.has_texts = false;
     if (rules_.turn(i, node, event, &notes).is_possible) return false;
-    const auto is_met_or_of_terms = [](const kit::Condition& one) {
-      return one.is_met() || one.setting == "max_term" || one.setting == "max_entries";
+    const auto is_met_or_of_terms = [&](const kit::Condition& one) {
+      return one.is_met() || one.setting == "max_term" ||
+             (counts_entries_ && one.setting == "max_entries");
     };
     place->second = std::all_of(notes.needs.begin(), notes.needs.end(), is_met_or_of_terms);
     return place->second;
@@ -159,6 +164,7 @@ class TermBound {
   const kit::Machine& machine_;
   const kit::Protocol& rules_;
   std::vector<Action> inputs_;
+  bool counts_entries_;
   std::map<std::tuple<ServerId, kit::Value, kit::Event>, bool> known_;
 };
 

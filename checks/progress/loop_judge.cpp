@@ -38,7 +38,7 @@ class LoopJudge {
         sequel_(sequel),
         orderly_(machine_, kit::terms_max),
         demands_(machine_, question),
-        bound_(machine_),
+        bound_(machine_, false),
         is_fast_(question.assumes(Assumption::fast)),
         has_copies_(machine_.bounds().network == kit::Network::duplicating),
         end_(path.steps.size()),
@@ -456,7 +456,7 @@ ServerSet running_away(const kit::Orderly& rules, const State& before, const Sta
   const ServerSet parts = rules.heard(before);
   ServerSet rising;
   for (ServerId i = 1; i <= rules.machine().bounds().servers; ++i) {
-    const ServerSet one = ServerSet::from_mask(1U << (i - 1));
+    const ServerSet one = ServerSet::only(i);
     if (parts.contains(i) && rules.latest_term(after, one) > rules.latest_term(before, one)) {
       rising.insert(i);
     }

@@ -117,7 +117,7 @@ class SequelProof {
     }
     const bool begins_term = take([&](const Action& action, const State& next) {
       if (!kinds.is_input(action.kind) || action.server == no_server) return false;
-      const ServerSet own = ServerSet::from_mask(1U << (action.server - 1));
+      const ServerSet own = ServerSet::only(action.server);
       return terms.latest_term(next, own) > terms.latest_term(end_of(path), own);
     });
     if (!begins_term) return;
@@ -257,7 +257,7 @@ class SequelProof {
     std::vector<std::string> rising;
     std::vector<std::string> staying;
     for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
-      const int term = orderly_.latest_term(state(last_), ServerSet::from_mask(1U << (i - 1)));
+      const int term = orderly_.latest_term(state(last_), ServerSet::only(i));
       if (ahead.contains(i)) rising.push_back(fmt::format("n{}", i));
       if (ahead.contains(i) || !heard.contains(i)) continue;
       staying.push_back(fmt::format("n{} stays in term {}", i, term));

@@ -219,8 +219,7 @@ TermClasses::From TermClasses::from(const State& plain, Weather weather) const {
     ServerSet behind;
     for (ServerId i = 1; i <= machine().bounds().servers; ++i) {
       if (!parts.contains(i)) continue;
-      (rules_.latest_term(plain, ServerSet::from_mask(1U << (i - 1))) < gap ? behind : ahead)
-          .insert(i);
+      (rules_.latest_term(plain, ServerSet::only(i)) < gap ? behind : ahead).insert(i);
     }
     if (ahead.is_empty() || behind.is_empty()) continue;
     if (!has_goal(rules_.without(plain, ahead))) continue;
@@ -265,7 +264,7 @@ TermClasses::Rise TermClasses::rise_of(const From& from, const State& next,
   if (terms.latest() > from.terms.latest()) return Rise::other;
   Rise rise = Rise::none;
   for (ServerId i = 1; i <= machine().bounds().servers; ++i) {
-    const ServerSet own = ServerSet::from_mask(1U << (i - 1));
+    const ServerSet own = ServerSet::only(i);
     const int by = rules_.latest_term(next, own) - rules_.latest_term(from.plain, own);
     if (by < 0) return Rise::other;
     if (by > 0) rise = Rise::from_behind;

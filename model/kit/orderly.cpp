@@ -27,7 +27,7 @@ Value Orderly::down(ServerId i) const {
 bool Orderly::is_own_quorum(const World& world, ServerId i) const {
   const Protocol& protocol = machine_.protocol();
   return protocol.has_own_quorums() && protocol.is_up(world.node[at(i)]) &&
-         protocol.is_electable(world.node, i, ServerSet::from_mask(1U << (i - 1)));
+         protocol.is_electable(world.node, i, ServerSet::only(i));
 }
 
 // By somebody who is up.

@@ -295,6 +295,10 @@ reachable("leader", "some node leads", function(a) return a.leads end)
 TEST_CASE("settle: an old entry does not keep a loop from closing") {
   const std::vector<std::string> asked = {"settle", "raft", "--set", "max_entries=1"};
   CHECK(run_inside(asked).exit_status == 0);
+  // A leader's log is full all around this loop.
+  const ProgramResult full = run_inside(
+      {"settle", "raft", "--set", "max_entries=1", "--set", "cut=links", "--set", "max_cuts=2"});
+  CHECK_MESSAGE(full.exit_status == 1, full.err);
   const TemporaryFolder folder;
   const std::string file = folder.write("for-ever.lua", R"(
 protocol("for-ever", "a node writes one entry, and then goes on from term to term")
