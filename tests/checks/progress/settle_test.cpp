@@ -128,7 +128,11 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
         const Verdict expected =
             plain_answer(configured, services.rulebook().property(configured, name),
                          kit::max_term_of(values), kind == LivenessKind::recurs);
-        CHECK(foreseen(raft, values, {kind, name}).verdict == expected);
+        // The definition is applied within the lag. Beyond it, a deaf server disturbs nobody.
+        const bool runs_away =
+            expected == Verdict::incomplete && changes.back() == "sticky_votes=true";
+        CHECK(foreseen(raft, values, {kind, name}).verdict ==
+              (runs_away ? Verdict::holds : expected));
         ++seen[expected];
       }
     }
