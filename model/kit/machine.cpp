@@ -489,6 +489,8 @@ std::optional<World> Machine::after(const World& world, const Action& action) co
   std::optional<World> next;
   World scratch;
   const auto sink = [&](const Action&, const World& one) { next = one; };
+  // A schedule may come from other rules, in which a crash can tear a delivery.
+  if (action.kind >= kinds_.count) return next;
   if (kinds_.is_of_links(action.kind) && std::ranges::count(cuts_, action) == 0) return next;
   if (kinds_.is_delivery(action.kind)) {
     const std::vector<Value> messages = next_messages(world);

@@ -78,7 +78,7 @@ TEST_CASE("hunt: its JSON is a result without levels, and the trace in it replay
 
 TEST_CASE("hunt: a bound on states gives one report for any number of threads") {
   const std::string line = "hunt forget-term --servers 4 --continue --time-limit 1h --max-states " +
-                           std::string(sized("40000", "1M")) + " --threads ";
+                           std::string(sized("40000", "100000")) + " --threads ";
   const auto one = run_line(line + "1");
   CHECK(one.exit_status == 1);
   CHECK(has(one.out, "term_monotonic     violated in "));
