@@ -44,11 +44,13 @@ bool expect_same_when_learned(const Check& check, CheckOptions options) {
   options.search.limits.states_max = sized(20'000U, 5'000'000U);
   const CheckOutcome closed = planned_outcome(check, options);
   if (closed.stop == StopReason::state_limit) return false;
-  options.search.limits.states_max = *options.search.limits.states_max * 20;
+  // A question about progress keeps its whole graph in memory, at some 450 bytes a state.
+  const bool has_graph = !check.properties.liveness.empty();
+  options.search.limits.states_max = sized(400'000U, has_graph ? 2'000'000U : 100'000'000U);
   const CheckOutcome learned = planned_outcome(check, all_learned(options));
   if (learned.stop == StopReason::state_limit) return false;  // Raft's own reductions merge more
   expect_same_verdicts(learned, closed);
-  if (!check.properties.liveness.empty()) return true;
+  if (has_graph) return true;
   CHECK(learned.tables->form == TableSummary::Form::learned);
 
   Check plain = check;

@@ -50,27 +50,40 @@ TEST_CASE(
     assign_text(settings, key, value);
   }
   const LivenessQuestion question{LivenessKind::possible, "leader_followed"};
-  if (runs_all()) CHECK(foreseen(raft, settings, question).failing == 0);
   assign_text(settings, "guards.pre_vote_tells_term", "false");
   assign_text(settings, "max_losses", "0");  // the partition has lost enough
   const LivenessResult found = foreseen(raft, settings, question);
   REQUIRE(found.verdict == Verdict::violated);
   CHECK(found.trace->steps.size() == 20);
 
-  // Without that loss a request tells the later term to the one that has the entry.
+  // Whether n2, which has the entry, wins the next election after these steps.
+  const auto is_elected_after = [&](std::vector<std::string> way) {
+    way.emplace_back("Timeout(n2)");
+    for (const char* kind : {"PreVote", "Vote"}) {
+      for (const int other : {3, 4}) {
+        way.push_back(fmt::format("ReceiveRequest{}(t3 n2>n{} last t1 of 1)", kind, other));
+        way.push_back(fmt::format("Receive{}(t3 n{}>n2 granted)", kind, other));
+      }
+    }
+    const served::Settings plain =
+        dynamic_cast<const served::KitSubject&>(raft).rulebook().configured(settings);
+    return served::goal_of(plain, question)
+        .holds(served::end_of(served::path_after(served::Model(plain), way)));
+  };
+
+  // Without that loss a request tells it the later term.
   std::vector<std::string> way = start.actions;
   way.back() = "ReceiveRequestVote(t2 n3>n2)";
-  way.emplace_back("Timeout(n2)");
-  for (const char* kind : {"PreVote", "Vote"}) {
-    for (const int other : {3, 4}) {
-      way.push_back(fmt::format("ReceiveRequest{}(t3 n2>n{} last t1 of 1)", kind, other));
-      way.push_back(fmt::format("Receive{}(t3 n{}>n2 granted)", kind, other));
-    }
-  }
-  const served::Settings plain =
-      dynamic_cast<const served::KitSubject&>(raft).rulebook().configured(settings);
-  CHECK(served::goal_of(plain, question)
-            .holds(served::end_of(served::path_after(served::Model(plain), way))));
+  CHECK(is_elected_after(way));
+
+  // With the guard a denial does. The way is spelt out, since a search of all that can follow
+  // needs many gigabytes.
+  assign_text(settings, "guards.pre_vote_tells_term", "true");
+  way = start.actions;
+  way.insert(way.end(),
+             {"Partition(healed)", "Timeout(n2)", "ReceiveRequestPreVote(t2 n2>n3 last t1 of 1)",
+              "ReceivePreVote(t2 n3>n2 denied)"});
+  CHECK(is_elected_after(way));
 }
 
 }  // namespace scrutineer::test
