@@ -36,6 +36,8 @@ class ForkedGraph {
  private:
   [[nodiscard]] bool ends_within(Node from, const StepGraph::Step& step,
                                  const std::vector<bool>& states) const;
+  [[nodiscard]] bool is_setback(Node from, const StepGraph::Step& step) const;
+  void spread_back(std::vector<bool>& marked, bool takes_setbacks) const;
   [[nodiscard]] std::vector<bool> leading_by_repetition(const std::vector<bool>& marked) const;
 
   const StepGraph& graph_;
