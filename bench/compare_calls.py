@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares checks of real libraries with a search that calls the code at every transition.
+"""Counts the calls and the transitions in checks of real libraries, and times a call.
 
     bench/compare_calls.py SCRUTINEER [LIBRARY...]
 
@@ -77,19 +77,17 @@ def row_of(program: str, library: str) -> str:
     calls, transitions, seconds, _ = check(program, library)
     _, plain, _, is_whole = check(program, library, "--no-reduction", "--time-limit", PLAIN_LIMIT)
     cost = seconds_of_call(library, sample_requests(program, library))
-    baseline = plain * cost / THREADS
     more = "" if is_whole else "over "
     return (f"| {library}, `{' '.join(SETTINGS[library])}` | {calls:,} | {transitions:,} | "
-            f"{seconds:.1f} | {more}{plain:,} | {cost * 1e6:,.0f} | {more}{baseline:,.1f} | "
-            f"{more}{baseline / seconds:,.1f} |")
+            f"{seconds:.1f} | {more}{plain:,} | {cost * 1e6:,.0f} |")
 
 
 def main() -> None:
     libraries = sys.argv[2:] or [name for name in SETTINGS if name != "hashicorp"]
     if len(sys.argv) < 2 or not set(libraries) <= set(SETTINGS):
         sys.exit(f"usage: {sys.argv[0]} SCRUTINEER [{'|'.join(SETTINGS)}]...")
-    print("| library | calls | transitions | seconds | plain transitions | µs a call "
-          "| baseline, seconds (extrapolated) | ratio |\n" + "|---" * 8 + "|")
+    print("| library | calls | transitions | seconds | plain transitions | µs a call |")
+    print("|---" * 6 + "|")
     for library in libraries:
         print(row_of(sys.argv[1], library), flush=True)
 
