@@ -78,4 +78,13 @@ TEST_CASE("bootstrap: in CI it installs the tools of all tests") {
   CHECK_FALSE(mentions(system.bootstrap("", "test").out, " chromium "));
 }
 
+TEST_CASE("bootstrap: every test run installs what the starters need, and a build does not") {
+  const BareSystem system;
+  const ProgramResult tested = system.bootstrap("", "test");
+  CHECK(tested.out.ends_with("ran ctest\n"));
+  CHECK(mentions(tested.out, " golang-go "));
+  CHECK(mentions(tested.out, " libjansson-dev "));
+  CHECK_FALSE(mentions(system.bootstrap("", "build").out, " golang-go "));
+}
+
 }  // namespace scrutineer::test
