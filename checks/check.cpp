@@ -12,6 +12,8 @@
 
 #include "checks/report/text.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/subject/evidence.h"
+#include "model/kit/bounds.h"
 
 namespace scrutineer {
 
@@ -26,8 +28,33 @@ void choose_properties(Check& check, std::span<const std::string> names) {
     check.settings = moved_to(asked.settings, check.settings);
     asked.require_supported(check.settings);
   }
+  check.chosen_bound = asked.add_needed_bound(check.settings);
   check.properties = asked.choose(check.settings, property_names_in(names));
   asked.require_available(check.properties, check.settings);
+}
+
+Ignored why_ignored(std::string_view key, const Settings& values, const PropertyChoice& asked,
+                    bool is_exhaustive) {
+  const std::vector<LivenessQuestion>& questions = asked.liveness;
+  const int value = values[key];
+  if (key == "max_losses" && std::ranges::all_of(questions, &LivenessQuestion::is_of_end)) {
+    return {"only a question about traps counts losses; accepted: possible, or max_cuts",
+            !questions.empty() && value > 0};
+  }
+  if ((key == "terms" || key == "max_lag") && value > 0 && !is_exhaustive) {
+    return {"a hunt or a walk has real terms; accepted: check, or max_term", true};
+  }
+  const auto is_fast = [](const LivenessQuestion& one) { return one.assumes(Assumption::fast); };
+  const bool is_all_fast = !asked.has_search() && std::ranges::all_of(questions, is_fast);
+  if ((key == "network" || key == "timeouts") && value == 0 && is_all_fast) {
+    return {
+        "fast messages arrive once, and timers wait for them; accepted: a --fairness without "
+        "fast and chance"};
+  }
+  if (key == "max_queue" && !kit::bounds_of(values).has_queues()) {
+    return {"only network=fifo has queues"};
+  }
+  return {};
 }
 
 // ---- 2. Plan
@@ -115,13 +142,13 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   const auto time_left = [&] { return options.left_since(begin); };
 
   CheckOutcome outcome;
-  outcome.verdict = Verdict::holds;
   if (asked.has_search()) {
     search_as_planned(check.reductions, options.search, [&] {
       outcome =
           check.protocol->check(check.settings, asked, time_left(), check.reductions.in_force);
     });
     check.reductions.switch_off(outcome.switched_off);
+    outcome.verdict = earned_verdict(outcome);
   }
   for (std::size_t k = 0; k < plans.size(); ++k) {
     LivenessResult answer;
@@ -144,16 +171,19 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
 // ---- 4. Judge
 
 // A property may hold only because the bounds never put it to the test (`vacuity/`). Such a check
-// has not answered its question, unless the user allows the remark by name. (This step judges the
-// result; the judge of traces has run in step 3.)
+// has not answered its question, unless the user allows the remark by name. The verdict then
+// follows from the evidence (`subject/evidence.h`). (This step judges the result; the judge of
+// traces has run in step 3.)
 void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome& outcome) {
   check.protocol->check_vacuity(check, options, outcome);
+  const std::atomic<bool>* const is_interrupted = options.search.stop_requested;
   for (Remark& remark : outcome.remarks) {
     remark.is_allowed = check.allowed.contains(remark.subject);
-    if (remark.is_decisive && !remark.is_allowed && outcome.verdict == Verdict::holds) {
-      outcome.verdict = Verdict::expectation_not_met;
-    }
+    if (!remark.is_cut_short || remark.is_allowed || is_limit(outcome.stop)) continue;
+    const bool is_signal = is_interrupted != nullptr && is_interrupted->load();
+    outcome.stop = is_signal ? StopReason::interrupted : StopReason::time_limit;
   }
+  outcome.verdict = earned_verdict(outcome);
 }
 
 // ---- 5. Report

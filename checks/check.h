@@ -16,6 +16,15 @@ namespace scrutineer {
 /// UnknownProperty, UnavailableProperty and kit::RuleFault.
 void choose_properties(Check& check, std::span<const std::string> names);
 
+struct Ignored {
+  std::string why = {};   // with what is accepted; empty if the search heeds the setting
+  bool misleads = false;  // the verdict would seem to cover it; else a shared file may have it
+};
+/// Says whether a search for these properties would ignore this setting. A hunt and walks are not
+/// exhaustive.
+[[nodiscard]] Ignored why_ignored(std::string_view key, const Settings& values,
+                                  const PropertyChoice& asked, bool is_exhaustive);
+
 /// 2. Plan. Keeps the asked reductions that are sound here; by default all are asked.
 void plan_reductions(Check& check, const std::optional<ReductionNames>& asked = {});
 
@@ -26,7 +35,7 @@ void add_premises(Check& check);
 /// and TellsServersApart only with a checkpoint, which belongs to the search as it was planned.
 [[nodiscard]] CheckOutcome run_searches(Check& check, const CheckOptions& options);
 
-/// 4. Judge. Adds the remarks, and withdraws a "holds" that was never put to the test.
+/// 4. Judge. Adds the remarks, and sets the verdict that the evidence earns.
 void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome& outcome);
 
 /// 5. Report. `sought`: the names of reachable properties whose witnesses the user wants to see.

@@ -28,16 +28,6 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 // "guards.quorum" is "quorum" to those who remember only that.
 std::string_view last_part(std::string_view name) { return name.substr(name.rfind('.') + 1); }
 
-// "PreVote" and "pre_vote" are one word to those who write it down from memory.
-std::string letters_of(std::string_view name) {
-  std::string letters;
-  for (const char c : name) {
-    const char small = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    if (small >= 'a' && small <= 'z') letters += small;
-  }
-  return letters;
-}
-
 // How far `given` is from `name`, and of how many letters.
 std::pair<std::size_t, std::size_t> distance_to(std::string_view name, std::string_view given) {
   const std::string_view last = last_part(name);
@@ -50,23 +40,62 @@ std::pair<std::size_t, std::size_t> distance_to(std::string_view name, std::stri
   return part < whole ? std::pair(part, last.size()) : std::pair(whole, name.size());
 }
 
-// Words of elections that this model has nothing of: docs/verdicts.md has the reasons.
-bool is_not_modelled(std::string_view given) {
-  static constexpr std::array<std::string_view, 9> parts = {
-      "membership", "liveness", "fairness",  "snapshot",      "learner",
-      "compaction", "reconfig", "readindex", "jointconsensus"};
+// Words of elections that are no setting, property or option, and where their subject is.
+std::string_view hint_at_subject(std::string_view given) {
+  constexpr std::string_view of_progress =
+      ", but 'possible' and 'settle --fairness' ask about progress (see docs/progress.md)";
+  constexpr std::string_view of_members =
+      ", but 'init raft-members' writes a Raft whose members change (see docs/case-studies.md)";
+  constexpr std::string_view absent = ", which is not modelled (see docs/verdicts.md)";
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 9> hints = {
+      {{"liveness", of_progress},
+       {"fairness", of_progress},
+       {"membership", of_members},
+       {"learner", of_members},
+       {"reconfig", of_members},
+       {"jointconsensus", of_members},
+       {"snapshot", absent},
+       {"compaction", absent},
+       {"readindex", absent}}};
   const std::string letters = letters_of(given);
-  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) {
-    return letters.find(part) != std::string::npos;
-  });
+  for (const auto& [part, hint] : hints) {
+    if (letters.find(part) != std::string::npos) return hint;
+  }
+  return {};
 }
 
 }  // namespace
 
-std::string did_you_mean(std::string_view given, std::span<const std::string_view> accepted) {
+std::string letters_of(std::string_view name) {
+  std::string letters;
+  for (const char c : name) {
+    const char small = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    if (small >= 'a' && small <= 'z') letters += small;
+  }
+  return letters;
+}
+
+// Any other word beside "leader" may deny it: "not_leader", "PreLeader", "leaderless".
+bool is_leader_word(std::string_view role) {
+  constexpr std::array<std::string_view, 11> fillers = {
+      "state", "role", "raft", "node", "server", "status", "type", "peer", "member", "mode", "is"};
+  const std::string letters = letters_of(role);
+  std::string_view rest = letters;
+  bool has_leader = false;
+  while (!rest.empty()) {
+    const auto filler =
+        std::ranges::find_if(fillers, [&](auto one) { return rest.starts_with(one); });
+    const std::string_view word = filler == fillers.end() ? "leader" : *filler;
+    if (!rest.starts_with(word)) return false;
+    has_leader = has_leader || filler == fillers.end();
+    rest.remove_prefix(word.size());
+  }
+  return has_leader;
+}
+
+std::string_view nearest_name(std::string_view given, std::span<const std::string_view> accepted) {
   constexpr std::size_t length_max = 100;  // of what can be a slip
   if (given.size() > length_max) return {};
-  if (is_not_modelled(given)) return ", which is not modelled (see docs/verdicts.md)";
   std::string_view best;
   std::pair<std::size_t, std::size_t> best_distance;
   for (const std::string_view name : accepted) {
@@ -76,8 +105,13 @@ std::string did_you_mean(std::string_view given, std::span<const std::string_vie
       best_distance = distance;
     }
   }
-  if (best.empty() || best_distance.first * 3 > best_distance.second) return {};
-  return ", did you mean '" + std::string(best) + "'?";
+  return best_distance.first * 3 > best_distance.second ? std::string_view() : best;
+}
+
+std::string did_you_mean(std::string_view given, std::span<const std::string_view> accepted) {
+  const std::string_view name = nearest_name(given, accepted);
+  return name.empty() ? std::string(hint_at_subject(given))
+                      : fmt::format(", did you mean '{}'?", name);
 }
 
 }  // namespace scrutineer

@@ -12,12 +12,19 @@ namespace scrutineer {
 // -------------------------------------------------------------------------------------------------
 // "Did you mean ...?" for every list of names that a user may mistype.
 
-/// ", did you mean 'x'?" for the accepted name nearest to `given` by edit distance, if it is at
-/// most a third of the name's length away; of a dotted name the last part counts as a name too.
-/// What is known not to be modelled (PreVote, the log, ...) is told as that, with the page that
-/// says so. Otherwise empty. Any thread.
+/// The accepted name nearest to `given` by edit distance, if it is at most a third of the name's
+/// length away; of a dotted name the last part counts as a name too. Otherwise empty. Any thread.
+[[nodiscard]] std::string_view nearest_name(std::string_view given,
+                                            std::span<const std::string_view> accepted);
+/// ", did you mean 'x'?" for that name. Without one, a word such as "fairness" gets a pointer to
+/// the command or the page about it. Otherwise empty. Any thread.
 [[nodiscard]] std::string did_you_mean(std::string_view given,
                                        std::span<const std::string_view> accepted);
+
+/// The small letters of a name: "PreVote" and "pre_vote" are one word.
+[[nodiscard]] std::string letters_of(std::string_view name);
+/// Whether a server with this role leads: "leader", "LEADER", "StateLeader", "Role.Leader".
+[[nodiscard]] bool is_leader_word(std::string_view role);
 
 // -------------------------------------------------------------------------------------------------
 // The escaper for terminals and for formats of plain lines.

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "model/user_text.h"
+#include "properties/ready_premises.h"
 #include "properties/served_protocol.h"
 
 namespace scrutineer {
@@ -105,6 +106,12 @@ Catalogue catalogue_of(const ServedProtocol& protocol) {
   };
   add_properties(protocol.property_texts);
   if (protocol.property_texts.empty()) add_properties(protocol.properties({1, 1, kit::all_parts}));
+
+  for (const Property<kit::Cluster>& one : listed_ready_premises(protocol.ready_members)) {
+    const auto of = std::ranges::find(catalogue.properties, one.premise_of, &PropertyText::name);
+    const bool is_there = of != catalogue.properties.end() && of->kind != PropertyKind::reachable;
+    if (is_there) catalogue.add_property(one, false);
+  }
 
   // `allow` names guards and properties alike.
   std::vector<std::string_view> names = catalogue.property_names();

@@ -108,6 +108,8 @@ struct ServedProtocol {
   /// Witnesses (see Property::premise_of) that read the settings; `property_texts` lists them too.
   std::function<std::vector<Property<kit::Cluster>>(const Settings&, const kit::Extent&)>
       witnesses = {};
+  /// The members that nodes have with Raft's meaning: see `properties/ready_premises.h`.
+  std::vector<std::string_view> ready_members = {};
   /// Bounds of its own that may help to meet a premise.
   std::vector<std::string_view> bounds_to_raise = {};
   /// Names the actions that only other settings than the defaults have.

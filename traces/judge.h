@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include "explorer/path.h"
+#include "model/kit/texts.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 
@@ -111,7 +112,7 @@ template <class Result, class Model>
     std::optional<std::pair<typename Model::Action, typename Model::State>> step;
     model.for_each_successor(state_after(path, path.steps.size()),
                              [&](const auto& action, const auto& next) {
-                               if (!step && model.describe(action) == text)
+                               if (!step && kit::is_same_action(model.describe(action), text))
                                  step.emplace(action, next);
                              });
     if (!step) {

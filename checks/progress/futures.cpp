@@ -390,8 +390,9 @@ LivenessResult check_loops(const LivenessCheck& check) {
     settings.machine = std::make_shared<const kit::Machine>(
         settings.rules, settings.machine->bounds(), end_of(path_after(Model(told), start)));
   }
-  LivenessResult found = find_unrest(
-      {settings, check.question, check.options, check.reductions, span > kit::span_max ? 2 : span});
+  LivenessResult found =
+      find_unrest({settings, check.question, check.options, check.reductions,
+                   span > kit::span_max ? 2 : span, kit::has_relative_terms(check.values)});
   if (found.trace) found.settings = values;
   put_start_first(check, found);
   return found;

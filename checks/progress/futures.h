@@ -69,6 +69,7 @@ struct Asked {
   const CheckOptions& options;  // with a learner
   const ReductionNames& reductions;
   int terms = 0;  // no later one has a state that is asked; or how far nodes may be apart, and one
+  bool is_lag_set = false;  // by the user
 };
 
 /// Makes the reductions that the question and these tables allow, and tells the learner of the

@@ -154,6 +154,7 @@ class TermBound {
     if (rules_.turn(i, node, event, &notes).is_possible) return false;
     const auto is_met_or_of_terms = [&](const kit::Condition& one) {
       return one.is_met() || one.setting == "max_term" ||
+             one.setting.starts_with(kit::budget_prefix) ||
              (counts_entries_ && one.setting == "max_entries");
     };
     place->second = std::all_of(notes.needs.begin(), notes.needs.end(), is_met_or_of_terms);

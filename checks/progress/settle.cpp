@@ -334,11 +334,11 @@ class UnrestSearch {
                                              "and name no term",
                                              narrow.what(), gap_width_max));
         }
-        if (!within_lag_->open_reason.empty()) {
-          within_lag_->open_reason =
-              fmt::format("the way may go beyond max_lag, where {}", narrow.what());
-        }
-        return *std::move(within_lag_);
+        LivenessResult open = *within_lag_;
+        open.verdict = Verdict::incomplete;
+        open.stop = StopReason::max_term;
+        open.open_reason = fmt::format("the way may go beyond max_lag, where {}", narrow.what());
+        return falling_back(std::move(open));
       }
     }
   }
@@ -352,11 +352,19 @@ class UnrestSearch {
     const bool is_open = within_lag_->verdict != Verdict::violated && !has_ended(*within_lag_) &&
                          is_any(course.calm().is_at_bound());
     if (!is_open || !course.let_terms_run_away()) return *within_lag_;
-    LivenessResult found = answer_once(course, saved, true);
-    const bool says_less = found.verdict == Verdict::incomplete && found.failing == 0 &&
-                           within_lag_->verdict != Verdict::incomplete &&
-                           found.stop != StopReason::interrupted;
-    return says_less ? *within_lag_ : found;
+    return falling_back(answer_once(course, saved, true));
+  }
+
+  // The answer within the lag answers only a user who has set that bound, and only if the search
+  // beyond it has ended undecided. After a limit, that search might still have found a loop.
+  [[nodiscard]] LivenessResult falling_back(LivenessResult beyond) const {
+    const bool says_less = beyond.stop == StopReason::max_term && beyond.failing == 0 &&
+                           within_lag_->verdict != Verdict::incomplete;
+    if (!says_less) return beyond;
+    if (asked_.is_lag_set) return *within_lag_;
+    beyond.open_reason +=
+        fmt::format("; --set max_lag={} asks only within that lag", std::max(asked_.terms - 1, 1));
+    return beyond;
   }
 
   LivenessResult answer_once(Course& course, GraphCheckpoint& saved, bool may_run_away) {

@@ -28,12 +28,15 @@ std::optional<Objection> objection_to_trap(const Settings& settings, const Path<
         "no majority is up and connected at its end, so the question does not apply there"};
   }
   CalmFuture future = calm_future(settings, trap, question);
-  if (!future.way && future.is_at_bound) {
-    return Objection{"max_term or max_queue blocks a step that may lead out"};
-  }
-  if (!future.way) return std::nullopt;
+  if (!future.way && !future.is_at_bound) return std::nullopt;
+  // A way out may use later terms than a trace has.
+  const bool is_later = !future.way && !settings.rules->is_opaque();
+  const Settings wide = is_later ? with_many_terms(settings) : settings;
+  if (is_later) future = later_future(settings, wide, trap, question);
+  if (!future.way) return Objection{"a bound withholds a step that may lead out"};
   std::vector<std::string> texts;
-  for (const Action& one : *future.way) texts.push_back(describe(one, settings));
+  for (const Action& one : *future.way) texts.push_back(describe(one, wide));
+  if (is_later) future.way->clear();
   if (texts.empty()) return Objection{fmt::format("{} is true at its end", question.goal)};
   return Objection{
       fmt::format("{} becomes true after {}: {}", question.goal,

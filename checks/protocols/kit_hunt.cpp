@@ -126,6 +126,8 @@ class Hunt {
       outcome.stop = run();
     } catch (const std::bad_alloc&) {
       outcome.stop = StopReason::memory_limit;
+    } catch (const kit::OutOfTime&) {
+      outcome.stop = StopReason::time_limit;
     }
     for (const Search& one : searches_) outcome.widths.push_back({one.kept(), one.is_over()});
     outcome.search_bytes = bytes();
@@ -210,7 +212,7 @@ class Hunt {
   }
 
   [[nodiscard]] std::uint64_t bytes() const {
-    std::uint64_t sum = 0;
+    std::uint64_t sum = terrain_.machine().protocol().bytes();
     for (const Search& one : searches_) {
       sum += one.bytes() + (one.kept() - one.expanded()) * heap_of_state_;
     }
@@ -252,14 +254,15 @@ class Hunt {
 
 HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
                              const SearchOptions& options) const {
-  return node::with_all_words(rulebook_, values, [&] {
+  const auto search = [&] {
     const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
     const Path<Model> way = path_after(Model(here), start_);
     const Terrain terrain(here, way);
     Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
     done.outcome.properties = with_traces(here, way, std::move(done.found));
     return std::move(done.outcome);
-  });
+  };
+  return node::with_all_words(rulebook_, values, search, options);
 }
 
 WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,

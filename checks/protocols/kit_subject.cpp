@@ -12,6 +12,7 @@
 #include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/learner.h"
+#include "checks/vacuity/cuts.h"
 #include "checks/vacuity/vacuity.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "properties/lua/questions.h"
@@ -145,6 +146,17 @@ void KitSubject::require_available(const PropertyChoice& choice, const Values& v
   }
 }
 
+std::string KitSubject::add_needed_bound(Values& values) const {
+  const auto& program = rulebook_.described.program;
+  const auto entries =
+      program && !starts_in_trace() ? program->needed_entries(values) : std::nullopt;
+  if (!entries) return "";
+  values.set(setting_named(values.table(), "max_entries"), *entries);
+  return fmt::format(
+      "the log has no end, so max_entries is {}; --set max_entries=N chooses another bound",
+      *entries);
+}
+
 // ---- plans
 
 OwnRepresentatives::Questions KitSubject::questions_in(const PropertyChoice& choice,
@@ -227,7 +239,7 @@ CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choic
     }
     return outcome;
   };
-  return node::with_all_words(rulebook_, values, search, options.search.checkpoint);
+  return node::with_all_words(rulebook_, values, search, options.search);
 }
 
 CheckOutcome KitSubject::check_once(const Values& values, const PropertyChoice& choice,
@@ -273,15 +285,17 @@ LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQu
     return served::check_liveness({*this, rulebook_, prepared, question, options, in_force},
                                   visit_of(prepared));
   };
-  return node::with_all_words(rulebook_, values, search, options.search.checkpoint);
+  return node::with_all_words(rulebook_, values, search, options.search);
 }
 
 // ---- what a result is worth
 
 void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,
                                CheckOutcome& outcome) const {
-  served::check_vacuity(rulebook_, check, options, outcome);
+  // The searches behind remarks may ask a program for more rows, which are no part of the evidence.
   if (is_program()) node::vouch_for(rulebook_, check, options, outcome);
+  served::check_vacuity(rulebook_, check, options, outcome);
+  if (is_program()) node::add_remarks(rulebook_, check, outcome);
 }
 
 Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const WalkOutcome& outcome,
@@ -303,7 +317,9 @@ std::vector<std::string> KitSubject::remark_subjects() const {
     if (one.key.starts_with(guard_prefix)) all.emplace_back(one.key.substr(guard_prefix.size()));
   }
   for (const PropertyText& text : properties) all.emplace_back(text.name);
-  if (is_program() || !premises_of(premise_of_term_bound).empty()) all.emplace_back("max_term");
+  for (const Setting& one : settings) {
+    if (may_cut_behaviour(one.key)) all.emplace_back(one.key);
+  }
   if (!is_program()) {
     const served::Settings usual = rulebook_.configured(variants.front().settings);
     if (usual.rules->types().empty()) all.emplace_back("max_cuts");

@@ -57,6 +57,7 @@ class KitSubject final : public Subject {
   [[nodiscard]] const Subject& starting(const StartPoint& start) const override;
   void require_supported(const Values& values) const override;
   void require_available(const PropertyChoice& choice, const Values& values) const override;
+  std::string add_needed_bound(Values& values) const override;
 
   [[nodiscard]] ReductionPlan plan(const Values& values, const PropertyChoice& choice,
                                    const ReductionNames& asked) const override;

@@ -7,8 +7,11 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/learner.h"
+#include "checks/subject/evidence.h"
+#include "model/node/spot_checks.h"
 #include "model/user_text.h"
 #include "properties/node/view_properties.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::node {
 namespace {
@@ -20,11 +23,61 @@ std::string exchange_text(const std::string& request, const std::string& answer)
 }
 
 // A view decides which properties there are, and a slip in it must not pass for a verdict.
-void remark_on_view(CheckedProgram& program, const Check& check, std::vector<Remark>& remarks) {
-  const Vocabulary words = program.rules(check.settings)->words();
-  const std::set<std::string_view> asked(check.properties.names.begin(),
-                                         check.properties.names.end());
-  for (const std::string_view name : check.properties.names) {
+void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector<Remark>& remarks) {
+  const auto misses = near_misses(words);
+  for (const auto& [member, meant] : misses) {
+    remarks.push_back(
+        {"view",
+         fmt::format("the view has {0} and no {1}, so the properties that read {1} are "
+                     "off; rename {0} to {1}, or name what to check with --property",
+                     member, meant),
+         true});
+  }
+  if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
+    const bool needs_advice = words.has("role") && misses.empty();
+    const std::string_view advice = "; add it, or ask for --property single_leader";
+    remarks.push_back({"election_safety",
+                       fmt::format("election_safety is off: {}{}", why, needs_advice ? advice : ""),
+                       needs_advice});
+  }
+  if (words.has("log") && !words.has("commit") && misses.empty()) {
+    remarks.push_back(notice("view", "the properties of commits are off: the view has no commit"));
+  }
+  for (const std::string_view name : default_properties(words, check.settings)) {
+    if (std::ranges::count(check.properties.names, name) > 0) continue;
+    remarks.push_back({"view",
+                       fmt::format("{} was not checked, since the first views lack what it reads; "
+                                   "give every view all members",
+                                   name),
+                       true});
+    return;
+  }
+}
+
+// The roles go into the verdict's line if a premise has failed there.
+void remark_on_roles(const Vocabulary& words, CheckOutcome& outcome) {
+  const auto leads = [&](const std::string& role) { return words.leads(role); };
+  if (!words.has("role") || outcome.stop != StopReason::exhausted) return;
+  const auto elected =
+      std::ranges::find(outcome.properties, "leader_elected", &CheckedProperty::name);
+  const bool is_unmet = elected != outcome.properties.end() && !elected->trace;
+  if (!is_unmet && std::ranges::any_of(words.roles, leads)) return;
+  std::string text =
+      fmt::format("nobody leads; the roles seen are {}", fmt::join(words.roles, ", "));
+  if (!is_unmet || std::ranges::none_of(words.roles, leads))
+    text += R"(, and a leader's role is "leader")";
+  const auto decisive = std::ranges::find_if(outcome.remarks, &Remark::is_decisive);
+  if (decisive != outcome.remarks.end()) {
+    decisive->text += "; " + text;
+  } else {
+    outcome.remarks.push_back(notice("view", std::move(text)));
+    outcome.remarks.back().is_decisive = is_unmet;
+  }
+}
+
+void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Remark>& remarks) {
+  const std::vector<std::string_view>& asked = check.properties.names;
+  for (const std::string_view name : asked) {
     for (const std::string_view premise : check.protocol->premises_of(name)) {
       const std::string why = obstacle_to(words, premise);
       if (why.empty()) continue;
@@ -39,22 +92,10 @@ void remark_on_view(CheckedProgram& program, const Check& check, std::vector<Rem
         {"view",
          fmt::format("the view's {0} is view_{0} to a question; {0} is Scrutineer's own", member)});
   }
-  if (asked != default_properties(program.first_words(check.settings), check.settings)) return;
-  if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
-    remarks.push_back({"election_safety", "election_safety is off: " + why});
-  }
-  for (const std::string_view name : default_properties(words, check.settings)) {
-    if (asked.contains(name)) continue;
-    remarks.push_back({"view",
-                       fmt::format("{} was not checked, since the first views lack what it reads; "
-                                   "give every view all members",
-                                   name),
-                       true});
-    return;
-  }
 }
 
-void remark_on_settings(const Rules& rules, const Check& check, std::vector<Remark>& remarks) {
+void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& outcome) {
+  std::vector<Remark>& remarks = outcome.remarks;
   for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
     const Setting& row = setting_named(check.settings.table(), "max_inputs." + name);
     if (rules.words().inputs.contains(name) || most == row.usual) continue;
@@ -63,10 +104,15 @@ void remark_on_settings(const Rules& rules, const Check& check, std::vector<Rema
                        true});
   }
   for (const std::string& name : rules.program().dialect.left_out) {
-    if (rules.program().has_in_state(name)) continue;
-    remarks.push_back(
-        {"leave_out", fmt::format("{}{} leaves nothing out: no state has had this member",
-                                  leave_out_prefix, printable(name))});
+    const std::string key = fmt::format("{}{}", leave_out_prefix, printable(name));
+    if (!rules.program().has_in_state(name)) {
+      remarks.push_back({"leave_out", key + " leaves nothing out: no state has had this member"});
+    } else if (outcome.code && outcome.code->state_tests > 0) {
+      remarks.push_back(notice(
+          "leave_out", fmt::format("{}: if this member matters, the verdict may be wrong; {} spot "
+                                   "checks were aimed at what is left out",
+                                   key, count_text(outcome.code->aimed_tests))));
+    }
   }
 }
 
@@ -78,7 +124,8 @@ std::string fit_options(const served::Rulebook& rulebook, const Settings& values
   constexpr std::size_t history_rows_max = 8192;
   const auto& program = rulebook.described.program;
   if (program == nullptr) return "";
-  std::string growth = program->growth(values);
+  std::string growth = program->growth(values).text;
+  program->require_unrefused(values);
   // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
   if (!program->rules(values)->program().has_state()) {
     options.closure_rows_max = 0;
@@ -95,35 +142,46 @@ std::string fit_options(const served::Rulebook& rulebook, const Settings& values
 void vouch_for(const served::Rulebook& rulebook, const Check& check, const CheckOptions& options,
                CheckOutcome& outcome, bool is_trial) {
   const auto rules = rulebook.described.program->rules(check.settings);
-  remark_on_view(*rulebook.described.program, check, outcome.remarks);
-  remark_on_settings(*rules, check, outcome.remarks);
   const auto speaks_of_all = [](const CheckedProperty& one) {
     return one.liveness != nullptr && !is_limit(one.liveness->stop) &&
            one.liveness->stop != StopReason::violation;
   };
-  std::uint64_t tests = 0;
-  if (is_trial || outcome.stop == StopReason::exhausted ||
-      std::ranges::any_of(outcome.properties, speaks_of_all)) {
-    Learner limited(options.left_since(
-        std::chrono::steady_clock::now() -
-        std::chrono::duration_cast<std::chrono::milliseconds>(
-            std::chrono::duration<double>(outcome.seconds - outcome.seconds_before))));
-    try {
-      tests =
-          rules->program().test_states([&](std::size_t count, FunctionRef<void(std::size_t)> body) {
-            limited.share(count, true, body);
-          });
-    } catch (const WorkStopped& stopped) {
-      outcome.stop = stopped.reason;
-      if (outcome.verdict != Verdict::violated) outcome.verdict = Verdict::incomplete;
+  SpotCheckCounts tests;
+  const bool is_whole = check.properties.has_search() && outcome.stop == StopReason::exhausted;
+  if (is_trial || is_whole || std::ranges::any_of(outcome.properties, speaks_of_all)) {
+    const auto begin = std::chrono::steady_clock::now();
+    const std::chrono::duration<double> spent(outcome.seconds - outcome.seconds_before);
+    CheckOptions left =
+        options.left_since(begin - std::chrono::duration_cast<std::chrono::milliseconds>(spent));
+    left.search.ranks = &Ranks::alone();  // only the first rank judges
+    Learner learner(left);
+    const auto share = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
+      learner.share(count, true, body);
+    };
+    const auto stop = learner.limited(
+        [&] { tests = spot_check(rules->program(), kit::bounds_of(check.settings), share); });
+    outcome.seconds +=
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+    if (stop) {
+      outcome.stop = *stop;
+      if (outcome.stop_before_answers) outcome.stop_before_answers = stop;
       for (CheckedProperty& one : outcome.properties) {
         if (!one.trace) one.verdict = PropertyVerdict::undecided;
       }
+      outcome.verdict = earned_verdict(outcome);
     }
   }
-  const Evidence all = rules->program().evidence();
-  outcome.code = {all.calls, all.local_states, all.replays,
-                  tests,     all.has_state,    all.has_crash_points};
+  Evidence all = rules->program().evidence();
+  outcome.code = {all.calls,     all.local_states,     all.replays, tests.all,
+                  all.has_state, all.has_crash_points, tests.aimed, std::move(all.assumptions)};
+}
+
+void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutcome& outcome) {
+  const auto rules = rulebook.described.program->rules(check.settings);
+  remark_on_roles(rules->words(), outcome);
+  remark_on_view(rules->words(), check, outcome.remarks);
+  if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);
+  remark_on_settings(*rules, check, outcome);
 }
 
 std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values) {
@@ -152,7 +210,7 @@ std::string first_exchanges(const served::Rulebook& rulebook, const Settings& va
   text += exchange_text(program.hello_for(values), program.greeting());
   for (const Exchange& one : run_of(here, path)) {
     if (one.step > 0) text += fmt::format("  n{}:\n", one.server);
-    text += exchange_text(one.request.line(), one.answer->line);
+    text += exchange_text(one.text(), one.answer->line);
   }
   const Vocabulary& words = program.rules(values)->words();
   const auto names_in = [](const auto& map) {

@@ -1,6 +1,7 @@
 // What a check of a node program does beyond a check of any protocol of the kit.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "checks/subject/subject.h"
@@ -13,8 +14,11 @@ namespace scrutineer::node {
 /// other protocol it runs it once. The states in a checkpoint are of no use to another run.
 template <class Search>
 auto with_all_words(const served::Rulebook& rulebook, const Settings& values, const Search& search,
-                    Checkpoint* checkpoint = nullptr) {
+                    const SearchOptions& options = {}) {
   const auto& program = rulebook.described.program;
+  std::optional<Program::Room> room;
+  if (program != nullptr)
+    room.emplace(*program->program_for(values), options.limits.memory_bytes_max);
   for (;;) {
     if (program != nullptr) program->require_unrefused(values);
     try {
@@ -22,7 +26,7 @@ auto with_all_words(const served::Rulebook& rulebook, const Settings& values, co
     } catch (const kit::RuleFault&) {
       if (program == nullptr || !program->learn_words(values)) throw;
     }
-    if (checkpoint != nullptr) checkpoint->begin_again();
+    if (options.checkpoint != nullptr) options.checkpoint->begin_again();
   }
 }
 
@@ -31,10 +35,13 @@ auto with_all_words(const served::Rulebook& rulebook, const Settings& values, co
 [[nodiscard]] std::string fit_options(const served::Rulebook& rulebook, const Settings& values,
                                       CheckOptions& options);
 
-/// Tests that the program's `state` is complete, in a trial or where the outcome speaks of all
-/// runs. Notes on what the outcome rests. Throws kit::ProgramFault.
+/// Makes the spot checks that the program's `state` is complete, in a trial or where the outcome
+/// speaks of all runs. Notes on what the outcome rests. Throws kit::ProgramFault.
 void vouch_for(const served::Rulebook& rulebook, const Check& check, const CheckOptions& options,
                CheckOutcome& outcome, bool is_trial = false);
+
+/// Adds the remarks on the program's view and settings, after those of the vacuity check.
+void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutcome& outcome);
 
 /// Returns the first exchanges with the program as text, and tests them. Throws kit::ProgramFault.
 [[nodiscard]] std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values);

@@ -61,6 +61,7 @@ std::string advice_text(const CheckOutcome& outcome) {
 }
 
 std::string unasked_text(const Check& check) {
+  if (!check.chosen_bound.empty()) return fmt::format("growth      {}\n", check.chosen_bound);
   if (check.protocol == nullptr || !check.properties.liveness.empty()) return "";
   for (const Variant& variant : check.protocol->variants) {
     const std::string_view about = variant.violated.empty() ? variant.kept : variant.violated;

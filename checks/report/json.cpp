@@ -161,6 +161,7 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
                     {"local_states", code->local_states},
                     {"determinism_tests", code->replays},
                     {"state_tests", code->state_tests},
+                    {"assumes", code->assumptions},
                     {"growth", growth.empty() ? Json() : Json(growth)}};
   }
   json["actions"] = Json::object();

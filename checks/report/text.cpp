@@ -127,12 +127,17 @@ std::string code_text(const CheckOutcome& outcome) {
       !code.has_state ? "its history is its state"
       : code.state_tests == 0
           ? "the completeness of its state was not tested"
-          : fmt::format("{} tests that its state is complete", count_text(code.state_tests));
-  return fmt::format(
+          : fmt::format("{} spot checks that its state is complete", count_text(code.state_tests));
+  std::string text = fmt::format(
       "code        was asked {} times, in {} local states\n"
-      "rests on    these bounds; steps that are atomic{}; {} tests that it is deterministic; {}\n",
+      "rests on    these bounds; steps that are atomic{}; {} spot checks that it is deterministic; "
+      "{}\n",
       count_text(code.calls), count_text(code.local_states),
       code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
+  for (const std::string& one : code.assumptions) {
+    text += fmt::format("            the adapter assumes: {}\n", printable(one));
+  }
+  return text;
 }
 
 std::string counts_text(const Check& check, const CheckOutcome& outcome) {
@@ -412,7 +417,8 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
   if (!outcome.properties.empty()) text += "properties\n";
   for (const One& one : outcome.properties) text += property_line(one, outcome, check.others_max);
   text += remarks_text(outcome.remarks);
-  text += has_search(outcome) ? counts_text(check, outcome) : advice_text(outcome);
+  text +=
+      has_search(outcome) ? counts_text(check, outcome) : code_text(outcome) + advice_text(outcome);
   return text + unasked_text(check) + verdict_line(check, outcome);
 }
 

@@ -198,10 +198,14 @@ bool Learner::guess(const kit::Machine& machine, const std::vector<kit::World>& 
     (void)kit::fails([&] { knowledge.looks_symmetric = has_symmetric_steps(machine, world); });
   };
   const auto between_batches = [&] {
-    poll(0, 0);
+    poll(0, machine.protocol().bytes());
     kit::require_few_runaways(machine.protocol());
   };
-  return visit_novel(machine, seeds, guess_width, states_max, workers_, between_batches, see);
+  try {
+    return visit_novel(machine, seeds, guess_width, states_max, workers_, between_batches, see);
+  } catch (const std::bad_alloc&) {
+    throw WorkStopped{StopReason::memory_limit};
+  }
 }
 
 std::string Learner::widest(const kit::Machine& machine) const {
@@ -226,6 +230,8 @@ std::optional<StopReason> Learner::limited(FunctionRef<void()> work) {
       work();
     } catch (const WorkStopped& stopped) {
       stop = stopped.reason;
+    } catch (const kit::OutOfTime&) {
+      stop = StopReason::time_limit;
     } catch (const kit::TablesTooLarge& error) {
       obstacle_ = error.what();
       stop = StopReason::outgrown;

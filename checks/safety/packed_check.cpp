@@ -132,7 +132,9 @@ Outcome<kit::ReadableModel> run_of_width(const PackedCheck& check, CheckOptions 
   if (const kit::Encounters* const met = tables.encounters()) {
     options.search.is_outgrown = [met] { return met->is_any(); };
   }
-  if (tables.is_large()) options.search.model_bytes = [&tables] { return tables.bytes(); };
+  options.search.model_bytes = [&tables] {
+    return tables.is_large() ? tables.bytes() : tables.protocol().bytes();
+  };
   const auto meets_fault = [&packed](const State& state) {
     (void)kit::Tables::has_met_fault();
     visit_successors(packed, state, [](const kit::PackedAction&, const State&) {});
@@ -204,7 +206,7 @@ Outcome<kit::ReadableModel> run_without_tables(const PackedCheck& check, CheckOp
   const auto is_expanded = constraint.is_expanded();
   model.constrain(is_expanded);
   options.search.is_outgrown = [&model] { return model.has_met_fault(); };
-  options.search.model_bytes = [&model] { return model.bytes(); };
+  options.search.model_bytes = [&] { return model.bytes() + machine.protocol().bytes(); };
   const auto meets_fault = [&](const Numbered& state) {
     return (!is_expanded || is_expanded(state)) &&
            kit::fails([&] { take_all_steps(machine, model.unpack(state)); });

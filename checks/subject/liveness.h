@@ -63,7 +63,7 @@ struct LivenessResult {
   Sequel sequel = {};  // of that trace
 };
 
-/// Adds it as the last property. The verdict of the outcome becomes the worse of the two.
+/// Adds it as the last property. The verdict of the outcome follows.
 void add_answer(CheckOutcome& outcome, std::shared_ptr<const LivenessResult> answer);
 /// The reverse of that, for all answers: what is left is the outcome of the ordinary search.
 [[nodiscard]] std::vector<std::shared_ptr<const LivenessResult>> take_answers(

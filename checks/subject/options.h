@@ -12,6 +12,16 @@ namespace scrutineer {
 
 class Learner;
 
+/// What is left of a time limit that began then; a moment at least.
+[[nodiscard]] inline std::optional<std::chrono::milliseconds> left_of(
+    std::optional<std::chrono::milliseconds> time_max,
+    std::chrono::steady_clock::time_point begin) {
+  using std::chrono::milliseconds;
+  if (!time_max) return time_max;
+  const auto spent = duration_cast<milliseconds>(std::chrono::steady_clock::now() - begin);
+  return std::max(*time_max - spent, milliseconds(1));
+}
+
 struct CheckOptions {
   SearchOptions search;
   /// Draw the reached graph, at most so many states of it (`Outcome::graph`). Not on several ranks.
@@ -36,13 +46,9 @@ struct CheckOptions {
 
   /// For a further search of a check that began then: with the time that is left, if it is limited.
   [[nodiscard]] CheckOptions left_since(std::chrono::steady_clock::time_point begin) const {
-    using std::chrono::milliseconds;
     CheckOptions left = *this;
     left.search.elapsed_before += std::chrono::steady_clock::now() - begin;
-    if (auto& time_max = left.search.limits.time_max) {
-      const auto spent = duration_cast<milliseconds>(std::chrono::steady_clock::now() - begin);
-      time_max = std::max(*time_max - spent, milliseconds(1));
-    }
+    left.search.limits.time_max = left_of(search.limits.time_max, begin);
     return left;
   }
 };

@@ -96,7 +96,17 @@ struct Remark {
   /// Unless it is allowed, the check has not answered what it was asked.
   bool is_decisive = false;
   bool is_allowed = false;
+  /// It only says what the bounds or the user have left out, so even a strict suite accepts it.
+  bool is_notice = false;
+  /// It might have been decisive, but a limit or a signal ended the search for the answer.
+  bool is_cut_short = false;
+
+  [[nodiscard]] bool fails_strict_suite() const { return !is_allowed && !is_notice; }
 };
+
+[[nodiscard]] inline Remark notice(std::string subject, std::string text) {
+  return {.subject = std::move(subject), .text = std::move(text), .is_notice = true};
+}
 
 /// On what a protocol of the kit was searched.
 struct TableSummary {
@@ -121,6 +131,8 @@ struct CodeSummary {
   std::uint64_t state_tests = 0;
   bool has_state = false;
   bool has_crash_points = false;
+  std::uint64_t aimed_tests = 0;              // of `state_tests`: at the members under `leave_out`
+  std::vector<std::string> assumptions = {};  // of the adapter
 };
 
 /// What a search found, but for the properties.
@@ -143,8 +155,8 @@ struct OutcomeSummary {
   std::string level_file_failure;
   /// Empty if none was asked for, or if memory ran out or the run was interrupted meanwhile.
   std::optional<ReachedGraph> graph;
-  /// What `verdict` and `stop` were before answers about liveness were added: see `liveness.h`.
-  std::optional<std::pair<Verdict, StopReason>> before_answers;
+  /// What `stop` was before answers about liveness were added: see `liveness.h`.
+  std::optional<StopReason> stop_before_answers;
   std::optional<TableSummary> tables;  // empty for other models than the kit's
   std::optional<CodeSummary> code;     // of a node program
   /// Reductions that the plan has in force, and that the tables did not allow.

@@ -1,13 +1,12 @@
 #include "checks/subject/subject.h"
 
 #include <algorithm>
-#include <array>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/subject/evidence.h"
 #include "checks/subject/liveness.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/amounts.h"
@@ -42,16 +41,6 @@ TraceFile trace_file_of(const Check& check, const CheckedProperty& one, const Tr
           one.liveness->sequel};
 }
 
-namespace {
-
-PropertyVerdict verdict_of(const LivenessResult& future) {
-  if (future.verdict == Verdict::incomplete) return PropertyVerdict::undecided;
-  if (future.is_vacuous) return PropertyVerdict::vacuous;
-  return future.verdict == Verdict::holds ? PropertyVerdict::holds : PropertyVerdict::violated;
-}
-
-}  // namespace
-
 std::string open_text(const CheckOutcome& outcome) {
   std::vector<std::string_view> undecided;
   for (const CheckedProperty& one : outcome.properties) {
@@ -68,20 +57,17 @@ std::string open_text(const CheckOutcome& outcome) {
 }
 
 void add_answer(CheckOutcome& outcome, std::shared_ptr<const LivenessResult> answer) {
-  if (!outcome.before_answers) outcome.before_answers.emplace(outcome.verdict, outcome.stop);
-  constexpr std::array worst_first = {Verdict::violated, Verdict::incomplete,
-                                      Verdict::expectation_not_met, Verdict::holds};
-  outcome.verdict = *std::ranges::find_if(
-      worst_first, [&](Verdict one) { return one == outcome.verdict || one == answer->verdict; });
+  if (!outcome.stop_before_answers) outcome.stop_before_answers = outcome.stop;
   // A limit that a user has set says more than a bound that was met.
   const bool is_told = is_limit(outcome.stop) && outcome.stop != StopReason::max_term;
   if (is_limit(answer->stop) && !is_told) outcome.stop = answer->stop;
   CheckedProperty& one = outcome.properties.emplace_back();
   one.name = answer->question.name();
   one.sentence = answer->question.sentence();
-  one.verdict = verdict_of(*answer);
+  one.verdict = earned_verdict(*answer);
   one.trace = answer->trace;
   one.liveness = std::move(answer);
+  outcome.verdict = earned_verdict(outcome);
 }
 
 std::vector<std::shared_ptr<const LivenessResult>> take_answers(CheckOutcome& outcome) {
@@ -90,9 +76,8 @@ std::vector<std::shared_ptr<const LivenessResult>> take_answers(CheckOutcome& ou
     if (one.liveness) answers.push_back(one.liveness);
   }
   outcome.properties.resize(outcome.properties.size() - answers.size());
-  if (const auto before = std::exchange(outcome.before_answers, std::nullopt)) {
-    std::tie(outcome.verdict, outcome.stop) = *before;
-  }
+  outcome.stop = std::exchange(outcome.stop_before_answers, {}).value_or(outcome.stop);
+  outcome.verdict = earned_verdict(outcome);
   return answers;
 }
 

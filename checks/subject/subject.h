@@ -47,6 +47,8 @@ struct Check {
   /// What a settings file asks if the user names no property, and the questions that it defines.
   std::vector<std::string> properties_in_file = {};
   QuestionTable questions = {};
+  std::set<std::string> keys_in_file = {};  // the settings that it sets
+  std::string chosen_bound = {};            // says why a setting has a value that nobody gave it
   std::string asked_at_start = {};  // the question of the trace that the check starts from, if any
   std::uint64_t peak_memory_bytes = 0;  // of the process; for the report
 };
@@ -89,6 +91,10 @@ class Subject : public Catalogue {
   /// Throws UnavailableProperty, or kit::RuleFault for a question, if a chosen property says
   /// nothing under these settings.
   virtual void require_available(const PropertyChoice& choice, const Settings& values) const = 0;
+
+  /// Sets a bound that the user has left open, if no search would end without it. Returns a
+  /// sentence about that, or "".
+  virtual std::string add_needed_bound(Settings& /*values*/) const { return ""; }
 
   // ---- searches
 

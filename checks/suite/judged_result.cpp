@@ -127,7 +127,7 @@ void conclude(const SuiteRun& run, RunResult& result, bool is_deadline, bool is_
     return;
   }
   for (const Remark& remark : result.remarks) {
-    if (remark.is_allowed) continue;
+    if (!remark.fails_strict_suite()) continue;
     result.status = RunStatus::failed;
     result.reason = "strict: " + remark.text;
     return;
@@ -161,6 +161,7 @@ RunResult judged_result(const SuiteRun& run, CheckOutcome outcome, const Reducti
   check.allowed = allowed_in(run);
   CheckOptions judging;
   judging.seeks_actions = true;
+  judging.search.limits.time_max = limits.time_max;
   judging.search.stop_requested = options.stop_requested;
   if (!run.is_hunt) judge_outcome(check, judging, outcome);
   result.outcome = std::move(outcome);

@@ -65,6 +65,8 @@ class SuiteSearch {
       search(k, run, is_first);
     } catch (const std::bad_alloc&) {
       finish(k, undecided("memory ran out"));
+    } catch (const kit::OutOfTime& late) {
+      finish(k, undecided(late.what()));
     } catch (const std::exception& error) {
       RunResult result;
       result.status = RunStatus::error;

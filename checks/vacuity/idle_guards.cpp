@@ -57,7 +57,7 @@ class Inquiry {
   std::vector<Remark> run() const {
     const Values& values = question_.values;
     const GuardRows off = guards_off(values);
-    const GuardBudget& budget = question_.holds ? long_look : short_look;
+    const GuardBudget& budget = is_worth_long_look(off) ? long_look : short_look;
     std::vector<Likeness> found;
     GuardRows idle;
     for (const Setting* guard : off) {
@@ -86,6 +86,18 @@ class Inquiry {
   }
 
  private:
+  // Only a green verdict rests on the answer. A search for loops needs no tables, and those of
+  // interpreted twins would take a hundred times as long as that search.
+  [[nodiscard]] bool is_worth_long_look(const GuardRows& off) const {
+    const auto is_allowed = [&](const Setting* guard) {
+      return question_.allowed.contains(std::string(guard->key.substr(guard_prefix.size())));
+    };
+    const bool is_of_loops = !question_.properties.has_search() &&
+                             std::ranges::all_of(asked_.liveness, &LivenessQuestion::is_of_end);
+    return question_.holds && !std::ranges::all_of(off, is_allowed) &&
+           !(is_of_loops && !question_.rulebook.described.file.empty());
+  }
+
   [[nodiscard]] std::optional<std::string> tested(const Setting& guard) const {
     const auto& tested_guard = question_.rulebook.described.tested_guard;
     return tested_guard ? tested_guard(question_.values, guard.key) : std::nullopt;
@@ -105,7 +117,10 @@ class Inquiry {
       return {name, is_off + " and no property is violated: the known violation needs " + needed};
     }
     if (found == Likeness::unknown || !question_.is_exhausted) {
-      return {name, is_off + " and was not seen to matter"};
+      const auto* const stop = question_.stop_requested;
+      return {.subject = name,
+              .text = is_off + " and was not seen to matter",
+              .is_cut_short = question_.holds && stop != nullptr && stop->load()};
     }
     std::string advice = advice_on(guard);
     if (!advice.empty()) return {name, is_off + " and cannot matter: " + advice, true};
@@ -127,6 +142,11 @@ class Inquiry {
       // Before a trap messages are lost, which lets those behind them in a queue overtake.
       const bool loses_from_queues = !future.is_of_end() && kit::bounds_of(values).has_queues();
       if (loses_from_queues) assign_text(values, "network", "duplicating");
+      // The way out of a trap may need later terms than the way in.
+      const bool has_trap = !future.is_of_end() && !question_.traces.empty();
+      if (has_trap && !has_any_terms && kit::max_term_of(values) > 0) {
+        return kit::with_last_term(values, std::min(kit::max_term_of(values) + 2, kit::terms_max));
+      }
     }
     return has_any_terms ? kit::with_last_term(values, terms) : values;
   }

@@ -63,35 +63,56 @@ std::string advice_text(const Settings& settings, std::span<const SettingChange>
 
 namespace scrutineer::served {
 
-Sought seek_step(const kit::Machine& machine,
-                 const std::function<bool(const kit::Action&, const kit::World& next)>& is_it,
-                 const std::atomic<bool>* stop_requested) {
-  constexpr int walks = 64;
+Sought seek_state(const kit::Machine& machine, const kit::World& start,
+                  FunctionRef<bool(const kit::World&)> is_it,
+                  const std::atomic<bool>* stop_requested, int walks) {
   constexpr int walk_steps = 40;
   constexpr std::size_t states_max = 30'000;
-  bool is_found = false;
+  constexpr std::size_t states_before_walks = 200;  // many models have no more
+  const kit::Machine quick = machine.remembering();
+  const auto is_stopped = [&] { return stop_requested != nullptr && stop_requested->load(); };
   const auto successors = [&](const kit::World& world) {
     std::vector<kit::World> all;
-    machine.for_each_step(world, [&](const kit::Action& action, kit::World next) {
-      is_found = is_found || is_it(action, next);
-      all.push_back(std::move(next));
+    quick.for_each_step(world, [&](const kit::Action&, const kit::World& next) {
+      if (next != world) all.push_back(next);
     });
     return all;
   };
-  std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
-  for (int walk = 0; walk < walks && !is_found; ++walk) {
-    std::vector<kit::World> choices = {machine.initial()};
-    for (int step = 0; step < walk_steps && !choices.empty() && !is_found; ++step) {
-      choices = successors(choices[random() % choices.size()]);
+  const auto walk_finds = [&] {
+    std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
+    for (int walk = 0; walk < walks && !is_stopped(); ++walk) {
+      std::vector<kit::World> choices = {start};
+      for (int step = 0; step < walk_steps && !choices.empty(); ++step) {
+        const kit::World& world = choices[random() % choices.size()];
+        if (is_it(world)) return true;
+        choices = successors(world);
+      }
     }
-  }
-  SmallSearch<kit::World> search(machine.initial());
-  while (!is_found && search.next()) {
-    const bool is_stopped = stop_requested != nullptr && stop_requested->load();
-    if (search.size() > states_max || is_stopped) return Sought::not_found;
+    return false;
+  };
+  SmallSearch<kit::World> search(start);
+  for (std::size_t count = 1; search.next(); ++count) {
+    if (is_it(search.state()) || (count == states_before_walks && walk_finds()))
+      return Sought::found;
+    if ((search.size() > states_max && count >= states_before_walks) || is_stopped())
+      return Sought::not_found;
     for (const kit::World& next : successors(search.state())) search.add(next);
   }
-  return is_found ? Sought::found : Sought::impossible;
+  return Sought::impossible;
+}
+
+Sought seek_step(const kit::Machine& machine,
+                 const std::function<bool(const kit::Action&, const kit::World& next)>& is_it,
+                 const std::atomic<bool>* stop_requested) {
+  const kit::Machine quick = machine.remembering();
+  const auto has_it = [&](const kit::World& world) {
+    bool is_found = false;
+    quick.for_each_step(world, [&](const kit::Action& action, const kit::World& next) {
+      is_found = is_found || is_it(action, next);
+    });
+    return is_found;
+  };
+  return seek_state(machine, machine.initial(), has_it, stop_requested);
 }
 
 }  // namespace scrutineer::served

@@ -56,8 +56,13 @@ enum class Sought : std::uint8_t {
   not_found
 };
 
-/// Seeks a step with this action or this state after it: by random walks with a fixed seed, then
-/// breadth first. The answer is the same in every run, unless a stop is requested.
+/// Seeks a state breadth first, and by random walks with a fixed seed. The answer is the same in
+/// every run, unless a stop is requested.
+[[nodiscard]] Sought seek_state(const kit::Machine& machine, const kit::World& start,
+                                FunctionRef<bool(const kit::World&)> is_it,
+                                const std::atomic<bool>* stop_requested, int walks = 64);
+
+/// The same for a step with this action, or with this state after it.
 [[nodiscard]] Sought seek_step(
     const kit::Machine& machine,
     const std::function<bool(const kit::Action&, const kit::World& next)>& is_it,

@@ -2,12 +2,18 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <map>
 #include <mutex>
 #include <thread>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "checks/safety/kit_check.h"
+#include "checks/safety/learner.h"
+#include "checks/safety/novelty.h"
+#include "checks/subject/evidence.h"
+#include "checks/vacuity/cuts.h"
 #include "checks/vacuity/small_searches.h"
 #include "traces/text/amounts.h"
 
@@ -52,7 +58,13 @@ class SearchRemarks {
         settings_(rulebook.configured(check.settings, check.properties.names)) {}
 
   void add_all() {
+    remark_on_term_bound();
     if (outcome_.stop == StopReason::exhausted) {
+      const bool is_term_known = !subject_.premises_of(premise_of_term_bound).empty();
+      for (Remark& one : remarks_on_cuts(*settings_.machine, start_in(settings_), check_.settings,
+                                         is_term_known, options_.search.stop_requested)) {
+        cuts_.push_back(std::move(one));
+      }
       const auto asked = rulebook_.chosen(check_.properties, settings_);
       for (std::size_t k = 0; k < outcome_.properties.size(); ++k) {
         remark_on(outcome_.properties[k], asked[k]);
@@ -63,10 +75,19 @@ class SearchRemarks {
       }
       for (unsigned kind = 0; kind < outcome_.actions.size(); ++kind) remark_on_action(kind);
     }
-    remark_on_term_bound();
+    outcome_.remarks.insert(outcome_.remarks.end(), cuts_.begin(), cuts_.end());
   }
 
  private:
+  [[nodiscard]] State start_in(const Settings& settings) const {
+    const Path<Model> way = path_after(Model(settings), subject_.start());
+    return state_after(way, way.steps.size());
+  }
+  [[nodiscard]] bool is_stopped() const {
+    const std::atomic<bool>* const stop = options_.search.stop_requested;
+    return stop != nullptr && stop->load();
+  }
+
   void add(std::string subject, std::string text, bool is_decisive = false) {
     outcome_.remarks.push_back({std::move(subject), std::move(text), is_decisive});
   }
@@ -86,6 +107,10 @@ class SearchRemarks {
     }
     if (one.verdict != PropertyVerdict::holds || one.kind == PropertyKind::reachable) return;
     const std::string why = why_idle(property);
+    if (why.empty() && property.reads_messages && is_stopped() && !has_messages()) {
+      add(one.name, fmt::format("nobody has seen a message that {} could read", one.name));
+      outcome_.remarks.back().is_cut_short = true;
+    }
     if (why.empty()) return;
     // Nobody expects a single server to be at odds with others, unless it is asked for.
     const bool has_to_say = check_.settings["servers"] > 1 || check_.properties.companions_stop;
@@ -93,8 +118,15 @@ class SearchRemarks {
     add(one.name, fmt::format("{} says nothing here: {}", one.name, why), has_to_say);
   }
 
+  [[nodiscard]] bool has_messages() const {
+    unsigned kind = 0;
+    return std::ranges::any_of(outcome_.actions, [&](const auto& action) {
+      return settings_.machine->kinds().is_delivery(kind++) && action.second > 0;
+    });
+  }
+
   // Why a property that holds says nothing of these behaviours; "" if it says something.
-  [[nodiscard]] std::string why_idle(const Property<kit::Cluster>& property) const {
+  [[nodiscard]] std::string why_idle(const Property<kit::Cluster>& property) {
     const int servers = check_.settings["servers"];
     const auto& nodes_asked = rulebook_.described.nodes_asked;
     const auto nodes = nodes_asked.find(property.name);
@@ -103,7 +135,7 @@ class SearchRemarks {
                          servers == 1 ? "is 1" : fmt::format("are {}", servers));
     }
     const auto has_sent = [](const Action&, const State& next) { return !next.messages.empty(); };
-    if (property.reads_messages &&
+    if (property.reads_messages && !has_messages() &&
         seek_step(*settings_.machine, has_sent, options_.search.stop_requested) ==
             Sought::impossible) {
       return "no message is ever in flight";
@@ -114,14 +146,70 @@ class SearchRemarks {
     }
     for (const CheckedProperty* premise : premises_of(property.name)) {
       if (premise->verdict == PropertyVerdict::holds) continue;
-      return "there is no reachable state in which " + premise->sentence + advice_on(premise->name);
+      const auto [advice, is_new] = advice_.try_emplace(premise->name);
+      if (is_new) advice->second = advice_on(premise->name);
+      return "there is no reachable state in which " + premise->sentence + advice->second;
     }
     return "";
   }
 
-  // "; try max_term = 3", or nothing. Each try makes tables, which take a protocol file seconds.
+  // Returns "; try max_term = 3" for a change that was seen to help. Else it names the suspects.
   [[nodiscard]] std::string advice_on(std::string_view premise) const {
-    if (!rulebook_.described.file.empty() || rulebook_.described.program) return "";
+    const bool is_built_in = rulebook_.described.file.empty() && !rulebook_.described.program;
+    std::vector<SettingChange> changes;
+    if (is_built_in) changes = searched_advice(premise);
+    std::vector<std::string> keys;
+    for (const Remark& one : cuts_) {
+      const bool is_new = std::ranges::count(keys, one.subject) == 0;
+      if (is_new && may_cut_behaviour(one.subject)) keys.push_back(one.subject);
+    }
+    if (changes.empty()) {
+      for (const int by : {1, 2}) {
+        // The code may be unfit for an input that the user has ruled out.
+        for (const std::string& key : keys) {
+          const bool is_ruled_out =
+              key.starts_with(kit::budget_prefix) && check_.settings[key] == 0;
+          if (!is_ruled_out) add_raised(check_.settings, key, by, changes);
+        }
+      }
+      const auto first = std::ranges::find_if(changes, [&](const SettingChange& one) {
+        scrutineer::Settings next = check_.settings;
+        next.set(*one.setting, one.value);
+        return is_hunted_down(premise, next);
+      });
+      changes = first == changes.end() ? std::vector<SettingChange>() : std::vector{*first};
+    }
+    if (!changes.empty()) return "; try " + values_text(changes);
+    return keys.empty()
+               ? ""
+               : fmt::format("; if it can happen at all, raise {}", fmt::join(keys, " or "));
+  }
+
+  // A search by novelty needs no tables, which take a protocol file or a program seconds.
+  [[nodiscard]] bool is_hunted_down(std::string_view premise,
+                                    const scrutineer::Settings& values) const {
+    constexpr std::uint64_t states_max = 4000;
+    try {
+      subject_.require_supported(values);
+      const Settings next = rulebook_.configured(values, check_.properties.names);
+      const Property<kit::Cluster> witness = rulebook_.property(next, premise);
+      Workers alone(1);
+      const auto poll = [&] {
+        if (is_stopped()) throw WorkStopped{StopReason::interrupted};
+      };
+      const auto see = [&](const State& state) {
+        if (witness.holds(state)) throw WorkStopped{StopReason::witnessed};
+      };
+      (void)visit_novel(*next.machine, std::array{start_in(next)}, 2, states_max, alone, poll, see);
+    } catch (const WorkStopped& stopped) {
+      return stopped.reason == StopReason::witnessed;
+    } catch (const std::runtime_error&) {
+      // Rules may fail in bounds that the user has not asked about.
+    }
+    return false;
+  }
+
+  [[nodiscard]] std::vector<SettingChange> searched_advice(std::string_view premise) const {
     const scrutineer::Settings& values = check_.settings;
     std::vector<SettingChange> changes;
     for (const int by : {1, 2}) {
@@ -132,9 +220,7 @@ class SearchRemarks {
       add_raised(values, key, 1, changes);
     }
     add_raised(values, "max_crashes", 1, changes);
-    changes =
-        fewest_changes(values, changes, [&](const auto& next) { return is_met(premise, next); });
-    return changes.empty() ? "" : "; try " + values_text(changes);
+    return fewest_changes(values, changes, [&](const auto& next) { return is_met(premise, next); });
   }
 
   [[nodiscard]] bool is_met(std::string_view premise, const scrutineer::Settings& values) const {
@@ -195,7 +281,7 @@ class SearchRemarks {
           kit::has_relative_terms(values)
               ? fmt::format("a server that would leave another one {} terms behind waits", last)
               : "only this bound forbids a timeout, first after " + steps_text(witness->length());
-      add("max_term", fmt::format("max_term {} cuts behaviour: {}", last, how));
+      cuts_.push_back({"max_term", fmt::format("max_term {} cuts behaviour: {}", last, how)});
     }
   }
 
@@ -206,6 +292,8 @@ class SearchRemarks {
   CheckOutcome& outcome_;
   std::vector<CheckedProperty> witnesses_;
   Settings settings_;
+  std::vector<Remark> cuts_;                   // they come last, and advice needs them first
+  std::map<std::string, std::string> advice_;  // by premise
 };
 
 }  // namespace
@@ -215,12 +303,7 @@ std::vector<CheckedProperty> take_witnesses(CheckOutcome& outcome, const Propert
       outcome.properties.end() - static_cast<std::ptrdiff_t>(choice.witnesses.size());
   std::vector<CheckedProperty> witnesses(first, outcome.properties.end());
   outcome.properties.erase(first, outcome.properties.end());
-  // A witness caused this verdict if no property has it; a violation or a limit would come first.
-  if (outcome.verdict == Verdict::expectation_not_met &&
-      std::ranges::count(outcome.properties, PropertyVerdict::expectation_not_met,
-                         &CheckedProperty::verdict) == 0) {
-    outcome.verdict = Verdict::holds;
-  }
+  outcome.verdict = earned_verdict(outcome);
   return witnesses;
 }
 
@@ -258,6 +341,8 @@ void check_vacuity(const Rulebook& rulebook, const Check& check, const CheckOpti
   }
   const auto answers = take_answers(outcome);
   if (check.properties.has_search()) SearchRemarks(rulebook, check, options, outcome).add_all();
+  const std::vector<Remark> remarks =
+      std::exchange(outcome.remarks, {});  // the user may allow them
   for (const auto& one : answers) add_answer(outcome, one);
 
   GuardQuestion of_guards{*check.protocol,
@@ -271,9 +356,10 @@ void check_vacuity(const Rulebook& rulebook, const Check& check, const CheckOpti
     if (is_violated && one.trace) of_guards.traces.push_back(actions_of(*one.trace));
     if (one.verdict == PropertyVerdict::holds) of_guards.holding.push_back(one.name);
   }
+  of_guards.allowed = check.allowed;
   of_guards.holds = of_guards.is_exhausted && outcome.verdict == Verdict::holds;
-  const std::vector<Remark> on_guards = remarks_on_guards(of_guards);
-  outcome.remarks.insert(outcome.remarks.begin(), on_guards.begin(), on_guards.end());
+  outcome.remarks = remarks_on_guards(of_guards);
+  outcome.remarks.insert(outcome.remarks.end(), remarks.begin(), remarks.end());
 }
 
 }  // namespace scrutineer::served

@@ -1,12 +1,14 @@
 // What a result is worth, for every protocol of the kit: guards that make no difference, properties
 // that nothing can break, actions that never happen, a bound that cuts behaviour.
 //
-// Two findings refute a "holds": a guard that is off and cannot matter, and a property whose
-// premise is never met. Such a check has not answered its question, so its verdict is *expectation
-// not met*, unless the user allows the finding by name. The other findings only inform.
+// Three findings refute a "holds": a guard that is off and cannot matter, a property whose
+// premise is never met, and a step whose messages never fit their queue (`cuts.h`). Such a check
+// has not answered its question, so its verdict is *expectation not met*, unless the user allows
+// the finding by name. The other findings only inform.
 #pragma once
 
 #include <atomic>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +43,7 @@ struct GuardQuestion {
   /// The actions of the check's counterexamples, along which a guard usually shows its effect.
   std::vector<std::vector<std::string>> traces = {};
   bool may_make_tables = true;
+  std::set<std::string> allowed = {};  // a guard among these is not worth a long search
 };
 
 /// At most one remark for each guard that is off, in the order of the settings. The answer is the

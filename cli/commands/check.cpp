@@ -13,6 +13,7 @@
 #include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/node_checks.h"
+#include "checks/report/advice.h"
 #include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/safety/learner.h"
@@ -20,6 +21,7 @@
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/files/checkpoint_folder.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
@@ -82,6 +84,7 @@ Check check_of_arguments(const CheckArguments& arguments, const Streams& streams
   check.others_max = arguments.others_max;
   check.allowed.merge(allowed_words(arguments.allowed));
   take_properties(arguments.properties, check);
+  require_heeded(arguments.target, check, true);
   check.shown = shown_expressions(arguments.view.shown, check);
   return check;
 }
@@ -217,6 +220,7 @@ int finish_dry_run(const Check& check, const CheckOptions& options, const Stream
   }
   streams.out << fmt::format("{} can be checked\n  within {}\n{}", check.variant,
                              check.protocol->bounds_text(check.settings), tried);
+  if (!check.chosen_bound.empty()) streams.out << unasked_text(check);
   return exit_holds;
 }
 
@@ -328,11 +332,8 @@ CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& sign
   CheckOptions options;
   options.search.limits = arguments.limits;
   auto& time_max = options.search.limits.time_max;
-  if (time_max && !arguments.is_estimate) {  // which is about the search alone
-    const auto left = *time_max - std::chrono::duration_cast<std::chrono::milliseconds>(
-                                      std::chrono::steady_clock::now() - arguments.begun);
-    time_max = std::max(left, std::chrono::milliseconds(1));
-  }
+  // An estimate is about the search alone.
+  if (!arguments.is_estimate) time_max = left_of(time_max, arguments.begun);
   options.search.continue_after_violation = arguments.continue_after_violation;
   options.others_max = arguments.others_max;
   options.seeks_actions = arguments.seeks_actions;
@@ -375,7 +376,7 @@ void CheckCommand::prepare() {
   if (arguments.target.name.empty()) throw UsageError("the name of the variant is empty");
 }
 
-int CheckCommand::run(const Streams& streams) {
+int CheckCommand::run(const Streams& streams) try {
   Ranks& ranks = *streams.ranks;
 
   // 1. Settings
@@ -406,6 +407,9 @@ int CheckCommand::run(const Streams& streams) {
   }
   return carry_out_check(arguments, std::move(check), checkpoint ? &*checkpoint : nullptr, signals,
                          streams);
+} catch (const kit::OutOfTime&) {
+  if (!streams.ranks->is_alone()) throw;
+  return end_unready(arguments.limits, arguments.json, streams);
 }
 
 int carry_out_check(const CheckArguments& arguments, Check check, Checkpoint* checkpoint,

@@ -8,12 +8,16 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/check.h"
 #include "checks/forecast/growth.h"
+#include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/growth/growing_search.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
+#include "cli/files/settings_file.h"
 #include "cli/options/quantities.h"
 #include "cli/options/target.h"
 #include "cli/options/view.h"
@@ -36,8 +40,8 @@ the cost of the next bounds from what it measured.)",
                                    .examples = R"(
   {0} grow --time-limit 10m --plot growth.svg)",
                                    .ending = R"(
-Exit status: 0 every search holds, 1 a property is violated, 2 no search finished;
-others: {0} help)"};
+Exit status: 0 some search holds, 1 a property is violated, 2 no search finished, 3 no finished
+search could test the question; others: {0} help)"};
 
 using Bounds = GrowingSearch::Bounds;
 
@@ -74,19 +78,25 @@ class GrowCommand final : public Command {
     add(option::max_memory, &options_.search.limits.memory_bytes_max,
         "the memory for each search: 512M, 4G; default: 90% of the machine's");
     add(option::threads, &options_.search.threads);
+    add(option::allow, &allowed_);
     add(option::json, &json_);
     add(option::plot, &plot_);
   }
 
   [[nodiscard]] bool is_search() const override { return true; }
 
-  void prepare() override {}  // `run` reports a fault in the target before one in a value
+  // `run` reports a fault in the target before one in a value.
+  void prepare() override { parse_sound_values(); }
 
   int run(const Streams& streams) override {
+    limit_programs({{}, options_.search.limits.memory_bytes_max, budget_}, begun_);
     check_ = check_of_target(target_, streams);
     take_properties(properties_, check_);
     if (!check_.properties.liveness.empty())
       throw UsageError("grow cannot check a liveness question");
+    require_heeded(target_, check_, true);
+    check_.allowed.merge(allowed_words(allowed_));
+    add_premises(check_);
     take_options();
     const SignalWatch signals;
     options_.search.stop_requested = &signals.stop_requested();
@@ -95,6 +105,12 @@ class GrowCommand final : public Command {
     const Foreseen next = search_all(out, streams);
     for (const auto& [bounds, cost] : next) {
       tell(out, bounds, cost, true, cost.is_rough ? "foreseen, roughly" : "foreseen");
+    }
+    if (exit_status() == exit_expectation_not_met) {
+      const auto last =
+          std::ranges::find(searched_.rbegin(), searched_.rend(), Verdict::expectation_not_met,
+                            [](const Searched& one) { return one.outcome.verdict; });
+      out << fmt::format("\nEXPECTATION NOT MET: {}\n", printable(unmet_text(last->outcome)));
     }
     write_files(next, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
@@ -157,7 +173,7 @@ class GrowCommand final : public Command {
 
   // Returns what comes next.
   Foreseen search_all(std::ostream& out, const Streams& streams) {
-    const Clock::time_point end = Clock::now() + budget_;
+    const Clock::time_point end = begun_ + budget_;
     Bounds last;
     for (const Setting* const row : rows_) last.push_back(row->max);
     GrowingSearch growing(check_, check_.protocol->all_reductions(), rows_, first_bounds(), last);
@@ -171,7 +187,7 @@ class GrowCommand final : public Command {
         progress.show(one, bounds_text(rows_, *next));
       };
       options_.search.limits.time_max = left;
-      auto outcome = growing.search(*next, options_);
+      auto outcome = growing.search(*next, options_, true);
       if (!outcome) continue;
       progress.clear();
       searched_.push_back({*next, *std::move(outcome)});
@@ -279,22 +295,23 @@ class GrowCommand final : public Command {
   }
 
   [[nodiscard]] int exit_status() const {
-    bool is_any_complete = false;
-    for (const auto& [bounds, outcome] : searched_) {
-      if (outcome.verdict == Verdict::violated) return exit_violated;
-      is_any_complete = is_any_complete || !is_limit(outcome.stop);
+    for (const Verdict verdict :
+         {Verdict::violated, Verdict::holds, Verdict::expectation_not_met}) {
+      const auto has_it = [&](const Searched& one) { return one.outcome.verdict == verdict; };
+      if (std::ranges::any_of(searched_, has_it)) return exit_status_of(verdict);
     }
-    return is_any_complete ? exit_holds : exit_incomplete;
+    return exit_incomplete;
   }
 
   Target target_;
-  std::vector<std::string> keys_;
+  std::vector<std::string> keys_, allowed_;
   PropertyWords properties_;
   std::string json_, plot_;
 
   Check check_;
   GrowingSearch::Rows rows_;  // of `keys_`
   std::chrono::milliseconds budget_ = std::chrono::minutes(1);
+  Clock::time_point begun_ = Clock::now();
   CheckOptions options_;
   std::vector<Searched> searched_;
 };

@@ -68,7 +68,8 @@ class ResumeCommand final : public Command {
   int run(const Streams& streams) override {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
-    parse_values();  // the program's timeout is needed now
+    parse_values();  // the program's timeout and limits are needed now
+    limit_programs(arguments_.limits, arguments_.begun);
     SavedCheck saved = check_of(checkpoint);
     arguments_.target.name = saved.check.variant;
     arguments_.limits = saved.check.limits;

@@ -11,6 +11,7 @@
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/options/quantities.h"
 #include "cli/options/target.h"
@@ -70,10 +71,12 @@ class PartialSearchCommand : public Command {
 
   [[nodiscard]] bool is_search() const override { return true; }
 
-  void prepare() override {}  // `run` reports a fault in the target before one in a value
+  // `run` reports a fault in the target before one in a value.
+  void prepare() override { parse_sound_values(); }
 
-  int run(const Streams& streams) override {
+  int run(const Streams& streams) override try {
     require_start_for_at(target_);
+    limit_programs(limits(), begun_);
     Check check = check_of_target(target_, streams);
     take_properties(properties_, check);
     const PropertyChoice& properties = check.properties;
@@ -81,6 +84,7 @@ class PartialSearchCommand : public Command {
       throw UsageError(fmt::format("{} cannot decide '{}'; accepted: check, or another --property",
                                    called_, properties.liveness.front().name()));
     }
+    require_heeded(target_, check, false);
     check.shown = shown_expressions(view_.shown, check);
     parse_values();
     require_separate_outputs();
@@ -94,6 +98,8 @@ class PartialSearchCommand : public Command {
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(outcome.verdict);
+  } catch (const kit::OutOfTime&) {
+    return end_unready(limits(), json_, streams);
   }
 
  protected:
@@ -105,6 +111,11 @@ class PartialSearchCommand : public Command {
     std::function<std::string()> json = {};
   };
   virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;
+
+  [[nodiscard]] virtual Limits limits() const = 0;
+  [[nodiscard]] std::optional<std::chrono::milliseconds> time_left() const {
+    return left_of(limits().time_max, begun_);
+  }
 
   void add_json_option() { add(option::json, &json_); }
   void add_output_options() {
@@ -154,6 +165,7 @@ class PartialSearchCommand : public Command {
   }
 
   const char* called_;
+  std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
   Target target_;
   PropertyWords properties_;
   std::string json_;
@@ -177,10 +189,15 @@ class HuntCommand final : public PartialSearchCommand {
   }
 
  private:
+  [[nodiscard]] Limits limits() const override {
+    Limits all = options_.limits;
+    if (!all.time_max) all.time_max = usual_hunt_time;
+    return all;
+  }
+
   Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) override {
+    check.limits = this->limits();
     Limits& limits = options_.limits;
-    if (!limits.time_max) limits.time_max = usual_hunt_time;
-    check.limits = limits;
     if (!limits.memory_bytes_max) limits.memory_bytes_max = default_memory_limit(options_.threads);
     options_.stop_requested = &stop;
     options_.continue_after_violation = keeps_going();
@@ -189,7 +206,9 @@ class HuntCommand final : public PartialSearchCommand {
     options_.on_progress = [&](const Progress& one) {
       if (!is_quiet()) progress.show_text(hunt_progress_text(one));
     };
-    const HuntOutcome outcome = check.protocol->hunt(check.settings, check.properties, options_);
+    SearchOptions left = options_;
+    left.limits.time_max = time_left();
+    const HuntOutcome outcome = check.protocol->hunt(check.settings, check.properties, left);
     check.peak_memory_bytes = peak_memory_bytes();
     const std::string verdict = hunt_verdict(check, outcome);
     const auto report = [&check, end = hunt_details(check, outcome) + verdict](
@@ -217,6 +236,8 @@ class SimulateCommand final : public PartialSearchCommand {
   }
 
  private:
+  [[nodiscard]] Limits limits() const override { return {{}, {}, options_.time_max}; }
+
   Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) override {
     // A 32-bit number is random enough for a seed, and short enough to be typed again.
     if (!was_typed(option::seed)) options_.seed = std::random_device{}();
@@ -227,7 +248,9 @@ class SimulateCommand final : public PartialSearchCommand {
     options_.on_progress = [&](const SimulationProgress& one) {
       if (!is_quiet()) progress.show_text(progress_text(one, options_.walks_max));
     };
-    const auto outcome = check.protocol->simulate(check.settings, check.properties, options_);
+    SimulationOptions left = options_;
+    left.time_max = time_left();
+    const auto outcome = check.protocol->simulate(check.settings, check.properties, left);
     const auto report = [this, &check, outcome](const std::vector<Story>& stories,
                                                 const RenderOptions& view) {
       return simulation_text(check, options_, outcome, stories, view);

@@ -207,7 +207,10 @@ class SuiteCommand : public Command {
     }
     SuiteOptions options = options_;
     SuiteReport report;
+    const auto begun = std::chrono::steady_clock::now();
     report.suite = chosen_runs();
+    limit_programs({{}, {}, options.deadline}, begun);
+    options.deadline = left_of(options.deadline, begun);
     if (is_list_) return list(report.suite, streams);
     require_outputs(outputs_, file_);
     const Baseline baseline = read_baseline(outputs_);
@@ -254,7 +257,7 @@ class SuiteCommand : public Command {
 
   // A gate that runs nothing must not be green.
   [[nodiscard]] Suite chosen_runs() const {
-    Suite suite = read_suite_file(file_);
+    Suite suite = read_suite_file(file_, options_.deadline);
     if (only_.empty()) return suite;
     Suite chosen = only(suite, only_);
     if (chosen.runs.empty()) {

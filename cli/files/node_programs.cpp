@@ -8,6 +8,10 @@
 #include <fmt/format.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/report/json.h"
+#include "checks/report/text.h"
+#include "checks/subject/exit_status.h"
+#include "cli/files/output.h"
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
 #include "traces/node/recording.h"
@@ -19,6 +23,7 @@ struct Programs {
   std::deque<served::KitSubject> subjects;
   std::map<node::Command, std::shared_ptr<node::Copies>> copies;
   std::map<std::pair<node::Command, std::set<std::string>>, const Subject*> current;
+  node::Allowance allowance;
 };
 Programs& programs() {
   static Programs all;
@@ -39,7 +44,7 @@ const Subject& program_of(const node::Command& command, std::set<std::string> ke
   const Subject*& subject = programs().current[{command, keys}];
   std::shared_ptr<node::Copies>& copies = programs().copies[command];
   if (copies == nullptr) copies = std::make_shared<node::Copies>(command);
-  copies->deadline = node_options().deadline.value_or(copies->deadline);
+  copies->allowance = programs().allowance;
   if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(copies, keys));
   return *subject;
 }
@@ -73,6 +78,12 @@ std::vector<std::string> words_of_command(const std::string& text) {
 NodeOptions& node_options() {
   static NodeOptions options;
   return options;
+}
+
+void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun) {
+  programs().allowance = {limits.time_max ? begun + *limits.time_max : node::Deadline::max(),
+                          limits.memory_bytes_max};
+  for (const auto& [command, copies] : programs().copies) copies->allowance = programs().allowance;
 }
 
 const Subject& typed_program(const std::set<std::string>& keys) {
@@ -119,9 +130,26 @@ const Subject& recorded_program(const nlohmann::json& document) {
   return subject_of(node::recorded_program(document));
 }
 
+// Only the program could tell its name and its settings, so the result has neither.
+int end_unready(const Limits& limits, const std::string& json, const Streams& streams) {
+  Check check;
+  check.protocol =
+      &subject_of(std::make_shared<node::CheckedProgram>(nullptr, "{}", std::set<std::string>()));
+  check.variant = check.protocol->name;
+  check.limits = limits;
+  CheckOutcome outcome;
+  outcome.stop = StopReason::time_limit;
+  (json == "-" ? streams.err : streams.out)
+      << fmt::format("INCOMPLETE: {} before the node program was ready; nothing is proved\n",
+                     stop_text(outcome, limits));
+  if (!json.empty()) write_text(json, report_json(check, outcome), streams);
+  return exit_incomplete;
+}
+
 void end_programs() {
   for (const auto& [command, copies] : std::exchange(programs().copies, {})) copies->end_all();
   programs().current.clear();
+  programs().allowance = {};
   node_options() = {};
 }
 

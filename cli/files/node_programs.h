@@ -11,6 +11,7 @@
 #include <toml++/toml.h>
 
 #include "checks/subject/subject.h"
+#include "cli/system/streams.h"
 
 namespace scrutineer::cli {
 
@@ -18,10 +19,12 @@ namespace scrutineer::cli {
 struct NodeOptions {
   std::string command;
   std::chrono::milliseconds timeout{2000};
-  /// Of --time-limit. The walks that collect a program's words come before any search.
-  std::optional<std::chrono::steady_clock::time_point> deadline;
 };
 [[nodiscard]] NodeOptions& node_options();
+
+/// Limits what comes before any search, for all programs of this command: `hello`, and the walks
+/// that collect a program's words. The time counts from `begun`. REQUIRES: no search runs.
+void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun);
 
 /// The program of --node; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::ProgramFault and ConfigurationError.
@@ -33,6 +36,10 @@ struct NodeOptions {
                                         std::set<std::string> keys = {});
 /// The program as far as a trace file or a result has recorded it. Throws NotATrace.
 [[nodiscard]] const Subject& recorded_program(const nlohmann::json& document);
+
+/// Reports a check whose time has run out before its program was ready, and returns the exit
+/// status. `json`: the file of --json, if any.
+int end_unready(const Limits& limits, const std::string& json, const Streams& streams);
 
 /// Forgets all programs and ends their processes. Their subjects stay, since settings refer to
 /// them.

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "cli/options/table.h"
+#include "cli/system/errors.h"
 #include "cli/system/streams.h"
 
 namespace scrutineer::cli {
@@ -72,6 +73,14 @@ class Command {
   void parse_values() {
     for (const BoundOption& one : bound_) {
       if (!one.text.empty()) one.parse(one.text);
+    }
+  }
+
+  /// The same, but it leaves a faulty value for `parse_values` to report.
+  void parse_sound_values() {
+    try {
+      parse_values();
+    } catch (const UsageError&) {
     }
   }
 

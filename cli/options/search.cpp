@@ -73,9 +73,7 @@ void add_search_options(Command& command, CheckArguments& arguments, SearchKind 
 
 void take_search_options(Command& command, CheckArguments& arguments) {
   command.parse_values();
-  if (arguments.limits.time_max && !arguments.is_estimate) {
-    node_options().deadline = arguments.begun + *arguments.limits.time_max;
-  }
+  if (!arguments.is_estimate) limit_programs(arguments.limits, arguments.begun);
   if (arguments.graph.empty() && command.was_typed(option::graph_states)) {
     throw UsageError("--graph-states goes with --graph");
   }

@@ -96,6 +96,7 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
     check.properties_in_file = file.properties;
     check.questions = file.questions;
     check.shown = file.shown;
+    for (const auto& [key, line] : file.lines) check.keys_in_file.insert(key);
     variant = file.variant;
   } else {
     const FoundVariant found = find_variant(target);
@@ -213,6 +214,22 @@ Check check_of_target(const Target& target, const Streams& streams) {
   const TypedSettings settings = target.settings();
   return target.start.empty() ? check_by_name(target.name, settings)
                               : check_from_trace(target.start, target.at, settings, streams);
+}
+
+void require_heeded(const Target& target, const Check& check, bool is_exhaustive) {
+  const std::set<std::string> typed = keys_of(target.settings());
+  for (const Setting& row : check.settings.table()) {
+    const std::string key(row.key);
+    const Ignored ignored = why_ignored(key, check.settings, check.properties, is_exhaustive);
+    // The steps before --start need the network and the timeouts that they were taken under.
+    const bool is_typed = typed.contains(key) && (ignored.misleads || target.start.empty());
+    if (ignored.why.empty() ||
+        !(is_typed || (ignored.misleads && check.keys_in_file.contains(key)))) {
+      continue;
+    }
+    throw ConfigurationError(fmt::format("{}{} would be ignored: {}",
+                                         is_typed ? "" : target.name + ": ", key, ignored.why));
+  }
 }
 
 std::vector<std::string> PropertyWords::names() const {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/check.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
@@ -42,8 +43,8 @@ std::size_t count_nodes(const toml::node& node) {
 
 class SuiteReader {
  public:
-  explicit SuiteReader(const std::string& path)
-      : path_(path), table_(read_toml(path, "a suite's file")) {}
+  SuiteReader(const std::string& path, std::optional<std::chrono::milliseconds> deadline)
+      : path_(path), table_(read_toml(path, "a suite's file")), deadline_(deadline) {}
 
   Suite read() {
     Suite suite;
@@ -55,6 +56,7 @@ class SuiteReader {
     if (const toml::node* node = table_.get("defaults")) {
       defaults_ = node->as_table();
       if (defaults_ == nullptr) reject_type(*node, "defaults", "a table");
+      limit_programs_by({});
       if (defaults_->contains("node")) (void)program_in(path_, {defaults_});  // it brings settings
       require_keys(*defaults_, keys_of_any, settings(), "defaults");
     }
@@ -150,7 +152,29 @@ class SuiteReader {
     }
   }
 
+  void limit_programs_by(const toml::table& run) const {
+    Limits limits;
+    if (const toml::node* node = value(run, "budget")) take_budget(limits, *node);
+    if (const auto left = left_of(deadline_, begun_)) {
+      limits.time_max = std::min(*left, limits.time_max.value_or(*left));
+    }
+    limit_programs(limits, std::chrono::steady_clock::now());
+  }
+
+  // The defaults serve many runs, so only a run's own settings count.
+  void require_heeded(const toml::table& table, const SuiteRun& run) const {
+    for (const Setting& row : run.settings.table()) {
+      const toml::node* const node = table.get(row.key);
+      if (node == nullptr) continue;
+      const Ignored ignored = why_ignored(row.key, run.settings, run.properties, !run.is_hunt);
+      if (!ignored.misleads) continue;
+      reject_node(path_, *node,
+                  fmt::format("{}: {} would be ignored: {}", run.name, row.key, ignored.why));
+    }
+  }
+
   void add_runs(Suite& suite, const toml::table& table) {
+    limit_programs_by(table);
     // What a protocol file brings is known from then on.
     if (const toml::node* node = value(table, "protocol")) (void)protocol_in(path_, *node);
     (void)program_in(path_, {&table, defaults_});
@@ -180,6 +204,7 @@ class SuiteReader {
       run.allowed.insert(cell.allowed.begin(), cell.allowed.end());
       require_one_line(table, run.name);
       require_available(table, run, cell);
+      require_heeded(table, run);
       if (expect != nullptr) take_expectation(run, path_, *expect, cell);
       if (!names_.insert(run.name).second) {
         reject_node(path_, table,
@@ -269,6 +294,7 @@ class SuiteReader {
       const Subject& asked = run.protocol->asking(names);
       if (&asked != run.protocol) run.settings = moved_to(asked.settings, run.settings);
       run.protocol = &asked;
+      (void)asked.add_needed_bound(run.settings);
       run.properties = run.protocol->choose(run.settings, property_names_in(names));
     } catch (const UnknownProperty& error) {
       reject_node(path_, node != nullptr ? *node : table, error.what());
@@ -327,6 +353,8 @@ class SuiteReader {
 
   const std::string& path_;
   toml::table table_;
+  std::optional<std::chrono::milliseconds> deadline_;
+  std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
   const toml::table* defaults_ = nullptr;
   QuestionTable questions_;
   std::set<std::string> asked_;  // properties, questions and constraints of all runs
@@ -372,8 +400,8 @@ Suite suite_of_protocol(const std::string& path) {
   return suite;
 }
 
-Suite read_suite_file(const std::string& path) {
-  return is_protocol_file(path) ? suite_of_protocol(path) : SuiteReader(path).read();
+Suite read_suite_file(const std::string& path, std::optional<std::chrono::milliseconds> deadline) {
+  return is_protocol_file(path) ? suite_of_protocol(path) : SuiteReader(path, deadline).read();
 }
 
 }  // namespace scrutineer::cli

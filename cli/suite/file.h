@@ -13,6 +13,8 @@
 // are runs; `expect` may be a list too, whose elements speak of the cells that their `where` names.
 #pragma once
 
+#include <chrono>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -28,7 +30,9 @@ namespace scrutineer::cli {
 
 /// Reads the file, and the settings files it names (from its own folder). Throws
 /// ConfigurationError with file, line, key and the accepted values.
-[[nodiscard]] Suite read_suite_file(const std::string& path);
+/// Node programs get ready meanwhile, within the budgets of their runs and the deadline.
+[[nodiscard]] Suite read_suite_file(const std::string& path,
+                                    std::optional<std::chrono::milliseconds> deadline = {});
 
 // -------------------------------------------------------------------------------------------------
 // What a run of a suite's file stands for: the cells of its matrix.

@@ -6,7 +6,7 @@
 protocol("raft-members", "while members change, a term has one leader and committed entries stay",
          "Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 4")
 
--- The operator's plan. Each digit is a server: 124 is n1, n2 and n4, if there are that many.
+-- The operator's plan. Each digit is a server: 124 is n1, n2 and n4.
 setting("voters", 123, 7654321, "the voters at first, one digit each")
 setting("learners", 0, 7654321, "the learners at first; all other servers are not members")
 setting("new_voters", 1, 7654321, "the voters that the operator wants")
@@ -51,20 +51,25 @@ message "Appended" { term = term, size = index }
 
 -- ---- configurations
 
-local function named(digits)
-  local set, number = nobody, 0
+-- A default names as many servers as there are.
+local function named(key, default)
+  local set, number, found, places = nobody, 0, 0, { 1, 10, 100, 1000, 10000, 100000, 1000000 }
   for node in each(all_nodes) do
     number = number + 1
-    for _, place in ipairs({ 1, 10, 100, 1000, 10000, 100000, 1000000 }) do
-      if digits // place % 10 == number then set = set + node end
+    for _, place in ipairs(places) do
+      if settings[key] // place % 10 == number then set, found = set + node, found + 1 end
     end
+  end
+  if found < #places and settings[key] >= places[found + 1] and settings[key] ~= default then
+    refuse(key .. " is " .. settings[key] .. ", and servers is " .. servers
+           .. "; accepted: digits from 1 to " .. servers)
   end
   return set
 end
-local first = { voters = named(settings.voters), learners = named(settings.learners) }
-local goal = { voters = named(settings.new_voters), learners = named(settings.new_learners) }
+local first = { voters = named("voters", 123), learners = named("learners", 0) }
+local goal = { voters = named("new_voters", 1), learners = named("new_learners", 0) }
 local unknown = { voters = nobody, old = nobody, learners = nobody }
-local candidates = named(settings.candidates)
+local candidates = named("candidates", 1234567)
 
 local function voters(config) return config.voters + config.old end
 local function last_term(me) return me.log[#me.log].term end

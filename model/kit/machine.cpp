@@ -354,7 +354,6 @@ int Machine::service_in(const NodeEvent& what) const {
   return input.is_common && what.node != no_server ? -1 : input.service;
 }
 
-// Whether what surrounds the nodes has nothing against it; the handlers have a say of their own.
 bool Machine::is_allowed(const World& world, const Action& action) const {
   if (kinds_.is_crash[action.kind] && world.crashes >= bounds_.max_crashes) return false;
   if (is_spent(world, action.kind)) return false;

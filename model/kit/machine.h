@@ -73,6 +73,8 @@ class Machine {
   void for_each_step(const World& world, Sink sink) const;
   /// The actions that may be enabled, in their order. It runs no handler.
   [[nodiscard]] std::vector<Action> actions_to_try(const World& world) const;
+  /// Whether what surrounds the nodes has nothing against it; the handlers have a say of their own.
+  [[nodiscard]] bool is_allowed(const World& world, const Action& action) const;
   /// The state after this one; nothing if it is not enabled.
   [[nodiscard]] std::optional<World> after(const World& world, const Action& action) const;
 
@@ -126,7 +128,6 @@ class Machine {
 
   template <class F>
   void for_each_action(const World& world, const F& f) const;
-  [[nodiscard]] bool is_allowed(const World& world, const Action& action) const;
   void take(const World& world, const Action& action, World& scratch, Sink sink) const;
   [[nodiscard]] const Outcome& remembered_turn(const NodeEvent& what, Value node) const;
   void apply(const NodeEvent& what, const Outcome& outcome, Draft& next) const;

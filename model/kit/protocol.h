@@ -11,6 +11,7 @@
 #include <compare>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -57,6 +58,21 @@ struct Outcome {
   boost::container::small_vector<Value, servers_max> sent;
   boost::container::small_vector<Value, Entries::usual_room> marks;  // see Protocol::mark_fields
   bool operator==(const Outcome&) const = default;
+};
+
+/// A way in which a bound takes behaviours away.
+struct Cut {
+  enum class Kind : std::uint8_t {
+    input,     // the bound withholds one
+    delivery,  // likewise
+    drop,      // a message finds its queue full
+    burst,     // a step sends more messages over one link than its queue can ever hold
+    adapter,   // the adapter of a node program says so
+    start,     // likewise, at a first start, which every run has
+  };
+  std::string bound;  // the key of its setting, or the adapter's text
+  Kind kind = Kind::input;
+  auto operator<=>(const Cut&) const = default;
 };
 
 struct Envelope {
@@ -115,6 +131,11 @@ class Protocol {
   [[nodiscard]] virtual std::size_t turns_max() const { return std::size_t{1} << 24U; }
   /// Counts the different ways in which a handler has run away. Each costs as much as a table.
   [[nodiscard]] virtual std::size_t runaways() const { return 0; }
+  /// The memory that the rules have taken for what they remember; it counts towards the limit.
+  [[nodiscard]] virtual std::uint64_t bytes() const { return 0; }
+  /// The cuts in all turns so far, whether or not a run reaches them; nothing if nobody knows. They
+  /// say nothing of budgets and of queues that fill up, which are not the rules' to know.
+  [[nodiscard]] virtual std::optional<std::set<Cut>> known_cuts() const { return std::nullopt; }
 
   [[nodiscard]] virtual const Extent& extent() const = 0;
   [[nodiscard]] int servers() const { return extent().servers; }

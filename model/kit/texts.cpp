@@ -144,12 +144,40 @@ std::string describe(const Protocol& protocol, ServerId i, Value node) {
   return describe(fmt::format("n{}", i), protocol.node_fields(), node);
 }
 
+namespace {
+
+constexpr std::string_view type_mark = ", type ";
+
+bool tears_several_types(const Protocol& protocol) {
+  int count = 0;
+  for (unsigned type = 0; type < protocol.types().size(); ++type) count += protocol.tears(type);
+  return count > 1;
+}
+
+}  // namespace
+
+std::string without_type(std::string action) {
+  const std::size_t mark = action.rfind(type_mark);
+  const bool ends_so = mark != std::string::npos &&
+                       action.find_first_of(" \"", mark + type_mark.size()) == std::string::npos;
+  return ends_so ? action.erase(mark) + ")" : action;
+}
+
+bool is_same_action(const std::string& one, const std::string& other) {
+  return one == other || one == without_type(other) || without_type(one) == other;
+}
+
 std::string describe(const Machine& machine, const Action& action) {
   const ActionKinds& kinds = machine.kinds();
   const int servers = machine.bounds().servers;
   const std::string& name = kinds.names.at(action.kind);
   if (kinds.is_delivery(action.kind)) {
-    const std::string text = parameters(machine.protocol(), action.message);
+    const Protocol& protocol = machine.protocol();
+    std::string text = parameters(protocol, action.message);
+    if (action.kind >= kinds.torn && tears_several_types(protocol)) {
+      text +=
+          fmt::format("{}{}", type_mark, protocol.types()[protocol.envelope(action.message).type]);
+    }
     return fmt::format("{}({})", name, text.substr(1));
   }
   if (action.kind == kinds.partition) {

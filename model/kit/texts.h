@@ -14,6 +14,10 @@ namespace scrutineer::kit {
 
 /// "Timeout(n1)", "ReceiveAnswer(n2>n1)", "Partition({n1} {n2 n3})".
 [[nodiscard]] std::string describe(const Machine& machine, const Action& action);
+/// Where a crash can tear deliveries of several types, the action names the type last:
+/// "CrashInReceive(t1 n1>n2, type Vote)". Stored traces, fingerprints and users may leave it out.
+[[nodiscard]] std::string without_type(std::string action);
+[[nodiscard]] bool is_same_action(const std::string& one, const std::string& other);
 
 /// "n2>n1"; "n2>store" for a message to a service.
 [[nodiscard]] std::string way_of(const Protocol& protocol, Value message);

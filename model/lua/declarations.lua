@@ -293,8 +293,9 @@ function env.electable(f)
   require_once("electable", f, 2, "a, company")
   said.electable = { name = "electable", run = f, parameters = 1, line = line_here() }
 end
+function env.refuse(sentence) fail("%s", is_text(sentence, "the sentence")) end
 -- Files may use these names for something of their own.
-run.yields = { no_help = true, initially = true, electable = true }
+run.yields = { no_help = true, initially = true, electable = true, refuse = true }
 
 function env.history(name)
   if said.history then fail("a protocol can have only one history") end

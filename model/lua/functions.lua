@@ -197,6 +197,10 @@ function reachable(name, sentence, condition, source) end
 ---@param condition function
 function premise(name, sentence, condition) end
 
+---Refuses settings that make no sense together: if settings.quorum > servers then refuse("...") end.
+---@param sentence string what is wrong, and what is accepted
+function refuse(sentence) end
+
 ---What can follow from every state, asked of a reachable property: question("leader_possible",
 ---"a leader can always come about", "always possible: leader"). A check asks it by its name; what else
 ---`asks` can be is in docs/progress.md.

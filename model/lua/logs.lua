@@ -13,7 +13,7 @@ function env.entry(term, writer)
   if getmetatable(term) ~= Term or getmetatable(writer) ~= Node or writer == nodes[0] then
     fail("entry takes a term and a node")
   end
-  return entry_of(number_of[term] << 3 | number_of[writer])
+  return entry_of(kept_term(number_of[term]) << 3 | number_of[writer])
 end
 
 local Log, log_of = new_numbered("a log")

@@ -84,7 +84,7 @@ end
 function env.record(term)
   if not said.history then fail("record needs a history: history(NAME)") end
   if getmetatable(term) ~= Term or number_of[term] == 0 then fail("record takes a term above 0") end
-  records = records | 1 << (number_of[term] - 1)
+  records = records | 1 << (kept_term(number_of[term]) - 1)
 end
 
 local function begin(id, raw)
@@ -138,8 +138,12 @@ end
 
 -- A node as a property sees it: read only.
 local links, place_of_view = 0, {}  -- bit 7i+j: the link from the i-th one shown to the j-th works
+local view_named  -- of a name, as n1
 local function reaches(a, b)  -- a:reaches(b)
-  local from, to = place_of_view[a], place_of_view[b]
+  local function place_of(one)
+    return place_of_view[getmetatable(one) == Node and one ~= nodes[0] and view_named(one) or one]
+  end
+  local from, to = place_of(a), place_of(b)
   if not from or not to then fail("reaches takes two nodes: a:reaches(b)") end
   return links >> (7 * from + to) & 1 ~= 0
 end
@@ -183,6 +187,22 @@ local function new_view(place)
 end
 local views = {}
 for k = 1, math.max(host.servers, 2) do views[k] = new_view(k - 1) end  -- of a step: two of one node
+local shows_all = false  -- the property that is asked has `others`
+function view_named(node)
+  if not (run.is_asking and shows_all) then
+    fail("%s is a name, and has members only in a question or a property with `others`", show(node))
+  end
+  run.sees_others, run.tells_names = true, true
+  for k = 1, host.servers do
+    if views[k].state.id == number_of[node] then return views[k].view end
+  end
+  fail("%s is not a node; there are %d", show(node), host.servers)
+end
+local no_member = Node.__index
+Node.__index = function(node, name)  -- n1.role
+  if node == nodes[0] or not run.is_asking then no_member(node, name) end
+  return view_named(node)[name]
+end
 local others = {}  -- by the number of nodes that are chosen
 for k = 0, 3 do
   local list = {}
@@ -200,7 +220,7 @@ local function begin_look(one, working_links)
   links, run.is_turn, run.is_asking = working_links, false, true
   rounds, asked, atoms, run.turn = 0, {}, {}, run.turn + 1
   nodes_chosen, run.sees_others, run.tells_names = one.parameters, false, run.keeps_nodes
-  names_read, read = one.names, {}
+  names_read, read, shows_all = one.names, {}, one.has_others
 end
 local function look(place, working_links)  -- the value of a property's function
   local one, shown = said.properties[place], {}
@@ -581,7 +601,7 @@ local says = { protocol = true, guard = true, setting = true, usual = true, vari
                persistent = true, volatile = true, message = true, service = true, history = true,
                invariant = true, step_invariant = true, reachable = true, question = true, premise = true,
                waits_for_silence = true, waits_for_isolation = true, no_help = true,
-               initially = true, electable = true }
+               initially = true, electable = true, refuse = true }
 for name, f in pairs(env) do
   local info = type(f) == "function" and debug.getinfo(f, "u")
   if info and not info.isvararg then

@@ -109,17 +109,20 @@ local function note_reached(number)
 end
 Term.__add = function(term, one)
   if one ~= 1 or getmetatable(term) ~= Term then fail("only 1 can be added to a term") end
-  -- The bound on terms withholds whatever would go beyond it.
   local number = number_of[term] + 1
   note_reached(number)
-  if not terms[number] and run.is_asking then  -- a question compares terms, and none is entered
+  -- A loop that counts terms would never end.
+  if number > host.max_term + 32 and not run.is_asking then run.withhold_at_bound() end
+  if not terms[number] then
     terms[number] = setmetatable({}, Term)
     number_of[terms[number]] = number
   end
-  local next = terms[number]
-  if next then return next end
-  if run.notes then run.note_bound() end
-  run.withhold()
+  return terms[number]
+end
+-- A rule may compare with any term. The bound withholds only a step that keeps or sends a later one.
+local function kept_term(number)
+  if number > host.max_term and not run.is_asking then run.withhold_at_bound() end
+  return number
 end
 
 -- Nodes, and `none`.
@@ -230,7 +233,9 @@ Type.__call = function(kind, no, yes, more)  -- flag("follower", "leader"), log(
   end
   return new_flag({ no, yes })
 end
-env.term = new_type(2, function(n) return terms[n] end, writer(Term, "a term"))
+local term_number = writer(Term, "a term")
+env.term = new_type(2, function(n) return terms[n] end,
+                    function(value) return kept_term(term_number(value)) end)
 env.node_or_none = new_type(3, function(n) return nodes[n] end, writer(Node, "a node"))
 env.set_of_nodes = new_type(5, node_set, node_mask)
 local function require_words(of, words)
@@ -279,18 +284,23 @@ function plain(value)
   return meta == Node and value ~= nodes[0] and show(value) or value
 end
 local parsed = {}  -- by text: equal lists are one table
-local Huge = {}  -- of a whole number that Lua would round
+local Huge = {}  -- of a number that Lua would round
+local function huge(digits)
+  parsed[digits] = parsed[digits] or setmetatable({}, Huge)
+  return parsed[digits]
+end
 local function parse(text, from)
   local first, at = string.sub(text, from, from), from + 1
   if first == '"' then
     while string.sub(text, at, at) ~= '"' do at = at + (string.sub(text, at, at) == "\\" and 2 or 1) end
     local word = string.gsub(string.sub(text, from + 1, at - 1), '\\(["\\])', "%1")
+    local wide = #word > 24 and string.match(word, "^number:([%d.eE+-]+)$")  -- see json_text.h
+    if wide then return huge(wide), at + 1 end
     return nodes[tonumber(string.match(word, "^n([1-7])$") or "-1")] or word, at + 1
   elseif first ~= "[" and first ~= "{" then
     local word, after = string.match(text, "^([^,%]}]+)()", from)
     if string.find(word, "^%-?%d+$") and math.type(tonumber(word)) == "float" then
-      parsed[word] = parsed[word] or setmetatable({}, Huge)
-      return parsed[word], after
+      return huge(word), after
     end
     return word == "null" and nodes[0] or tonumber(word) or word == "true", after
   end
@@ -462,9 +472,12 @@ function run.round()
   if rounds > 1000000 then fail("this takes more than a million rounds; does it end?") end
 end
 
-function run.note_bound()
-  asked = { { "the term is below max_term", "the term is max_term", false, "max_term" } }
-  note(0)
+function run.withhold_at_bound()
+  if run.notes then
+    asked = { { "the term is below max_term", "the term is max_term", false, "max_term" } }
+    note(0)
+  end
+  run.withhold()
 end
 
 function run.decide(place, value)

@@ -149,35 +149,58 @@ std::string Process::end_text() {
   return "closed its standard output";
 }
 
-Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds timeout) {
+// It leaves the status for `end_text`.
+bool Process::has_exited() const {
+  siginfo_t info{};
+  return waitid(P_PID, static_cast<id_t>(program_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         info.si_pid != 0;
+}
+
+// The first `scanned` bytes have no newline.
+void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
+  std::size_t begin = 0;
+  for (std::size_t end = unread_.find('\n', scanned); end != std::string::npos;
+       end = unread_.find('\n', begin)) {
+    lines.push_back(unread_.substr(begin, end - begin));
+    begin = end + 1;
+  }
+  unread_.erase(0, begin);
+  if (unread_.size() <= line_bytes_max) return;
+  throw kit::ProgramFault(fmt::format(
+      "the node program wrote a line of more than {0} MiB to standard output; accepted: answers of "
+      "at most {0} MiB, and a hash will do as a state",
+      line_bytes_max >> 20U));
+}
+
+Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds timeout,
+                            Deadline last) {
+  constexpr int glance = 20;  // milliseconds; a child may hold the pipe of a program that has ended
   Heard heard;
-  Clock::time_point deadline = Clock::now() + timeout;
+  Clock::time_point due = Clock::now() + timeout;
+  bool was_over = false;  // before the poll, so the poll sees all that the program has written
   while (heard.lines.size() < count && heard.end.empty()) {
     const ssize_t written = text.empty() ? 0 : write(input_, text.data(), text.size());
     text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
     std::array<pollfd, 3> ends = {
         {{output_, POLLIN, 0}, {errors_, POLLIN, 0}, {text.empty() ? -1 : input_, POLLOUT, 0}}};
-    const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now()).count();
-    const int wait = static_cast<int>(std::clamp<decltype(left)>(left, 0, 1000));
-    if (poll(ends.data(), ends.size(), wait) < 0) continue;  // a signal
+    const Clock::time_point now = Clock::now();
+    if (now > last) throw kit::OutOfTime();
+    if (poll(ends.data(), ends.size(), now < due && !was_over ? glance : 0) < 0)
+      continue;  // a signal
     if (ends[1].revents != 0 && read_some(errors_, log_) > 0) keep_end(log_);
     const std::size_t scanned = unread_.size();
-    if (ends[0].revents != 0) (void)read_some(output_, unread_);
-    std::size_t begin = 0;
-    for (std::size_t end = unread_.find('\n', scanned); end != std::string::npos;
-         end = unread_.find('\n', begin)) {
-      heard.lines.push_back(unread_.substr(begin, end - begin));
-      begin = end + 1;
-    }
-    unread_.erase(0, begin);
-    if (begin > 0) deadline = Clock::now() + timeout;
-    if (unread_.size() > line_bytes_max) heard.lines.resize(count, unread_.substr(0, 200));
-    heard.has_hung = begin == 0 && left <= 0;
-    if (output_ < 0) {
+    const std::size_t known = heard.lines.size();
+    const bool is_silent = ends[0].revents == 0 || read_some(output_, unread_) == 0;
+    take_lines(scanned, heard.lines);
+    if (heard.lines.size() > known) due = Clock::now() + timeout;
+    if (output_ < 0 || (was_over && is_silent)) {
       heard.end = end_text();
-    } else if (heard.has_hung) {
+    } else if (now >= due) {
+      heard.has_hung = true;
       heard.end = fmt::format("did not answer within {:g} s",
                               std::chrono::duration<double>(timeout).count());
+    } else if (is_silent) {
+      was_over = has_exited();
     }
   }
   if (!heard.end.empty()) stop();

@@ -18,6 +18,8 @@
 
 namespace scrutineer::node {
 
+using Deadline = std::chrono::steady_clock::time_point;
+
 /// How a node program is started.
 struct Command {
   std::vector<std::string> words;
@@ -41,9 +43,10 @@ class Process {
     std::string end = {};  // why there are fewer: "ended with status 1". The process is gone then.
     bool has_hung = false;
   };
-  /// Writes the text, and reads until `count` lines have come. Each may take `timeout`.
+  /// Writes the text, and reads until `count` lines have come. Each may take `timeout`. Throws
+  /// kit::OutOfTime after `last`, and kit::ProgramFault for a line without end.
   [[nodiscard]] Heard ask(std::string_view text, std::size_t count,
-                          std::chrono::milliseconds timeout);
+                          std::chrono::milliseconds timeout, Deadline last = Deadline::max());
   /// Returns what the program has written beyond the lines that `ask` returned.
   [[nodiscard]] std::string stray_output(std::chrono::milliseconds wait);
   /// Returns the end of what it has written to standard error since the last call.
@@ -54,7 +57,9 @@ class Process {
 
  private:
   void spawn(const Command& command);
+  [[nodiscard]] bool has_exited() const;
   [[nodiscard]] std::string end_text();
+  void take_lines(std::size_t scanned, std::vector<std::string>& lines);
   void stop();
 
   // Our ends of the pipes. We also keep the program's end of its input, so that a write to a dead

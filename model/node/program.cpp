@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <new>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,33 +11,28 @@
 
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
+#include "model/node/json_text.h"
 
 namespace scrutineer::node {
 namespace {
 
 using std::chrono::milliseconds;
 
-std::vector<Request> requests_of(const History* history) {
-  std::vector<Request> all;
-  for (; history != nullptr; history = history->before) all.push_back(history->request);
-  std::ranges::reverse(all);
-  return all;
+constexpr std::string_view usual_causes =
+    "The usual causes are random numbers, clocks, the order of a map, threads, and what a start "
+    "does not reset";
+
+thread_local int first_calls = 0;  // counts this thread's Program::FirstCalls
+
+// The end of a process is a panic.
+std::string line_of_end(const Process::Heard& heard) {
+  return text_of_json({{"panic", "the program " + heard.end}});
 }
 
-// "start n1; timeout; from n2 {"term":1,"type":"Vote"}"
-std::string told(std::span<const Request> requests) {
-  std::vector<std::string> texts;
-  for (const Request& one : requests) {
-    const kit::Datum& what = kit::datum_of(one.what);
-    if (one.kind == Request::Kind::input) texts.push_back(what.text);
-    if (one.kind == Request::Kind::deliver) {
-      texts.push_back(fmt::format("from n{} {}", one.server, what.json));
-    }
-    if (one.kind != Request::Kind::start) continue;
-    texts.push_back(fmt::format("start n{}", one.server) +
-                    (one.what == 0 ? "" : " with the disk " + what.json));
-  }
-  return fmt::format("{}", fmt::join(texts, "; "));
+// With the nodes of its maps.
+std::uint64_t bytes_of(const Answer& answer) {
+  return sizeof(Answer) + answer.line.capacity() +
+         96 * (answer.view.size() + answer.inputs.size()) + sizeof(Sent) * answer.sent.capacity();
 }
 
 // The last lines of a log, for a message.
@@ -48,11 +44,11 @@ std::string log_note(std::string log) {
 
 // A line of a log in JSON has members, but none that the wire knows.
 bool is_foreign(const std::string& line) {
-  constexpr std::array<std::string_view, 7> known = {R"("state")",  R"("view")", R"("send")",
-                                                     R"("inputs")", R"("disk")", R"("panic")",
-                                                     R"("version")"};
+  constexpr std::array<std::string_view, 8> known = {R"("state")",  R"("view")",   R"("send")",
+                                                     R"("inputs")", R"("disk")",   R"("panic")",
+                                                     R"("bound")",  R"("version")"};
   const auto is_there = [&](std::string_view text) { return line.find(text) != line.npos; };
-  return is_there("\"") && std::ranges::none_of(known, is_there);
+  return line.size() > 2 && is_there("\"") && std::ranges::none_of(known, is_there);
 }
 
 // A line too many would be taken for the answer to the next request.
@@ -77,11 +73,48 @@ void require_no_more(Process& process, const Process::Heard& heard, std::size_t 
 
 }  // namespace
 
+std::vector<Request> requests_of(const History* history) {
+  std::vector<Request> all;
+  for (; history != nullptr; history = history->before) all.push_back(history->request);
+  std::ranges::reverse(all);
+  return all;
+}
+
+std::string history_text(std::span<const Request> requests) {
+  std::vector<std::string> texts;
+  for (std::size_t k = 0, times = 1; k < requests.size(); k += std::exchange(times, 1)) {
+    const Request& one = requests[k];
+    while (k + times < requests.size() && requests[k + times] == one) ++times;
+    const kit::Datum& what = kit::datum_of(one.what);
+    std::string& text = texts.emplace_back(what.text);
+    if (one.kind == Request::Kind::deliver)
+      text = fmt::format("from n{} {}", one.server, what.json);
+    if (one.kind == Request::Kind::start) {
+      text = fmt::format("start n{}", one.server);
+      if (one.what != 0) text += " with the disk " + what.json;
+    }
+    if (times > 1) text += fmt::format(" {} times", times);
+  }
+  return fmt::format("{}", fmt::join(texts, "; "));
+}
+
 // ---- copies
 
-std::string Copies::greet(Process& process, const std::string& hello) const {
+Deadline Copies::last_moment() const {
+  constexpr milliseconds grace(500);
+  if (allowance.deadline == Deadline::max()) return Deadline::max();
+  return std::max(allowance.deadline, std::chrono::steady_clock::now()) + grace;
+}
+
+std::vector<std::string> Copies::assumptions(const std::string& hello) {
+  const std::lock_guard lock(mutex_);
+  return assumptions_[hello];
+}
+
+std::string Copies::greet(Process& process, const std::string& hello, Deadline last) {
   const milliseconds patience = std::max<milliseconds>(std::chrono::seconds(30), command.timeout);
-  const Process::Heard heard = process.ask(hello + "\n", 1, patience);  // it may compile itself
+  const Process::Heard heard =
+      process.ask(hello + "\n", 1, patience, last);  // it may compile itself
   if (heard.lines.empty()) {
     const std::string_view hint =
         heard.has_hung ? " (does it flush its output after each line?)" : "";
@@ -97,6 +130,9 @@ std::string Copies::greet(Process& process, const std::string& hello) const {
   }
   require_no_more(process, heard, 1);
   process.greeting = hello;
+  (void)process.take_log();  // what it printed so far belongs to no step
+  const std::lock_guard lock(mutex_);
+  assumptions_[hello] = assumptions_in(answer);
   return heard.lines[0];
 }
 
@@ -107,7 +143,7 @@ std::unique_ptr<Process> Copies::take(const std::string& hello) {
     idle_.pop_back();
   }
   if (process == nullptr) process = std::make_unique<Process>(command);
-  if (process->greeting != hello) (void)greet(*process, hello);
+  if (process->greeting != hello) (void)greet(*process, hello, last_moment());
   return process;
 }
 
@@ -126,48 +162,117 @@ void Copies::end_all() {
 Program::Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect)
     : hello(std::move(its_hello)), dialect(std::move(its_dialect)), copies_(std::move(copies)) {}
 
+Program::Room::Room(Program& program, std::optional<std::uint64_t> bytes_max) : program_(program) {
+  const std::lock_guard lock(program.mutex_);
+  place_ = program.rooms_.insert(bytes_max.value_or(UINT64_MAX));
+}
+
+Program::Room::~Room() {
+  const std::lock_guard lock(program_.mutex_);
+  program_.rooms_.erase(place_);
+}
+
+Program::FirstCalls::FirstCalls(Program& program)
+    : room_(program,
+            program.is_live() ? program.copies_->allowance.memory_bytes_max : std::nullopt) {
+  ++first_calls;
+}
+
+Program::FirstCalls::~FirstCalls() { --first_calls; }
+
 // Most answers are one of a few lines, and to parse them would take most of our time.
-const Answer* Program::answer_of(std::string line) {
-  const std::uint64_t hash = kit::hash_of_text(line);
+const Answer* Program::answer_of(std::string line, bool is_end) {
+  const std::uint64_t hash = is_end ? ~kit::hash_of_text(line) : kit::hash_of_text(line);
   {
     const std::lock_guard lock(mutex_);
     if (const auto found = answers_.find(hash); found != answers_.end()) return &found->second;
   }
   Answer answer = read_answer(std::move(line), dialect);
+  answer.is_end = is_end;
+  if (answer.goes_on()) note_spellings(answer.line);
   const std::lock_guard lock(mutex_);
-  return &answers_.try_emplace(hash, std::move(answer)).first->second;
+  const auto [place, is_new] = answers_.try_emplace(hash, std::move(answer));
+  if (is_new) bytes_ += bytes_of(place->second);
+  longest_line_ = std::max<std::uint64_t>(longest_line_, place->second.line.size());
+  return &place->second;
 }
 
-// The end of a process is a panic.
-const Answer* Program::answer_of(const Process::Heard& heard) {
-  const std::string line = text_of_json({{"panic", "the program " + heard.end}});
-  Answer answer = read_answer(line, dialect);
-  answer.is_end = true;
-  const std::lock_guard lock(mutex_);
-  return &answers_.try_emplace(~kit::hash_of_text(line), std::move(answer)).first->second;
+Program::Digest Program::digest_of(std::string line) {
+  const std::uint64_t hash = kit::hash_of_text(line);
+  std::unique_lock lock(mutex_);
+  if (const auto found = answers_.find(hash); found != answers_.end()) {
+    return {found->second.effect, found->second.whole_state};
+  }
+  lock.unlock();
+  const Answer answer = read_answer(std::move(line), dialect);
+  if (answer.goes_on()) note_spellings(answer.line);
+  return {answer.effect, answer.whole_state};
 }
 
-// Returns the answers to all but the first `replayed` requests. If the process ends, the answers
-// that it still owes are that end.
-std::vector<const Answer*> Program::call(const Requests& requests, std::size_t replayed) {
-  std::string text;
-  for (std::size_t k = 0; k < requests.size(); ++k) text += requests[k].line(k < replayed) + '\n';
+void Program::note_spellings(const std::string& line) {
+  for (std::string& text : bodies_and_disks_in(line)) {
+    const std::lock_guard lock(mutex_);
+    if (!spelled_.insert(kit::hash_of_text(text)).second) continue;
+    std::vector<std::string>& known = spellings_[number_of_text(text)];
+    bytes_ += 3 * text.size() + 256;  // the datum has it too
+    if (known.size() < 2) known.push_back(std::move(text));
+  }
+}
+
+// REQUIRES: the lock.
+std::string Program::line_of(const Request& request, bool is_replay) const {
+  const auto found = spellings_.find(request.what);
+  return request.line(is_replay, found == spellings_.end() ? std::string_view() : found->second[0]);
+}
+
+// If the process ends, the answers that it still owes are that end. `last_text` spells the datum of
+// the last request.
+void Program::exchange(const Requests& requests, std::size_t replayed, Listener hear,
+                       std::string_view last_text) {
+  constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;
+  const std::size_t piece = waiting_bytes_max / longest_line_ + 2;
   std::unique_ptr<Process> process = copies_->take(hello);
-  Process::Heard heard = process->ask(text, requests.size(), copies_->command.timeout);
-  if (heard.end.empty()) require_no_more(*process, heard, requests.size());
-  std::vector<const Answer*> answers;
-  for (std::size_t k = 0; k < std::max(requests.size(), heard.lines.size()); ++k) {
-    const bool is_there = k < heard.lines.size();
-    if (k < replayed && (!is_there || heard.lines[k] == "{}")) continue;
-    const Answer* const answer = is_there ? answer_of(std::move(heard.lines[k])) : answer_of(heard);
-    if (k >= replayed && k < requests.size()) answers.push_back(answer);
+  const Deadline last = first_calls > 0 ? copies_->last_moment() : Deadline::max();
+  Process::Heard heard;
+  for (std::size_t first = 0; first < requests.size(); first += piece) {
+    const std::size_t count = std::min(piece, requests.size() - first);
+    std::string text;
+    for (std::unique_lock lock(mutex_);
+         const Request& one : std::span(requests).subspan(first, count)) {
+      const bool is_respelled = &one == &requests.back() && !last_text.empty();
+      text += is_respelled ? one.line(false, last_text) : line_of(one, &one < &requests[replayed]);
+      text += '\n';
+    }
+    heard.lines.clear();
+    if (heard.end.empty()) heard = process->ask(text, count, copies_->command.timeout, last);
+    if (heard.end.empty()) require_no_more(*process, heard, count);
+    for (std::size_t k = 0; k < std::max(count, heard.lines.size()); ++k) {
+      const bool is_there = k < heard.lines.size();
+      if (first + k >= replayed && k < count) {
+        hear(first + k, is_there ? std::move(heard.lines[k]) : line_of_end(heard), !is_there);
+      } else if (is_there && heard.lines[k] != "{}") {
+        (void)digest_of(std::move(heard.lines[k]));  // it has to be an answer all the same
+      }
+    }
   }
-  if (heard.end.empty()) {
-    copies_->give_back(std::move(process));
-  } else {
-    ++(heard.has_hung ? hangs_ : deaths_);
-  }
-  return answers;
+  if (heard.end.empty()) return copies_->give_back(std::move(process));
+  ++(heard.has_hung ? hangs_ : deaths_);
+}
+
+const Answer* Program::last_answer(const Requests& requests, std::string_view text) {
+  const Answer* answer = nullptr;
+  const auto keep = [&](std::size_t, std::string line, bool is_end) {
+    answer = answer_of(std::move(line), is_end);
+  };
+  exchange(requests, requests.size() - 1, keep, text);
+  return answer;
+}
+
+std::vector<Program::Digest> Program::digests(const Requests& requests, std::size_t replayed) {
+  std::vector<Digest> all;
+  exchange(requests, replayed,
+           [&](std::size_t, std::string line, bool) { all.push_back(digest_of(std::move(line))); });
+  return all;
 }
 
 const History* Program::history_of(std::uint64_t local) const {
@@ -181,17 +286,27 @@ const History* Program::row(const History* from, const Request& request) {
     const std::lock_guard lock(mutex_);
     const auto found = rows_.find({from == nullptr ? 0 : from->local, request});
     if (found != rows_.end()) return found->second;
+    if (!rooms_.empty() && bytes_ > *rooms_.rbegin()) throw std::bad_alloc();
   }
   if (!is_live()) return nullptr;
+  if (from == nullptr) return insert(from, request, last_answer({request}));
   const Requests history = requests_of(from);
   Requests all = history;
   all.push_back(request);
-  const std::size_t replayed = history.size() - (from == nullptr ? 0 : 1);
-  std::vector<const Answer*> answers = call(all, replayed);
+  std::array<const Answer*, 2> answers{};
+  exchange(all, history.size() - 1, [&](std::size_t k, std::string line, bool is_end) {
+    answers.at(k + 1 - history.size()) = answer_of(std::move(line), is_end);
+  });
   // A program may hold its answers back until no request waits, and then they die with it.
-  if (from != nullptr && answers[0]->is_end) answers[0] = call(history, replayed)[0];
-  if (from != nullptr) require_same(history, *from->answer, *answers[0]);
-  return insert(from, request, answers.back());
+  require_same(history, *from->answer, answers[0]->is_end ? *last_answer(history) : *answers[0]);
+  return insert(from, request, answers[1]);
+}
+
+std::vector<const History*> Program::rows() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<const History*> all;
+  for (const auto& [key, row] : rows_) all.push_back(row);
+  return all;
 }
 
 const History* Program::add(const History* from, const Request& request, std::string line) {
@@ -216,6 +331,7 @@ const History* Program::insert(const History* from, const Request& request, cons
     require_same_view(*same->second, row);
   }
   const History* const added = rows_[key] = &histories_.emplace_back(row);
+  bytes_ += 4 * sizeof(History);  // with its places in our maps, and in the rules' memory
   if (row.local == 0) return added;
   const History*& shortest = locals_.try_emplace(row.local, added).first->second;
   if (added->length < shortest->length) shortest = added;
@@ -237,20 +353,18 @@ void Program::require_same_view(const History& first, const History& second) con
       "first history is: {}. The second is: {}. Put all that they depend on into state",
       first_difference(shown(*first.answer), "after the first history", shown(*second.answer),
                        "after the second"),
-      told(requests_of(&first)), told(requests_of(&second))));
+      history_text(requests_of(&first)), history_text(requests_of(&second))));
 }
 
 void Program::require_same(const Requests& history, const Answer& first, const Answer& again) {
-  if (first.exactly == again.exactly) return;
+  if (first.effect == again.effect) return;
   const std::unique_ptr<Process> process = copies_->take(hello);
   require_no_more(*process, {}, 0, milliseconds(100));  // then the answers are out of step
   const std::string difference = first_difference(defined_part(first, dialect), "the first time",
                                                   defined_part(again, dialect), "the second time");
   throw kit::ProgramFault(fmt::format(
-      "the node program answers the same history in two ways: {}. The history is: {}. The usual "
-      "causes are random numbers, clocks, the order of a map, threads, and what a start does not "
-      "reset{}",
-      difference, told(history),
+      "the node program answers the same history in two ways: {}. The history is: {}. {}{}",
+      difference, history_text(history), usual_causes,
       first.is_end || again.is_end ? "; for a slow step, raise --node-timeout" : ""));
 }
 
@@ -260,82 +374,49 @@ void Program::require_same_effect(const History& row, const Requests& other, con
   const Requests first = requests_of(&row);
   // Chance would explain the difference too, so both histories get more tries.
   for (int tries = 0; tries < (answer.is_end || row.answer->is_end ? 1 : 8); ++tries) {
-    require_same(first, *row.answer, *call(first, first.size() - 1)[0]);
-    require_same(other, answer, *call(other, other.size() - 1)[0]);
+    require_same(first, *row.answer, *last_answer(first));
+    require_same(other, answer, *last_answer(other));
   }
   const auto before_last = [](const Requests& all) { return std::span(all).first(all.size() - 1); };
   throw kit::ProgramFault(fmt::format(
       "the node program has one state for two histories that behave differently, so its state "
       "lacks something. The first history is: {}. The second is: {}. This event tells them "
       "apart: {}. Then {}",
-      told(before_last(first)), told(before_last(other)), told({&row.request, 1}),
+      history_text(before_last(first)), history_text(before_last(other)),
+      history_text({&row.request, 1}),
       first_difference(defined_part(*row.answer, dialect), "after the first",
                        defined_part(answer, dialect), "after the second")));
 }
 
-// After the history come the rows `in_turn`, which leave the state as it is; then each of the
-// others. Returns how many answers were compared.
-std::uint64_t Program::test_rows(Requests history, std::span<const History* const> in_turn,
-                                 std::span<const History* const> each_alone) {
-  const std::size_t replayed = history.size();
-  Requests all = history;
-  for (const History* one : in_turn) all.push_back(one->request);
-  const auto answers = in_turn.empty() ? std::vector<const Answer*>() : call(all, replayed);
-  for (std::size_t k = 0; k < in_turn.size(); ++k) {
-    history.push_back(in_turn[k]->request);
-    require_same_effect(*in_turn[k], history, *answers[k]);
+void Program::refuse_state(const History& row, const Requests& other, std::uint64_t effect) {
+  const Answer* answer = nullptr;
+  // The spot check had no replay marks, and chance may have to strike again.
+  for (int tries = 0; tries < 8 && (answer == nullptr || answer->effect != effect); ++tries) {
+    exchange(other, 0, [&](std::size_t k, std::string line, bool is_end) {
+      if (k + 1 == other.size()) answer = answer_of(std::move(line), is_end);
+    });
+    require_same_effect(row, other, *answer);
   }
-  for (const History* one : each_alone) {
-    history.push_back(one->request);
-    require_same_effect(*one, history, *call(history, history.size() - 1)[0]);
-    history.pop_back();
-  }
-  return in_turn.size() + each_alone.size();
+  throw kit::ProgramFault(
+      fmt::format("the node program answers the same history in two ways, though seldom. The "
+                  "history is: {}. {}",
+                  history_text(other), usual_causes));
 }
 
-std::uint64_t Program::test_states(Share share) {
-  // The rows that change a state need a replay each. Beyond this, an even sample of them must do.
-  constexpr std::uint64_t requests_max = 150'000;
-  constexpr std::uint64_t usual_length = 8;  // real lengths depend on which thread came first
-  struct Tested {
-    const History* first = nullptr;
-    const History* other = nullptr;
-    std::vector<const History*> idle = {}, changing = {};
-  };
-  std::map<std::uint64_t, Tested> by_local;
-  {
-    const std::lock_guard lock(mutex_);
-    for (const auto& [key, row] : rows_) {
-      if (row->local != 0 && row->local != key.first && row->answer->state) {
-        Tested& there = by_local[row->local];
-        there.first = locals_.at(row->local);
-        if (there.other == nullptr && row != there.first) there.other = row;
-      }
-      if (key.first == 0 || !row->before->answer->state || row->answer->is_end) continue;
-      (row->local == key.first ? by_local[key.first].idle : by_local[key.first].changing)
-          .push_back(row);
-    }
-  }
-  std::vector<Tested> all;
-  std::uint64_t cost = 0;
-  for (auto& [local, one] : by_local) {
-    cost += one.changing.size() * (one.idle.size() + 2 * usual_length);
-    all.push_back(std::move(one));
-  }
-  const std::size_t stride = cost / requests_max + 1;
-  std::atomic<std::uint64_t> count{0};
-  share(all.size(), [&](std::size_t k) {
-    const Tested& one = all[k];
-    std::vector<const History*> sample;
-    for (std::size_t e = k % stride; e < one.changing.size(); e += stride) {
-      sample.push_back(one.changing[e]);
-    }
-    if (!one.idle.empty()) count += test_rows(requests_of(one.first), one.idle, sample);
-    if (one.other == nullptr) return;
-    count += test_rows(requests_of(one.other), {}, sample);
-    if (k % stride == 0) count += test_rows(requests_of(one.other), one.idle, {});
-  });
-  return count;
+void Program::require_any_order(const History& row) {
+  std::unique_lock lock(mutex_);
+  const auto found = spellings_.find(row.request.what);
+  if (found == spellings_.end() || found->second.size() < 2) return;
+  std::vector<std::string> texts = found->second;
+  lock.unlock();
+  const Requests history = requests_of(&row);
+  if (last_answer(history, texts[1])->effect == row.answer->effect) return;
+  require_same(history, *row.answer, *last_answer(history));
+  std::ranges::sort(texts);
+  throw kit::ProgramFault(fmt::format(
+      "the node program writes {} and {}, and acts differently on them, but the order of members "
+      "does not count; accepted: a list, where order matters",
+      quoted_line(texts[0]), quoted_line(texts[1])));
 }
 
 bool Program::has_state() const {
@@ -354,6 +435,7 @@ bool Program::has_in_state(const std::string& member) const {
 
 Evidence Program::evidence() const {
   Evidence all{.has_state = has_state()};
+  if (is_live()) all.assumptions = copies_->assumptions(hello);
   const std::lock_guard lock(mutex_);
   all.calls = rows_.size();
   all.local_states = locals_.size();
@@ -375,11 +457,16 @@ void Program::play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare
   for (Exchange& one : run) {
     std::unique_ptr<Process>& process = processes[at(one.server)];
     if (process == nullptr) process = std::make_unique<Process>(copies_->command);
-    if (process->greeting.empty()) (void)copies_->greet(*process, hello);
+    if (process->greeting.empty()) (void)copies_->greet(*process, hello, Deadline::max());
     prepare(one);
-    Process::Heard heard = process->ask(one.request.line() + '\n', 1, copies_->command.timeout);
+    std::unique_lock lock(mutex_);
+    const std::string line = line_of(one.request);
+    lock.unlock();
+    one.line = line == one.request.line() ? "" : line;
+    Process::Heard heard = process->ask(line + '\n', 1, copies_->command.timeout);
     if (heard.end.empty()) require_no_more(*process, heard, 1);
-    one.answer = heard.lines.empty() ? answer_of(heard) : answer_of(std::move(heard.lines[0]));
+    one.answer = heard.lines.empty() ? answer_of(line_of_end(heard), true)
+                                     : answer_of(std::move(heard.lines[0]));
     one.log = process->take_log();
     if (!heard.end.empty()) process = nullptr;
     if (!goes_on(one)) return;

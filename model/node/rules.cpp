@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <random>
 #include <utility>
 
 #include <fmt/format.h>
@@ -82,6 +81,10 @@ kit::Outcome impossible() {
 
 }  // namespace
 
+bool Vocabulary::leads(std::string_view role) const {
+  return role == "leader" || (!is_literal && is_leader_word(role));
+}
+
 Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
              std::shared_ptr<NeededWords> needed, Vocabulary words, std::uint64_t settings)
     : program_(std::move(program)),
@@ -124,6 +127,9 @@ void Rules::list_inputs() {
     input.budget = texts_.emplace_back(name);
     input.is_crash = point > 0;
     meanings_.push_back({name, name.empty() ? 0 : number_of_json(name), point});
+    if (std::ranges::count(bounds_.around.max_inputs, std::pair(name, 0)) == 0) return;
+    meanings_.back().spent_budget =
+        texts_.emplace_back(fmt::format("{}{}", kit::budget_prefix, name));
   };
   for (const auto& [name, points] : words_.inputs) add(name, 0);
   for (const auto& [name, points] : words_.inputs) {
@@ -139,11 +145,15 @@ void Rules::list_inputs() {
 
 void Rules::list_members() {
   std::set<std::string> roles = words_.roles;
-  roles.insert("leader");
+  // A question may speak of a leader before any walk has seen one. If the program has another word
+  // for it, a question with this one must be refused.
+  const auto leads = [&](std::string_view role) { return words_.leads(role); };
+  if (std::ranges::none_of(roles, leads)) roles.insert("leader");
   if (roles.size() == 1) roles.insert("follower");  // a choice has two words at least
   for (const std::string& role : roles) {
     if (role != roles_[0]) roles_.push_back(texts_.emplace_back(role));
   }
+  for (const std::string_view role : roles_) leading_roles_.push_back(leads(role));
   const auto add = [&](const std::string& name, FieldKind kind) {
     if (!words_.has(name) || std::ranges::count(members_, name) > 0) return;
     std::string called = field_name(name);
@@ -195,7 +205,7 @@ std::string Rules::record_text(unsigned k) const {
 
 bool Rules::leads(kit::Value node) const {
   const bool has_role = node_[0].kind == FieldKind::choice;
-  return has_role && is_up(node) && roles_[node_[0].number_in(node)] == "leader";
+  return has_role && is_up(node) && leading_roles_[node_[0].number_in(node)];
 }
 
 kit::Envelope Rules::envelope(kit::Value message) const {
@@ -236,7 +246,7 @@ void Rules::add_words(const History& row, Vocabulary& words) const {
   for (const std::string& name : answer.inputs) words.inputs.emplace(name, 0);
   for (const Sent& one : answer.sent) words.types.emplace(one.type, 0);
   words.roles.insert(answer.role);
-  words.leads_in_term_0 |= answer.role == "leader" && answer.term == 0;
+  words.leads_in_term_0 |= answer.term == 0 && words.leads(answer.role);
   if (answer.crash_points.empty() || bounds_.around.max_crashes == 0) return;
   const nlohmann::json what = nlohmann::json::parse(kit::datum_of(row.request.what).json);
   std::size_t* points = &words.start_points;
@@ -299,12 +309,12 @@ kit::Outcome Rules::outcome_of(const History& row, kit::Value node) const {
   }
   outcome.node = viewed(answer).set(hidden(), row.local).value();
   add_sent(row, answer.sent.size(), outcome);
-  if (records() > 0 && answer.role == "leader") {
+  if (records() > 0 && leads(outcome.node)) {
     outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
   }
   if (mark_.empty()) return outcome;
   const Answer* const before = answer_in(node);
-  const std::vector<LogEntry>& log = log_of(answer.log);
+  const std::vector<LogEntry>& log = log_of(answer.log, words_.is_literal);
   const std::uint64_t known = before == nullptr ? 0 : before->commit;
   for (std::uint64_t k = known; k < std::min<std::uint64_t>(answer.commit, log.size()); ++k) {
     outcome.marks.push_back(kit::value_of(mark_, std::array{log[k].entry, k + 1, answer.term}));
@@ -324,17 +334,44 @@ kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk) 
   return outcome;
 }
 
+bool Rules::is_beyond_terms(const Answer& answer) const {
+  return answer.term > at(bounds_.max_term);
+}
+
+bool Rules::is_beyond_entries(const Answer& answer) const {
+  return bounds_.max_entries >= 0 && log_of(answer.log).size() > at(bounds_.max_entries);
+}
+
+std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
+  using Way = kit::Cut::Kind;
+  std::set<kit::Cut> cuts;
+  for (const History* row : program_->rows()) {
+    const Answer& answer = *row->answer;
+    const Way way = row->request.kind == Request::Kind::deliver ? Way::delivery : Way::input;
+    if (is_beyond_terms(answer) || is_beyond_entries(answer)) {
+      cuts.insert({is_beyond_terms(answer) ? "max_term" : "max_entries", way});
+      continue;
+    }
+    const bool is_first = row->before == nullptr && row->request.what == 0;
+    if (!answer.bound.empty()) cuts.insert({answer.bound, is_first ? Way::start : Way::adapter});
+    for (ServerId to = 1; to <= extent_.servers && bounds_.around.has_queues(); ++to) {
+      const bool fits = std::ranges::count(answer.sent, to, &Sent::to) <= bounds_.around.max_queue;
+      if (!fits) cuts.insert({"max_queue", Way::burst});
+    }
+  }
+  return cuts;
+}
+
 kit::Outcome Rules::begin(ServerId i) const {
   const History& first = *program_->row(nullptr, {Request::Kind::start, i});
   require_words(first);
-  const auto entries = static_cast<int>(log_of(first.answer->log).size());
-  if (first.answer->term > at(bounds_.max_term)) {
+  if (is_beyond_terms(*first.answer)) {
     throw kit::RuleFault(fmt::format("n{} starts in term {}, and max_term is {}", i,
                                      first.answer->term, bounds_.max_term));
   }
-  if (bounds_.max_entries >= 0 && entries > bounds_.max_entries) {
+  if (is_beyond_entries(*first.answer)) {
     throw kit::RuleFault(fmt::format("n{} starts with a log of {}, and max_entries is {}", i,
-                                     entries, bounds_.max_entries));
+                                     log_of(first.answer->log).size(), bounds_.max_entries));
   }
   return outcome_of(first, 0);
 }
@@ -386,16 +423,21 @@ kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,
              "does not offer this input")) {
     return impossible();
   }
+  // The code may be unfit for an input that the user has ruled out.
+  const auto budget = event.kind == Kind::input ? meanings_[event.number].spent_budget : "";
+  if (!budget.empty() && !needs(false, "", "has no budget for this input", budget)) {
+    return impossible();
+  }
   const History* const row = row_of(asked, node);
   if (row == nullptr) return impossible();
   const Answer& answer = *row->answer;
-  const bool has_room =
-      bounds_.max_entries < 0 || log_of(answer.log).size() <= at(bounds_.max_entries);
-  if (!needs(answer.term <= at(bounds_.max_term), "stays within max_term",
-             "would go beyond max_term", "max_term") ||
-      (!has_room && !needs(false, "", "would go beyond max_entries", "max_entries"))) {
+  if (!needs(!is_beyond_terms(answer), "stays within max_term", "would go beyond max_term",
+             "max_term") ||
+      (is_beyond_entries(answer) &&
+       !needs(false, "", "would go beyond max_entries", "max_entries"))) {
     return impossible();
   }
+  if (notes != nullptr) notes->cut = answer.bound;
   require_words(*row);
   if (asked.crash_point == 0) return outcome_of(*row, node);
   if (!needs(asked.crash_point <= answer.crash_points.size(), "has this crash point here",
@@ -427,83 +469,6 @@ void Rules::add_exchanges(std::size_t step, ServerId me, kit::Value node, const 
   if (event.kind != Kind::crash) add(exchange_of(me, node, event));
   const kit::Value next = turn(me, node, event).node;
   if (!is_up(next)) add({0, me, {Request::Kind::start, me, hidden().number_in(next)}, true});
-}
-
-// ---- walks
-
-namespace {
-
-// Goes down into the member that has the most values, as long as there are objects.
-std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect) {
-  if (!answers.back()->state) {
-    return "its history, since the program has no state; each delivery of a copy adds to it, so "
-           "choose another network, and give each input a budget (max_inputs.NAME)";
-  }
-  std::vector<nlohmann::json> values;
-  for (const Answer* one : answers) {
-    nlohmann::json all = defined_part(*one, dialect);
-    values.push_back({{"disk", all["disk"]}, {"state", all["state"]}});
-  }
-  std::string path;
-  std::string name;
-  while (values.back().is_object() && !values.back().empty()) {
-    std::size_t most = 0;
-    for (const auto& [key, last] : values.back().items()) {
-      std::set<nlohmann::json> seen;
-      for (const nlohmann::json& one : values) seen.insert(one.contains(key) ? one[key] : nullptr);
-      if (seen.size() >= most) name = key;
-      most = std::max(most, seen.size());
-    }
-    if (most < values.size() / 4) break;  // it is the object that grows
-    path += (path.empty() ? "" : ".") + name;
-    for (nlohmann::json& one : values)
-      one = one.contains(name) ? nlohmann::json(one[name]) : nullptr;
-  }
-  const std::size_t dot = path.rfind('.');
-  const bool may_go = path.starts_with("state.");
-  return printable(fmt::format(
-      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
-      path.empty() ? "state" : path,
-      may_go
-          ? fmt::format(", or if it does not matter, set leave_out.{}=true", path.substr(dot + 1))
-          : ""));
-}
-
-}  // namespace
-
-std::string walk_around(const kit::Machine& machine) {
-  constexpr int walks = 12;
-  constexpr int patience = 24;  // steps without a new local state
-  // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
-  constexpr std::size_t endless = 160;
-  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
-  std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
-  const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
-  for (int walk = 0; walk < walks && goes_on(); ++walk) {
-    kit::World world = machine.initial();
-    std::array<std::set<kit::Value>, servers_max + 1> seen;
-    std::array<std::vector<const Answer*>, servers_max + 1> answers;
-    for (int idle = 0; idle < patience && goes_on(); ++idle) {
-      std::vector<kit::Action> actions = machine.actions_to_try(world);
-      std::optional<kit::World> next;
-      while (!actions.empty() && (!next || *next == world) && !rules.program().is_late()) {
-        std::swap(actions[random() % actions.size()], actions.back());
-        next = machine.after(world, actions.back());
-        actions.pop_back();
-      }
-      if (!next || *next == world) break;
-      world = *std::move(next);
-      for (ServerId i = 1; i <= rules.servers(); ++i) {
-        const Answer* const answer = rules.answer_in(world.node[at(i)]);
-        if (answer == nullptr || !seen[at(i)].insert(world.node[at(i)]).second) continue;
-        idle = 0;
-        answers[at(i)].push_back(answer);
-        if (answers[at(i)].size() < endless) continue;
-        return fastest_member(answers[at(i)], rules.program().dialect);
-      }
-    }
-  }
-  return "";
 }
 
 }  // namespace scrutineer::node

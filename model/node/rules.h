@@ -34,9 +34,13 @@ struct Vocabulary {
   std::size_t start_points = 0;
   std::set<std::string> members, roles;
   bool leads_in_term_0 = false;
+  /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads, and
+  /// every member of an entry counts.
+  bool is_literal = false;
 
   bool operator==(const Vocabulary&) const = default;
   [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
+  [[nodiscard]] bool leads(std::string_view role) const;
 };
 
 /// The words that steps have needed, for all rules that share them. Any thread.
@@ -75,6 +79,8 @@ class Rules final : public kit::Protocol {
 
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
   [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
+  [[nodiscard]] std::uint64_t bytes() const override { return program_->bytes(); }
+  [[nodiscard]] std::optional<std::set<kit::Cut>> known_cuts() const override;
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
   [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return inputs_; }
   [[nodiscard]] std::span<const kit::ServiceText> services() const override { return {}; }
@@ -124,6 +130,7 @@ class Rules final : public kit::Protocol {
     std::string name;  // empty for a restart
     std::uint64_t datum = 0;
     std::size_t crash_point = 0;
+    std::string_view spent_budget = {};  // the key of its budget, if that is 0
   };
 
   void list_inputs();
@@ -135,6 +142,8 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] const History* row_of(const Exchange& asked, kit::Value node) const;
   [[nodiscard]] kit::Outcome run(ServerId me, kit::Value node, const kit::Event& event,
                                  kit::TurnNotes* notes) const;
+  [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;
+  [[nodiscard]] bool is_beyond_entries(const Answer& answer) const;
   [[nodiscard]] kit::Outcome outcome_of(const History& row, kit::Value node) const;
   [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk) const;
   [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
@@ -153,7 +162,7 @@ class Rules final : public kit::Protocol {
   std::vector<kit::InputText> inputs_;
   std::vector<Meaning> meanings_;  // by input
   std::vector<std::string_view> types_, roles_;
-  std::vector<bool> torn_types_;
+  std::vector<bool> torn_types_, leading_roles_;
   std::size_t delivery_points_ = 0;
   std::vector<std::string> members_;  // by member of a node: its name in the view
   std::vector<kit::FieldPlace> node_, message_, mark_;
@@ -162,9 +171,5 @@ class Rules final : public kit::Protocol {
   mutable std::mutex sending_;
   mutable std::set<kit::Value> sent_;
 };
-
-/// Takes seeded walks through the machine, which may throw for want of a word. Returns what grows
-/// if a node keeps finding new local states: "the member state.ticks". Else returns "".
-[[nodiscard]] std::string walk_around(const kit::Machine& machine);
 
 }  // namespace scrutineer::node

@@ -12,6 +12,7 @@
 
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
+#include "model/node/json_text.h"
 #include "model/user_text.h"
 
 namespace scrutineer::node {
@@ -45,7 +46,13 @@ std::string members_text(const json& object) {
 // JSON without its punctuation. Different values have different texts, since an action is known
 // by its text. An entry of a log is "TERM:VALUE".
 std::string plain_text(const json& value) {
-  if (value.is_string() && is_word(value.get_ref<const std::string&>())) return value;
+  if (value.is_string()) {
+    const auto& text = value.get_ref<const std::string&>();
+    if (is_word(text)) return text;
+    const bool is_wide = text.starts_with(wide_prefix) &&
+                         !with_wide_numbers_quoted(text.substr(wide_prefix.size())).empty();
+    if (is_wide) return printable(text.substr(wide_prefix.size()));
+  }
   if (value.is_array()) {
     std::vector<std::string> parts;
     for (const json& one : value) parts.push_back(plain_text(one));
@@ -141,11 +148,19 @@ void read_view(const json& view, int servers, Answer& answer) {
   answer.log = number_of_json(member_of(view, "log"));
 }
 
+// False, 0 and what is empty are how languages without null say "none".
+std::optional<std::string> text_in(const json& all, const char* name) {
+  const json& value = member_of(all, name);
+  if (value.empty() || value == false || value == 0 || value == json("")) return std::nullopt;
+  return value.is_string() ? value.get<std::string>() : text_of_json(value);
+}
+
 void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   if (all.contains("state")) {
     answer.state = dialect.has_hashes ? std::stoull(all["state"].get<std::string>(), nullptr, 16)
                                       : kit::hash_of_text(text_of_json(all["state"]));
   }
+  answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 200));
   read_view(member_of(all, "view"), dialect.servers, answer);
   for (const json& one : list_in(all, "send")) {
     if (!one.is_object() || !member_of(one, "body").is_object()) {
@@ -168,16 +183,18 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
     }
     answer.crash_points.push_back({sent, number_of_json(member_of(point, "disk"))});
   }
+  if (answer.crash_points.empty()) std::ranges::stable_sort(answer.sent, {}, &Sent::to);
   if (answer.crash_points.size() <= crash_points_max) return;
   reject("the number of crash_points", answer.crash_points.size(),
          fmt::format("at most {}", crash_points_max));
 }
 
-std::uint64_t hash_of(const Answer& answer, const std::vector<Sent>& sent) {
-  std::string text = fmt::format("{} {} {} {} {}", answer.panic.has_value(), answer.fault,
-                                 answer.state.value_or(0), answer.disk, answer.inputs);
+std::uint64_t hash_of(const Answer& answer) {
+  std::string text =
+      fmt::format("{} {} {} {} {} {}", answer.panic.has_value(), answer.fault,
+                  answer.state.value_or(0), answer.disk, answer.inputs, answer.bound);
   for (const auto& [name, value] : answer.view) text += fmt::format(" {}={}", name, value);
-  for (const Sent& one : sent) text += fmt::format(" {}<{}", one.to, one.body);
+  for (const Sent& one : answer.sent) text += fmt::format(" {}<{}", one.to, one.body);
   for (const CrashPoint& one : answer.crash_points)
     text += fmt::format(" {}!{}", one.sent, one.disk);
   return kit::hash_of_text(text);
@@ -221,8 +238,8 @@ std::string quoted_line(std::string_view line) {
   return fmt::format("'{}'", printable(beginning_of(line.substr(0, line.find('\n')), 200)));
 }
 
-std::string Request::line(bool is_replay) const {
-  const std::string& text = kit::datum_of(what).json;
+std::string Request::line(bool is_replay, std::string_view text) const {
+  if (text.empty()) text = kit::datum_of(what).json;
   const std::string_view end = is_replay ? R"(,"replay":true})" : "}";
   if (kind == Kind::input) return fmt::format(R"({{"type":"input","name":{}{})", text, end);
   return kind == Kind::start
@@ -238,19 +255,24 @@ Request Request::of(const json& all) {
           number_of_json(all.at(is_start ? "disk" : "body"))};
 }
 
-const std::vector<LogEntry>& log_of(std::uint64_t datum) {
+const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal) {
   using Entry = std::pair<const std::uint64_t, std::vector<LogEntry>>;
   static tbb::concurrent_unordered_map<std::uint64_t, std::vector<LogEntry>,
                                        std::hash<std::uint64_t>, std::equal_to<>,
                                        std::allocator<Entry>>
       known;
-  if (const auto found = known.find(datum); found != known.end()) return found->second;
+  const std::uint64_t key = 2 * datum + (is_literal ? 1 : 0);
+  if (const auto found = known.find(key); found != known.end()) return found->second;
   std::vector<LogEntry> log;
-  for (const json& entry : json::parse(kit::datum_of(datum).json)) {
+  for (json entry : json::parse(kit::datum_of(datum).json)) {
     const bool has_term = entry.is_object() && member_of(entry, "term").is_number_unsigned();
+    // Without `value`, any member may be what tells two entries apart.
+    if (has_term && entry.contains("value") && !is_literal) {
+      entry = {{"term", entry["term"]}, {"value", entry["value"]}};
+    }
     log.push_back({has_term ? entry["term"].get<std::uint64_t>() : 0, number_of_json(entry)});
   }
-  return known.emplace(datum, std::move(log)).first->second;
+  return known.emplace(key, std::move(log)).first->second;
 }
 
 json object_in(std::string_view line) {
@@ -261,7 +283,9 @@ json object_in(std::string_view line) {
   };
   const bool may_be_deep =
       std::ranges::count_if(line, [](char c) { return c == '[' || c == '{'; }) > depth_max;
-  json value = may_be_deep ? json::parse(line, watch, false) : json::parse(line, nullptr, false);
+  const std::string quoted = with_wide_numbers_quoted(line);
+  const std::string_view exact = quoted.empty() ? line : quoted;
+  json value = may_be_deep ? json::parse(exact, watch, false) : json::parse(exact, nullptr, false);
   if (value.is_object() && !is_too_deep) return value;
   throw kit::ProgramFault(fmt::format(
       "the node program wrote {} to standard output; accepted: one JSON object a line{}, and all "
@@ -269,32 +293,54 @@ json object_in(std::string_view line) {
       quoted_line(line), is_too_deep ? fmt::format(" of at most {} levels", depth_max) : ""));
 }
 
+std::uint64_t number_of_text(std::string_view text) {
+  const std::string quoted = with_wide_numbers_quoted(text);
+  return number_of_json(json::parse(quoted.empty() ? text : quoted));
+}
+
+std::vector<std::string> assumptions_in(const json& greeting) {
+  const json& all = member_of(greeting, "assumes");
+  const auto is_text = [](const json& one) { return one.is_string(); };
+  if (!all.is_null() && !(all.is_array() && std::ranges::all_of(all, is_text))) {
+    throw kit::ProgramFault(fmt::format(
+        R"(the node program's answer to hello is wrong: assumes is {}; accepted: ["TEXT", ...])",
+        printable(beginning_of(text_of_json(all), 80))));
+  }
+  return all.is_null() ? std::vector<std::string>() : all.get<std::vector<std::string>>();
+}
+
 Answer read_answer(std::string line, const Dialect& dialect) {
   json all = object_in(line);
-  if (all.contains("state")) leave_out(all["state"], dialect.left_out);
   Answer answer;
-  if (const json& panic = member_of(all, "panic"); !panic.is_null() && panic != json("")) {
-    answer.panic = panic.is_string() ? panic.get<std::string>() : text_of_json(panic);
-  } else if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
-    answer = {};
-    answer.fault = *std::move(fault);
+  if (all.contains("state") && !dialect.left_out.empty()) {
+    answer.whole_state = kit::hash_of_text(text_of_json(all["state"]));
+    leave_out(all["state"], dialect.left_out);
+  }
+  answer.panic = text_in(all, "panic");
+  if (!answer.panic) {
+    if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
+      answer = {};
+      answer.fault = *std::move(fault);
+    }
   }
   answer.line = std::move(line);
-  answer.exactly = hash_of(answer, answer.sent);
-  std::vector<Sent> sent = answer.sent;
-  if (answer.crash_points.empty()) std::ranges::stable_sort(sent, {}, &Sent::to);
-  answer.effect = hash_of(answer, sent);
+  answer.effect = hash_of(answer);
   return answer;
 }
 
 json defined_part(const Answer& answer, const Dialect& dialect) {
   if (answer.panic) return {{"panic", *answer.panic}};
-  json all = json::parse(answer.line);
+  json all = object_in(answer.line);
   json part = json::object();
   for (const char* name : {"state", "view", "send", "disk", "crash_points"}) {
     if (!member_of(all, name).empty()) part[name] = std::move(all[name]);
   }
   if (part.contains("state")) leave_out(part["state"], dialect.left_out);
+  if (part.contains("send") && answer.goes_on() && answer.crash_points.empty()) {
+    std::ranges::stable_sort(part["send"].get_ref<json::array_t&>(), {},
+                             [](const json& one) { return one["dest"]; });
+  }
+  if (!answer.bound.empty()) part["bound"] = answer.bound;
   part["inputs"] = answer.inputs;
   return part;
 }
@@ -324,12 +370,12 @@ std::string first_difference(const json& one, std::string_view then, const json&
   const auto seen = std::ranges::find_if(changes, is_seen);
   json::json_pointer place((seen != changes.end() ? *seen : changes[0])["path"].get<std::string>());
   if (place.back() == "-") place.pop_back();
-  const auto text_in = [&](const json& all) {
+  const auto shown = [&](const json& all) {
     return all.contains(place) ? printable(beginning_of(text_of_json(all[place]), 160)) : "absent";
   };
   std::string name = place.to_string().substr(1);
   std::ranges::replace(name, '/', '.');
-  return fmt::format("{} is {} {}, and {} {}", printable(name), text_in(one), then, text_in(other),
+  return fmt::format("{} is {} {}, and {} {}", printable(name), shown(one), then, shown(other),
                      now);
 }
 

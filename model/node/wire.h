@@ -39,8 +39,8 @@ struct Request {
   ServerId server = no_server;  // who starts, or who has sent
   std::uint64_t what = 0;       // a datum: the disk, the name of the input, or the body
 
-  /// Without the end of the line.
-  [[nodiscard]] std::string line(bool is_replay = false) const;
+  /// Without the end of the line. `text` is `what` as the program wrote it, if that is known.
+  [[nodiscard]] std::string line(bool is_replay = false, std::string_view text = {}) const;
   /// The inverse of `line`. Throws nlohmann's exceptions.
   [[nodiscard]] static Request of(const nlohmann::json& json);
   auto operator<=>(const Request&) const = default;
@@ -62,11 +62,12 @@ inline constexpr std::size_t crash_points_max = 15;
 /// An entry of a view's `log`.
 struct LogEntry {
   std::uint64_t term = 0;
-  std::uint64_t entry = 0;  // the datum of all of it
+  std::uint64_t entry = 0;  // the datum of its term and value; without a value, of all of it
   bool operator==(const LogEntry&) const = default;
 };
-/// REQUIRES: the datum is the `log` of an answer without a fault. Any thread.
-[[nodiscard]] const std::vector<LogEntry>& log_of(std::uint64_t datum);
+/// `is_literal`: see Vocabulary. REQUIRES: the datum is the `log` of an answer without a fault. Any
+/// thread.
+[[nodiscard]] const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal = false);
 
 inline constexpr std::uint64_t term_limit = (std::uint64_t{1} << 31U) - 1;
 
@@ -78,10 +79,11 @@ struct Answer {
 
   std::optional<std::uint64_t> state = {};         // a hash
   std::map<std::string, std::uint64_t> view = {};  // data
-  std::vector<Sent> sent = {};
+  std::vector<Sent> sent = {};  // by receiver, unless crash points give their order a meaning
   std::set<std::string> inputs = {};
   std::uint64_t disk = 0;
   std::vector<CrashPoint> crash_points = {};
+  std::string bound = {};  // what the adapter has cut in this step
   // The members of the view that have a meaning:
   std::string role = "none";
   std::uint64_t term = 0;  // at most `term_limit`
@@ -89,8 +91,8 @@ struct Answer {
   std::uint64_t log = 0;
   std::uint64_t commit = 0;
 
-  std::uint64_t exactly = 0;  // a hash of all that the wire defines
-  std::uint64_t effect = 0;   // the same, whichever receiver's messages come first
+  std::uint64_t effect = 0;       // a hash of all that the wire defines
+  std::uint64_t whole_state = 0;  // a hash of `state` with the members that are left out, if any
 
   [[nodiscard]] bool goes_on() const { return !panic && fault.empty(); }
 };
@@ -104,6 +106,10 @@ struct Dialect {
 
 /// Throws kit::ProgramFault, which quotes the line, unless it is a JSON object.
 [[nodiscard]] nlohmann::json object_in(std::string_view line);
+/// The number of the datum in this text. REQUIRES: it is a value of a line that `object_in` takes.
+[[nodiscard]] std::uint64_t number_of_text(std::string_view text);
+/// The `assumes` of an answer to hello. Throws kit::ProgramFault.
+[[nodiscard]] std::vector<std::string> assumptions_in(const nlohmann::json& greeting);
 /// Throws as `object_in`.
 [[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect);
 /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.

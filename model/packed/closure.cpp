@@ -343,7 +343,7 @@ class Tables::Survey {
     }
     calls_.clear();
     count_rows();
-    tables_.poll(tables_.bytes());  // the rows are here a second time
+    tables_.poll(tables_.rows() * sizeof(Effect));  // the rows are here a second time
   }
 
   [[nodiscard]] const std::vector<Value>& found_locals(ServerId i) const {

@@ -146,7 +146,7 @@ class Tables {
   [[nodiscard]] bool is_learned() const { return is_learned_; }
   [[nodiscard]] bool has_marks() const { return !marked_events_.empty(); }
   [[nodiscard]] std::size_t rows() const { return rows_; }
-  [[nodiscard]] std::uint64_t bytes() const { return rows_ * sizeof(Effect); }
+  [[nodiscard]] std::uint64_t bytes() const { return rows_ * sizeof(Effect) + protocol().bytes(); }
   /// Small tables take milliseconds, so they need no workers and heed no limits.
   [[nodiscard]] bool is_large() const { return rows_ > protocol().turns_max() / 256; }
   /// A long loop over the tables calls this, with the memory that it has taken. It throws what the

@@ -17,6 +17,7 @@
 #include "model/lua/scripted_protocol.h"
 #include "model/servers.h"
 #include "properties/lua/answers.h"
+#include "properties/ready_premises.h"
 
 namespace scrutineer {
 namespace {
@@ -189,6 +190,7 @@ ServedProtocol read_protocol(std::string file, std::string text) {
   served.edition = read->edition;
   served.lines = lines_in(said);
   served.questions = read->questions;
+  served.ready_members = ready_members_in(*read->usual);
   for (const auto& service : said.services) served.service_names.push_back(service.name);
   for (const script::NamedText& guard : said.guards) {
     served.guards.push_back({guard.name, guard.sentence, guard.source});

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/kit/actions.h"
 #include "model/kit/condition.h"
 #include "model/lua/declarations.h"
 #include "properties/lua/answers.h"
@@ -56,6 +57,18 @@ class KnownMessages {
   std::map<Key, MessageMembers> known_;
 };
 
+// Whether it has "n1.", "n1:" or "reaches(n1".
+bool reads_named_node(const std::string& expression) {
+  const std::vector<std::string> tokens = kit::tokens_of(expression);
+  for (std::size_t k = 0; k < tokens.size(); ++k) {
+    const std::string& one = tokens[k];
+    if (one.size() != 2 || one[0] != 'n' || one[1] < '1' || one[1] > '9') continue;
+    if (k + 1 < tokens.size() && (tokens[k + 1] == "." || tokens[k + 1] == ":")) return true;
+    if (k > 0 && tokens[k - 1] == "reaches") return true;
+  }
+  return false;
+}
+
 // The parameters of its function: those of the names that it uses, and the nodes before them.
 std::string parameters_of(const std::string& question, const std::string& expression,
                           std::span<const std::string> services) {
@@ -76,12 +89,19 @@ std::string parameters_of(const std::string& question, const std::string& expres
     throw kit::RuleFault(question +
                          ": before and after are the node of the step; accepted: without others");
   }
+  // "n1.role" needs all nodes at hand, which `others` brings.
+  const bool reads_named = reads_named_node(expression);
+  if (is_of_step && reads_named) {
+    throw kit::RuleFault(question +
+                         ": a step has one node; accepted: before.id == n1, and its members");
+  }
   if (is_of_step) return "before, after";
+  const bool has_others = uses("others") || reads_named;
   std::string parameters;
   for (const std::string_view name : {"a", "b", "c", "m"}) {
     if (uses(name)) parameters += fmt::format("{}{}", parameters.empty() ? "" : ", ", name);
   }
-  if (parameters.empty() && uses("others")) return "others";
+  if (parameters.empty() && has_others) return "others";
   if (parameters.empty() && std::ranges::none_of(services, uses)) {
     const bool has_name = std::any_of(names.begin(), names.end(), [](const auto& one) {
       return one.name.size() == 2 && one.name[0] == 'n' && one.name[1] >= '1' && one.name[1] <= '9';
@@ -89,9 +109,9 @@ std::string parameters_of(const std::string& question, const std::string& expres
     throw kit::RuleFault(question +
                          ": it mentions no node; accepted: a, b, c, others, or before and after, "
                          "with their members, or a message m" +
-                         (has_name ? ". n1 is a name: a.id == n1 and a.up" : ""));
+                         (has_name ? ". n1 alone is a name: n1.up, or a.id == n1" : ""));
   }
-  return uses("others") ? parameters + ", others" : parameters;
+  return has_others ? parameters + ", others" : parameters;
 }
 
 struct Declared {

@@ -1,6 +1,7 @@
 #include "properties/node/checked_program.h"
 
 #include <algorithm>
+#include <new>
 #include <utility>
 
 #include <fmt/format.h>
@@ -9,6 +10,7 @@
 
 #include "model/user_text.h"
 #include "properties/node/view_properties.h"
+#include "properties/ready_premises.h"
 
 namespace scrutineer::node {
 namespace {
@@ -18,7 +20,7 @@ using nlohmann::json;
 constexpr kit::Surroundings surroundings{true, false};
 
 std::string setting_text(const json& value) {
-  return value.is_string() ? value.get<std::string>() : text_of_json(value);
+  return printable(value.is_string() ? value.get<std::string>() : text_of_json(value));
 }
 
 std::string hello_with(int servers, const json& settings) {
@@ -83,7 +85,9 @@ void CheckedProgram::read_settings(const json& hello) {
                         kept(printable(own.value("sentence", "a setting of the node program")))));
     if (usual.is_string()) {
       row.type = SettingType::choice;
-      for (const json& word : own.at("choices")) row.choices.push_back(kept(word));
+      for (const std::string word : own.at("choices")) {
+        choices_[row.choices.emplace_back(kept(printable(word)))] = word;
+      }
     }
     if (usual.is_boolean()) row.type = SettingType::boolean;
     if (row.type != SettingType::integer) {
@@ -110,7 +114,8 @@ std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Co
                                                         const std::set<std::string>& keys) {
   if (copies->first_greeting.empty()) {
     auto process = std::make_unique<Process>(copies->command);
-    copies->first_greeting = copies->greet(*process, hello_with(3, json::object()));
+    copies->first_greeting =
+        copies->greet(*process, hello_with(3, json::object()), copies->last_moment());
     copies->give_back(std::move(process));
   }
   return std::make_shared<CheckedProgram>(copies, copies->first_greeting, keys);
@@ -121,6 +126,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.program = program;
   served.surroundings = surroundings;
   served.history = "elected";
+  served.ready_members = all_ready_members;
   served.property_texts = listed_view_properties();
   served.rules = [program](const Settings& values, std::span<const std::string_view>, unsigned) {
     return program->rules(values);
@@ -139,7 +145,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs", "leave_out", "view"};
+    std::vector<std::string> names = {"max_inputs", "leave_out", "view", "bound"};
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
@@ -150,7 +156,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     program->require_sensible(values);
   };
   served.require_available = [program](const PropertyChoice& choice, const Settings& values) {
-    require_in_view(program->rules(values)->words(), choice);
+    require_in_view(*program->rules(values), choice);
   };
   return served;
 }
@@ -166,17 +172,17 @@ void CheckedProgram::require_sensible(const Settings& values) {
   for (const auto& [name, points] : words.inputs) names.push_back(name);
   // A budget for an input that walks have missed does no harm, unless its name is a slip.
   for (const auto& [name, most] : kit::bounds_of(values).max_inputs) {
-    const std::string hint = did_you_mean(name, names);
     const auto is_usual = [&, &name = name](const auto& one) {
       return one.first.ends_with("." + name);
     };
-    if (words.inputs.contains(name) || hint.empty() ||
+    if (words.inputs.contains(name) || nearest_name(name, names).empty() ||
         std::ranges::any_of(described_.usual.settings, is_usual)) {
       continue;
     }
     throw SettingError(fmt::format("{}{}", kit::budget_prefix, name),
                        fmt::format("the node program offers no input '{}'{}; accepted: {}", name,
-                                   hint, printable(fmt::format("{}", fmt::join(names, ", ")))));
+                                   did_you_mean(name, names),
+                                   printable(fmt::format("{}", fmt::join(names, ", ")))));
   }
 }
 
@@ -186,7 +192,7 @@ std::string CheckedProgram::hello_for(const Settings& values) const {
     const int value = values[row.key];
     json& told = own[std::string(row.key)] = value;
     if (row.type == SettingType::boolean) told = value != 0;
-    if (row.type == SettingType::choice) told = row.choices[at(value)];
+    if (row.type == SettingType::choice) told = choices_.at(row.choices[at(value)]);
   }
   return hello_with(values["servers"], own);
 }
@@ -208,6 +214,7 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
 
 std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family) {
   const StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"]};
+  const Program::FirstCalls limited(*program_for(values));
   auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed,
                                             family.words, kit::hash_of_text(family_key(values)));
   family.words = made->words();
@@ -223,21 +230,26 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values) {
     if (!is_live()) family.words = recorded_words_;
     const auto made = family.rules[terms] = make_rules(values, family);
     if (!is_live() || !family.growth.empty()) break;
-    const std::string growth = walk({made, kit::bounds_of(values)}, family);
+    const Growth growth = walk(made, values, family);
     if (!learn_words(values)) family.growth[terms] = growth;
   }
-  if (!family.first_words) family.first_words = family.words;
   return family.rules[terms];
 }
 
-// The search tells of a fault, so that only its own run of a suite fails. It may not meet the
-// program's chance again, so a refusal is kept for it.
-std::string CheckedProgram::walk(const kit::Machine& machine, Family& family) {
-  std::string growth;
+// The search tells of a fault or a limit, so that only its own run of a suite fails. It may not
+// meet the program's chance again, so a refusal is kept for it.
+Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
+                            Family& family) {
+  const Program::FirstCalls limited(rules->program());
+  Growth growth;
   try {
-    (void)kit::fault_in([&] { growth = walk_around(machine); });
+    (void)kit::fault_in([&] {
+      growth = walk_around({rules, kit::bounds_of(values)}, values["max_entries"] != no_bound);
+    });
   } catch (const kit::ProgramFault& fault) {
     if (family.refusal.empty()) family.refusal = fault.what();
+  } catch (const kit::OutOfTime&) {
+  } catch (const std::bad_alloc&) {
   }
   return growth;
 }
@@ -247,12 +259,6 @@ void CheckedProgram::require_unrefused(const Settings& values) {
   (void)rules(values);
   const std::string& refusal = families_[family_key(values)].refusal;
   if (!refusal.empty()) throw kit::ProgramFault(refusal);
-}
-
-Vocabulary CheckedProgram::first_words(const Settings& values) {
-  const std::lock_guard lock(mutex_);
-  (void)rules(values);
-  return *families_[family_key(values)].first_words;
 }
 
 bool CheckedProgram::learn_words(const Settings& values) {
@@ -265,14 +271,24 @@ bool CheckedProgram::learn_words(const Settings& values) {
   return true;
 }
 
-std::string CheckedProgram::growth(const Settings& values) {
+Growth CheckedProgram::growth(const Settings& values) {
   const std::lock_guard lock(mutex_);
-  const kit::Machine machine(rules(values), kit::bounds_of(values));
+  const auto made = rules(values);
   Family& family = families_[family_key(values)];
   const auto [place, is_new] = family.growth.try_emplace(values["max_term"]);
-  if (is_new) place->second = walk(machine, family);
-  require_unrefused(values);
+  if (is_new) place->second = walk(made, values, family);
   return place->second;
+}
+
+// Each leader may add an entry of its own, and a client gets one more.
+std::optional<int> CheckedProgram::needed_entries(const Settings& values) {
+  if (!is_live() || !growth(values).is_of_log) return std::nullopt;
+  std::size_t first = 0;
+  for (ServerId i = 1; i <= values["servers"]; ++i) {
+    const History* const start = program_for(values)->row(nullptr, {Request::Kind::start, i});
+    first = std::max(first, log_of(start->answer->log).size());
+  }
+  return std::min(static_cast<int>(first) + values["max_term"] + 1, 255);
 }
 
 std::shared_ptr<const Rules> CheckedProgram::rules_of(const kit::Extent& extent) {

@@ -13,6 +13,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "model/node/first_walks.h"
 #include "model/node/rules.h"
 #include "properties/served_protocol.h"
 
@@ -43,12 +44,12 @@ class CheckedProgram {
   [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values);
   /// Takes in the words that steps have needed under these settings. Returns whether there are any.
   bool learn_words(const Settings& values);
-  /// The words that were known before any search, and so have chosen the default properties.
-  [[nodiscard]] Vocabulary first_words(const Settings& values);
   /// Throws what the walks under these settings have found wrong with the program.
   void require_unrefused(const Settings& values);
-  /// Says what has no end in the local states under these settings; empty if no walk has seen that.
-  [[nodiscard]] std::string growth(const Settings& values);
+  /// Says what has no end in the local states under these settings, if a walk has seen that.
+  [[nodiscard]] Growth growth(const Settings& values);
+  /// Returns a max_entries for a log that has no end under these settings.
+  [[nodiscard]] std::optional<int> needed_entries(const Settings& values);
   [[nodiscard]] std::string hello_for(const Settings& values) const;
   [[nodiscard]] const std::shared_ptr<Program>& program_for(const Settings& values);
 
@@ -64,8 +65,7 @@ class CheckedProgram {
     std::shared_ptr<NeededWords> needed = std::make_shared<NeededWords>();
     Vocabulary words = {};                                   // of the rules
     std::map<int, std::shared_ptr<const Rules>> rules = {};  // by max_term
-    std::map<int, std::string> growth = {};
-    std::optional<Vocabulary> first_words = {};
+    std::map<int, Growth> growth = {};
     std::string refusal = {};
   };
 
@@ -76,13 +76,15 @@ class CheckedProgram {
   }
   [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family);
   [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
-  [[nodiscard]] static std::string walk(const kit::Machine& machine, Family& family);
+  [[nodiscard]] static Growth walk(const std::shared_ptr<const Rules>& rules,
+                                   const Settings& values, Family& family);
   void require_sensible(const Settings& values);
 
   std::shared_ptr<Copies> copies_;
   std::string greeting_;
   std::deque<std::string> texts_;
   ServedProtocol described_;
+  std::map<std::string_view, std::string> choices_;  // by their printable forms
   std::size_t declared_ = 0;  // the first of its settings, which the program gets to know
 
   std::recursive_mutex mutex_;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "model/raft/world_view.h"
+#include "model/user_text.h"
 #include "properties/raft/property_list.h"
 
 namespace scrutineer::node {
@@ -33,7 +34,7 @@ class Logs {
     return rules_.member(member)->number_in(state_.node[at(i)]);
   }
   [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const {
-    return log_of(number(i, "log"));
+    return log_of(number(i, "log"), rules_.words().is_literal);
   }
   [[nodiscard]] std::uint64_t commit(ServerId i) const {
     const std::string& text = kit::datum_of(number(i, "commit")).json;
@@ -215,6 +216,21 @@ void add_witnesses(const std::shared_ptr<const Rules>& rules, std::vector<Cluste
   }
 }
 
+// Code that keeps a dummy in front of its entries has a commit *index*, and we would read it as a
+// count: one entry too few. Nothing tells the two apart for sure.
+void require_no_dummy(const Rules& rules, std::string_view property) {
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    const Answer& first = *rules.program().row(nullptr, {Request::Kind::start, i})->answer;
+    const std::vector<LogEntry>& log = log_of(first.log);
+    if (log.empty() || log.front().term > 0 || first.commit > 0) continue;
+    throw UnavailableProperty(fmt::format(
+        "{} cannot be asked of this node program: n{} starts with an uncommitted entry of term 0, "
+        "which looks like a dummy at the head of its log; accepted: a view whose log begins at "
+        "index 1, as in log[1:], and whose commit counts the committed entries of that log",
+        property, i));
+  }
+}
+
 }  // namespace
 
 std::vector<ClusterProperty> listed_view_properties() {
@@ -276,11 +292,36 @@ std::set<std::string_view> default_properties(const Vocabulary& words, const Set
 
 bool is_users_question(std::string_view name) { return text_named(name) == nullptr; }
 
-void require_in_view(const Vocabulary& words, const PropertyChoice& choice) {
+std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabulary& words) {
+  static const std::map<std::string_view, std::vector<std::string_view>> spellings = {
+      {"role",
+       {"role", "state", "status", "mode", "raftstate", "nodestate", "currentstate", "currentrole",
+        "noderole", "isleader", "leader", "leads", "leading"}},
+      {"term", {"term", "currentterm", "curterm", "currterm", "raftterm", "myterm"}},
+      {"voted_for", {"votedfor", "votefor", "votedforid", "votedto"}},
+      {"log", {"log", "logs", "entries", "logentries", "raftlog"}},
+      {"commit",
+       {"commit", "commitindex", "commitidx", "committed", "committedindex", "commitlength",
+        "commitcount", "lastcommitted"}}};
+  std::vector<std::pair<std::string, std::string_view>> all;
+  for (const std::string& member : words.members) {
+    for (const auto& [meant, others] : spellings) {
+      const bool is_near = std::ranges::count(others, letters_of(member)) > 0;
+      if (is_near && !words.has(std::string(meant))) all.emplace_back(member, meant);
+    }
+  }
+  return all;
+}
+
+void require_in_view(const Rules& rules, const PropertyChoice& choice) {
   std::vector<std::string_view> names = choice.names;
   for (const LivenessQuestion& one : choice.liveness) names.emplace_back(one.goal);
   for (const std::string_view name : names) {
-    const std::string why = obstacle_to(words, name);
+    const std::string why = obstacle_to(rules.words(), name);
+    const raft::PropertyText* const text = text_named(name);
+    if (why.empty() && text != nullptr && std::ranges::count(text->reads, "decided") > 0) {
+      require_no_dummy(rules, name);
+    }
     if (why.empty()) continue;
     throw UnavailableProperty(fmt::format(
         "{} cannot be asked of this node program: {}; accepted: another --property, or a question",

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "model/node/rules.h"
@@ -37,7 +38,11 @@ inline constexpr std::string_view no_panic = "no_panic";
 [[nodiscard]] bool is_users_question(std::string_view name);
 /// Says why the view cannot express this property or premise; empty if it can.
 [[nodiscard]] std::string obstacle_to(const Vocabulary& words, std::string_view name);
+/// Returns each member of the view that looks like a missing one with a meaning, and that one's
+/// name.
+[[nodiscard]] std::vector<std::pair<std::string, std::string_view>> near_misses(
+    const Vocabulary& words);
 /// Throws UnavailableProperty.
-void require_in_view(const Vocabulary& words, const PropertyChoice& choice);
+void require_in_view(const Rules& rules, const PropertyChoice& choice);
 
 }  // namespace scrutineer::node

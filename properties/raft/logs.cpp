@@ -92,7 +92,6 @@ std::vector<PropertyText> log_properties() {
        .reads = {"role", "term", "log"},
        .is_companion = true,
        .holds_on_step = do_leaders_only_append},
-      // Without this witness the properties above would hold of logs that never decide anything.
       {.name = "entry_decided",
        .kind = PropertyKind::reachable,
        .sentence = "some entry is decided",

@@ -4,6 +4,8 @@
 // votes, a lease where no two servers ever lead at once. So a check also seeks a reachable state
 // that meets each premise. These witnesses cost a search nothing once they are found. `list
 // properties` does not show them. Their sentences follow "there is a reachable state in which".
+// `properties/ready_premises.h` adds the premises about leaders and logs, which protocol files
+// share.
 #include "properties/raft/predicates.h"
 #include "properties/raft/property_list.h"
 

@@ -5,20 +5,23 @@
 
 #include <fmt/format.h>
 
+#include "model/user_text.h"
+
 namespace scrutineer::voting {
 
 Members::Members(const kit::Protocol& protocol) {
   using kit::FieldKind;
   for (const kit::FieldPlace& field : protocol.node_fields()) {
     const bool is_count = field.kind == FieldKind::term || field.kind == FieldKind::number;
-    if (field.name == "role" && std::ranges::count(field.words, "leader") > 0) role = &field;
+    if (field.name == "role" && std::ranges::any_of(field.words, is_leader_word)) role = &field;
     if (field.name == "term" && is_count) term = &field;
     if (field.name == "voted_for" && field.kind == FieldKind::server) voted_for = &field;
   }
 }
 
 Voter Members::voter_in(kit::Value node) const {
-  return {role->words[role->number_in(node)] == "leader", static_cast<int>(term->number_in(node)),
+  return {is_leader_word(role->words[role->number_in(node)]),
+          static_cast<int>(term->number_in(node)),
           voted_for == nullptr ? no_server : static_cast<ServerId>(voted_for->number_in(node))};
 }
 

@@ -39,7 +39,7 @@ struct Members {
   /// REQUIRES: has_leaders().
   [[nodiscard]] Voter voter_in(kit::Value node) const;
 
-  const kit::FieldPlace* role = nullptr;  // one of its words is "leader"
+  const kit::FieldPlace* role = nullptr;  // one of its words is a leader's
   const kit::FieldPlace* term = nullptr;
   const kit::FieldPlace* voted_for = nullptr;
 };

@@ -12,8 +12,9 @@
 namespace scrutineer {
 namespace {
 
-// The depth of a result of `check` is 11; its longest traces have some 100,000 values.
-constexpr std::size_t depth_max = 32;
+// The depth of a result of `check` is 11, and a node program's answers add up to 200. The longest
+// traces have some 100,000 values.
+constexpr std::size_t depth_max = 256;
 constexpr std::size_t values_max = std::size_t{1} << 22U;
 
 // The parser's reason without its own numbering and without the text that it read.

@@ -13,6 +13,7 @@
 #include "model/packed/tables.h"
 #include "model/reduction/symmetry.h"
 #include "model/user_text.h"
+#include "properties/ready_premises.h"
 #include "traces/judge.h"
 #include "traces/kit/phrases.h"
 
@@ -281,6 +282,7 @@ std::vector<Property<kit::Cluster>> Rulebook::chosen(const PropertyChoice& choic
       all.push_back(std::move(one));
     }
   }
+  for (auto& one : ready_premises(settings.rules, choice.witnesses)) all.push_back(std::move(one));
   return chosen_among(std::move(all), choice);
 }
 
@@ -398,8 +400,11 @@ Action action_of_words(std::string_view words, const Settings& settings) {
     if (example.empty()) example = describe(action, settings);
     if (kinds.is_delivery(action.kind) && !settings.rules->is_opaque())
       action = nearest_delivery(action, typed, settings);
-    const std::vector<std::string> known = essence_of(describe(action, settings), kinds);
-    if (std::equal(typed.begin() + 1, typed.end(), known.begin() + 1, known.end())) return action;
+    const std::string text = describe(action, settings);
+    for (const Tokens& known :
+         {essence_of(text, kinds), essence_of(kit::without_type(text), kinds)}) {
+      if (std::equal(typed.begin() + 1, typed.end(), known.begin() + 1, known.end())) return action;
+    }
   }
   if (!example.empty()) {
     throw kit::UnreadableAction(fmt::format(
@@ -460,7 +465,7 @@ namespace {
 // servers that have nothing to do with the slice.
 std::string step_text(const kit::Machine& machine, const Action& action) {
   if (!machine.kinds().is_of_links(action.kind)) {
-    std::string text = kit::describe(machine, action);
+    std::string text = kit::without_type(kit::describe(machine, action));
     text.back() = '\n';
     text[text.find('(')] = ' ';
     return text;

@@ -36,14 +36,16 @@ void teach(Program& program, Run& run, const std::vector<std::string>& answers) 
 }
 
 json words_json(const Vocabulary& words) {
-  return {{"inputs", words.inputs},   {"types", words.types},
-          {"members", words.members}, {"start_points", words.start_points},
-          {"roles", words.roles},     {"leads_in_term_0", words.leads_in_term_0}};
+  return {{"inputs", words.inputs},        {"types", words.types},
+          {"members", words.members},      {"start_points", words.start_points},
+          {"roles", words.roles},          {"leads_in_term_0", words.leads_in_term_0},
+          {"is_literal", words.is_literal}};
 }
 
 Vocabulary words_in(const json& all) {
-  Vocabulary words{all.at("inputs"),  all.at("types"), all.at("start_points"),
-                   all.at("members"), all.at("roles"), all.at("leads_in_term_0")};
+  Vocabulary words{
+      all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
+      all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
   std::size_t points = words.start_points;
   for (const auto* some : {&words.inputs, &words.types}) {
     for (const auto& [name, most] : *some) points = std::max(points, most);
@@ -107,6 +109,7 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
     if (one.is_preview) told["is_preview"] = true;
     if (one.crash_point > 0) told["crash_point"] = one.crash_point;
     if (!one.log.empty()) told["log"] = one.log;
+    if (!one.line.empty()) told["line"] = one.line;
   }
   const json all = {{"wire", 1},
                     {"hello", json::parse(settings.rulebook->described.program->greeting())},
@@ -146,7 +149,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
       for (const json& one : recording.at("exchanges")) {
         run.push_back({one.at("step"), JsonPlace(one).member("server").integer(1, servers),
                        Request::of(one.at("request")), one.value("is_preview", false),
-                       one.value("crash_point", std::size_t{0}), nullptr, one.value("log", "")});
+                       one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
+                       one.value("line", "")});
         answers.push_back(text_of_json(one.at("answer")));
       }
       teach(*program, run, answers);
@@ -194,7 +198,7 @@ Story story_of(served::KitTrace trace) {
 std::string requests_text(const std::string& hello, const Run& run, ServerId server) {
   std::string text = hello + "\n";
   for (const Exchange& one : run) {
-    if (one.server == server && !one.is_preview) text += one.request.line() + "\n";
+    if (one.server == server && !one.is_preview) text += one.text() + "\n";
   }
   return text;
 }
@@ -220,7 +224,8 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
     json old_part = defined_part(*run[static_cast<std::size_t>(&one - again.data())].answer, {});
     json new_part = defined_part(now, {});
     for (json* part : {&old_part, &new_part}) {
-      for (const char* name : {"state", "disk", "crash_points", "inputs"}) part->erase(name);
+      for (const char* name : {"state", "disk", "crash_points", "inputs", "bound"})
+        part->erase(name);
       if (one.is_preview) part->erase("send");
       if (!part->contains("panic")) part->emplace("view", json::object());
     }

@@ -9,6 +9,7 @@
 #include <boost/uuid/name_generator_sha1.hpp>
 #include <boost/uuid/uuid_io.hpp>
 
+#include "model/kit/texts.h"
 #include "model/user_text.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
@@ -101,7 +102,7 @@ void read_path(const JsonPlace& place, TraceFile& trace) {
     const TraceAction action = model.read_action(step.member("action"));
     const std::string given = step.member("action").member("text").string();
     trace.path.steps.emplace_back(action, model.read_state(step.member("state")));
-    if (given == action.text) continue;
+    if (kit::is_same_action(given, action.text)) continue;
     trace.contradictions.push_back(
         {k + 1,
          fmt::format("/steps/{}/action/text is {}; accepted: '{}', to match its other members", k,

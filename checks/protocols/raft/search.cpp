@@ -13,6 +13,7 @@
 #include "model/raft/reduction/reducer.h"
 #include "model/raft/setting_table.h"
 #include "model/reduction/relative_terms.h"
+#include "properties/ready_premises.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -31,6 +32,10 @@ class Searched {
   Searched(const Settings& settings, const PropertyChoice& properties)
       : Searched(settings, history_for(properties.names)) {
     check_.properties = cluster_properties(settings, layout_.codec.extent(), properties);
+    const std::shared_ptr<const kit::Protocol> rules(layout_.tables, &layout_.tables->protocol());
+    for (auto& one : ready_premises(rules, properties.witnesses)) {
+      check_.properties.push_back(std::move(one));
+    }
   }
   void ask(const std::vector<Property<kit::Cluster>>& questions, std::size_t witnesses,
            bool compares_names) {

@@ -12,6 +12,7 @@
 #include "model/raft/setting_table.h"
 #include "model/raft/variants.h"
 #include "properties/raft/property_list.h"
+#include "properties/ready_premises.h"
 #include "traces/raft/phrases.h"
 
 namespace scrutineer::raft {
@@ -128,6 +129,7 @@ ServedProtocol described_raft() {
   protocol.witnesses = [](const Values& values, const kit::Extent& extent) {
     return cluster_witnesses(settings_of(values), extent);
   };
+  protocol.ready_members = all_ready_members;
   protocol.bounds_to_raise = {"mitigations.max_grants"};
   protocol.may_happen = may_happen;
   protocol.other_actions = other_actions;

@@ -144,7 +144,7 @@ void add_other_results(Json& results, const SuiteReport& report, const SuiteRun&
                                   fmt::format("{}:{}", run.name, one.what)));
   }
   for (const Remark& remark : result.remarks) {
-    if (!report.is_strict || remark.is_allowed) continue;
+    if (!report.is_strict || !remark.fails_strict_suite()) continue;
     results.push_back(result_json(report, place_of(report, run), run, remark_rule,
                                   fmt::format("{}: {}.", run.name, remark.text),
                                   fmt::format("{}:{}", run.name, remark.subject)));

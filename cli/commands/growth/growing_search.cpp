@@ -31,8 +31,8 @@ void GrowingSearch::open_next(const Bounds& bounds) {
   }
 }
 
-std::optional<CheckOutcome> GrowingSearch::search(const Bounds& bounds,
-                                                  const CheckOptions& options) {
+std::optional<CheckOutcome> GrowingSearch::search(const Bounds& bounds, const CheckOptions& options,
+                                                  bool is_judged) {
   open_.erase(bounds);
   Settings settings = check_.settings;
   for (std::size_t a = 0; a < bounds.size(); ++a) settings.set(*rows_[a], bounds[a]);
@@ -54,12 +54,13 @@ std::optional<CheckOutcome> GrowingSearch::search(const Bounds& bounds,
   CheckOutcome outcome = run_searches(smaller, options);
   const SearchCost cost{static_cast<double>(outcome.distinct), outcome.seconds,
                         static_cast<double>(outcome.search_bytes)};
-  if (!has_ended(outcome)) {
+  if (has_ended(outcome)) {
+    growth_.add(bounds, cost);
+    open_next(bounds);
+  } else {
     open_[bounds] = BegunSearch{outcome.levels, outcome.expanded, cost};
-    return outcome;
   }
-  growth_.add(bounds, cost);
-  open_next(bounds);
+  if (is_judged) judge_outcome(smaller, options, outcome);
   return outcome;
 }
 

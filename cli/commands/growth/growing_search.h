@@ -28,8 +28,10 @@ class GrowingSearch {
   GrowingSearch(const Check& check, ReductionNames reductions, Rows rows, Bounds first,
                 Bounds last);
 
-  /// Searches the bounds. Nothing if no search supports them.
-  std::optional<CheckOutcome> search(const Bounds& bounds, const CheckOptions& options);
+  /// Searches the bounds. Nothing if no search supports them. Only a judged outcome has a verdict
+  /// to show; an estimate needs the size alone.
+  std::optional<CheckOutcome> search(const Bounds& bounds, const CheckOptions& options,
+                                     bool is_judged = false);
 
   /// The cheapest bounds that were not searched, but all of whose lower neighbours were; nothing if
   /// none is known to fit into so many seconds, and none is worth a try.

@@ -1,0 +1,44 @@
+#include "checks/subject/evidence.h"
+
+#include <algorithm>
+
+namespace scrutineer {
+
+Verdict earned_verdict(const CheckOutcome& outcome) {
+  const auto any_property = [&](const auto& is_so) {
+    return std::ranges::any_of(outcome.properties, is_so);
+  };
+  const auto any_remark = [&](bool Remark::*is_so) {
+    return std::ranges::any_of(outcome.remarks,
+                               [&](const Remark& one) { return one.*is_so && !one.is_allowed; });
+  };
+  using One = const CheckedProperty&;
+  if (any_property([](One one) { return one.verdict == PropertyVerdict::violated; })) {
+    return Verdict::violated;
+  }
+  // A search for witnesses alone ends with the last one that the user has asked for.
+  const auto is_open = [&](One one) {
+    return one.verdict == PropertyVerdict::undecided &&
+           (one.kind != PropertyKind::reachable || outcome.stop != StopReason::witnessed);
+  };
+  if (is_limit(outcome.stop) || any_property(is_open) || any_remark(&Remark::is_cut_short)) {
+    return Verdict::incomplete;
+  }
+  // A vacuous invariant has a remark, which the user may allow.
+  const auto is_unmet = [](One one) {
+    return one.verdict == PropertyVerdict::expectation_not_met ||
+           (one.verdict == PropertyVerdict::vacuous && one.liveness != nullptr);
+  };
+  const bool was_asked = !any_property(is_unmet) && !any_remark(&Remark::is_decisive);
+  return was_asked ? Verdict::holds : Verdict::expectation_not_met;
+}
+
+PropertyVerdict earned_verdict(const LivenessResult& answer) {
+  if (answer.verdict == Verdict::violated) return PropertyVerdict::violated;
+  const bool is_decided = answer.verdict != Verdict::incomplete && !is_limit(answer.stop) &&
+                          answer.failing == 0 && answer.at_bound == 0;
+  if (!is_decided) return PropertyVerdict::undecided;
+  return answer.is_vacuous ? PropertyVerdict::vacuous : PropertyVerdict::holds;
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,106 @@
+#include "model/node/first_walks.h"
+
+#include <array>
+#include <random>
+#include <set>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/node/rules.h"
+#include "model/user_text.h"
+
+namespace scrutineer::node {
+namespace {
+
+// Goes down into the member that has the most values, as long as there are objects.
+std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect) {
+  if (!answers.back()->state) {
+    return "its history, since the program has no state; each delivery of a copy adds to it, so "
+           "choose another network, and give each input a budget (max_inputs.NAME)";
+  }
+  std::vector<nlohmann::json> values;
+  for (const Answer* one : answers) {
+    nlohmann::json all = defined_part(*one, dialect);
+    values.push_back({{"disk", all["disk"]}, {"state", all["state"]}});
+  }
+  std::string path;
+  std::string name;
+  while (values.back().is_object() && !values.back().empty()) {
+    std::size_t most = 0;
+    for (const auto& [key, last] : values.back().items()) {
+      std::set<nlohmann::json> seen;
+      for (const nlohmann::json& one : values) seen.insert(one.contains(key) ? one[key] : nullptr);
+      if (seen.size() >= most) name = key;
+      most = std::max(most, seen.size());
+    }
+    if (most < values.size() / 4) break;  // it is the object that grows
+    path += (path.empty() ? "" : ".") + name;
+    for (nlohmann::json& one : values)
+      one = one.contains(name) ? nlohmann::json(one[name]) : nullptr;
+  }
+  const std::size_t dot = path.rfind('.');
+  // What the view shows, under whatever name, is part of the state that properties judge.
+  std::set<std::map<std::string, std::uint64_t>> views;
+  for (const Answer* one : answers) views.insert(one->view);
+  const bool is_shown =
+      views.size() >= answers.size() / 4 || answers.back()->view.contains(path.substr(dot + 1));
+  const bool may_go = path.starts_with("state.") && !is_shown;
+  return printable(fmt::format(
+      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
+      path.empty() ? "state" : path,
+      may_go
+          ? fmt::format(", or if it does not matter, set leave_out.{}=true", path.substr(dot + 1))
+          : ""));
+}
+
+// No election takes a log so far by itself; a budget may.
+std::size_t endless_log(const kit::Bounds& bounds) {
+  std::size_t entries = 24;
+  for (const auto& [name, most] : bounds.max_inputs) entries += at(most);
+  return entries;
+}
+
+}  // namespace
+
+Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
+  constexpr int walks = 12;
+  constexpr int patience = 24;  // steps without a new local state
+  // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
+  constexpr std::size_t endless = 160;
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
+  const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
+  for (int walk = 0; walk < walks && goes_on(); ++walk) {
+    kit::World world = machine.initial();
+    std::array<std::set<kit::Value>, servers_max + 1> seen;
+    std::array<std::vector<const Answer*>, servers_max + 1> answers;
+    for (int idle = 0; idle < patience && goes_on(); ++idle) {
+      std::vector<kit::Action> actions = machine.actions_to_try(world);
+      std::optional<kit::World> next;
+      while (!actions.empty() && (!next || *next == world) && !rules.program().is_late()) {
+        std::swap(actions[random() % actions.size()], actions.back());
+        next = machine.after(world, actions.back());
+        actions.pop_back();
+      }
+      if (!next || *next == world) break;
+      world = *std::move(next);
+      for (ServerId i = 1; i <= rules.servers(); ++i) {
+        const Answer* const answer = rules.answer_in(world.node[at(i)]);
+        if (answer == nullptr || !seen[at(i)].insert(world.node[at(i)]).second) continue;
+        idle = 0;
+        answers[at(i)].push_back(answer);
+        const std::size_t first = log_of(answers[at(i)].front()->log).size();
+        if (!is_log_bounded &&
+            log_of(answer->log).size() >= first + endless_log(machine.bounds())) {
+          return {"the log; bound it with max_entries", true};
+        }
+        if (answers[at(i)].size() < endless) continue;
+        return {fastest_member(answers[at(i)], rules.program().dialect)};
+      }
+    }
+  }
+  return {};
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,23 @@
+// What a parser of JSON loses of an answer: numbers beyond 64 bits, and the order of members.
+//
+// Idea: two bodies are equal whatever the order of their members, but the program gets a body back
+// as it wrote it. So we compare parsed values, and keep the text beside them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace scrutineer::node {
+
+/// A parsed value has a number that it would round as a string with this prefix. Trace files have
+/// such strings, and `model/lua/values.lua` reads them.
+inline constexpr std::string_view wide_prefix = "number:";
+
+/// Returns the line with such strings in the place of its wide numbers; empty if it has none.
+[[nodiscard]] std::string with_wide_numbers_quoted(std::string_view line);
+
+/// Returns the bodies and disks of an answer, as the program has written them but without blanks.
+[[nodiscard]] std::vector<std::string> bodies_and_disks_in(std::string_view line);
+
+}  // namespace scrutineer::node
