@@ -11,10 +11,14 @@ import (
 	"io"
 	"os"
 	"reflect"
+	"runtime"
 	"runtime/debug"
 	"sort"
 	"strconv"
+	"strings"
+	"sync"
 	"unicode/utf8"
+	"unsafe"
 )
 
 // Object is a JSON object.
@@ -26,6 +30,7 @@ type Program struct {
 	Sentence string              `json:"sentence,omitempty"` // what is checked
 	Settings map[string]Setting  `json:"settings,omitempty"` // for --set NAME=VALUE
 	Usual    Object              `json:"usual,omitempty"`    // defaults for Scrutineer's settings
+	Assumes  []string            `json:"assumes,omitempty"`  // what is left out: "no send fails"
 	Start    func(*Host) Adapter `json:"-"`                  // makes a node from the host's disk
 }
 
@@ -71,9 +76,20 @@ type Host struct {
 
 	settings    Object
 	disk        json.RawMessage
-	sent        []Object
-	crashPoints []Object
+	sent        []wireMessage
+	crashPoints []wireCrashPoint
+	bounds      []string
 	isReplay    bool
+}
+
+type wireMessage struct {
+	Dest string          `json:"dest"`
+	Body json.RawMessage `json:"body"`
+}
+
+type wireCrashPoint struct {
+	Sent int             `json:"sent"`
+	Disk json.RawMessage `json:"disk"`
 }
 
 // Logf writes a line to standard error, which traces show. It saves the time in a replay.
@@ -100,7 +116,9 @@ func (h *Host) Peers() (peers []string) {
 
 // Send puts a copy of body on the network.
 func (h *Host) Send(dest string, body any) {
-	h.sent = append(h.sent, Object{"dest": dest, "body": wireJSON(body)})
+	if !h.isReplay {
+		h.sent = append(h.sent, wireMessage{dest, wireJSON(body)})
+	}
 }
 
 // Store replaces the disk with the JSON of value, so only exported fields survive a crash.
@@ -117,7 +135,17 @@ func (h *Host) Load(into any) bool {
 
 // CrashPoint lets a crash come here, inside a step, with what has been sent and stored so far.
 func (h *Host) CrashPoint() {
-	h.crashPoints = append(h.crashPoints, Object{"sent": len(h.sent), "disk": h.disk})
+	h.crashPoints = append(h.crashPoints, wireCrashPoint{len(h.sent), h.disk})
+}
+
+// Bound says that the adapter has cut something in this step. The report quotes it as a remark.
+func (h *Host) Bound(text string) {
+	for _, known := range h.bounds {
+		if known == text {
+			return
+		}
+	}
+	h.bounds = append(h.bounds, text)
 }
 
 // NameOrNull is for a view's "voted_for", where no vote is null.
@@ -201,6 +229,7 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 	if request.Type == "hello" {
 		return s.hello(request)
 	}
+	wireGaps.met = nil
 	s.step(request)
 	if request.Replay {
 		return []byte("{}")
@@ -211,12 +240,16 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 	if dump != nil {
 		report.State = nil
 	}
+	for _, assumption := range wireAssumptions() {
+		s.host.Bound("the state is complete only if " + assumption)
+	}
 	answer = wireJSON(struct {
 		Report
-		Send        []Object        `json:"send,omitempty"`
-		Disk        json.RawMessage `json:"disk"`
-		CrashPoints []Object        `json:"crash_points,omitempty"`
-	}{report, s.host.sent, s.host.disk, s.host.crashPoints})
+		Send        []wireMessage    `json:"send,omitempty"`
+		Disk        json.RawMessage  `json:"disk"`
+		CrashPoints []wireCrashPoint `json:"crash_points,omitempty"`
+		Bound       string           `json:"bound,omitempty"`
+	}{report, s.host.sent, s.host.disk, s.host.crashPoints, strings.Join(s.host.bounds, "; ")})
 	if dump == nil {
 		return answer
 	}
@@ -234,10 +267,25 @@ func (s *wireServer) hello(request *wireRequest) []byte {
 			panic(err)
 		}
 	}
+	program := s.program
+	program.Assumes = append(append([]string(nil), program.Assumes...), s.survey()...)
 	return wireJSON(struct {
 		Version int `json:"version"`
 		Program
-	}{1, s.program})
+	}{1, program})
+}
+
+// Only a report shows what Dump will miss, so hello starts a node on trial.
+func (s *wireServer) survey() (assumptions []string) {
+	wireGaps.met, wireGaps.named, wireGaps.surveyed = nil, nil, map[wireSite]bool{}
+	defer func() {
+		_ = recover() // the real start will report it
+		assumptions = wireAssumptions()
+		wireGaps.named, wireGaps.surveyed = wireGaps.met, nil
+	}()
+	s.step(&wireRequest{Type: "start", Node: s.nodes[0], Replay: true})
+	s.node.Report()
+	return
 }
 
 func (s *wireServer) step(request *wireRequest) {
@@ -256,7 +304,7 @@ func (s *wireServer) step(request *wireRequest) {
 	if s.node == nil {
 		panic("no node has started")
 	}
-	s.host.sent, s.host.crashPoints, s.host.isReplay = nil, nil, request.Replay
+	s.host.sent, s.host.crashPoints, s.host.bounds, s.host.isReplay = nil, nil, nil, request.Replay
 	switch request.Type {
 	case "input":
 		s.node.Input(request.Name)
@@ -276,12 +324,64 @@ func wireJSON(value any) json.RawMessage {
 }
 
 // Dump returns all that value reaches, unexported fields included, as JSON for Report.State.
-// It skips functions, channels, unsafe pointers, locks and the Host, and the fields that leaveOut
-// names as "field" or "Type.field". Leave out loggers, clocks and counters that decide nothing.
+// It skips the Host, and the fields that leaveOut names as "field" or "Type.field". Leave out
+// loggers, clocks and counters that decide nothing. It cannot read what a function captures, or
+// where an unsafe pointer leads. Scrutineer's report names all these fields.
 func Dump(value any, leaveOut ...string) json.RawMessage {
+	wireNote(wireUnreached, "")
+	for _, name := range leaveOut {
+		wireNote(wireLeftOut, name)
+	}
 	d := wireDumper{leaveOut: leaveOut, seen: map[wirePlace]int{}, text: make([]byte, 0, 4096)}
-	d.write(reflect.ValueOf(value))
+	d.dynamic(reflect.ValueOf(value))
 	return d.text
+}
+
+// A gap is something that Dump misses, with the assumption that excuses it.
+type wireGap struct{ assumption, field string }
+
+const (
+	wireUnreached = "globals, the capacity of slices and pointers into other values decide nothing"
+	wireLeftOut   = "the fields that Dump leaves out decide nothing"
+	wireCaptured  = "functions capture no state of their own"
+	wireUnsafe    = "unsafe pointers lead to no state of their own"
+)
+
+type wireSite struct {
+	of    reflect.Type
+	field string
+}
+
+// The answer to hello names the gaps that the types of a new node foretell. An interface may bring
+// another gap later, and that one becomes the bound of its step.
+var wireGaps struct {
+	named, met map[wireGap]bool  // by hello; since the request began, and not named
+	surveyed   map[wireSite]bool // nil except during hello
+}
+
+func wireNote(assumption, field string) {
+	if gap := (wireGap{assumption, field}); !wireGaps.named[gap] {
+		if wireGaps.met == nil {
+			wireGaps.met = map[wireGap]bool{}
+		}
+		wireGaps.met[gap] = true
+	}
+}
+
+func wireAssumptions() (all []string) {
+	fields := map[string][]string{}
+	for gap := range wireGaps.met {
+		fields[gap.assumption] = append(fields[gap.assumption], gap.field)
+	}
+	for assumption, names := range fields {
+		sort.Strings(names)
+		if list := strings.TrimPrefix(strings.Join(names, ", "), ", "); list != "" {
+			assumption += " (" + list + ")"
+		}
+		all = append(all, assumption)
+	}
+	sort.Strings(all)
+	return all
 }
 
 // It writes the text itself: a tree for encoding/json would take most of a check's time.
@@ -289,6 +389,7 @@ type wireDumper struct {
 	leaveOut []string
 	seen     map[wirePlace]int // numbered in the order of the walk, since addresses differ
 	count    int
+	field    string // the one that is being written
 	text     []byte
 }
 
@@ -315,21 +416,75 @@ func (d *wireDumper) write(v reflect.Value) {
 		d.text = strconv.AppendUint(d.text, v.Uint(), 10)
 	case kind == reflect.String:
 		d.put(wireText(v.String()))
-	case !v.IsValid() || wireSkips(v.Type()) || kind == reflect.Interface && v.IsNil():
-		d.put("null")
 	case kind == reflect.Struct:
 		d.fields(v)
 	case kind == reflect.Array:
 		d.elements(v)
+	case v.CanFloat() || v.CanComplex():
+		d.put(wireText(fmt.Sprint(v))) // JSON has no NaN
+	case !v.IsValid() || v.IsNil() || v.Type() == wireHost:
+		d.put("null")
 	case kind == reflect.Interface:
 		d.put("{" + wireText(v.Elem().Type().String()) + ":")
-		d.write(v.Elem())
+		d.dynamic(wireExposed(v).Elem())
 		d.put("}")
-	case kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Slice:
-		d.target(v)
+	case kind == reflect.Func:
+		wireNote(wireCaptured, d.field)
+		// Inlining and generics give one name to several functions, but not one place in the code.
+		place := int(v.Pointer() - reflect.ValueOf(wireText).Pointer())
+		d.put(wireText(runtime.FuncForPC(v.Pointer()).Name() + " at " + strconv.Itoa(place)))
+	case kind == reflect.UnsafePointer:
+		wireNote(wireUnsafe, d.field)
+		d.put("true")
 	default:
-		d.put(wireText(fmt.Sprint(v))) // a real or a complex number: JSON has no NaN
+		d.target(v)
 	}
+}
+
+// dynamic writes a value whose type no field declares.
+func (d *wireDumper) dynamic(v reflect.Value) {
+	if wireGaps.surveyed != nil && v.IsValid() {
+		d.survey(v.Type(), d.field)
+	}
+	d.write(v)
+}
+
+// survey notes the gaps that a value of this type may come to have.
+func (d *wireDumper) survey(t reflect.Type, field string) {
+	if wireGaps.surveyed[wireSite{t, field}] || t == wireHost {
+		return
+	}
+	wireGaps.surveyed[wireSite{t, field}] = true
+	switch t.Kind() {
+	case reflect.Func:
+		wireNote(wireCaptured, field)
+	case reflect.UnsafePointer:
+		wireNote(wireUnsafe, field)
+	case reflect.Map:
+		d.survey(t.Key(), field)
+		d.survey(t.Elem(), field)
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Chan:
+		d.survey(t.Elem(), field)
+	case reflect.Struct:
+		layout := wireLayoutOf(t)
+		if layout.atomicTarget != nil {
+			d.survey(layout.atomicTarget, field)
+		}
+		for _, one := range layout.fields {
+			if !d.leavesOut(&one) {
+				d.survey(t.Field(one.index).Type, one.fullName)
+			}
+		}
+	}
+}
+
+// wireExposed lifts reflection's ban on copying what came from an unexported field. Such a value
+// always has an address, because fields gives one to every struct.
+func wireExposed(v reflect.Value) reflect.Value {
+	if v.CanInterface() {
+		return v
+	}
+	return reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem()
 }
 
 // A second way to the same target is a reference, which ends cycles.
@@ -344,9 +499,6 @@ func (d *wireDumper) target(v reflect.Value) {
 		return
 	case isSlice:
 		place.length = v.Len()
-	case v.IsNil():
-		d.put("null")
-		return
 	}
 	if number, ok := d.seen[place]; ok {
 		d.put(`{"same as":` + strconv.Itoa(number) + "}")
@@ -356,13 +508,28 @@ func (d *wireDumper) target(v reflect.Value) {
 	d.count++
 	switch v.Kind() {
 	case reflect.Pointer:
+		if wireMayBeNil(v.Type().Elem()) {
+			d.put("[") // a pointer to nil is not nil
+			defer d.put("]")
+		}
 		d.write(v.Elem())
 	case reflect.Map:
-		d.entries(v)
+		d.entries(wireExposed(v))
+	case reflect.Chan:
+		d.channel(v)
 	default:
 		d.elements(v)
 		delete(d.seen, place) // whether two slices share an array is an accident of append
 	}
+}
+
+func wireMayBeNil(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Map, reflect.Slice, reflect.Chan, reflect.Func,
+		reflect.Interface, reflect.UnsafePointer:
+		return true
+	}
+	return false
 }
 
 func (d *wireDumper) elements(v reflect.Value) {
@@ -374,42 +541,131 @@ func (d *wireDumper) elements(v reflect.Value) {
 	d.close(']')
 }
 
-func (d *wireDumper) fields(v reflect.Value) {
-	d.put("{")
-	for _, field := range wireFields(v.Type()) {
-		skip := false
-		for _, name := range d.leaveOut {
-			skip = skip || name == field.name || name == field.fullName
+// wireChannel is the beginning of the runtime's hchan. To receive instead, and to send again, would
+// wake goroutines and empty a closed channel.
+type wireChannel struct {
+	length, room uint
+	ring         unsafe.Pointer
+	elementSize  uint16
+	closed       uint32
+}
+
+func (d *wireDumper) channel(v reflect.Value) {
+	c, of := (*wireChannel)(v.UnsafePointer()), v.Type().Elem()
+	head := *(*uint)(unsafe.Add(v.UnsafePointer(), wireHeadOffset()))
+	d.put(fmt.Sprintf(`{"closed":%t,"room":%d,"queue":[`, c.closed != 0, c.room))
+	for i := uint(0); i < c.length; i++ {
+		d.write(reflect.NewAt(of, unsafe.Add(c.ring, uintptr((head+i)%c.room)*of.Size())).Elem())
+		d.put(",")
+	}
+	d.close(']')
+	d.put("}")
+}
+
+// Versions of Go keep the index of a channel's head in different places. A known channel shows it.
+func wireHeadOffset() uintptr {
+	known := make(chan bool, 5)
+	known <- true
+	known <- true
+	known <- true
+	<-known
+	close(known)
+	address, word := reflect.ValueOf(known).UnsafePointer(), unsafe.Sizeof(uint(0))
+	c := (*wireChannel)(address)
+	isAsExpected := c.length == 2 && c.room == 5 && c.closed != 0
+	for offset := unsafe.Sizeof(*c); isAsExpected && offset < 12*word; offset += word {
+		if *(*uint)(unsafe.Add(address, offset)) == 1 {
+			return offset
 		}
-		if !skip {
+	}
+	panic("Dump cannot read the channels of this version of Go; leave them out")
+}
+
+func (d *wireDumper) fields(v reflect.Value) {
+	if !v.CanAddr() {
+		copied := reflect.New(v.Type()).Elem()
+		copied.Set(v)
+		v = copied
+	}
+	layout, outer := wireLayoutOf(v.Type()), d.field
+	switch {
+	case layout.atomicTarget != nil:
+		d.write(reflect.NewAt(layout.atomicTarget, v.FieldByName("v").UnsafePointer()))
+		return
+	case layout.isSyncMap:
+		all := map[any]any{}
+		(*sync.Map)(unsafe.Pointer(v.UnsafeAddr())).Range(func(key, value any) bool {
+			all[key] = value
+			return true
+		})
+		d.entries(reflect.ValueOf(all))
+		return
+	}
+	d.put("{")
+	for i := range layout.fields {
+		field := &layout.fields[i]
+		value := v.Field(field.index)
+		if !(field.mayLack && value.IsZero()) && !d.leavesOut(field) {
 			d.put(field.key)
-			d.write(v.Field(field.index))
+			d.field = field.fullName
+			d.write(value)
 			d.put(",")
 		}
 	}
+	d.field = outer
 	d.close('}')
+}
+
+func (d *wireDumper) leavesOut(field *wireField) bool {
+	for _, name := range d.leaveOut {
+		if name == field.name || name == field.fullName {
+			return true
+		}
+	}
+	return false
+}
+
+// wireLayout says how to read a struct.
+type wireLayout struct {
+	fields       []wireField
+	atomicTarget reflect.Type // T, for an atomic.Pointer[T]
+	isSyncMap    bool
 }
 
 type wireField struct {
 	index               int
 	name, fullName, key string
+	mayLack             bool // to keep answers short, a nil or a free lock is not written
 }
 
-// To ask a type for its fields takes longer than all the rest of a dump.
-var wireKnownFields = map[reflect.Type][]wireField{}
+var wireHost = reflect.TypeOf((*Host)(nil))
 
-func wireFields(t reflect.Type) []wireField {
-	fields, isKnown := wireKnownFields[t]
-	if isKnown {
-		return fields
+// To ask a type for its fields takes longer than all the rest of a dump.
+var wireLayouts = map[reflect.Type]*wireLayout{}
+
+func wireLayoutOf(t reflect.Type) *wireLayout {
+	if layout, isKnown := wireLayouts[t]; isKnown {
+		return layout
+	}
+	layout := &wireLayout{isSyncMap: t.ConvertibleTo(reflect.TypeOf((*sync.Map)(nil)).Elem())}
+	wireLayouts[t] = layout
+	if layout.isSyncMap || t.String() == "sync.Cond" || t.String() == "sync.Pool" {
+		return layout // the last two keep nothing that a program may rely on
 	}
 	for i := 0; i < t.NumField(); i++ {
-		if f := t.Field(i); f.Name != "_" && !wireSkips(f.Type) {
-			fields = append(fields, wireField{i, f.Name, t.Name() + "." + f.Name, `"` + f.Name + `":`})
+		f := t.Field(i)
+		if f.PkgPath == "sync/atomic" && strings.HasPrefix(f.Type.String(), "[0]*") {
+			layout.atomicTarget = f.Type.Elem().Elem()
+			break
+		}
+		if f.Name != "_" && f.Type != wireHost {
+			isLock := f.Type.String() == "sync.Mutex" || f.Type.String() == "sync.RWMutex"
+			mayLack := isLock || wireMayBeNil(f.Type)
+			layout.fields = append(layout.fields,
+				wireField{i, f.Name, t.Name() + "." + f.Name, `"` + f.Name + `":`, mayLack})
 		}
 	}
-	wireKnownFields[t] = fields
-	return fields
+	return layout
 }
 
 func (d *wireDumper) entries(v reflect.Value) {
@@ -419,7 +675,7 @@ func (d *wireDumper) entries(v reflect.Value) {
 	}
 	entries := make([]entry, 0, v.Len())
 	for next := v.MapRange(); next.Next(); {
-		keys := wireDumper{d.leaveOut, d.seenSoFar(next.Key()), d.count, nil}
+		keys := wireDumper{d.leaveOut, d.seenSoFar(next.Key()), d.count, d.field, nil}
 		keys.write(next.Key())
 		key := string(keys.text)
 		if key[0] != '"' {
@@ -451,16 +707,6 @@ func (d *wireDumper) seenSoFar(key reflect.Value) map[wirePlace]int {
 		seen[place] = number
 	}
 	return seen
-}
-
-func wireSkips(t reflect.Type) bool {
-	switch t.String() {
-	case "sync.Mutex", "sync.RWMutex", "sync.Cond", "sync.WaitGroup", "sync.Pool":
-		return true
-	}
-	kind := t.Kind()
-	return kind == reflect.Func || kind == reflect.Chan || kind == reflect.UnsafePointer ||
-		t == reflect.TypeOf((*Host)(nil))
 }
 
 // JSON would turn all bytes that are not UTF-8 into the same character.
