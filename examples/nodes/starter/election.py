@@ -47,7 +47,7 @@ class Election:
     def report(self) -> Json:
         return {
             # Everything that decides what the node does next.
-            "state": dump(self, leave_out={"send"}),
+            "state": dump(self),
             # What properties and traces see.
             "view": {"role": self.role, "term": self.term, "voted_for": self.voted_for},
             # What can happen now without a message.
