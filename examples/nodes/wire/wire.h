@@ -32,6 +32,8 @@ static struct {
   json_t* hello;     // the program's answer to hello
   json_t* greeting;  // the last request hello
   json_t* sent;      // the messages of this step
+  json_t* torn;      // its crash points
+  json_t* bound;     // what the adapter has cut in it, or NULL
   json_t* panic;     // why this step has failed, or NULL
 } wire;
 
@@ -88,6 +90,22 @@ static inline void wire_send(int dest, json_t* body) {
   json_array_append_new(wire.sent, message);
 }
 
+// Lets a crash come here, inside a step, with what has been sent so far. Takes over the reference
+// to `disk`, which is what would survive.
+static inline void wire_crash_point(json_t* disk) {
+  const int sent = (int)json_array_size(wire.sent);
+  json_array_append_new(wire.torn, json_pack("{s:i, s:o?}", "sent", sent, "disk", disk));
+}
+
+// Says that the adapter has cut something in this step. The report quotes it as a remark.
+static inline void wire_bound(const char* text) {
+  const char* known = json_string_value(wire.bound);
+  if (known != NULL && strstr(known, text) != NULL) return;
+  json_t* all = known == NULL ? json_string(text) : json_sprintf("%s; %s", known, text);
+  json_decref(wire.bound);
+  wire.bound = all;
+}
+
 static inline json_t* wire_answer(json_t* request) {
   if (wire_has_type(request, "hello")) {
     json_decref(wire.greeting);
@@ -95,6 +113,9 @@ static inline json_t* wire_answer(json_t* request) {
     return json_incref(wire.hello);
   }
   json_array_clear(wire.sent);
+  json_array_clear(wire.torn);
+  json_decref(wire.bound);
+  wire.bound = NULL;
   if (wire_has_type(request, "start")) {
     json_t* disk = json_object_get(request, "disk");
     node_start(wire_id(json_object_get(request, "node")), json_is_null(disk) ? NULL : disk);
@@ -115,15 +136,19 @@ static inline json_t* wire_answer(json_t* request) {
   json_t* answer = node_report();
   wire_require(json_is_object(answer), "node_report() did not return an object");
   json_object_set(answer, "send", wire.sent);
+  if (json_array_size(wire.torn) > 0) json_object_set(answer, "crash_points", wire.torn);
+  if (wire.bound != NULL) json_object_set(answer, "bound", wire.bound);
   return answer;
 }
 
 // Answers requests until the input ends, and returns the exit status. `hello` is JSON text with the
-// program's name; it may declare `settings` and `usual` bounds.
+// program's name; it may declare `settings` and `usual` bounds, and list under `assumes` what the
+// adapter leaves out: ["no send fails"].
 static inline int wire_serve(const char* hello) {
   FILE* answers = fdopen(dup(STDOUT_FILENO), "w");
   dup2(STDERR_FILENO, STDOUT_FILENO);
   wire.sent = json_array();
+  wire.torn = json_array();
   wire.hello = json_loads(hello, 0, NULL);
   wire_require(json_is_object(wire.hello), "wire_serve: hello is not a JSON object");
   json_object_set_new(wire.hello, "version", json_integer(1));
