@@ -19,6 +19,7 @@ static struct node {
   raft_time now;
   raft_term stored_term;
   raft_id stored_vote;
+  bool has_stored;                        // in this step
   struct raft_io_send* sends[sends_max];  // the library learns after the step that they have left
   int send_count;
 } node;
@@ -112,16 +113,22 @@ static int io_start(struct raft_io* io, unsigned ms, raft_io_tick_cb tick, raft_
   return 0;
 }
 
-static int io_set_term(struct raft_io* io, raft_term term) {
+static json_t* stored(void) {
+  return json_pack("{s:i, s:i}", "term", (int)node.stored_term, "vote", (int)node.stored_vote);
+}
+
+// Each call of the library is a write of its own, so a crash may come between two of them.
+static int store(raft_term term, raft_id vote) {
+  if (node.has_stored) wire_crash_point(stored());
+  node.has_stored = true;
   node.stored_term = term;
-  node.stored_vote = 0;
+  node.stored_vote = vote;
   return 0;
 }
 
-static int io_set_vote(struct raft_io* io, raft_id id) {
-  node.stored_vote = id;
-  return 0;
-}
+// The contract of set_term is to store the term and no vote, in one write.
+static int io_set_term(struct raft_io* io, raft_term term) { return store(term, 0); }
+static int io_set_vote(struct raft_io* io, raft_id id) { return store(node.stored_term, id); }
 
 static int io_send(struct raft_io* io, struct raft_io_send* request,
                    const struct raft_message* message, raft_io_send_cb done) {
@@ -140,6 +147,7 @@ static int io_send(struct raft_io* io, struct raft_io_send* request,
 static void finish_step(void) {
   for (int i = 0; i < node.send_count; i++) node.sends[i]->cb(node.sends[i], 0);
   node.send_count = 0;
+  node.has_stored = false;
   if (node.raft.state == RAFT_UNAVAILABLE) wire_panic("the library has shut itself down");
 }
 
@@ -229,13 +237,18 @@ static json_t* node_report(void) {
       json_is_true(wire_setting("transfer"))) {
     json_array_append_new(inputs, json_string("transfer"));
   }
-  return json_pack("{s:o, s:o, s:o, s:{s:i, s:i}}", "state", state, "view", view, "inputs", inputs,
-                   "disk", "term", (int)node.stored_term, "vote", (int)node.stored_vote);
+  return json_pack("{s:o, s:o, s:o, s:o}", "state", state, "view", view, "inputs", inputs, "disk",
+                   stored());
 }
 
 int main(void) {
   return wire_serve(
       "{\"name\": \"c-raft\", \"sentence\": \"C-Raft's election\", \"usual\": {\"max_term\": 3},"
+      " \"assumes\": ["
+      "  \"no client writes, no member changes, and no snapshot is taken\","
+      "  \"no write or send fails, and each send completes within its step\","
+      "  \"a transfer expires at its server's next timeout, and only then\","
+      "  \"the readings of the clock, which the state leaves out, decide nothing\"],"
       " \"settings\": {"
       "  \"transfer\": {\"default\": false, \"sentence\": \"a leader may hand over its role\"},"
       "  \"pre_vote\": {\"default\": false, \"sentence\": \"a trial election comes first\"}}}");

@@ -25,6 +25,14 @@ func main() {
 			"joiners": {Default: 0, Min: 0, Max: 6,
 				Sentence: "how many of the servers are no members until a leader adds them"},
 		},
+		Assumes: []string{
+			"no client writes or reads, and no log is compacted",
+			"CheckQuorum is off",
+			"no send is reported as failed",
+			"a transfer goes to the next member and never times out",
+			"each Ready is stored in one write before the next event",
+			"Advance covers a change of members only once it is applied",
+		},
 		Start: start,
 	})
 }
@@ -157,11 +165,19 @@ func (a *application) handleReady() {
 }
 
 func (a *application) store(ready raft.Ready) {
-	must(a.storage.Append(ready.Entries))
-	hard := a.node.BasicStatus().HardState
-	if !a.host.Flag("store_vote") {
-		hard.Vote = raft.None
+	if !raft.IsEmptySnap(ready.Snapshot) {
+		panic("Ready has a snapshot, although no log is compacted")
 	}
+	must(a.storage.Append(ready.Entries))
+	// Only Ready says what to store. The node's status would hide a Ready that lacks something.
+	if hard := ready.HardState; !raft.IsEmptyHardState(hard) {
+		if !a.host.Flag("store_vote") {
+			hard.Vote = raft.None
+		}
+		must(a.storage.SetHardState(hard))
+	}
+	hard, _, err := a.storage.InitialState()
+	must(err)
 	a.host.Store(disk{hard.Term, hard.Vote, hard.Commit, a.log()})
 }
 
@@ -186,8 +202,9 @@ func (a *application) Report() Report {
 		"add": leads && len(a.members()) < len(a.host.Nodes), "apply": a.waiting != nil,
 	})
 	// No window of 256 messages fills within the bounds, and only CheckQuorum reads RecentActive.
+	// The role decides the functions step and tick.
 	state := Dump(a, "logger", "electionElapsed", "heartbeatElapsed", "randomizedElectionTimeout",
-		"Inflights", "RecentActive")
+		"Inflights", "RecentActive", "step", "tick")
 	return Report{State: state, View: view, Inputs: inputs}
 }
 

@@ -28,8 +28,15 @@ func main() {
 	// Each delivery makes a new history, so messages must not repeat. The bootstrap uses term 1.
 	usual := Object{"network": "at-most-once", "max_term": 3,
 		"max_inputs.timeout": 2, "max_inputs.heartbeat": 0}
+	assumes := []string{
+		"no client writes, no member changes, and no snapshot is taken",
+		"no write fails, and no call fails or times out",
+		"a step's writes come before its messages",
+		"the transport has no pipeline, and the commit timer never fires",
+		"a new leader makes its first calls before its first entry is stored",
+	}
 	testing.Main(nil, []testing.InternalTest{{F: func(t *testing.T) { // only a test has bubbles
-		Serve(Program{Name: "hashicorp-raft", Usual: usual,
+		Serve(Program{Name: "hashicorp-raft", Usual: usual, Assumes: assumes,
 			Start: func(host *Host) Adapter { return start(t, host) }})
 		os.Exit(0)
 	}}}, nil, nil)
@@ -65,6 +72,7 @@ type node struct {
 	work  chan func()                     // leads into the bubble
 	done  chan bool
 	log   struct{ io.Writer }
+	wrote bool // in this step
 }
 
 func start(t *testing.T, host *Host) Adapter {
@@ -74,6 +82,7 @@ func start(t *testing.T, host *Host) Adapter {
 		defer close(n.done)
 		synctest.Test(t, func(*testing.T) {
 			for event := range n.work {
+				n.wrote = false
 				event()
 				time.Sleep(time.Minute) // longer than any wait before a retry
 				n.sendCalls()
@@ -222,10 +231,24 @@ func (n *node) disk() (d disk) {
 	return d
 }
 
+// Each call of a store is a write of its own, so a crash may come between two of them.
+func (n *node) write() *raft.InmemStore {
+	if n.wrote {
+		n.host.Store(n.disk())
+		n.host.CrashPoint()
+	}
+	n.wrote = true
+	return n.InmemStore
+}
+
+func (n *node) Set(key, value []byte) error              { return n.write().Set(key, value) }
+func (n *node) SetUint64(key []byte, value uint64) error { return n.write().SetUint64(key, value) }
+func (n *node) DeleteRange(from, to uint64) error        { return n.write().DeleteRange(from, to) }
+
 // A new leader's first entry races with its first calls. A slow disk lets the calls always win.
 func (n *node) StoreLogs(entries []*raft.Log) error {
 	time.Sleep(time.Millisecond)
-	return n.InmemStore.StoreLogs(entries)
+	return n.write().StoreLogs(entries)
 }
 
 func (*node) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {

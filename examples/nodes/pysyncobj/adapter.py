@@ -2,8 +2,7 @@
 
 The library's clock stands still, so a timer fires only when an input moves its deadline into the
 past. One tick of the library follows each event. No client writes: every leader appends an empty
-entry of its own, and that is enough for the three bugs in suite.toml. Snapshots, changes of
-membership, a leader's fallback timer and the library's TCP transport are not checked.
+entry of its own, and that is enough for the three bugs in suite.toml.
 """
 from typing import Any
 
@@ -20,6 +19,14 @@ HELLO = {
     "sentence": "PySyncObj's election and replication",
     # The library expects TCP: it would count a duplicated vote twice.
     "usual": {"network": "fifo", "max_inputs.heartbeat": 1},
+    "assumes": [
+        "no client writes, no member changes, and no snapshot is taken",
+        "the transport reports no failed send and no lost connection",
+        "one tick follows each message",
+        "a leader's fallback timer never fires",
+        "the journal stores a step's entries in one write, and never the commit index",
+        "the members that the state leaves out, such as the known leader, decide nothing",
+    ],
 }
 CONFIGURATION = SyncObjConf(autoTick=False)
 ROLES = ["follower", "candidate", "leader"]
