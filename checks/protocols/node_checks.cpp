@@ -32,6 +32,7 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
                      "off; rename {0} to {1}, or name what to check with --property",
                      member, meant),
          true});
+    remarks.back().is_final = true;  // without a term, the search may have no end
   }
   if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
     const bool needs_advice = words.has("role") && misses.empty();
@@ -39,6 +40,7 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
     remarks.push_back({"election_safety",
                        fmt::format("election_safety is off: {}{}", why, needs_advice ? advice : ""),
                        needs_advice});
+    remarks.back().is_final = needs_advice;
   }
   if (words.has("log") && !words.has("commit") && misses.empty()) {
     remarks.push_back(notice("view", "the properties of commits are off: the view has no commit"));

@@ -371,10 +371,15 @@ std::string unmet_text(const CheckOutcome& outcome) {
   if (!unseen.empty()) {
     reasons.push_back(fmt::format("no state within the bounds is a witness of {}", unseen));
   }
+  std::string_view last_why;  // several properties may wait for one premise
   for (const Remark& remark : outcome.remarks) {
     if (!remark.is_decisive || remark.is_allowed) continue;
     if (std::find(reasons.begin(), reasons.end(), remark.text) != reasons.end()) continue;
-    reasons.push_back(remark.text);
+    const bool is_idle = remark.text.starts_with(remark.subject + " says nothing");
+    const auto why = is_idle ? std::string_view(remark.text).substr(remark.subject.size()) : "";
+    const bool is_same = is_idle && last_why.starts_with(why);
+    reasons.push_back(is_same ? "likewise " + remark.subject : remark.text);
+    if (!is_same) last_why = why;
   }
   return fmt::format("{}", fmt::join(reasons, "; "));
 }

@@ -16,6 +16,7 @@ Verdict earned_verdict(const CheckOutcome& outcome) {
   if (any_property([](One one) { return one.verdict == PropertyVerdict::violated; })) {
     return Verdict::violated;
   }
+  if (any_remark(&Remark::is_final)) return Verdict::expectation_not_met;
   // A search for witnesses alone ends with the last one that the user has asked for.
   const auto is_open = [&](One one) {
     return one.verdict == PropertyVerdict::undecided &&

@@ -100,6 +100,8 @@ struct Remark {
   bool is_notice = false;
   /// It might have been decisive, but a limit or a signal ended the search for the answer.
   bool is_cut_short = false;
+  /// It is decisive, and no longer search could change that. So it outranks a limit.
+  bool is_final = false;
 
   [[nodiscard]] bool fails_strict_suite() const { return !is_allowed && !is_notice; }
 };

@@ -188,7 +188,9 @@ CheckOutcome try_program(Check check, CheckOptions options, const Streams& strea
   const auto& rulebook = static_cast<const served::KitSubject&>(*check.protocol).rulebook();
   streams.out << node::first_exchanges(rulebook, check.settings) << std::flush;
   choose_properties(check, std::vector<std::string>{"no_panic"});
-  options.search.limits.states_max = 5000;
+  // Local states without an end have long histories, and each new row replays one.
+  const bool is_endless = !rulebook.described.program->growth(check.settings).text.empty();
+  options.search.limits.states_max = is_endless ? 300 : 5000;
   options.closure_rows_max = options.table_rows_max = 0;
   options.guesses = false;
   CheckOutcome outcome = check.protocol->check(check.settings, check.properties, options, {});

@@ -54,6 +54,23 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
           : ""));
 }
 
+// Without a term in the view, max_term bounds nothing. The walks would notice that only after
+// minutes, since messages pile up with the terms. Returns the member that seems to be the term.
+std::string hidden_term(const std::vector<const Answer*>& answers, const Dialect& dialect) {
+  constexpr std::size_t terms_min = 8;  // no search gets through so many
+  if (answers.back()->view.contains("term")) return "";
+  std::map<std::string, std::set<nlohmann::json>> values;
+  for (const Answer* one : answers) {
+    const nlohmann::json members = defined_part(*one, dialect)["state"].flatten();
+    for (const auto& [pointer, value] : members.items()) {
+      if (!value.is_number() || !letters_of(pointer).ends_with("term")) continue;
+      values[pointer].insert(value);
+      if (values[pointer].size() == terms_min) return pointer.substr(pointer.rfind('/') + 1);
+    }
+  }
+  return "";
+}
+
 // No election takes a log so far by itself; a budget may.
 std::size_t endless_log(const kit::Bounds& bounds) {
   std::size_t entries = 24;
@@ -94,6 +111,13 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
         if (!is_log_bounded &&
             log_of(answer->log).size() >= first + endless_log(machine.bounds())) {
           return {"the log; bound it with max_entries", true};
+        }
+        const std::string term = answers[at(i)].size() % 16 == 0
+                                     ? hidden_term(answers[at(i)], rules.program().dialect)
+                                     : "";
+        if (!term.empty()) {
+          return {fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
+                              printable(term))};
         }
         if (answers[at(i)].size() < endless) continue;
         return {fastest_member(answers[at(i)], rules.program().dialect)};
