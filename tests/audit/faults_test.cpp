@@ -60,14 +60,36 @@ TEST_CASE("audit: each small log with a known fault gets its right answer") {
       {"hashicorp-trace-level", legal, {"3 elections won"}},
       {"dqlite-1.18.4", illegal, {"term 2 has 2 leaders"}},
       {"etcd-snapshot-restore", unchecked, {"all servers started again together", "n2.log:27"}},
-      {"tikv-one-region", unchecked, {"format raft-rs", "LEADS 6", "term 6    5 "}}};
+      {"tikv-one-region", unchecked, {"format raft-rs", "LEADS 6", "term 6    5 "}},
+      {"won-not-counted",
+       illegal,
+       {"term 2 has 2 leaders: n1 (n1.log:5), n2 (n2.log:4)", "2 elections won"}},
+      {"term-without-leader", unchecked, {"It is not known whether 1 term had a leader"}},
+      {"dqlite-voter",
+       unchecked,
+       {"a.log: format c-raft", "2 asked a (server 1) for a vote or pre-vote in term 3"}},
+      {"old-consul-term-0",
+       unchecked,
+       {"led until then, and stepped down", "steps down", "2 more that may have asked"}},
+      {"rejected-request",
+       unchecked,
+       {"format hashicorp", "term ?    192.0.2.3:4647 as rejected-request saw it"}}};
   for (const Row& row : rows) {
     const audit::Audit audit = audit_of(fault_logs(row.name));
     const std::string report = unwrapped_report(audit);
     INFO(report);
     CHECK(audit.verdict == row.verdict);
+    CHECK_FALSE(has(report, "term 0"));
     CHECK(has(report, "not understood") == has(row.name, ".csv"));  // its header
     for (const char* part : row.parts) CHECK_MESSAGE(has(report, part), part);
+  }
+}
+
+TEST_CASE("audit: a log that only mentions an election cannot be checked, in any form of report") {
+  const std::string log = (audit_tests_folder / "faults" / "rejected-request.log").string();
+  for (const char* option :
+       {"--json", "--junit", "--sarif", "--html", "--svg", "--mermaid", "--shiviz", "--trace"}) {
+    CHECK_MESSAGE(run_inside({"audit", log, option, "-"}).exit_status == 2, std::string(option));
   }
 }
 
