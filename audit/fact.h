@@ -38,6 +38,18 @@ inline constexpr std::array<std::string_view, 13> fact_names = {
   return fact_names[static_cast<std::size_t>(kind)];
 }
 
+/// What a line proves in passing. It is no step of its server, and no log needs to have it.
+enum class MentionKind : std::uint8_t {
+  leads,       // `peer` leads the term; without a peer, the node does
+  steps_down,  // the node led until now
+  voted,       // the node has voted for `peer` in the term; without a peer, for itself
+  in_term,     // the node is in the term
+  asked,       // `peer` asked the node for a vote or a pre-vote
+};
+
+inline constexpr std::array<std::string_view, 5> mention_names = {"leads", "steps_down", "voted",
+                                                                  "in_term", "asked"};
+
 /// Microseconds since 1970.
 using Time = std::int64_t;
 inline constexpr Time millisecond = 1000;
@@ -77,10 +89,11 @@ struct Place {
 
 struct Fact {
   FactKind kind = FactKind::log;
-  bool is_after_gap = false;   // lines before it are missing or could not be read
-  bool is_new_server = false;  // of a start: see `cluster/cluster.h`
-  bool is_term_old = false;    // it is that of a line long before: see `cluster/repairs.h`
-  std::uint8_t format = 0;     // a number of `Logs::formats`
+  bool is_after_gap = false;     // lines before it are missing or could not be read
+  bool is_new_server = false;    // of a start: see `cluster/cluster.h`
+  bool is_term_old = false;      // it is that of a line long before: see `cluster/repairs.h`
+  std::uint8_t format = 0;       // a number of `Logs::formats`
+  std::optional<FactKind> next;  // see `LineRule::next`
   Place place;
   Time time = no_time;   // by the clock of its node
   Time alive = no_time;  // of a leader: its last line that is no fact
@@ -96,6 +109,12 @@ struct Fact {
   std::int32_t needed = 0;    // and how many it says it needs
   std::uint32_t members = 0;  // a number of `Logs::member_lists`; 0 is an empty one
   bool operator==(const Fact&) const = default;
+};
+
+struct Mention {
+  MentionKind kind = MentionKind::leads;
+  Fact line;      // its `kind` means nothing; its `peer` stays a name, as the line has it
+  Name self = 0;  // what the line calls its own server
 };
 
 }  // namespace scrutineer::audit

@@ -40,6 +40,7 @@ class ClusterFinder {
       order_parts(logs_, node.facts);
       drop_repeats(logs_, node.facts);
       put_starts_first(logs_, node);
+      add_announced_lines(node);
     }
     const Time candidacy = shortest_candidacy(cluster_.nodes);
     for (ClusterNode& node : cluster_.nodes) tell_terms(node, candidacy);
@@ -55,6 +56,7 @@ class ClusterFinder {
     if (logs_.speakers.size() != 1 || logs_.files.size() == 1) return;
     const auto plain = [&](Name name) { return logs_.speakers.contains(name) ? 0 : name; };
     for (Fact& fact : logs_.facts) fact.node = plain(fact.node);
+    for (Mention& mention : logs_.mentions) mention.line.node = plain(mention.line.node);
     for (const OwnName& own : std::exchange(logs_.own_names, {})) {
       logs_.own_names.insert({own.file, plain(own.node), own.own});
     }
@@ -65,6 +67,11 @@ class ClusterFinder {
     std::vector<std::map<Name, std::size_t>> counts(logs_.files.size());
     for (const Fact& fact : logs_.facts) {
       if (fact.node != 0) ++counts[fact.place.file][fact.node];
+    }
+    const auto of_facts = counts;
+    for (const Mention& mention : logs_.mentions) {
+      const std::uint32_t file = mention.line.place.file;
+      if (mention.line.node != 0 && of_facts[file].empty()) ++counts[file][mention.line.node];
     }
     const auto by_count = [](const auto& a, const auto& b) { return a.second < b.second; };
     for (std::size_t file = 0; file < counts.size(); ++file) {
@@ -133,11 +140,26 @@ class ClusterFinder {
     }
     for (std::size_t k = 0; k < logs_.facts.size(); ++k) {
       if (owners_[k] == 0) continue;
-      const std::uint32_t file = logs_.facts[k].place.file;
-      auto& files = cluster_.nodes[owners_[k] - 1].files;
-      if (std::find(files.begin(), files.end(), file) == files.end()) files.push_back(file);
+      add_file(cluster_.nodes[owners_[k] - 1], logs_.facts[k].place.file);
     }
+    for (const Mention& mention : std::exchange(logs_.mentions, {})) assign(mention);
     make_names_different();
+  }
+
+  static void add_file(ClusterNode& node, std::uint32_t file) {
+    if (std::ranges::count(node.files, file) == 0) node.files.push_back(file);
+  }
+
+  void assign(const Mention& mention) {
+    const std::uint32_t file = mention.line.place.file;
+    const Name name = mention.line.node;
+    const bool is_stray = is_shared_[file] ? name == 0 : name != 0 && name != main_[file];
+    if (is_stray) return;
+    const std::string& id = logs_.names.text_of(name);
+    const std::size_t node = is_shared_[file] ? node_named("id " + id, id) : node_of_file(file);
+    set_known(name, node + 1);
+    cluster_.nodes[node].mentions.push_back(mention);
+    if (!logs_.files[file].copy_of) add_file(cluster_.nodes[node], file);
   }
 
   void set_known(Name name, std::size_t node) {
@@ -326,9 +348,11 @@ class ClusterFinder {
       const Name by = cluster_.numbers[heard.by];
       if (by != 0) cluster_.hearsay.try_emplace({cluster_.numbers[heard.of], heard.term, by}, time);
     }
-    for (ClusterNode& node : cluster_.nodes) {
+    for (Name number = 1; number <= cluster_.nodes.size(); ++number) {
+      ClusterNode& node = cluster_.nodes[number - 1];
+      for (Mention& mention : node.mentions) mention.line.node = number;
       for (Fact& fact : node.facts) {
-        fact.node = numbers[fact.node];
+        fact.node = number;
         fact.peer = numbers[fact.peer];
       }
     }

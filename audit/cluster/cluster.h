@@ -24,14 +24,15 @@ enum class ClockBasis : std::uint8_t {
 
 struct ClusterNode {
   std::string name;
-  bool has_log = false;
+  bool has_log = false;         // with facts; mentions alone do not make one
   bool is_member = true;        // false: no list of members has it
   bool is_nameless = false;     // its lines do not say whose they are, so that it may be any member
   bool has_other_name = false;  // its log is called as those of members are, and no member is
   // Why its lines prove nothing by their order: see `audit/cluster/repairs.h`. Usually
   // empty.
   std::string distrust;
-  std::vector<Fact> facts;  // `node` and `peer` are numbers of nodes, from 1
+  std::vector<Fact> facts;        // `node` and `peer` are numbers of nodes, from 1
+  std::vector<Mention> mentions;  // only their `node` is such a number
   std::vector<std::uint32_t> files;
   Time first = no_time;  // of its log, by its own clock
   Time last = no_time;

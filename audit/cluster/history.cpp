@@ -90,7 +90,7 @@ class HistoryWriter {
       case FactKind::leader_seen:
         expect_term(fact, state, "knows the leader");
         leave_office(fact, state);
-        return add_leader(fact.term, fact.peer, fact.place);
+        return history_.add_leader(fact.term, fact.peer, fact.place);
       case FactKind::vote_given:
         expect_term(fact, state, "votes");
         leave_office(fact, state);
@@ -99,7 +99,7 @@ class HistoryWriter {
         return add_own_vote(fact);
       case FactKind::vote_held:
         expect_term(fact, state, "has voted");
-        return add_vote(fact.node, fact.term, {fact.peer, fact.place});
+        return history_.add_vote(fact.node, fact.term, {fact.peer, fact.place});
       case FactKind::vote_received: return take_vote(fact, state);
       case FactKind::newer_term:
         state.raised_to = fact.term;
@@ -216,7 +216,7 @@ class HistoryWriter {
     state.role = Role::follower;
     state.raised_to = unknown;
     set_term(fact, state);
-    if (fact.peer != 0) add_vote(fact.node, fact.term, {fact.peer, fact.place});
+    if (fact.peer != 0) history_.add_vote(fact.node, fact.term, {fact.peer, fact.place});
   }
 
   void take_follower(const Fact& fact, NodeState& state) {
@@ -277,7 +277,7 @@ class HistoryWriter {
     state.tally = std::max(fact.tally, 0);
     state.tally_place = fact.place;
     set_term(fact, state);
-    add_vote(fact.node, fact.term, {fact.node, fact.place, true});
+    history_.add_vote(fact.node, fact.term, {fact.node, fact.place, true});
   }
 
   void add_candidacy(Name node, std::int64_t term) {
@@ -313,7 +313,7 @@ class HistoryWriter {
                              .tally_place = state.tally_place,
                              .needed = state.needed,
                              .members = state.members});
-    add_leader(fact.term, fact.node, fact.place);
+    history_.add_leader(fact.term, fact.node, fact.place);
     if (cluster_.voters > 1) note_answer(fact, state);
     set_term(fact, state);
   }
@@ -329,9 +329,9 @@ class HistoryWriter {
       if (fact.term != state.candidacy) add_candidacy(fact.node, fact.term);
       state.candidacy = fact.term;
       set_term(fact, state);
-      add_vote(fact.node, fact.term, {fact.node, fact.place, true});
+      history_.add_vote(fact.node, fact.term, {fact.node, fact.place, true});
     }
-    add_vote(fact.peer, fact.term, {fact.node, fact.place});
+    history_.add_vote(fact.peer, fact.term, {fact.node, fact.place});
   }
 
   // Behind the entry that says who the members are, a leader has at least one of its own.
@@ -345,32 +345,14 @@ class HistoryWriter {
     state.restart = no_win;
   }
 
-  void add_vote(Name voter, std::int64_t term, const Vote& vote) {
-    if (voter == 0 || vote.candidate == 0 || term == unknown) return;
-    auto& votes = history_.votes[{voter, term}];
-    for (Vote& known : votes) {
-      if (known.candidate != vote.candidate) continue;
-      if (known.is_implied) known = vote;
-      return;
-    }
-    votes.push_back(vote);
-  }
-
   // A vote for one, then another, then the first again is three lines to look at.
   void add_own_vote(const Fact& fact) {
-    add_vote(fact.node, fact.term, {fact.peer, fact.place});
+    history_.add_vote(fact.node, fact.term, {fact.peer, fact.place});
     if (fact.peer == 0 || fact.term == unknown) return;
     auto& votes = history_.votes[{fact.node, fact.term}];
     constexpr std::size_t votes_max = 20;
     if (votes.back().candidate == fact.peer || votes.size() >= votes_max) return;
     votes.push_back({fact.peer, fact.place});
-  }
-
-  void add_leader(std::int64_t term, Name node, const Place& place) {
-    if (term == unknown || node == 0) return;
-    auto& leaders = history_.leaders[term];
-    const auto is_same = [&](const auto& known) { return known.first == node; };
-    if (std::none_of(leaders.begin(), leaders.end(), is_same)) leaders.emplace_back(node, place);
   }
 
   const Logs& logs_;
@@ -381,6 +363,24 @@ class HistoryWriter {
 
 }  // namespace
 
+void History::add_vote(Name voter, std::int64_t term, const Vote& vote) {
+  if (voter == 0 || vote.candidate == 0 || term == unknown) return;
+  auto& given = votes[{voter, term}];
+  for (Vote& known : given) {
+    if (known.candidate != vote.candidate) continue;
+    if (known.is_implied) known = vote;
+    return;
+  }
+  given.push_back(vote);
+}
+
+void History::add_leader(std::int64_t term, Name node, const Place& place) {
+  if (term == unknown || node == 0) return;
+  auto& known = leaders[term];
+  const auto is_same = [&](const auto& one) { return one.first == node; };
+  if (std::ranges::none_of(known, is_same)) known.emplace_back(node, place);
+}
+
 std::string term_words(std::int64_t term) {
   return term == unknown ? "a term" : fmt::format("term {}", term);
 }
@@ -388,10 +388,11 @@ std::string term_words(std::int64_t term) {
 History tell_history(const Logs& logs, const Cluster& cluster,
                      const std::vector<const Fact*>& order) {
   History history = HistoryWriter(logs, cluster).run(order);
-  find_one_sided_lines(order, history);
+  find_one_sided_lines(cluster, order, history);
   history.overlaps = find_overlaps(cluster, history.wins);
   auto between = find_missing_lines(logs, cluster, order);
   history.missing_lines.insert(history.missing_lines.end(), between.begin(), between.end());
+  count_mentions(logs, cluster, history);
   return history;
 }
 

@@ -96,11 +96,18 @@ struct Misfit {
   std::vector<Place> places;
 };
 
+/// The first word of a leader that has no line of its win.
+struct SeenLeader {
+  Fact line;
+  std::string name;     // no server of the logs needs to have it
+  bool is_own = false;  // the leader says so itself
+  bool steps_down = false;
+};
+
 struct History {
-  std::vector<Win> wins;  // in common order, as restarts
-  std::vector<Fact>
-      seen_leaders;  // a follower's first word of a leader that has no line of its win
-  std::vector<Fact> vain_pre_votes;  // per node, its first pre-vote that no candidacy follows
+  std::vector<Win> wins;                 // in common order, as restarts
+  std::vector<SeenLeader> seen_leaders;  // by term
+  std::vector<Fact> vain_pre_votes;      // per node, its first pre-vote that no candidacy follows
   std::vector<Overlap> overlaps;
   std::vector<Restart> restarts;
   std::vector<TermChange> term_jumps;  // by more than one; node by node, as the next one
@@ -112,6 +119,10 @@ struct History {
   std::uint64_t candidacies = 0;
   std::uint64_t campaigns = 0;  // that may have been candidacies, or asked for pre-votes only
   std::map<std::int64_t, std::vector<Name>> candidates;  // of a term, as far as terms are known
+
+  /// Both do nothing without a term and the names.
+  void add_vote(Name voter, std::int64_t term, const Vote& vote);
+  void add_leader(std::int64_t term, Name node, const Place& place);
 };
 
 /// "term 3", or "a term" that no line tells.
@@ -126,7 +137,11 @@ void find_voters(const Logs& logs, const Cluster& cluster, const std::vector<con
                  History& history);
 
 /// Fills in `seen_leaders` and `vain_pre_votes`.
-void find_one_sided_lines(const std::vector<const Fact*>& order, History& history);
+void find_one_sided_lines(const Cluster& cluster, const std::vector<const Fact*>& order,
+                          History& history);
+
+/// Adds the leaders, votes and missing lines that mentions prove. REQUIRES: all else is filled in.
+void count_mentions(const Logs& logs, const Cluster& cluster, History& history);
 
 /// Finds the overlaps of wins that the clocks allow to be sure of.
 [[nodiscard]] std::vector<Overlap> find_overlaps(const Cluster& cluster,

@@ -105,6 +105,40 @@ void put_starts_first(const Logs& logs, ClusterNode& node) {
   }
 }
 
+void add_announced_lines(ClusterNode& node) {
+  const auto is_after_gap = [](const Fact& fact) { return fact.is_after_gap; };
+  if (std::ranges::none_of(node.facts, [](const Fact& fact) { return fact.next.has_value(); }))
+    return;
+  const std::vector<Fact> facts = std::exchange(node.facts, {});
+  for (auto fact = facts.begin(); fact != facts.end(); ++fact) {
+    node.facts.push_back(*fact);
+    if (!fact->next || fact->next == fact->kind) continue;
+    // Other threads write these in between.
+    const auto next = std::find_if(fact + 1, facts.end(), [](const Fact& one) {
+      return one.kind != FactKind::members && one.kind != FactKind::log &&
+             one.kind != FactKind::newer_term;
+    });
+    if (next != facts.end() && next->kind == fact->next) {
+      // After a gap the leader's line has no term, and may be of a later win.
+      if (next->kind == FactKind::leader && std::any_of(fact + 1, next + 1, is_after_gap)) {
+        node.mentions.push_back({MentionKind::leads, *fact});
+      }
+      continue;
+    }
+    const bool is_repeated = next != facts.end() && next->next == fact->next &&
+                             next->time == fact->time && next->term == fact->term;
+    if (is_repeated) continue;
+    // Sorting can put the announced line first.
+    const auto is_earlier = [&](const Fact& one) { return one.time != fact->time; };
+    const auto begin = std::make_reverse_iterator(fact);
+    const auto end = node.distrust.empty() ? begin : std::find_if(begin, facts.rend(), is_earlier);
+    if (std::any_of(begin, end, [&](const Fact& one) { return one.kind == fact->next; })) continue;
+    Fact& added = node.facts.emplace_back(*fact);
+    added.kind = *std::exchange(added.next, {});
+    added.is_after_gap = false;
+  }
+}
+
 Time shortest_candidacy(const std::vector<ClusterNode>& nodes) {
   Time shortest = std::numeric_limits<Time>::max();
   for (const ClusterNode& node : nodes) {
@@ -137,11 +171,13 @@ void tell_terms(ClusterNode& node, Time candidacy) {
     const bool stands = is_campaign || fact.kind == FactKind::candidate;
     const bool is_over = fact.kind == FactKind::start || fact.kind == FactKind::follower;
     // "restarting election", and then the line of that election.
-    const bool is_told_next = is_campaign && fact.term == unknown && k + 1 < facts.size() &&
-                              facts[k + 1].kind == FactKind::campaign &&
-                              facts[k + 1].term != unknown;
+    const bool is_told_next =
+        is_campaign && fact.term == unknown && k + 1 < facts.size() &&
+        facts[k + 1].kind == FactKind::campaign &&
+        (facts[k + 1].term != unknown || (fact.next == FactKind::campaign && !facts[k + 1].next));
     // What a candidate says of its votes is of the same candidacy.
-    const bool stands_again = has_stood && fact.kind == FactKind::candidate && fact.tally == 0;
+    const bool stands_again =
+        has_stood && fact.kind == FactKind::candidate && fact.tally == 0 && !fact.next;
     if (is_over || is_campaign || fact.is_after_gap || stands_again ||
         (has_won && (stands || wins))) {
       term = unknown;

@@ -28,6 +28,10 @@ void distrust_chosen_lines(const Logs& logs, ClusterNode& node);
 /// Moves the line of a start before that of the state it begins in (`LogFormat::has_late_start`).
 void put_starts_first(const Logs& logs, ClusterNode& node);
 
+/// Where the line that a fact announces (`Fact::next`) is missing, the fact stands in for it: a
+/// server that logs "election won" has won, even if its log ends there.
+void add_announced_lines(ClusterNode& node);
+
 // -------------------------------------------------------------------------------------------------
 // The terms that lines do not say, where others tell them: hashicorp/raft names a term where a
 // server stands for it, and at level INFO nowhere else.

@@ -205,7 +205,8 @@ void find_voters(const Logs& logs, const Cluster& cluster, const std::vector<con
   }
 }
 
-void find_one_sided_lines(const std::vector<const Fact*>& order, History& history) {
+void find_one_sided_lines(const Cluster& cluster, const std::vector<const Fact*>& order,
+                          History& history) {
   std::set<std::pair<std::int64_t, Name>> leaders;
   for (const Win& win : history.wins) leaders.insert({win.term, win.node});
   std::map<Name, const Fact*> asked;
@@ -213,7 +214,8 @@ void find_one_sided_lines(const std::vector<const Fact*>& order, History& histor
     if (fact->kind == FactKind::pre_vote) asked.try_emplace(fact->node, fact);
     if (fact->kind == FactKind::candidate) asked.erase(fact->node);
     if (fact->kind != FactKind::leader_seen || fact->peer == 0 || fact->term == unknown) continue;
-    if (leaders.insert({fact->term, fact->peer}).second) history.seen_leaders.push_back(*fact);
+    if (!leaders.insert({fact->term, fact->peer}).second) continue;
+    history.seen_leaders.push_back({*fact, cluster.node(fact->peer).name});
   }
   for (const auto& [node, fact] : asked) history.vain_pre_votes.push_back(*fact);
 }

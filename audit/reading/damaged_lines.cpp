@@ -195,7 +195,8 @@ std::string_view fault_in(const MessageReader::Message& message, const LineRule&
     return !value.empty() && value.data() + value.size() == text.data() + text.size();
   };
   if (!ends_text(message.line)) return {};  // JSON has shown where its message ends
-  if (is_unfinished && rule.kind && std::ranges::any_of(values, ends_text)) {
+  const bool is_judged = rule.kind || (rule.mention && rule.mention != MentionKind::asked);
+  if (is_unfinished && is_judged && std::ranges::any_of(values, ends_text)) {
     return "the log ends without a newline, perhaps in the middle of a number or name";
   }
   const std::string_view rest = text.substr(text.find(rule.text) + rule.text.size());

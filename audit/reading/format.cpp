@@ -20,6 +20,13 @@ std::size_t pair_at(std::string_view text, std::size_t at) {
   return static_cast<std::size_t>((text[at - 1] & 63) << 6 | (text[at] & 63));
 }
 
+template <class Kind>
+std::optional<Kind> kind_named(std::span<const std::string_view> names, std::string_view name) {
+  const auto found = std::ranges::find(names, name);
+  if (found == names.end()) return std::nullopt;
+  return static_cast<Kind>(found - names.begin());
+}
+
 class FormatReader {
  public:
   FormatReader(std::string_view text, const std::string& file) : file_(file) {
@@ -125,15 +132,22 @@ class FormatReader {
   }
 
   LineRule rule_of(const toml::table& table) const {
-    require_known(table, {"fact", "text", "pattern", "keys", "remember", "recall"});
+    require_known(table, {"fact", "text", "pattern", "keys", "remember", "recall", "next"});
     LineRule rule;
     const std::string kind = text_of(table, "fact");
-    const auto* const found = std::find(fact_names.begin(), fact_names.end(), kind);
-    if (found != fact_names.end()) {
-      rule.kind = static_cast<FactKind>(found - fact_names.begin());
-    } else if (kind != "none") {
-      reject(*table.get("fact"), fmt::format("unknown fact '{}'; accepted: {}, none", kind,
-                                             fmt::join(fact_names, ", ")));
+    rule.kind = kind_named<FactKind>(fact_names, kind);
+    rule.mention = kind_named<MentionKind>(mention_names, kind);
+    if (!rule.kind && !rule.mention && kind != "none") {
+      reject(*table.get("fact"),
+             fmt::format("unknown fact '{}'; accepted: {}, {}, none", kind,
+                         fmt::join(fact_names, ", "), fmt::join(mention_names, ", ")));
+    }
+    if (table.contains("next")) {
+      rule.next = kind_named<FactKind>(fact_names, text_of(table, "next"));
+      if (!rule.kind || !rule.next) {
+        reject(*table.get("next"),
+               fmt::format("next and its fact: accepted: {}", fmt::join(fact_names, ", ")));
+      }
     }
     rule.text = text_of(table, "text");
     rule.has_quote = rule.text.find('"') != std::string::npos;

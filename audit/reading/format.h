@@ -59,9 +59,13 @@ class SearchedLine {
 
 /// One kind of line.
 struct LineRule {
-  std::optional<FactKind> kind;  // nothing: the line is understood, and is no fact
-  std::string text;              // every such line has it; the expression is tried on no other
-  bool has_quote = false;        // in `text`
+  std::optional<FactKind> kind;        // nothing: the line is understood, and is no fact
+  std::optional<MentionKind> mention;  // what such a line still proves
+  // The server writes a line of this kind next, about the same event. The event counts once,
+  // whether the log has that line or not.
+  std::optional<FactKind> next;
+  std::string text;        // every such line has it; the expression is tried on no other
+  bool has_quote = false;  // in `text`
   std::shared_ptr<const re2::RE2> pattern;
   std::array<int, field_names.size()> groups = {};        // 0: the expression has no such group
   std::array<std::string, field_names.size()> keys = {};  // of `key=value`; empty for none

@@ -127,28 +127,37 @@ void LogReader::read_line(std::string_view line) {
   if (!message.fault.empty()) return count_unread(message.fault, line);
   message.stamp = in_its_year(message.stamp);
   readings_[file_].sorting.see(message.line, message.stamp.time);
-  bool is_understood = false;
+  bool is_understood = false;  // a mention alone does not show that the rest of a line is sound
+  bool has_mention = false;
   Values values;
   // Most files have one format: that of the last line comes first, and no line is of two.
   std::size_t& usual = readings_[file_].format;
   const SearchedLine searched(message.text.ends_with(message.line) ? message.text : message.line);
-  for (std::size_t k = 0; k < logs_.formats.size() && !is_understood; ++k) {
+  for (std::size_t k = 0; k < logs_.formats.size() && !is_understood && !has_mention; ++k) {
     const std::size_t format = k == 0 ? usual : k <= usual ? k - 1 : k;
+    const std::uint64_t facts = log().facts;
     for (const LineRule& rule : logs_.formats[format].rules) {
       if (!rule.may_be(searched, message.text) || !rule.matches(message.text, values)) continue;
       const auto fault = fault_in(message, rule, values, *any_text_, line_ == unfinished_);
       if (!fault.empty()) return count_unread(fault, line);
-      is_understood = true;
+      (rule.mention ? has_mention : is_understood) = true;
       add_fact(static_cast<std::uint8_t>(format), rule, values, message.stamp, line);
     }
-    if (is_understood) usual = format;
+    if (has_mention && log().facts == facts) {
+      ++log().facts;
+      ++log().formats[static_cast<std::uint8_t>(format)];
+    }
+    if (is_understood || has_mention) usual = format;
   }
-  if (!is_understood) return count_unknown(line);
+  if (const std::uint32_t formats = is_understood ? 0 : formats_with_words_of(line); formats != 0) {
+    return count_unread("election wording that no format recognises", line, formats);
+  }
+  if (!is_understood && !has_mention) return count_other(line);
   note_time(message.stamp);
 }
 
 // Words can matter only if a rule takes a fact from them, and only in a log of the rule's format.
-void LogReader::count_unknown(std::string_view line) {
+std::uint32_t LogReader::formats_with_words_of(std::string_view line) {
   std::string plain(line);
   std::erase(plain, '\\');
   const SearchedLine searched(line);
@@ -162,8 +171,7 @@ void LogReader::count_unknown(std::string_view line) {
     const auto& hints = logs_.formats[k].hints;
     if (!is_whole && hints && RE2::PartialMatch(plain, *hints)) formats |= 1U << k;
   }
-  if (formats == 0) return count_other(line);
-  count_unread("election wording that no format recognises", line, formats);
+  return formats;
 }
 
 // The server that wrote a line: by --node-from, by the message, or by a wrapping; 0 if none says.
@@ -185,16 +193,11 @@ Name LogReader::author_of(std::string_view line, const Values& values) {
   return node;
 }
 
-void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values& values,
-                         const Stamp& stamp, std::string_view line) {
+Fact LogReader::fact_from(const Values& values, std::string_view line) {
   const auto value = [&](Field field) { return values[static_cast<std::size_t>(field)]; };
-  const auto name = [&](Field field) { return logs_.names.number_of(value(field)); };
-  const std::uint32_t file = file_;
   Fact fact;
-  fact.format = format;
-  fact.place = {file, line_};
-  fact.time = stamp.time;
-  fact.peer = name(Field::peer);
+  fact.place = {file_, line_};
+  fact.peer = logs_.names.number_of(value(Field::peer));
   fact.term = number_in(value(Field::term));
   fact.index = number_in(value(Field::index));
   fact.log_term = number_in(value(Field::log_term));
@@ -207,8 +210,21 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
   fact.tally = votes(Field::tally);
   fact.needed = votes(Field::needed);
   fact.node = author_of(line, values);
+  return fact;
+}
+
+void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values& values,
+                         const Stamp& stamp, std::string_view line) {
+  const auto name = [&](Field field) {
+    return logs_.names.number_of(values[static_cast<std::size_t>(field)]);
+  };
+  const std::uint32_t file = file_;
+  Fact fact = fact_from(values, line);
+  fact.format = format;
+  fact.time = stamp.time;
   if (const Name group = name(Field::group); group != 0) logs_.groups.insert(group);
   if (const Name own = name(Field::self); own != 0) logs_.own_names.insert({file, fact.node, own});
+  if (rule.mention) return add_mention({*rule.mention, fact, name(Field::self)});
   if (rule.needs_remembered) {
     // A request has a peer and an answer has none: if they differ, the line before it is missing.
     const std::optional<Remembered>& remembered = readings_[file_].remembered;
@@ -232,6 +248,7 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
     return note_life();
   }
   fact.kind = *rule.kind;
+  fact.next = rule.next;
   fact.members = members_told(fact, values);
   if (fact.kind == FactKind::members && fact.members == 0 && fact.needed == 0) return;
   fact.is_after_gap = std::exchange(readings_[file_].is_after_gap, false);
@@ -241,6 +258,7 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
     if (last.place.file == file && last.node == fact.node) last.again = fact.time;
   } else {
     logs_.facts.push_back(fact);
+    readings_[file].mentioned.clear();
   }
   LogFile& log = logs_.files[file_];
   ++log.facts;
@@ -250,6 +268,19 @@ void LogReader::add_fact(std::uint8_t format, const LineRule& rule, const Values
   log.has_zone = log.has_zone && stamp.has_zone;
   log.resolution =
       log.resolution == 0 ? stamp.resolution : std::min(log.resolution, stamp.resolution);
+}
+
+// Every heartbeat can mention the leader.
+void LogReader::add_mention(const Mention& mention) {
+  const Fact& line = mention.line;
+  // The term of a request changes with each try of a server that is cut off.
+  const std::int64_t term = mention.kind == MentionKind::asked ? unknown : line.term;
+  if (!readings_[file_].mentioned.insert({mention.kind, line.node, line.peer, term}).second) return;
+  logs_.mentions.push_back(mention);
+  // A line without a term may have only an address, which proves no further server.
+  if (line.peer == 0 || term == unknown) return;
+  logs_.hearsay.try_emplace({line.peer, unknown, line.node}, line.time);
+  logs_.peers.insert({file_, line.peer});
 }
 
 // A server that is cut off asks every second whether it would win, for weeks. What it says again
@@ -456,9 +487,11 @@ void join_years(Logs& logs) {
   const auto is_moved = [&](const LogFile& file) {
     return file.first != no_time && file.first < begin;
   };
-  for (Fact& fact : logs.facts) {
+  const auto move = [&](Fact& fact) {
     if (fact.time != no_time && is_moved(logs.files[fact.place.file])) fact.time += period;
-  }
+  };
+  for (Fact& fact : logs.facts) move(fact);
+  for (Mention& mention : logs.mentions) move(mention.line);
   for (LogFile& file : logs.files) {
     if (!is_moved(file)) continue;
     file.first += period;

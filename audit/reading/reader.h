@@ -36,7 +36,7 @@ struct UnreadLines {
 struct LogFile {
   std::string path;  // as given; "-" for standard input
   std::uint64_t lines = 0;
-  std::uint64_t facts = 0;
+  std::uint64_t facts = 0;   // and lines that have only a mention
   std::uint64_t others = 0;  // log lines that tell nothing of elections
   std::map<std::string, UnreadLines, std::less<>> unread;
   std::map<std::string, UnreadLines, std::less<>> left_out;  // understood, but not judged
@@ -85,7 +85,8 @@ struct Logs {
   std::vector<LogFormat> formats;
   Names names;
   std::vector<LogFile> files;
-  std::vector<Fact> facts;  // file by file, in the order of their lines
+  std::vector<Fact> facts;        // file by file, in the order of their lines
+  std::vector<Mention> mentions;  // each once between two facts of its file
   std::vector<std::vector<Member>> member_lists = {{}};
   std::set<OwnName> own_names;
   std::set<std::pair<Name, Name>> addresses;  // of servers, where no list of members has them
@@ -138,9 +139,11 @@ class LogReader {
   void read_piece(std::string_view piece);
   void read_line(std::string_view line);
   Name author_of(std::string_view line, const Values& values);
-  void count_unknown(std::string_view line);
+  std::uint32_t formats_with_words_of(std::string_view line);
+  Fact fact_from(const Values& values, std::string_view line);
   void add_fact(std::uint8_t format, const LineRule& rule, const Values& values, const Stamp& stamp,
                 std::string_view line);
+  void add_mention(const Mention& mention);
   bool is_said_again(const Fact& fact);
   void count_other(std::string_view line);
   void count_unread(std::string_view kind, std::string_view line,
@@ -175,6 +178,7 @@ class LogReader {
     std::vector<Fact> said;      // since something changed; without time and place
     std::optional<Fact> again;   // the last fact, if it was said again: a follower's state
     std::optional<Name> leader;  // whose last line is a sign of life
+    std::set<std::tuple<MentionKind, Name, Name, std::int64_t>> mentioned;  // since its last fact
     LineSorting sorting;
     // Who joined since its server was new; nothing if it was not, or if lines have whole lists.
     std::optional<std::set<Name>> joined;

@@ -161,12 +161,12 @@ Json lines_json(const Logs& logs, const decltype(LogFile::unread)& kinds) {
 
 Json seen_leaders_json(const Audit& audit) {
   Json list = Json::array();
-  for (const Fact& seen : audit.history.seen_leaders) {
-    list.push_back({{"time", time_text(seen.time)},
-                    {"term", seen.term},
-                    {"node", audit.name_of(seen.peer)},
-                    {"seen_by", audit.name_of(seen.node)},
-                    {"place", audit.text_of(seen.place)}});
+  for (const SeenLeader& seen : audit.history.seen_leaders) {
+    list.push_back({{"time", time_text(seen.line.time)},
+                    {"term", term_json(seen.line.term)},
+                    {"node", seen.name},
+                    {"seen_by", audit.name_of(seen.line.node)},
+                    {"place", audit.text_of(seen.line.place)}});
   }
   return list;
 }

@@ -130,8 +130,8 @@ class StoryEvents {
     const auto put_vain = [&] {
       for (auto& [node, event] : vain) {
         if (event.candidacies > 1) {
-          event.text =
-              fmt::format("stands {} times, up to {}", event.candidacies, term_words(event.term));
+          event.text = fmt::format("stands {} times", event.candidacies);
+          if (event.term != unknown) event.text += ", up to " + term_words(event.term);
         }
         rows.push_back(std::move(event));
       }
@@ -162,7 +162,7 @@ class StoryWriter {
   StoryWriter(const Audit& audit, const AuditView& view) : audit_(audit), view_(view) {
     lane_of_.resize(audit.cluster.nodes.size() + 1);
     for (Name node = 1; node < lane_of_.size(); ++node) {
-      if (!audit.cluster.node(node).has_log) continue;
+      if (audit.cluster.node(node).files.empty()) continue;
       lane_of_[node] = story_.lanes.size();
       story_.lanes.push_back({printable(audit.name_of(node)), {"role", "term"}});
     }

@@ -91,9 +91,7 @@ class AuditWriter {
   void write_candidates() {
     constexpr std::size_t shown_max = 5;
     std::vector<std::string> split;
-    std::size_t lost = 0;
     for (const auto& [term, nodes] : history_.candidates) {
-      if (!history_.leaders.contains(term)) ++lost;
       if (nodes.size() < 2) continue;
       std::vector<std::string> names;
       for (const Name node : nodes) names.push_back(name(node));
@@ -105,12 +103,40 @@ class AuditWriter {
                       name(asked.node), audit_.text_of(asked.place)),
           0, 2);
     }
-    if (lost != 0) add(fmt::format("{} had no leader.", count_text(lost, "term", "terms")));
+    write_requests();
+    write_leaderless_terms();
     if (split.empty()) return;
     const std::size_t more = split.size() - std::min(split.size(), shown_max);
     split.resize(split.size() - more);
     add(fmt::format("Several servers stood for the same term: {}{}.", fmt::join(split, ", "),
                     more == 0 ? "" : fmt::format(" and {} more", more)),
+        0, 2);
+  }
+
+  // Of a server without steps, the timeline shows nothing.
+  void write_requests() {
+    for (const ClusterNode& node : audit_.cluster.nodes) {
+      const auto asked = std::ranges::find(node.mentions, MentionKind::asked, &Mention::kind);
+      if (!node.facts.empty() || asked == node.mentions.end()) continue;
+      const auto text_of = [&](Name name) { return audit_.logs.names.text_of(name); };
+      const Fact& line = asked->line;
+      add(fmt::format("{} asked {}{} for a vote or pre-vote{} ({}).",
+                      line.peer == 0 ? "A server" : text_of(line.peer), node.name,
+                      asked->self == 0 ? "" : " (server " + text_of(asked->self) + ")",
+                      line.term == unknown ? "" : " in " + term_words(line.term),
+                      audit_.text_of(line.place)),
+          0, 2);
+    }
+  }
+
+  void write_leaderless_terms() {
+    const auto [known, possible] = leaderless_terms(audit_);
+    if (known != 0) add(fmt::format("{} had no leader.", count_text(known, "term", "terms")));
+    if (possible == 0) return;
+    add(fmt::format("It is not known whether {} had a leader: the logs do not cover {} in full.",
+                    count_text(possible, known == 0 ? "term" : "other term",
+                               known == 0 ? "terms" : "other terms"),
+                    possible == 1 ? "it" : "them"),
         0, 2);
   }
 
@@ -153,7 +179,7 @@ class AuditWriter {
                               fmt::join(others, ", "));
   }
 
-  // The wins, and between them the leaders of which only followers tell.
+  // The wins, and between them the leaders that other lines only mention.
   void write_elections() {
     constexpr std::size_t shown_max = 12;  // at the beginning, and at the end
     const std::size_t count = history_.wins.size() + history_.seen_leaders.size();
@@ -162,10 +188,10 @@ class AuditWriter {
     auto seen = history_.seen_leaders.begin();
     for (std::size_t k = 0; k < count; ++k) {
       const bool is_win = seen == history_.seen_leaders.end() ||
-                          (win != history_.wins.end() && win->term <= seen->term);
+                          (win != history_.wins.end() && win->term <= seen->line.term);
       if (k < shown_max || k + shown_max >= count || count == 2 * shown_max + 1) {
-        if (is_win) write_leader(*win, win->node, end_of(*win) + "; " + votes_of(*win));
-        if (!is_win) write_leader(*seen, seen->peer, "as " + name(seen->node) + " saw it");
+        if (is_win) write_leader(*win, name(win->node), end_of(*win) + "; " + votes_of(*win));
+        if (!is_win) write_leader(seen->line, seen->name, source_of(*seen));
       } else if (k == shown_max) {
         add(fmt::format("... {} more; --json has them all", count - 2 * shown_max), 2, 2,
             Ink::faint);
@@ -174,9 +200,15 @@ class AuditWriter {
     }
   }
 
-  void write_leader(const auto& line, Name leader, const std::string& how) {
+  std::string source_of(const SeenLeader& seen) const {
+    if (!seen.is_own) return "as " + name(seen.line.node) + " saw it";
+    return fmt::format("{}; no line shows its win",
+                       seen.steps_down ? "led until then, and stepped down" : "acts as the leader");
+  }
+
+  void write_leader(const auto& line, const std::string& leader, const std::string& how) {
     add(fmt::format("{}  term {:<4} {:<6} {} ({})", clock_text(line.time),
-                    line.term == unknown ? "?" : std::to_string(line.term), name(leader), how,
+                    line.term == unknown ? "?" : std::to_string(line.term), leader, how,
                     audit_.text_of(line.place)),
         2, 16);
   }

@@ -90,7 +90,7 @@ class TimelineRows {
         break;
       case FactKind::follower:
         is_leading_[lane] = false;
-        if (was_leading) {
+        if (was_leading || (!has_started_[lane] && has_led_before(fact))) {
           add(fact, {"steps down", Ink::top}, true);
         } else if (is_new_term) {
           add(fact, {fmt::format("term {}", term), Ink::faint}, false);
@@ -110,6 +110,13 @@ class TimelineRows {
     has_started_[lane] = true;
     const bool is_own_term = fact.kind != FactKind::newer_term && fact.kind != FactKind::vote_held;
     if (term != unknown && is_own_term) terms_[lane] = term;
+  }
+
+  // Whether it stepped down from a leadership that began before its log.
+  bool has_led_before(const Fact& fact) const {
+    return std::ranges::any_of(audit_.history.seen_leaders, [&](const SeenLeader& seen) {
+      return seen.steps_down && seen.line.node == fact.node && seen.line.time <= fact.time;
+    });
   }
 
   // Shown are the surroundings of the first fault, or the end. What is far from both is counted;
@@ -266,16 +273,18 @@ class TimelineWriter {
     for (std::size_t k = first; k < last; ++k) {
       for (const auto& [lane, text] : moments[k].lanes) {
         if (!text.is_candidacy) continue;
-        ++stood[lane].first;
-        stood[lane].second = std::max(stood[lane].second, text.term);
+        auto& [count, term] = stood.try_emplace(lane, 0, unknown).first->second;
+        ++count;
+        term = std::max(term, text.term);
       }
     }
     std::string text;
     for (const auto& [lane, count] : stood) {
-      text += fmt::format("{}{} stands {}, up to term {}", text.empty() ? "" : "; ",
-                          printable(audit_.cluster.nodes[lane].name),
-                          count.first == 1 ? "once" : fmt::format("{} times", count.first),
-                          count.second);
+      text += fmt::format(
+          "{}{} stands {}, {}", text.empty() ? "" : "; ",
+          printable(audit_.cluster.nodes[lane].name),
+          count.first == 1 ? "once" : fmt::format("{} times", count.first),
+          count.second == unknown ? "terms unknown" : "up to " + term_words(count.second));
     }
     return note(text.empty() ? fmt::format("{} changes of terms", last - first) : text);
   }

@@ -62,6 +62,14 @@ Audit audit_logs(Logs logs, const ModelRules& rules) {
   return audit;
 }
 
+const Fact* Audit::first_line() const {
+  if (!order.empty()) return order.front();
+  for (const ClusterNode& node : cluster.nodes) {
+    if (!node.mentions.empty()) return &node.mentions.front().line;
+  }
+  return nullptr;
+}
+
 // -------------------------------------------------------------------------------------------------
 // What nodes and their files are called: in texts, and in which order.
 

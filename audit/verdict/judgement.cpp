@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -40,7 +41,7 @@ class LogJudge {
   explicit LogJudge(const Audit& audit)
       : audit_(audit), cluster_(audit.cluster), history_(audit.history) {
     for (const ClusterNode& node : cluster_.nodes) {
-      if (!node.has_log && node.is_member) absent_.push_back(node.name);
+      if (!node.has_log && node.is_member && node.mentions.empty()) absent_.push_back(node.name);
       begun_terms_.push_back(begun_term(node));
       for (const Fact& fact : node.facts) {
         if (fact.kind == FactKind::candidate) candidacies_.insert({fact.node, fact.term});
@@ -48,11 +49,16 @@ class LogJudge {
           vague_vote_ =
               fmt::format("a vote lacks its term or its candidate ({})", place_text(fact.place));
         }
-        has_all_votes_ = has_all_votes_ && audit.logs.formats[fact.format].has_all_votes;
-        has_all_terms_ = has_all_terms_ && audit.logs.formats[fact.format].has_all_terms;
+        note_format(fact);
       }
+      for (const Mention& mention : node.mentions) note_format(mention.line);
     }
     match_nameless();
+  }
+
+  void note_format(const Fact& fact) {
+    has_all_votes_ = has_all_votes_ && audit_.logs.formats[fact.format].has_all_votes;
+    has_all_terms_ = has_all_terms_ && audit_.logs.formats[fact.format].has_all_terms;
   }
 
   // Logs whose lines never say whose they are, as many as members without a log, are taken for
@@ -79,6 +85,14 @@ class LogJudge {
     return all;
   }
 
+  // Whether every server has a log that lacks no line, and every leader has a term.
+  [[nodiscard]] bool shows_every_win() const {
+    const auto has_no_term = [](const auto& one) { return one.term == unknown; };
+    return absent_.empty() && unseen().empty() && cluster_.confusion.empty() &&
+           history_.missing_lines.empty() && std::ranges::none_of(history_.wins, has_no_term) &&
+           std::ranges::none_of(history_.seen_leaders, has_no_term, &SeenLeader::line);
+  }
+
  private:
   std::string place_text(const Place& place) const { return audit_.text_of(place); }
   std::string name(Name node) const { return audit_.name_of(node); }
@@ -103,9 +117,8 @@ class LogJudge {
                      : "");
   }
 
-  // What keeps every property from being satisfied, even for the servers that have logs; empty for
-  // nothing.
-  std::string doubt() const {
+  // Why the servers that have logs may have done more than these show; empty if they have not.
+  std::string unseen() const {
     for (std::uint32_t k = 0; k < audit_.logs.files.size(); ++k) {
       if (std::string unseen = unseen_in(audit_, k); !unseen.empty()) return unseen;
     }
@@ -113,10 +126,23 @@ class LogJudge {
     if (!has_members && cluster_.nodes.size() == 1) {
       return "this is the log of one server, and no line says who the others are";
     }
+    // A log of warnings only has refusals, and would not have a win.
+    for (const ClusterNode& node : cluster_.nodes) {
+      if (node.has_log || node.mentions.empty() || (has_members && !node.is_member)) continue;
+      return fmt::format("the log of {} shows no start, role or vote, so it may lack a win too",
+                         node.name);
+    }
     if (!audit_.run.gaps.empty()) {
       const Misfit& gap = audit_.run.gaps.front();
       return fmt::format("{} ({})", gap.text, audit_.text_of(gap.places));
     }
+    return "";
+  }
+
+  // What keeps every property from being satisfied, even for the servers that have logs; empty for
+  // nothing.
+  std::string doubt() const {
+    if (std::string why = unseen(); !why.empty()) return why;
     for (const Restart& restart : history_.restarts) {
       if (!restart.has_lost_store) continue;
       return fmt::format(
@@ -158,8 +184,10 @@ class LogJudge {
 
   std::string lack_of_wins() const {
     if (!history_.wins.empty()) return "";
-    return history_.leaders.empty() ? "no line mentions a leader"
-                                    : "only followers mention leaders";
+    if (history_.seen_leaders.empty()) return "no line mentions a leader";
+    return std::ranges::any_of(history_.seen_leaders, &SeenLeader::is_own)
+               ? "no line shows how a leader won"
+               : "only followers mention leaders";
   }
 
   Judgement election_safety() const {
@@ -381,5 +409,43 @@ class LogJudge {
 }  // namespace
 
 std::vector<Judgement> judgements_on(const Audit& audit) { return LogJudge(audit).run(); }
+
+// A log covers a term if it begins before the first candidacy and goes on until a later term.
+// Its own terms show that, or else its times.
+LeaderlessTerms leaderless_terms(const Audit& audit) {
+  const Cluster& cluster = audit.cluster;
+  std::map<std::int64_t, Time> begins;
+  std::vector<std::pair<std::int64_t, std::int64_t>> spans(cluster.nodes.size(),
+                                                           {unknown, unknown});
+  for (const Fact* const fact : audit.order) {
+    if (fact->term == unknown || fact->kind == FactKind::campaign) continue;
+    begins.try_emplace(fact->term, cluster.common_time(*fact));
+    if (fact->kind == FactKind::newer_term) continue;
+    auto& [first, last] = spans[fact->node - 1];
+    if (first == unknown) first = fact->term;
+    last = std::max(last, fact->term);
+  }
+  const auto is_covered = [&](std::int64_t term) {
+    const auto end = begins.upper_bound(term);
+    if (end == begins.end()) return false;
+    for (std::size_t k = 0; k < spans.size(); ++k) {
+      const ClusterNode& node = cluster.nodes[k];
+      const bool has_times = node.first != no_time && end->second != no_time;
+      const bool is_before = (spans[k].first != unknown && spans[k].first < term) ||
+                             (has_times && node.first + node.offset <= begins.at(term));
+      const bool is_after =
+          spans[k].second > term || (has_times && node.last + node.offset >= end->second);
+      if (node.has_log && !(is_before && is_after)) return false;
+    }
+    return true;
+  };
+  const bool shows_every_win = LogJudge(audit).shows_every_win();
+  LeaderlessTerms terms;
+  for (const auto& [term, candidates] : audit.history.candidates) {
+    if (audit.history.leaders.contains(term)) continue;
+    ++(shows_every_win && is_covered(term) ? terms.known : terms.possible);
+  }
+  return terms;
+}
 
 }  // namespace scrutineer::audit

@@ -41,6 +41,8 @@ struct Audit {
   [[nodiscard]] const std::vector<Misfit>& impossible_lines() const {
     return run.lack.empty() && !run.is_filled_in ? run.unexplained : history.broken_rules;
   }
+  /// The first step of a server, or else a mention; null if no line is about elections.
+  [[nodiscard]] const Fact* first_line() const;
   [[nodiscard]] const std::string& name_of(Name node) const { return cluster.node(node).name; }
   /// Its name, or its path where another log has the same name.
   [[nodiscard]] std::string short_path(const LogFile& file) const;
@@ -55,6 +57,13 @@ struct Audit {
 
 /// The five properties, of an audit that has all else but them.
 [[nodiscard]] std::vector<Judgement> judgements_on(const Audit& audit);
+
+/// The terms that have a candidate, and no line of a leader.
+struct LeaderlessTerms {
+  std::size_t known = 0;     // the logs of all servers cover them, so they had no leader
+  std::size_t possible = 0;  // a log that is missing, or ends too early, may have one
+};
+[[nodiscard]] LeaderlessTerms leaderless_terms(const Audit& audit);
 
 /// `rules`: what the lines are held against.
 [[nodiscard]] Audit audit_logs(Logs logs, const ModelRules& rules = {});

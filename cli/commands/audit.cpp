@@ -297,7 +297,8 @@ class AuditCommand : public Command {
       audit = audit::audit_logs(reader->copy(), rules_);
       has_news = false;
       due = Clock::now() + 4 * (Clock::now() - begin);
-      const std::string now = audit.order.empty() ? "nothing yet" : audit::audit_answer(audit);
+      const std::string now =
+          audit.first_line() == nullptr ? "nothing yet" : audit::audit_answer(audit);
       if (now != answer) report << printable(now) << std::endl;
       answer = now;
     };
@@ -307,7 +308,7 @@ class AuditCommand : public Command {
       has_news = follower.read_news(&signals.stop_requested()) || has_news;
       const bool is_asked = signals.status_requested().exchange(false);
       if (has_news && (is_asked || Clock::now() >= due)) judge();
-      if (is_asked && !audit.order.empty()) {
+      if (is_asked && audit.first_line() != nullptr) {
         report << audit::audit_text(audit, view_of(audit, streams.out_terminal)) << std::flush;
       }
       std::this_thread::sleep_for(std::chrono::milliseconds(200));
@@ -319,7 +320,7 @@ class AuditCommand : public Command {
 
   // A gate that understood nothing must not be green.
   void require_facts(const audit::Audit& audit) const {
-    if (!audit.order.empty()) return;
+    if (audit.first_line() != nullptr) return;
     if (!node_from_.empty() && !audit.cluster.strays.empty()) {
       throw UsageError(fmt::format(
           "--node-from is '{}', but it finds no name in any line about elections (the first line "
@@ -331,7 +332,7 @@ class AuditCommand : public Command {
 
   [[nodiscard]] audit::AuditView view_of(const audit::Audit& audit,
                                          const Terminal& terminal) const {
-    const audit::Time near = audit.cluster.common_time(*audit.order.front());
+    const audit::Time near = audit.cluster.common_time(*audit.first_line());
     const auto time = [&](const char* option, const std::string& text) {
       if (text.empty()) return audit::no_time;
       const audit::Time typed = audit::typed_time(text, near);
