@@ -54,9 +54,10 @@ struct Outcome {
   Value node = 0;             // the node after it
   std::uint32_t records = 0;  // what became history: bits of records()
   Value service = 0;          // the service after it
-  bool is_wanted = true;      // see TurnBase::wants
   boost::container::small_vector<Value, servers_max> sent;
   boost::container::small_vector<Value, Entries::usual_room> marks;  // see Protocol::mark_fields
+  // GCC 12 warns of a read past the end when it moves a struct that ends with a small_vector.
+  bool is_wanted = true;  // see TurnBase::wants
   bool operator==(const Outcome&) const = default;
 };
 
