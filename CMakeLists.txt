@@ -332,8 +332,11 @@ install(FILES ${shared_dir}/scrutineer.bash RENAME scrutineer
 install(FILES ${shared_dir}/_scrutineer DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES ${shared_dir}/scrutineer.fish
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
-install(DIRECTORY examples/suites examples/logs DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
-install(FILES LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+# They lie as in the tree, so the links of the manual and the paths in suites and commands work.
+install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR} USE_SOURCE_PERMISSIONS
+        PATTERN __pycache__ EXCLUDE)
+install(FILES bench/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/bench)
+install(FILES CHANGELOG.md LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # ---- a Debian package: cpack --config build/package/CPackConfig.cmake
 if(PROJECT_IS_TOP_LEVEL)

@@ -34,7 +34,8 @@ dpkg-deb --contents "$package" >"$scratch/output"
 for file in bin/scrutineer share/man/man1/scrutineer.1 \
   share/bash-completion/completions/scrutineer share/zsh/vendor-completions/_scrutineer \
   share/fish/vendor_completions.d/scrutineer.fish include/scrutineer/scrutineer.h \
-  include/scrutineer/explorer/search.h share/doc/scrutineer/examples/suites/raft.toml; do
+  include/scrutineer/explorer/search.h share/doc/scrutineer/docs/tutorial.md \
+  share/doc/scrutineer/examples/suites/raft.toml; do
   grep -q " ./usr/$file\$" "$scratch/output" || fail "no $file in the package"
 done
 dpkg-deb --info "$package" >"$scratch/output"
@@ -44,4 +45,7 @@ done
 dpkg-deb --extract "$package" "$scratch/root"
 "$scratch/root/usr/bin/scrutineer" check raft --quiet >"$scratch/output" 2>&1 ||
   fail "the packaged program does not run"
+"$scratch/root/usr/bin/scrutineer" suite --list \
+  "$scratch/root/usr/share/doc/scrutineer/examples/suites/members.toml" >"$scratch/output" 2>&1 ||
+  fail "a packaged suite lacks its protocol"
 echo "ok: $(basename "$package")"

@@ -130,6 +130,16 @@ version=$(cached CMAKE_PROJECT_VERSION)
 [ "$(cat "$output")" = "scrutineer $version" ] || fail "--version does not say $version"
 checked "the installed program says: $(cat "$output")"
 
+manual=$prefix/share/doc/scrutineer
+must diff -r "$source_dir/docs" "$manual/docs"
+for suite in "$manual"/examples/suites/*.toml; do
+  must "$prefix/bin/scrutineer" suite "$suite" --list
+done
+must "$prefix/bin/scrutineer" suite "$manual/examples/suites/members.toml" --no-cache \
+  --only "a leader stays after joint consensus"
+grep -q '^1 run: 1 passed' "$output" || fail "the installed suite ran nothing"
+checked "with the manual, and with suites that find their protocols and run"
+
 # grep's status is 1 where it finds nothing, and find's is then too.
 find "$prefix" -name '*.cmake' -exec grep -lF -e "$source_dir" -e "$binary_dir" '{}' + \
   >"$output" 2>&1 || true
