@@ -17,7 +17,7 @@ inline std::vector<Finding> defined_types(const SourceFile& file) {
   std::vector<Finding> found;
   std::vector<std::string> spaces;
   const std::vector<std::string> raw = split_lines(file.text);
-  const std::vector<std::string> lines = split_lines(strip(file.text, Literals::blanked));
+  const std::vector<std::string> lines = code_lines(file.text, Literals::blanked);
   for (std::size_t at = 0; at < lines.size(); ++at) {
     if (lines[at].empty() || lines[at][0] == ' ') continue;  // within something else
     std::istringstream words(lines[at]);

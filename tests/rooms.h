@@ -61,16 +61,12 @@ inline std::string include_fault(const std::string& path, const std::string& tar
 inline Findings check_includes(const SourceFile& file) {
   Findings found;
   if (!is_cpp(file.path)) return found;
-  const std::vector<std::string> raw = split_lines(file.text);
-  const std::vector<std::string> code = split_lines(strip(file.text, Literals::blanked));
-  for (std::size_t at = 0; at < code.size(); ++at) {
-    const Tokens tokens = tokenize(code[at]);
-    if (tokens.empty() || tokens.front().text != "#include") continue;
-    const std::size_t open = std::min(code[at].find_first_of("\"<"), code[at].size());
-    const std::size_t close = code[at].find_first_of("\">", open + 1);
-    if (close == std::string::npos) continue;
-    auto target = std::filesystem::path(raw[at].substr(open + 1, close - open - 1));
-    if (target.empty()) continue;
+  static const RE2 include(R"(^\s*#\s*include\s*["<]([^">]+))");
+  const std::vector<std::string> lines = split_lines(file.text);
+  for (std::size_t at = 0; at < lines.size(); ++at) {
+    std::string written;
+    if (!RE2::PartialMatch(lines[at], include, &written)) continue;
+    std::filesystem::path target = written;
     const bool climbs = *target.lexically_normal().begin() == "..";
     if (climbs) target = std::filesystem::path(file.path).parent_path() / target;
     const std::string name = target.lexically_normal().generic_string();

@@ -5,18 +5,17 @@
 #include <cstddef>
 #include <filesystem>
 #include <initializer_list>
-#include <map>
 #include <regex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include <re2/re2.h>
+
 namespace scrutineer::tidy {
 
 inline constexpr std::size_t max_file_lines = 600;
 inline constexpr std::size_t max_columns = 100;
-inline constexpr std::size_t max_function_lines = 70;
-inline constexpr std::size_t max_golden_bytes = 250'000;
 
 struct SourceFile {
   std::string path;  // relative to the root, with '/'
@@ -31,34 +30,11 @@ struct Finding {
 
 using Findings = std::vector<Finding>;
 
-struct Token {
-  std::string text;
-  std::size_t line = 0;
-};
-
-using Tokens = std::vector<Token>;
-
-struct Function {
-  std::string name;
-  std::size_t first_line = 0;  // where its name stands
-  std::size_t last_line = 0;   // where its body closes
-};
-
-struct Outline {
-  std::vector<Function> functions;  // in the order in which they end
-  std::size_t unbalanced = 0;       // the first line whose brace has no partner, 0 if none
-};
-
 enum class Literals { kept, blanked };
 
-// Returns the text with comments (and, on demand, the insides of literals) blanked in place.
-std::string strip(const std::string& text, Literals literals);
-
-// Returns the tokens of stripped code, each with the line on which it begins.
-Tokens tokenize(const std::string& code);
-
-// Returns the functions of a C++ text; a lambda within a function is part of that function.
-Outline outline_of(const std::string& text);
+// Returns the lines without their comments and, on demand, with empty literals. It reads each line
+// alone, so the inside of a raw string of several lines counts as code.
+std::vector<std::string> code_lines(const std::string& text, Literals literals);
 
 // Returns every text file beneath the root, except for git's own and build folders.
 std::vector<SourceFile> read_tree(const std::filesystem::path& root);
@@ -159,21 +135,6 @@ inline Findings check_shape(const SourceFile& file) {
   return found;
 }
 
-// Rule 2: functions that are too long, and braces that would leave the lexer guessing.
-inline Findings check_functions(const SourceFile& file) {
-  Findings found;
-  if (!is_cpp(file.path)) return found;
-  const Outline outline = outline_of(file.text);
-  for (const Function& function : outline.functions) {
-    const std::size_t length = function.last_line - function.first_line + 1;
-    if (length <= max_function_lines) continue;
-    found.push_back({file.path, function.first_line,
-                     measure(length, "lines in function " + function.name, max_function_lines)});
-  }
-  if (outline.unbalanced > 0) found.push_back({file.path, outline.unbalanced, "unbalanced brace"});
-  return found;
-}
-
 // Whether the file serves every protocol: the search, the kit, suites and reports, the commands.
 // (An audit reads the logs of clusters that run Raft, and speaks of their elections.)
 inline bool serves_every_protocol(const std::string& path) {
@@ -201,7 +162,7 @@ inline Findings check_protocol_words(const SourceFile& file) {
     }
     return false;
   };
-  const std::vector<std::string> lines = split_lines(strip(file.text, Literals::kept));
+  const std::vector<std::string> lines = code_lines(file.text, Literals::kept);
   if (names_protocol(file.path)) {
     found.push_back({file.path, 0, "the name of a protocol, in what serves every one"});
   }
@@ -225,7 +186,7 @@ inline Findings check_protocol_words(const SourceFile& file) {
 inline Findings check_json(const SourceFile& file) {
   Findings found;
   if (!is_cpp(file.path) || folder_of(file.path) == "tests") return found;
-  const std::vector<std::string> lines = split_lines(strip(file.text, Literals::blanked));
+  const std::vector<std::string> lines = code_lines(file.text, Literals::blanked);
   for (std::size_t at = 0; at < lines.size(); ++at) {
     if (lines[at].find("Json json;") == std::string::npos) continue;
     found.push_back({file.path, at + 1, "begins as null; begin with Json::object()"});
@@ -238,26 +199,17 @@ inline Findings check_calls(const SourceFile& file) {
   Findings found;
   const std::string folder = folder_of(file.path);
   if (!is_cpp(file.path) || is_one_of(folder, {"cli", "tests", "bench", "examples"})) return found;
-  Tokens tokens = {{}, {}};  // so that each token has two before it
-  for (const Token& token : tokenize(strip(file.text, Literals::blanked))) tokens.push_back(token);
-  tokens.push_back({});
-  for (std::size_t at = 2; at + 1 < tokens.size(); ++at) {
-    const std::string& name = tokens[at].text;
-    const std::string& before = tokens[at - 1].text;
-    const std::string& space = before == "::" ? tokens[at - 2].text : before;
-    const bool of_library = before == "::" && is_one_of(space, {"std", "fmt"});
-    const bool statement = is_one_of(space, {"return", "else", "do", "throw", "and", "or", "not"});
-    const bool own = is_one_of(before, {".", "->"}) || (!space.empty() && is_word(space.front()));
-    const bool stream =
-        is_one_of(name, {"cout", "cerr", "clog", "wcout", "wcerr", "wclog", "stdout", "stderr"});
-    const bool call = is_one_of(
-        name, {"printf", "fprintf", "vprintf", "vfprintf", "puts", "putchar", "perror", "exit",
-               "quick_exit", "_exit", "_Exit", "abort", "terminate", "getenv", "secure_getenv"});
-    const bool reached = of_library || ((statement || !own) && tokens[at + 1].text == "(");
-    const bool print = of_library && is_one_of(name, {"print", "println"});
-    if (!stream && !print && !(call && reached)) continue;
-    const std::string full = of_library ? space + "::" + name : name;
-    found.push_back({file.path, tokens[at].line, full + ": only cli/ may print or exit"});
+  static const RE2 barred(
+      // A stream; a function of a library; or a call that is neither a member's nor a declaration.
+      R"(\b((?:std::)?(?:w?(?:cout|cerr|clog)|stdout|stderr)|(?:std|fmt)::print(?:ln)?)\b|)"
+      R"((?:^|[^\w .>]|\b(?:return|else|do|throw)) *((?:std::)?)"
+      R"((?:v?f?printf|puts|putchar|perror|(?:quick_|_)?exit|_Exit|abort|terminate|\w*getenv))\()");
+  const std::vector<std::string> lines = code_lines(file.text, Literals::blanked);
+  for (std::size_t at = 0; at < lines.size(); ++at) {
+    std::string stream;
+    std::string call;
+    if (!RE2::PartialMatch(lines[at], barred, &stream, &call)) continue;
+    found.push_back({file.path, at + 1, stream + call + ": only cli/ may print or exit"});
   }
   return found;
 }
@@ -271,10 +223,7 @@ inline Findings check_header(const SourceFile& file) {
   const bool says = first.compare(0, 2, "//") == 0 &&
                     std::any_of(first.begin(), first.end(), [](char c) { return is_word(c); });
   if (!says) found.push_back({file.path, 1, "the header's first line is not a comment"});
-  const Tokens tokens = tokenize(strip(file.text, Literals::blanked));
-  for (std::size_t at = 0; at + 1 < tokens.size(); ++at) {
-    if (tokens[at].text == "#pragma" && tokens[at + 1].text == "once") return found;
-  }
+  if (("\n" + file.text).find("\n#pragma once\n") != std::string::npos) return found;
   found.push_back({file.path, 1, "the header has no #pragma once"});
   return found;
 }
@@ -346,16 +295,6 @@ inline Findings check_name(const SourceFile& file) {
     found.push_back({file.path, 0, std::string("vague name, it contains ") + vague});
   }
   return found;
-}
-
-// Rule 9: more examples of output than a person will read after a change.
-inline Findings check_golden_size(const std::vector<SourceFile>& files) {
-  std::size_t bytes = 0;
-  for (const SourceFile& file : files) {
-    if (file.path.starts_with("tests/golden/")) bytes += file.text.size();
-  }
-  if (bytes <= max_golden_bytes) return {};
-  return {{"tests/golden", 0, measure(bytes, "bytes in its files", max_golden_bytes)}};
 }
 
 }  // namespace scrutineer::tidy

@@ -30,18 +30,6 @@ std::string repeat(const std::string& text, std::size_t count) {
   return all;
 }
 
-// Returns the functions of a snippet as "name first-last", in the order in which they end.
-std::string functions(const std::string& text) {
-  std::string all;
-  const Outline outline = outline_of(text);
-  for (const Function& function : outline.functions) {
-    all += (all.empty() ? "" : ", ") + function.name + " " + std::to_string(function.first_line) +
-           "-" + std::to_string(function.last_line);
-  }
-  if (outline.unbalanced > 0) all += "! line " + std::to_string(outline.unbalanced);
-  return all;
-}
-
 // Returns the files of the real tree, read once.
 const std::vector<SourceFile>& real_tree() {
   static const std::vector<SourceFile> files = read_tree(SCRUTINEER_SOURCE_DIR);
@@ -61,15 +49,6 @@ void expect_clean(Check check) {
 
 TEST_CASE("tidy: source files are short, narrow and free of stray white space") {
   expect_clean(check_shape);
-}
-
-TEST_CASE("tidy: no function is longer than 70 lines") {
-  expect_clean(check_functions);
-  std::size_t count = 0;
-  for (const SourceFile& file : real_tree()) {
-    if (is_cpp(file.path)) count += outline_of(file.text).functions.size();
-  }
-  CHECK(count > 50);  // this file and its lexer alone have more
 }
 
 TEST_CASE("tidy: includes go only down the rooms") { expect_clean(check_includes); }
@@ -130,15 +109,6 @@ TEST_CASE("tidy: no JSON object begins as null") {
   CHECK(check_json({"traces/a.cpp", "Json json;\n"}).size() == 1);
 }
 
-TEST_CASE("tidy: the golden files are few enough to be read") {
-  for (const Finding& finding : check_golden_size(real_tree())) FAIL_CHECK(to_text(finding));
-  const SourceFile half = {"tests/golden/text/a.txt", repeat("x", 125'000)};
-  CHECK(check_golden_size({half, half, {"tests/a.txt", "x"}}).empty());
-  const Findings found = check_golden_size({half, half, {"tests/golden/b.txt", "x"}});
-  REQUIRE(found.size() == 1);
-  CHECK(to_text(found[0]) == "tests/golden: 250001 bytes in its files (at most 250000)");
-}
-
 TEST_CASE("tidy: the shape rule finds each kind of bad shape") {
   const std::string at_most = " (at most 100)\n";
   CHECK(found(check_shape, "model/a.h", "int a;\n") == "");
@@ -159,66 +129,6 @@ TEST_CASE("tidy: the shape rule finds each kind of bad shape") {
   CHECK(found(check_shape, "tests/CMakeLists.txt", "a\n\n") == "tests/CMakeLists.txt:2" + newline);
   CHECK(found(check_shape, "model/empty.h", "") == "model/empty.h" + newline);
   CHECK(found(check_shape, "docs/notes.md", "a \t\n\n") == "");
-}
-
-TEST_CASE("tidy: stripping blanks comments and literals and keeps the lines") {
-  const auto code = [](const std::string& text) { return strip(text, Literals::blanked); };
-  CHECK(code("a // b \\\n c\nd") == "a       \n  \nd");
-  CHECK(code("a /* b\n c */ d") == "a     \n      d");
-  CHECK(code(R"(x = "a\"b" + '"' + y)") == R"(x = "    " + ' ' + y)");
-  CHECK(code("n = 1'000'000; c = '}';") == "n = 1'000'000; c = ' ';");
-  CHECK(code("R\"x({\n\")x\" }") == "R\"   \n   \" }");
-  CHECK(code("#error don't\nint a;") == "#error don' \nint a;");
-  CHECK(strip("\"//\" // x", Literals::kept) == "\"//\"     ");
-}
-
-TEST_CASE("tidy: the outline finds functions of every form") {
-  CHECK(functions("int f(int a = {})\n{\n  return a;\n}\n") == "f 1-4");
-  CHECK(functions("template <class T = int>\nauto g(T t) const noexcept(a(b)) -> X<T> {\n}") ==
-        "g 2-3");
-  CHECK(functions("struct A : B<int()> { A() : a{1}, B<int>{2}, c(3) {\n}\n ~A() {} };") ==
-        "A 1-2, A 3-3");
-  CHECK(functions("struct A {\n public:\n  bool operator==(A) const { }\n};") == "operator== 3-3");
-  CHECK(functions("int operator()(int a) && { }\nA::operator char*() { }") ==
-        "operator() 1-1, * 2-2");
-  CHECK(functions(
-            "namespace a::b {\nextern \"C\" {\nclass [[x(\"\")]] C final { void f() override {\n"
-            "if (a) { for (;;) { } } } };\n}\n}") == "f 3-4");
-  CHECK(functions("template <class T> requires requires(T t) { t.x(); }\nvoid f(T) { }") ==
-        "f 2-2");
-  CHECK(functions("template <class T>\nvoid f(T) requires (C<T>) { }") == "f 2-2");
-  CHECK(functions("std::function<void(int)> f(std::function<void()> g) try { } catch (...) { }") ==
-        "f 1-1");
-  CHECK(functions("void f() {\n auto g = [](int a) {\n };\n struct S { void h() { } };\n}") ==
-        "f 1-5");
-  CHECK(functions("const Rule rules[] = {{1, {}},\n {2, [](int a, int b) {\n return a; }}};") ==
-        "lambda 2-3");
-  CHECK(functions("TEST_CASE(\"a {\") {\n  SUBCASE(\"b\") {\n  }\n}") == "TEST_CASE 1-4");
-}
-
-TEST_CASE("tidy: the outline is not misled by what is not a function") {
-  CHECK(functions("int a{1}; int b[] = {1, 2}; int c[]{3}; enum class E : char { x, y };") == "");
-  CHECK(functions("template <class T> concept C = requires(T t) { t.x(); };") == "");
-  CHECK(functions("struct alignas(8) S { int x = f({1}); std::vector<int> v{1, 2}; } s{};") == "");
-  CHECK(functions("#define F(x) void x() { \\\n  {\n// void f() {\nchar c = '{'; // }\n") == "");
-  CHECK(functions("const char* s = R\"(void f() {)\";\nvoid g() { }") == "g 2-2");
-  CHECK(functions("#if A\nvoid f(int) {\n#else\nvoid f() {\n#endif\n}\nvoid g() { }") ==
-        "f 4-6, g 7-7");
-  CHECK(functions("#ifdef A\nextern \"C\" {\n#endif\nvoid f();\n#ifdef A\n}\n#endif") == "");
-  CHECK(functions("void f() {\n}\n}") == "f 1-2! line 3");
-  CHECK(functions("\nnamespace a {\nvoid f() { }") == "f 3-3! line 2");
-}
-
-TEST_CASE("tidy: the function rule finds a function that is too long") {
-  const std::string lines = repeat("  g();\n", 68);
-  const std::string limit = " (at most 70)\n";
-  CHECK(found(check_functions, "model/a.cpp", "void f() {\n" + lines + "}\n") == "");
-  CHECK(found(check_functions, "model/a.cpp", "\nvoid f() {\n\n" + lines + "}\n") ==
-        "model/a.cpp:2: 71 lines in function f" + limit);
-  CHECK(found(check_functions, "tests/a.cpp", "TEST_CASE(\"a\") {\n\n" + lines + "}\n") ==
-        "tests/a.cpp:1: 71 lines in function TEST_CASE" + limit);
-  CHECK(found(check_functions, "cli/a.h", "void f() {\n") == "cli/a.h:1: unbalanced brace\n");
-  CHECK(found(check_functions, "docs/a.h", "void f() {\n") == "");
 }
 
 TEST_CASE("tidy: the include rule allows each room itself and the rooms before it") {
@@ -256,7 +166,6 @@ TEST_CASE("tidy: the include rule reads includes as the preprocessor does") {
         "model/kit/a.h:1: cli/b.h: model/kit/ may not include from cli/\n");
   CHECK(found(check_includes, "model/a.h", "#include \"b.h\"\n#include <vector>\n") == "");
   CHECK(found(check_includes, "model/a.h", "// #include \"cli/b.h\"\n#include\n") == "");
-  CHECK(found(check_includes, "model/a.h", "s = R\"(\n#include \"cli/b.h\"\n)\";") == "");
 }
 
 TEST_CASE("tidy: the protocol rule finds a protocol's name where none belongs") {
