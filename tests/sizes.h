@@ -19,6 +19,12 @@ template <class T>
   return runs_all() ? large : small;
 }
 
+/// For a run that must get somewhere before its time limit. Calls `is_enough(milliseconds)` with
+/// ever longer limits until it returns true, so a slow machine takes longer and does not fail.
+void raise_time_limit(int milliseconds, const auto& is_enough) {
+  while (!is_enough(milliseconds) && milliseconds < 30'000) milliseconds *= 3;
+}
+
 /// Thins out a loop: `if (sample.skips()) continue;`. It keeps the first round and then one in
 /// `step`; at full size, one in `full_step`. In nested loops, a step that shares no factor with the
 /// length of the inner loop varies both.

@@ -12,6 +12,7 @@
 #include "tests/checks/suite_results.h"
 #include "tests/election/variants.h"
 #include "tests/sanitized.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -144,12 +145,16 @@ TEST_CASE("suite: after the deadline runs are not decided, one by one") {
     CHECK(result.reason == "the deadline passed before it started");
     CHECK_FALSE(result.outcome);
   }
-  options.deadline = std::chrono::milliseconds(test::is_sanitized ? 10'000 : 500);
   auto large = run_of("raft", "large");
   assign_text(large.settings, "servers", "7");
   assign_text(large.settings, "max_term", "3");
   auto expected = expecting(large, only_verdict(Verdict::incomplete));
-  const auto results = report_on({run_of("raft"), large, expected}, options).results;
+  decltype(SuiteReport::results) results;
+  test::raise_time_limit(500, [&](int milliseconds) {
+    options.deadline = std::chrono::milliseconds(milliseconds);
+    results = report_on({run_of("raft"), large, expected}, options).results;
+    return results[0].status == RunStatus::passed && results[1].outcome;
+  });
   CHECK(results[0].status == RunStatus::passed);
   CHECK(results[1].status == RunStatus::undecided);
   CHECK(results[1].reason == "the deadline passed before it finished");

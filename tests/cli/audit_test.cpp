@@ -171,8 +171,10 @@ TEST_CASE("audit: files are written though nobody reads the report") {
   const std::string logs = std::string(SCRUTINEER_SOURCE_DIR) + "/examples/logs/lost-disk/*.log";
   const std::string json = folder.path() + "/audit.json";
   const std::string page = folder.path() + "/audit.html";
-  (void)run_shell(std::string("(sleep 1; exec ") + SCRUTINEER_PROGRAM + " audit " + logs +
-                  " --json " + json + " --html " + page + ") | true");
+  // The audit begins when the reader has closed the pipe.
+  (void)run_shell("cd " + folder.path() + " && mkfifo closed && (cat closed; exec " +
+                  SCRUTINEER_PROGRAM + " audit " + logs + " --json " + json + " --html " + page +
+                  ") | (exec <&-; : >closed)");
   CHECK(parse_json(read_file(json))["verdict"] == "illegal");
   CHECK(has(read_file(page), "</html>"));
 }
@@ -246,10 +248,15 @@ TEST_CASE("audit: a signal ends the reading of a quiet pipe, and what came is to
   const TemporaryFolder folder;
   const std::string log = folder.write("a.log", R"({"node":"a","election":"leader","term":1})"
                                                 "\n");
+  // The shell keeps the pipe open. The program sleeps only when it has read all that is there.
   const ProgramResult result =
-      run_shell("(cat " + log + "; sleep 4) | timeout --preserve-status --signal=INT 2 " +
-                SCRUTINEER_PROGRAM + " audit -");
-  CHECK(result.exit_status == 130);
+      run_shell("cd " + folder.path() + " && mkfifo pipe && exec 3<>pipe && cat " + log + " >&3; " +
+                SCRUTINEER_PROGRAM +
+                " audit - <pipe 3>&- & "
+                "until grep -qE '[(]scrutineer[)] [SZ]' /proc/$!/stat; do kill -0 $! || break; "
+                "sleep 0.01; done; "
+                "kill -TERM $!; wait $!");
+  CHECK(result.exit_status == 143);
   CHECK(has(result.out, "a signal interrupted the reading"));
   CHECK(has(result.out, "Who led when"));
 }

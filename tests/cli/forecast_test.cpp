@@ -167,11 +167,13 @@ TEST_CASE("progress: what is not known is null in JSON") {
 
 TEST_CASE("progress: --progress=json writes lines that are JSON, and one for each checkpoint") {
   const TemporaryFolder folder;
-  const std::string time = is_sanitized ? "8s" : "2500ms";
-  const ProgramResult result =
-      run_line(big + " --quiet --progress=json --checkpoint-every 500ms --time-limit " + time +
-               " --checkpoint " + folder.path() + "/job");
-  CHECK(result.exit_status == 2);
+  RunningProgram program(folder, big + " --quiet --progress=json --checkpoint-every 500ms " +
+                                     "--checkpoint " + folder.path() + "/job");
+  program.wait_until_told(R"("event":"checkpoint")");
+  program.wait_until_told(R"("event":"progress")");
+  program.send(SIGTERM);
+  const ProgramResult result = program.wait(600);
+  CHECK(result.exit_status == 143);
   std::size_t progress = 0;
   std::size_t checkpoints = 0;
   double seconds = 0;
@@ -193,7 +195,6 @@ TEST_CASE("progress: --progress=json writes lines that are JSON, and one for eac
     seconds = json.at("seconds");
     distinct = json.at("distinct");
   }
-  // Two or more of each, where the machine is not busy with something else.
   CHECK(progress >= 1);
   CHECK(checkpoints >= 1);
   const ProgramResult resumed =

@@ -2,6 +2,7 @@
 // report and a checkpoint, SIGKILL a checkpoint, none of them anything half-written; and what is
 // resumed ends as what was never ended. Checkpoints come every 30 ms.
 #include <doctest/doctest.h>
+#include <sys/times.h>
 
 #include <chrono>
 #include <filesystem>
@@ -15,7 +16,6 @@ namespace scrutineer::test {
 namespace {
 
 namespace fs = std::filesystem;
-using Clock = std::chrono::steady_clock;
 
 constexpr double patience = is_sanitized ? 600 : 60;
 const int moments = sized(6, 10);
@@ -36,24 +36,31 @@ const Job long_job = {
     7'547'303};
 const Job* const job_now = sized(&short_job, &long_job);
 
-// The result of the whole search, and the seconds that it takes with checkpoints.
+// The result of the whole search, and the processor time that it takes with checkpoints.
 struct Whole {
   std::string result;
   double seconds = 0;
 };
 
+// The processor time of all programs that have ended.
+double children_seconds() {
+  tms used{};
+  times(&used);
+  return static_cast<double>(used.tms_cutime + used.tms_cstime) /
+         static_cast<double>(sysconf(_SC_CLK_TCK));
+}
+
 const Whole& whole() {
   static const Whole known = [] {
     const TemporaryFolder folder;
     const std::string json = folder.path() + "/result.json";
-    const auto begin = Clock::now();
+    const double begin = children_seconds();
     const ProgramResult result = run_scrutineer("check " + job_now->words +
                                                 " --quiet --checkpoint-every 30ms --checkpoint " +
                                                 folder.path() + "/job --json " + json);
     REQUIRE(result.exit_status == 0);
     REQUIRE(parse_json(read_file(json)).at("distinct") == job_now->distinct);
-    const std::chrono::duration<double> elapsed = Clock::now() - begin;
-    return Whole{without_costs(read_file(json)), elapsed.count()};
+    return Whole{without_costs(read_file(json)), children_seconds() - begin};
   }();
   return known;
 }
@@ -81,7 +88,7 @@ Ended end_at(const TemporaryFolder& folder, double seconds, int signal_number) {
                                      " --checkpoint-every 30ms --checkpoint " + folder.path() +
                                      "/job --json " + folder.path() + "/result.json");
   if (signal_number != SIGKILL) program.wait_until_caught(signal_number);
-  std::this_thread::sleep_for(std::chrono::duration<double>(seconds));
+  program.wait_until_worked(seconds);
   Ended ended;
   ended.was_running = program.is_running();
   program.send(signal_number);
@@ -116,7 +123,7 @@ void require_report_and_checkpoint() {
       if (k % 4 == 0) require_resumable(folder);
     }
   }
-  CHECK(interrupted > 0);  // most of them, where the machine is not busy with something else
+  CHECK(interrupted > 0);
 }
 
 void require_resumed_after_kill() {
@@ -150,18 +157,13 @@ TEST_CASE("kill: a search that is killed again and again comes to its end") {
   {
     RunningProgram program(
         folder, "check " + job_now->words + " --quiet --checkpoint-every 30ms --checkpoint " + job);
-    const auto end = Clock::now() + std::chrono::duration<double>(patience);
-    while (!fs::exists(job + "/checkpoint.json") && Clock::now() < end) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    }
+    REQUIRE(within(patience, [&] { return fs::exists(job + "/checkpoint.json"); }));
     program.send(SIGKILL);
     (void)program.wait(patience);
   }
-  REQUIRE(fs::exists(job + "/checkpoint.json"));
   for (int k = 0; k < moments / 2; ++k) {
     RunningProgram program(folder, "resume " + job + " --quiet");
-    std::this_thread::sleep_for(std::chrono::duration<double>(
-        whole().seconds * static_cast<double>(random() % 1000) / 2000));
+    program.wait_until_worked(whole().seconds * static_cast<double>(random() % 1000) / 2000);
     program.send(SIGKILL);
     (void)program.wait(patience);
   }

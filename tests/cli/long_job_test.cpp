@@ -61,15 +61,15 @@ TEST_CASE("cli: a check that was killed is resumed to the result of one that was
       "raft --servers 4 --max-term 1 --set network=at-most-once --no-reduction";
   const ProgramResult whole = run_scrutineer("check " + words + " --quiet --json -");
   REQUIRE(whole.exit_status == 0);
-  for (const int milliseconds : {5, 60, 200}) {
-    CAPTURE(milliseconds);
+  for (const double seconds : {0.005, 0.06, 0.2}) {
+    CAPTURE(seconds);
     const TemporaryFolder folder;
     const std::string job = folder.path() + "/job";
     RunningProgram program(folder, "check " + words +
                                        " --quiet --checkpoint-every 20ms "
                                        "--checkpoint " +
                                        job);
-    std::this_thread::sleep_for(std::chrono::milliseconds(milliseconds));
+    program.wait_until_worked(seconds);
     program.send(SIGKILL);
     (void)program.wait(60);
     const bool is_begun = fs::exists(job + "/checkpoint.json");
@@ -237,9 +237,7 @@ TEST_CASE("cli: two programs do not work in one folder") {
   const std::string job = folder.path() + "/job";
   RunningProgram program(folder, big + " --quiet --checkpoint " + job);
   program.wait_until_caught(SIGTERM);
-  while (!fs::exists(job + "/checkpoint.json")) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(2));
-  }
+  REQUIRE(within(600, [&] { return fs::exists(job + "/checkpoint.json"); }));
   for (const std::string& line : {"resume " + job, big + " --checkpoint " + job}) {
     const ProgramResult result = run_line(line);
     CHECK(result.exit_status == 65);
@@ -293,10 +291,9 @@ TEST_CASE("cli: a folder that is deleted or moved meanwhile is told as such, not
     CAPTURE(is_moved);
     const TemporaryFolder folder;
     const std::string job = folder.path() + "/job";
-    RunningProgram program(folder,
-                           big + " --time-limit 3s --checkpoint-every 50ms --checkpoint " + job);
+    RunningProgram program(folder, big + " --checkpoint-every 50ms --checkpoint " + job);
     program.wait_until_caught(SIGTERM);
-    while (!fs::exists(job + "/states")) std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    REQUIRE(within(600, [&] { return fs::exists(job + "/states"); }));
     if (is_moved) {
       fs::rename(job, job + "-moved");
     } else {
@@ -307,8 +304,10 @@ TEST_CASE("cli: a folder that is deleted or moved meanwhile is told as such, not
     const std::string other = "check raft --quiet --max-states 50 --checkpoint " + job;
     REQUIRE(run_scrutineer(other).exit_status == 2);
     const std::string manifest = read_file(job + "/checkpoint.json");
+    if (!is_moved) program.wait_until_told("no checkpoint was written");
+    program.send(SIGTERM);
     const ProgramResult result = program.wait(is_sanitized ? 120 : 20);
-    CHECK(result.exit_status == 2);
+    CHECK(result.exit_status == 143);
     CHECK(read_file(job + "/checkpoint.json") == manifest);
     CHECK_FALSE(has(result.err, "intact"));
     if (is_moved) {

@@ -74,10 +74,9 @@ void kill_and_resume(unsigned jobs) {
     const TemporaryFolder folder;
     const unsigned ranks = 2 + below(3);
     const double seconds = duration.count() * below(800) / 1000;
-    const auto begin = std::chrono::steady_clock::now();
-    if (!has(run_signalled(folder, ranks, line, "KILL", below(ranks), seconds).out, "verdict"))
-      ++cut_short;
-    CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(30) + duration);
+    const ProgramResult killed = run_signalled(folder, ranks, line, "KILL", below(ranks), seconds);
+    CHECK(killed.exit_status != 124);  // of `timeout`: the other ranks would have waited for ever
+    if (!has(killed.out, "verdict")) ++cut_short;
     const unsigned other = (ranks + below(3)) % 4 + 1;
     const ProgramResult resumed =
         run_with_mpi(folder, mpirun(other) + "scrutineer resume job --json result");

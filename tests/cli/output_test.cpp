@@ -9,6 +9,7 @@
 #include "cli/run.h"
 #include "cli/terminal/progress_report.h"
 #include "tests/cli/json_run.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -193,10 +194,12 @@ TEST_CASE("cli: a run shows its progress on a terminal, and none with --quiet") 
     CAPTURE(is_quiet);
     std::ostringstream out;
     std::ostringstream err;
-    std::vector<std::string> words =
-        words_of(big + " --time-limit " + (is_sanitized ? "8s" : "1400ms"));
-    if (is_quiet) words.push_back("--quiet");
-    CHECK(cli::run(words, {out, err, true}) == 2);
+    raise_time_limit(1400, [&](int milliseconds) {
+      const std::string line = big + (is_quiet ? " --quiet" : "") + " --time-limit " +
+                               std::to_string(milliseconds) + "ms";
+      CHECK(cli::run(words_of(line), {out, err, true}) == 2);
+      return is_quiet || has(err.str(), " s  level ");
+    });
     if (is_quiet) {
       CHECK(err.str().empty());
     } else {

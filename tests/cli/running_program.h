@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <ctime>
 #include <fstream>
 #include <stdexcept>
 #include <string>
@@ -19,6 +20,17 @@
 #include "tests/cli/json_run.h"
 
 namespace scrutineer::test {
+
+/// Whether the condition comes true. `seconds` only keeps a broken program from hanging the test.
+template <class Condition>
+[[nodiscard]] bool within(double seconds, const Condition& condition) {
+  const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(seconds);
+  while (!condition()) {
+    if (std::chrono::steady_clock::now() > end) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+  }
+  return true;
+}
 
 class RunningProgram {
  public:
@@ -89,6 +101,18 @@ class RunningProgram {
     REQUIRE_MESSAGE(is_told, "the program tells nothing");
   }
 
+  /// Waits until its standard error has `text`.
+  void wait_until_told(const std::string& text) const {
+    const bool is_told = within(600, [&] { return has(read_file(folder_.path() + "/err"), text); });
+    REQUIRE_MESSAGE(is_told, "the program does not say " << text);
+  }
+
+  /// Waits until it has used this much processor time, or has ended. That picks a point in its work
+  /// where it prints nothing, however busy the machine is.
+  void wait_until_worked(double seconds) const {
+    REQUIRE(within(600, [&] { return !is_running() || processor_seconds() >= seconds; }));
+  }
+
   [[nodiscard]] bool is_running() const {
     siginfo_t ended{};
     waitid(P_PID, static_cast<id_t>(process_), &ended, WEXITED | WNOHANG | WNOWAIT);
@@ -96,14 +120,13 @@ class RunningProgram {
   }
 
  private:
-  template <class Condition>
-  static bool within(double seconds, const Condition& condition) {
-    const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(seconds);
-    while (std::chrono::steady_clock::now() < end) {
-      if (condition()) return true;
-      std::this_thread::sleep_for(std::chrono::milliseconds(2));
-    }
-    return false;
+  // Of all its threads.
+  [[nodiscard]] double processor_seconds() const {
+    clockid_t clock{};
+    timespec used{};
+    REQUIRE(clock_getcpuclockid(process_, &clock) == 0);
+    REQUIRE(clock_gettime(clock, &used) == 0);
+    return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) * 1e-9;
   }
 
   // The mask of caught signals, as the system tells it; 0 if it does not, and 0 before the child

@@ -7,6 +7,7 @@
 
 #include <csignal>
 #include <filesystem>
+#include <regex>
 #include <set>
 
 #include "cli/system/signals.h"
@@ -43,15 +44,15 @@ constexpr Signal both_signals[] = {{SIGINT, 130}, {SIGTERM, 143}};
 
 TEST_CASE("cli: a signal ends a search with its report and its JSON written first") {
   for (const auto& [number, exit_status] : both_signals) {
-    for (const int delay_ms : {0, 20, 200, 700}) {
+    for (const double seconds : {0.0, 0.02, 0.2, 0.7}) {
       const auto& number_here = number;
       CAPTURE(number_here);
-      CAPTURE(delay_ms);
+      CAPTURE(seconds);
       const TemporaryFolder folder;
       RunningProgram program(folder, big + " --json " + folder.path() + "/result.json");
       program.wait_until_caught(SIGINT);
       program.wait_until_caught(SIGTERM);
-      std::this_thread::sleep_for(std::chrono::milliseconds(delay_ms));
+      program.wait_until_worked(seconds);
       program.send(number);
       const ProgramResult result = program.wait(seconds_max);
       CHECK(result.exit_status == exit_status);
@@ -83,10 +84,13 @@ TEST_CASE("cli: a signal ends a search whose JSON goes to standard output") {
 TEST_CASE("cli: a violation found before the signal is reported, with the signal's status") {
   const TemporaryFolder folder;
   RunningProgram program(folder,
-                         "check split-brain --servers 5 --max-term 3 --continue --quiet --json " +
+                         "check split-brain --servers 5 --max-term 3 --continue --quiet "
+                         "--progress=json --json " +
                              folder.path() + "/result.json");
   program.wait_until_caught(SIGINT);
-  std::this_thread::sleep_for(std::chrono::milliseconds(is_sanitized ? 3000 : 500));
+  const std::regex past_violation(R"("level":(\d\d|[3-9]))");
+  REQUIRE(within(
+      600, [&] { return std::regex_search(read_file(folder.path() + "/err"), past_violation); }));
   program.send(SIGINT);
   const ProgramResult result = program.wait(seconds_max);
   CHECK(result.exit_status == 130);
@@ -115,10 +119,13 @@ TEST_CASE("cli: the second signal ends the program even where its report cannot 
       program.wait_until_caught(SIGTERM);
       program.send(number);
       program.wait_until_written("INCOMPLETE: the search was interrupted", seconds_max);
-      std::this_thread::sleep_for(std::chrono::milliseconds(1100));
       REQUIRE(program.is_running());
       const int second = is_same ? number : SIGINT + SIGTERM - number;
-      program.send(second);
+      // For a while, a further signal counts as the same request.
+      REQUIRE(within(seconds_max, [&] {
+        program.send(second);
+        return !program.is_running();
+      }));
       const ProgramResult result = program.wait(seconds_max);
       CHECK(result.exit_status == -second);
     }
@@ -146,7 +153,7 @@ TEST_CASE("cli: a signal that comes while the graph is drawn ends the program, t
   RunningProgram program(folder, "check raft --property none --quiet --graph-states 300k --graph " +
                                      folder.path() + "/graph.dot");
   program.wait_until_caught(SIGTERM);
-  std::this_thread::sleep_for(std::chrono::milliseconds(1500));
+  program.wait_until_worked(1);  // the search takes a tenth of that, the graph twenty times as long
   program.send(SIGTERM);
   const ProgramResult result = program.wait(seconds_max);
   CHECK(result.exit_status == 143);

@@ -160,7 +160,7 @@ TEST_CASE("simulate: a signal ends the walks with the report written first") {
     const TemporaryFolder folder;
     RunningProgram program(folder, "simulate raft --walks 1000G --seed 1");
     program.wait_until_caught(number);
-    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    program.wait_until_worked(0.1);
     program.send(number);
     const ProgramResult result = program.wait(is_sanitized ? 120 : 20);
     CHECK(result.exit_status == exit_status);
@@ -177,7 +177,7 @@ TEST_CASE("simulate: a companion's violation found before the signal is reported
                          "simulate ignore-higher-term --property single_leader --property "
                          "term_monotonic --continue --walks 1000G --seed 1 --quiet");
   program.wait_until_caught(SIGINT);
-  std::this_thread::sleep_for(std::chrono::milliseconds(300));
+  program.wait_until_worked(is_sanitized ? 3 : 0.5);  // a few walks find it
   program.send(SIGINT);
   const ProgramResult result = program.wait(is_sanitized ? 120 : 20);
   CHECK(result.exit_status == 130);

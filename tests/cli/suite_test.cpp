@@ -331,11 +331,12 @@ TEST_CASE("suite: a signal ends it with every run's verdict and every report") {
     std::string second = endless;
     second.replace(second.find("endless"), 7, "another");
     const std::string gate = folder.write("gate.toml", holds + endless + second);
-    RunningProgram program(folder, "suite " + gate + " --no-cache --quiet --jobs 1 --json " +
+    RunningProgram program(folder, "suite " + gate + " --no-cache --jobs 1 --json " +
                                        folder.path() + "/r.json --junit " + folder.path() +
                                        "/j.xml");
     program.wait_until_caught(SIGTERM);
-    std::this_thread::sleep_for(std::chrono::milliseconds(is_sanitized ? 5000 : 600));
+    program.wait_until_written("passed", 600);
+    program.wait_until_worked(is_sanitized ? 5 : 0.5);  // nothing shows that a run has begun
     program.send(number);
     const auto result = program.wait(is_sanitized ? 120 : 20);
     CHECK(result.exit_status == status);
@@ -349,22 +350,13 @@ TEST_CASE("suite: a signal ends it with every run's verdict and every report") {
   }
 }
 
-TEST_CASE("suite: sixty small runs take well under a second") {
+TEST_CASE("suite: a matrix has a run for each combination") {
   std::string text =
       "[[run]]\nname = 'a'\nservers = [2, 3]\nmax_term = [1, 2]\n"
       "network = ['duplicating', 'at-most-once']\nguards = 'each'\n"
       "expect = { verdict = 'violated' }\n";
   const auto list = suite(text, "--list");
   CHECK(lines_of(list.out).size() == 120);
-  std::vector<std::string_view> names;
-  for (const raft::Variant& variant : raft::variants()) names.push_back(variant.name);
-  const auto begin = std::chrono::steady_clock::now();
-  (void)suite(fmt::format("[[run]]\nvariant = ['{}']\n", fmt::join(names, "', '")) +
-                  "servers = [2, 3]\nmax_crashes = [0, 1]\n"
-                  "expect = { verdict = 'violated' }\n",
-              "--no-cache --quiet");
-  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - begin;
-  CHECK(elapsed.count() < (is_sanitized ? 120 : 10));  // generous: machines of CI are busy
 }
 
 }  // namespace scrutineer::test

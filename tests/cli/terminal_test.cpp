@@ -88,10 +88,16 @@ TEST_CASE("terminal: Tab goes as far as all that can be meant agree") {
 TEST_CASE("terminal: explore completes, goes back in history, and Ctrl-C empties the line") {
   if (!has_tool("script")) return;
   // Ctrl-C before "state"; "hist" and Tab; the arrow up repeats it.
-  const ProgramResult result = run_shell(
-      "(sleep 2; printf 'nonsense\\003hist\\t\\n\\033[A\\nquit\\n'; sleep 1) | TERM=xterm script "
-      "-qec \"" +
-      std::string(SCRUTINEER_PROGRAM) + " explore split-brain\" /dev/null");
+  // The keys come after the prompt, and their pipe stays open.
+  const TemporaryFolder folder;
+  const ProgramResult result = run_shell("cd " + folder.path() +
+                                         " && mkfifo keys && exec 3<>keys && : >shown; "
+                                         "(until grep -q '^> ' shown; do sleep 0.01; done; "
+                                         "printf 'nonsense\\003hist\\t\\n\\033[A\\nquit\\n' >&3) & "
+                                         "TERM=xterm timeout 600 script -qec '" +
+                                         SCRUTINEER_PROGRAM +
+                                         " explore split-brain' /dev/null <&3 >shown; "
+                                         "status=$?; kill $! 2>/dev/null; cat shown; exit $status");
   CHECK(result.exit_status == 0);
   CHECK_FALSE(has(result.out, "unknown command"));
   const std::string entry = ">   0  (initial)";

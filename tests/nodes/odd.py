@@ -131,7 +131,8 @@ def die():
 
 
 def hang():
-    time.sleep(600)
+    while True:
+        time.sleep(600)
 
 
 def failing(fail):
