@@ -18,6 +18,7 @@ struct StoredJob {
   std::string folder;
   std::string command;  // that began it
   std::uint64_t distinct;
+  std::string program = {};  // the option that names its node program
 };
 
 const std::string slow_settling =
@@ -45,10 +46,10 @@ const StoredJob shuffled_job = {"job-shuffled", "check raft --servers 4", 654};
 bool goes_on(const ReleasedCopy& copy, const StoredJob& job, const std::string& launcher = "") {
   INFO(job.folder);
   const std::string results = " --quiet --json result";
-  const ProgramResult whole = copy.run("scrutineer " + job.command + results);
+  const ProgramResult whole = copy.run("scrutineer " + job.command + job.program + results);
   const std::string expected = read_file(copy.path("result"));
   const ProgramResult resumed = copy.run("rm result && " + launcher + "scrutineer resume " +
-                                         job.folder + " --max-states none" + results);
+                                         job.folder + job.program + " --max-states none" + results);
   REQUIRE_MESSAGE(resumed.exit_status == whole.exit_status, resumed.err);
   auto one = parse_json(read_file(copy.path("result")));
   auto other = parse_json(expected);
@@ -76,6 +77,18 @@ TEST_CASE("released: checkpoints of format 2 go on from where they were") {
     for (const StoredJob& job : *jobs)
       CHECK_MESSAGE((goes_on(copy, job) || !has_released_tables), job.folder);
   }
+}
+
+TEST_CASE("released: the checkpoints of de478f2 go on, also that of a node program") {
+  const ReleasedCopy copy("de478f2");
+  std::vector<StoredJob> jobs = jobs_of_both;
+  jobs.push_back({"job-lua", "check log.lua", 302846});
+  if (has_tool("python3")) {
+    jobs.push_back(
+        {"job-node", "check --max-term 3 --set max_crashes=1", 2114, " --node 'python3 node.py'"});
+  }
+  for (const StoredJob& job : jobs)
+    CHECK_MESSAGE((goes_on(copy, job) || !has_released_tables), job.folder);
 }
 
 TEST_CASE("released: checkpoints of format 1, or with other tables, are searched again") {
@@ -126,14 +139,14 @@ TEST_CASE("released: the old files stay until a new checkpoint is whole") {
 }
 
 TEST_CASE("released: a kill while a job is searched again loses nothing") {
-  for (const int milliseconds : {0, 10, 25, 50, 100, 200}) {
-    CAPTURE(milliseconds);
+  for (const double seconds : {0.0, 0.02, 0.04, 0.07, 0.1, 0.2}) {
+    CAPTURE(seconds);
     const ReleasedCopy copy("007122b");
     const TemporaryFolder output;
     RunningProgram program(output,
                            "resume --max-states none --checkpoint-every 5ms " + copy.path("job"));
     program.wait_until_told(60);
-    std::this_thread::sleep_for(std::chrono::milliseconds(milliseconds));
+    program.wait_until_worked(seconds);
     program.send(SIGKILL);
     (void)program.wait(60);
     const ProgramResult resumed = copy.run("scrutineer resume job --max-states none --json -");

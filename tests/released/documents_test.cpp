@@ -15,8 +15,6 @@
 namespace scrutineer::test {
 namespace {
 
-constexpr std::array released_commits = {"a373ca1", "007122b"};
-
 // A command whose documented exit status was a wrong result, or a refusal that is an answer today.
 struct Correction {
   std::string commit;
@@ -68,39 +66,76 @@ const std::set<std::string> long_commands = {
 
 using CommandFilter = std::function<bool(const std::string&)>;
 
-// Runs commands as a reader does: those of one document in order, in a folder of their own.
+// Runs commands as a reader does: those of one document in order, in a folder of their own. It
+// leaves out what has run for another commit, and what `docs/commands_test.cpp` runs.
 class ReleasedReader {
  public:
-  explicit ReleasedReader(CommandFilter is_wanted) : is_wanted_(std::move(is_wanted)) {}
+  explicit ReleasedReader(CommandFilter is_wanted) : is_wanted_(std::move(is_wanted)) {
+    const std::string today = SCRUTINEER_SOURCE_DIR;
+    for (const std::string& document : documents_in(today)) {
+      std::string all;
+      for (const ConsoleCommand& command : wanted_in(today + "/" + document)) {
+        if (command.text.starts_with("scrutineer "))
+          all += *seen_.insert(key_of(today, command)).first;
+      }
+      seen_.insert(all);
+    }
+  }
 
-  // Returns how many commands it ran.
+  // Returns how many wanted commands the documents have.
   std::size_t follow(const std::string& commit, const ReleasedCopy& copy) {
     std::size_t count = 0;
-    for (const std::string& document :
-         lines_of(copy.run("find README.md docs examples -name '*.md' | LC_ALL=C sort").out)) {
+    for (const std::string& document : documents_in(copy.path(""))) {
+      const std::vector<ConsoleCommand> commands = wanted_in(copy.path(document));
+      count += commands.size();
+      std::string all;
+      for (const ConsoleCommand& command : commands) all += key_of(copy.path(""), command);
+      if (seen_.contains(all)) continue;
       REQUIRE(copy.run("rm -rf reader && mkdir reader && ln -s ../examples ../build reader")
                   .exit_status == 0);
-      for (const ConsoleCommand& command : console_commands(read_file(copy.path(document)))) {
-        if (!is_wanted_(command.text) || is_repeated(commit, command)) continue;
+      for (const ConsoleCommand& command : commands) {
+        if (is_repeated(copy, command)) continue;
         INFO(commit << ":" << document << ":" << command.line << ": " << command.text);
         const ProgramResult result = copy.run("cd reader && XDG_CACHE_HOME='" + cache_.path() +
                                               "' timeout 1200 " + command.text);
         judge(commit, command, result);
-        ++count;
       }
+      seen_.insert(all);
     }
     return count;
   }
   [[nodiscard]] std::size_t corrections_met() const { return met_.size(); }
 
  private:
-  // A command may be left out only if no file of the reader's links it to another one.
-  bool is_repeated(const std::string& commit, const ConsoleCommand& command) {
-    static const std::regex own_file(R"( (?!examples/)\S+\.[a-z]+|--checkpoint|resume|--cache)");
+  static std::vector<std::string> documents_in(const std::string& tree) {
+    return lines_of(
+        run_shell("cd '" + tree + "' && find README.md docs examples -name '*.md' | LC_ALL=C sort")
+            .out);
+  }
+
+  [[nodiscard]] std::vector<ConsoleCommand> wanted_in(const std::string& document) const {
+    std::vector<ConsoleCommand> commands = console_commands(read_file(document));
+    std::erase_if(commands, [&](const ConsoleCommand& one) { return !is_wanted_(one.text); });
+    return commands;
+  }
+
+  // Two commands are the same if their words, their exit statuses and their example files are.
+  static std::string key_of(const std::string& tree, const ConsoleCommand& command) {
+    static const std::regex example(R"(examples/[^ :']+)");
     const std::string& text = command.text;
-    const std::string owner = has(text, "example") ? commit : "";
-    return !std::regex_search(text, own_file) &&
-           !seen_.insert(owner + text + std::to_string(command.exit_status)).second;
+    std::string key = text + " # exit " + std::to_string(command.exit_status) + "\n";
+    if (text.starts_with("build/")) key += tree;
+    for (std::sregex_iterator at(text.begin(), text.end(), example), end; at != end; ++at) {
+      key += run_shell("cd '" + tree + "' && cat " + at->str() + " | cksum").out;
+    }
+    return key;
+  }
+
+  // A single command may be left out only if no file of the reader's links it to another one.
+  bool is_repeated(const ReleasedCopy& copy, const ConsoleCommand& command) {
+    static const std::regex own_file(R"( (?!examples/)\S+\.[a-z]+|--checkpoint|resume|--cache)");
+    return !std::regex_search(command.text, own_file) &&
+           !seen_.insert(key_of(copy.path(""), command)).second;
   }
 
   void judge(const std::string& commit, const ConsoleCommand& command,
@@ -123,7 +158,7 @@ class ReleasedReader {
   std::set<const Correction*> met_;
 };
 
-std::size_t follow_both_commits(ReleasedReader& reader, const std::string& programs) {
+std::size_t follow_all_commits(ReleasedReader& reader, const std::string& programs) {
   std::size_t count = 0;
   for (const char* commit : released_commits) {
     const ReleasedCopy copy(commit, programs);
@@ -145,6 +180,15 @@ std::string configured_word(const std::string& name) {
   }
   FAIL("the build has no " << name);
   return "";
+}
+
+// Whether every C++ example of the commit is still in the tree, where `installed_package.sh` builds
+// and runs it.
+bool has_todays_examples(const ReleasedCopy& copy) {
+  return copy.run(
+                 "for project in examples/*/CMakeLists.txt; do diff -r ${project%/*} "
+                 "'" SCRUTINEER_SOURCE_DIR "'/${project%/*} || exit 1; done")
+             .exit_status == 0;
 }
 
 // Builds each example as its own project, and puts its programs where the documents have them.
@@ -173,7 +217,7 @@ TEST_CASE("released: the commands of the documents end as documented" *
     return text.starts_with("scrutineer ") && (runs_all() || !long_commands.contains(text));
   };
   ReleasedReader reader(is_wanted);
-  CHECK(follow_both_commits(reader, program_folder()) > sized(235U, 250U));
+  CHECK(follow_all_commits(reader, program_folder()) > 400);
   CHECK(reader.corrections_met() == corrections_among(is_wanted));
 }
 
@@ -181,7 +225,7 @@ TEST_CASE("released: the commands for several ranks end as documented" *
           doctest::test_suite("unsanitized")) {
 #ifdef SCRUTINEER_MPI_FOLDER
   ReleasedReader reader([](const std::string& text) { return text.starts_with("mpirun "); });
-  CHECK(follow_both_commits(reader, SCRUTINEER_MPI_FOLDER) == 4);
+  CHECK(follow_all_commits(reader, SCRUTINEER_MPI_FOLDER) == 8);
 #else
   report_missing("MPI");
 #endif
@@ -191,7 +235,8 @@ TEST_CASE("released: the commands for several ranks end as documented" *
 TEST_CASE("released: the presets, options and scripts that the documents build with are there") {
   const std::string root = std::string(SCRUTINEER_SOURCE_DIR) + "/";
   const std::string presets = read_file(root + "CMakePresets.json");
-  const std::string options = read_file(root + "CMakeLists.txt");
+  const std::string options =
+      read_file(root + "CMakeLists.txt") + read_file(root + "examples/ring/CMakeLists.txt");
   const std::regex name(R"(--preset (\w+)|-D(SCRUTINEER_\w+)|^((?:\./|bench/)\S+))");
   std::set<std::string> found;
   for (const char* commit : released_commits) {
@@ -223,8 +268,9 @@ TEST_CASE("released: the C++ examples build against the installed package, and r
   for (const std::string commit : released_commits) {
     const ReleasedCopy copy(commit);
     copy.unpack_documents();
+    if (!runs_all() && has_todays_examples(copy)) continue;
     build_examples(copy, prefix.path());
-    CHECK(reader.follow(commit, copy) == (commit == "a373ca1" ? 14 : 5));
+    CHECK(reader.follow(commit, copy) >= 5);
     if (commit != "a373ca1") continue;
     // Nothing says that a user's own model was the same in another build.
     const ProgramResult resumed =

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "tests/released/released_copy.h"
+#include "tests/skipping.h"
 
 namespace scrutineer::test {
 namespace {
@@ -16,21 +17,30 @@ std::vector<std::string> traces_in(const ReleasedCopy& copy) {
   return names;
 }
 
-int replay_status(const ReleasedCopy& copy, const nlohmann::json& document) {
+// The option that names the program of a trace; empty for the trace of a protocol.
+std::string program_of(const std::string& trace) {
+  if (trace.starts_with("node")) return " --node 'python3 node.py'";
+  return trace == "torn.json" ? " --node 'python3 torn.py'" : "";
+}
+
+int replay_status(const ReleasedCopy& copy, const nlohmann::json& document,
+                  const std::string& node = "") {
   std::ofstream(copy.path("changed")) << document;
-  return copy.run("scrutineer replay - <changed").exit_status;
+  return copy.run("scrutineer replay - <changed" + node).exit_status;
 }
 
 }  // namespace
 
 TEST_CASE("released: every trace and result replays, and is shown with all of its steps") {
   std::size_t count = 0;
-  for (const char* commit : {"007122b", "a373ca1"}) {
+  for (const char* commit : released_commits) {
     const ReleasedCopy copy(commit);
     for (const std::string& name : traces_in(copy)) {
       INFO(commit << "/" << name);
       ++count;
-      const ProgramResult replayed = copy.run("scrutineer replay " + name);
+      const std::string node = program_of(name);
+      if (!node.empty() && !has_tool("python3")) continue;
+      const ProgramResult replayed = copy.run("scrutineer replay " + name + node);
       CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
       CHECK(copy.run("scrutineer show " + name).exit_status == 0);
       const auto stored = parse_json(read_file(copy.path(name)));
@@ -41,10 +51,10 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       REQUIRE(shown.at("steps").size() == stored.at("steps").size());
       for (std::size_t k = 0; k < stored.at("steps").size(); ++k)
         CHECK(shown["steps"][k]["action"]["name"] == stored["steps"][k]["action"]["name"]);
-      CHECK(replay_status(copy, shown) == 0);
+      CHECK(replay_status(copy, shown, node) == 0);
     }
   }
-  CHECK(count >= 22);
+  CHECK(count >= 30);
 }
 
 TEST_CASE("released: a trace with an environment is still judged, member by member") {
@@ -83,11 +93,32 @@ TEST_CASE("released: the traces of a result with an environment replay") {
 }
 
 TEST_CASE("released: a baseline knows its bugs again") {
-  for (const char* commit : {"007122b", "a373ca1"}) {
+  for (const char* commit : released_commits) {
     const ProgramResult result =
         ReleasedCopy(commit).run("scrutineer suite gate.toml --baseline known-bugs.txt");
     CHECK_MESSAGE(result.exit_status == 0, commit << result.out << result.err);
     CHECK(has(result.out, "2 runs: 2 known"));
+  }
+}
+
+TEST_CASE("released: the starters of 'init node' hold, unchanged") {
+  struct Row {
+    std::string tool, build, program;
+  };
+  const std::vector<Row> rows = {{"python3", "true", "python3 node.py"},
+                                 {"go", "go build -o node node.go", "./node"},
+                                 {"cc", "cc node.c -ljansson -o node", "./node"}};
+  for (const Row& row : rows) {
+    const ReleasedCopy copy("de478f2");
+    if (!has_tool(row.tool)) continue;
+    if (row.tool == "cc" && copy.run("pkg-config --exists jansson").exit_status != 0) {
+      report_missing("jansson");
+      continue;
+    }
+    const ProgramResult result =
+        copy.run(row.build + " && scrutineer check --node '" + row.program + "'");
+    CHECK_MESSAGE(result.exit_status == 0, row.tool << result.out << result.err);
+    CHECK(has(result.out, "HOLDS"));
   }
 }
 

@@ -1,6 +1,7 @@
 // A working copy of the files of a released commit, and commands that run in it.
 #pragma once
 
+#include <array>
 #include <filesystem>
 #include <string>
 
@@ -10,6 +11,9 @@
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
+
+/// Newest first.
+inline constexpr std::array released_commits = {"de478f2", "a373ca1", "007122b"};
 
 /// The folder of the program under test.
 inline std::string program_folder() {
