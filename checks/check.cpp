@@ -13,7 +13,6 @@
 #include "checks/report/text.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/subject/evidence.h"
-#include "model/kit/bounds.h"
 
 namespace scrutineer {
 
@@ -31,30 +30,6 @@ void choose_properties(Check& check, std::span<const std::string> names) {
   check.chosen_bound = asked.add_needed_bound(check.settings);
   check.properties = asked.choose(check.settings, property_names_in(names));
   asked.require_available(check.properties, check.settings);
-}
-
-Ignored why_ignored(std::string_view key, const Settings& values, const PropertyChoice& asked,
-                    bool is_exhaustive) {
-  const std::vector<LivenessQuestion>& questions = asked.liveness;
-  const int value = values[key];
-  if (key == "max_losses" && std::ranges::all_of(questions, &LivenessQuestion::is_of_end)) {
-    return {"only a question about traps counts losses; accepted: possible, or max_cuts",
-            !questions.empty() && value > 0};
-  }
-  if ((key == "terms" || key == "max_lag") && value > 0 && !is_exhaustive) {
-    return {"a hunt or a walk has real terms; accepted: check, or max_term", true};
-  }
-  const auto is_fast = [](const LivenessQuestion& one) { return one.assumes(Assumption::fast); };
-  const bool is_all_fast = !asked.has_search() && std::ranges::all_of(questions, is_fast);
-  if ((key == "network" || key == "timeouts") && value == 0 && is_all_fast) {
-    return {
-        "fast messages arrive once, and timers wait for them; accepted: a --fairness without "
-        "fast and chance"};
-  }
-  if (key == "max_queue" && !kit::bounds_of(values).has_queues()) {
-    return {"only network=fifo has queues"};
-  }
-  return {};
 }
 
 // ---- 2. Plan

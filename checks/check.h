@@ -16,15 +16,6 @@ namespace scrutineer {
 /// UnknownProperty, UnavailableProperty and kit::RuleFault.
 void choose_properties(Check& check, std::span<const std::string> names);
 
-struct Ignored {
-  std::string why = {};   // with what is accepted; empty if the search heeds the setting
-  bool misleads = false;  // the verdict would seem to cover it; else a shared file may have it
-};
-/// Says whether a search for these properties would ignore this setting. A hunt and walks are not
-/// exhaustive.
-[[nodiscard]] Ignored why_ignored(std::string_view key, const Settings& values,
-                                  const PropertyChoice& asked, bool is_exhaustive);
-
 /// 2. Plan. Keeps the asked reductions that are sound here; by default all are asked.
 void plan_reductions(Check& check, const std::optional<ReductionNames>& asked = {});
 

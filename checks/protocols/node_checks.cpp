@@ -36,7 +36,7 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
   }
   if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
     const bool needs_advice = words.has("role") && misses.empty();
-    const std::string_view advice = "; add it, or ask for --property single_leader";
+    const std::string advice = fmt::format("; add it, or ask for --property {}", without_terms);
     remarks.push_back({"election_safety",
                        fmt::format("election_safety is off: {}{}", why, needs_advice ? advice : ""),
                        needs_advice});
@@ -61,13 +61,10 @@ void remark_on_roles(const Vocabulary& words, CheckOutcome& outcome) {
   const auto leads = [&](const std::string& role) { return words.leads(role); };
   if (!words.has("role") || outcome.stop != StopReason::exhausted) return;
   const auto elected =
-      std::ranges::find(outcome.properties, "leader_elected", &CheckedProperty::name);
+      std::ranges::find(outcome.properties, someone_elected, &CheckedProperty::name);
   const bool is_unmet = elected != outcome.properties.end() && !elected->trace;
   if (!is_unmet && std::ranges::any_of(words.roles, leads)) return;
-  std::string text =
-      fmt::format("nobody leads; the roles seen are {}", fmt::join(words.roles, ", "));
-  if (!is_unmet || std::ranges::none_of(words.roles, leads))
-    text += R"(, and a leader's role is "leader")";
+  std::string text = roles_text(words);
   const auto decisive = std::ranges::find_if(outcome.remarks, &Remark::is_decisive);
   if (decisive != outcome.remarks.end()) {
     decisive->text += "; " + text;

@@ -14,6 +14,7 @@
 #include "cli/system/errors.h"
 #include "cli/system/running_program.h"
 #include "explorer/base/durable_file.h"
+#include "model/lua/scripted_protocol.h"
 #include "model/packed/tables.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
@@ -181,10 +182,13 @@ std::uint64_t early_boost_hash(const std::string& text) {
   return hash;
 }
 
-}  // namespace
+struct TablesOfToday {
+  std::string identity;
+  bool is_as_in_first_version = true;  // which withheld a step that looks beyond the last term
+};
 
-std::string tables_identity(const SavedCheck& saved, const CheckOptions& options) {
-  if (is_compiled_by_user(*saved.check.protocol)) return program_identity();
+TablesOfToday tables_of_today(const SavedCheck& saved, const CheckOptions& options) {
+  if (is_compiled_by_user(*saved.check.protocol)) return {program_identity()};
   const served::Settings settings =
       dynamic_cast<const served::KitSubject&>(*saved.check.protocol)
           .rulebook()
@@ -203,7 +207,14 @@ std::string tables_identity(const SavedCheck& saved, const CheckOptions& options
                                                                ? closure->digest()
                                                                : TablesDigest(*closure).value());
   });
-  return stop ? "" : identity;
+  const auto* const file = dynamic_cast<const script::ScriptedProtocol*>(settings.rules.get());
+  return {stop ? "" : identity, file == nullptr || !file->has_looked_beyond()};
+}
+
+}  // namespace
+
+std::string tables_identity(const SavedCheck& saved, const CheckOptions& options) {
+  return tables_of_today(saved, options).identity;
 }
 
 // Version 0.1.0 hashed the bytes of the file as they were, with the Boost of its system.
@@ -222,9 +233,8 @@ std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options) {
   const Subject& protocol = *stored.check.protocol;
   stored.program = identity_with(protocol);
   const std::string tables = stored.tables;
-  if (std::string today = tables_identity(stored, options); !today.empty()) {
-    stored.tables = std::move(today);
-  }
+  const auto [identity, is_as_in_first_version] = tables_of_today(stored, options);
+  if (!identity.empty()) stored.tables = identity;
   ReductionPlan& plan = stored.check.reductions;
   if (!plan.in_force.empty()) {
     ReductionPlan today =
@@ -238,7 +248,7 @@ std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options) {
   }
   const bool is_of_one_build =
       is_compiled_by_user(protocol) || stored.tables.starts_with(learned_by);
-  if (tables.empty() ? !is_of_one_build : tables == stored.tables) return "";
+  if (tables.empty() ? !is_of_one_build && is_as_in_first_version : tables == stored.tables) return "";
   return is_of_one_build ? "they come from another build, whose rules may differ"
                          : "the tables of the model have changed";
 }

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "checks/subject/ignored_settings.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/settings_file.h"
 #include "cli/files/trace_source.h"

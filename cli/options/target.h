@@ -46,7 +46,7 @@ void require_start_for_at(const Target& target);
 /// trace that does not replay under the settings.
 [[nodiscard]] Check check_of_target(const Target& target, const Streams& streams);
 
-/// Throws ConfigurationError for a setting that the search would ignore (`checks/check.h`).
+/// Throws ConfigurationError for a setting that the search would ignore.
 /// REQUIRES: the check has its properties.
 void require_heeded(const Target& target, const Check& check, bool is_exhaustive);
 

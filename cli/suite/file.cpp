@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/check.h"
+#include "checks/subject/ignored_settings.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"

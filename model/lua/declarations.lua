@@ -417,6 +417,7 @@ env.term_0 = terms[0]  -- in which nobody has stood yet
 
 function env.turn_of(term)  -- who leads where terms go round: n1 in term 1, n2 in term 2, ...
   if getmetatable(term) ~= Term then fail("turn_of takes a term, not %s", kind_of(term)) end
+  look_at(term)
   return nodes[(number_of[term] - 1) % host.servers + 1]
 end
 

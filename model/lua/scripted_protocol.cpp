@@ -216,7 +216,9 @@ kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Even
 void ScriptedProtocol::note_terms_ahead(const Interpreter& lua) const {
   lua.push("terms_ahead");
   const auto ahead = static_cast<int>(lua_tointeger(lua.state(), -1));
-  lua_pop(lua.state(), 1);
+  lua.push("looks_beyond");
+  if (lua_toboolean(lua.state(), -1) != 0) has_looked_beyond_ = true;
+  lua_pop(lua.state(), 2);
   int known = terms_ahead_;
   while (known < ahead && !terms_ahead_.compare_exchange_weak(known, ahead)) {
   }

@@ -36,6 +36,8 @@ class ScriptedProtocol final : public kit::Protocol {
 
   /// What the file says of its protocol under this configuration.
   [[nodiscard]] const Declarations& said() const { return said_; }
+  /// Whether some turn so far has looked at a term beyond `max_term`, and was not withheld.
+  [[nodiscard]] bool has_looked_beyond() const { return has_looked_beyond_; }
 
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 19U; }
   [[nodiscard]] std::size_t runaways() const override;
@@ -117,6 +119,7 @@ class ScriptedProtocol final : public kit::Protocol {
   int term_period_ = 1;
 
   mutable std::atomic<int> terms_ahead_ = 1;
+  mutable std::atomic<bool> has_looked_beyond_ = false;
   mutable kit::Remembered remembered_;
   mutable std::mutex runaways_mutex_;
   mutable std::vector<Runaway> runaways_;

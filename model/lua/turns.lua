@@ -108,6 +108,7 @@ function run.take_input(place, id, raw, peer, is_late, service)
     return is_late
   end
   input.run(me, other(2), other(3))
+  run.heed_last_term()
   return records
 end
 function run.take_message(id, raw, message, hears)
@@ -115,6 +116,7 @@ function run.take_message(id, raw, message, hears)
   run.is_turn, run.is_receiving = true, true
   m_raw = message
   handler_of[message[1] + 1](me, m, hears)
+  run.heed_last_term()
   return records
 end
 function env.reset(node)  -- its volatile members as they began

@@ -17,7 +17,10 @@ run.withheld = WITHHELD
 
 -- ---- errors: a text, or one with a name that is unknown and a list of those that are accepted
 
-local function fail(text, ...) error(string.format(text, ...), 0) end
+local function fail(text, ...)
+  if run.is_turn then run.heed_last_term() end  -- what follows a withheld step cannot fail
+  error(string.format(text, ...), 0)
+end
 local show  -- a value as text
 local function fail_unknown(what, name, accepted)
   error({ what, type(name) == "string" and name or show(name), accepted }, 0)
@@ -92,8 +95,28 @@ for k = 0, host.max_term do
   number_of[terms[k]] = k
 end
 Term.show = function(term) return tostring(number_of[term]) end
-Term.__lt = function(a, b) a, b = ordered(Term, a, b); return a < b end
-Term.__le = function(a, b) a, b = ordered(Term, a, b); return a <= b end
+-- A rule may look at a term beyond max_term, by a comparison or `turn_of`. The bound withholds a
+-- step that keeps or sends such a term, and one that counts up to it without a look: that step
+-- keeps its count in a number.
+local passed_in, looked_in = -1, -1  -- the last turn that has made such a term; looked at one
+local function look_at(one)
+  if getmetatable(one) == Term and number_of[one] > host.max_term then looked_in = run.turn end
+end
+local function kept_term(number)
+  if number > host.max_term and not run.is_asking then run.withhold_at_bound() end
+  return number
+end
+function run.heed_last_term()
+  if passed_in ~= run.turn then return end
+  if looked_in ~= run.turn then run.withhold_at_bound() end
+  run.looks_beyond = true
+end
+local function ordered_terms(a, b)
+  if passed_in == run.turn then look_at(a); look_at(b) end
+  return ordered(Term, a, b)
+end
+Term.__lt = function(a, b) a, b = ordered_terms(a, b); return a < b end
+Term.__le = function(a, b) a, b = ordered_terms(a, b); return a <= b end
 -- By term, the last turn that came to it by `+ 1`. A row of such terms says how far a rule looks.
 local reached_in = {}
 run.terms_ahead = 1
@@ -111,18 +134,15 @@ Term.__add = function(term, one)
   if one ~= 1 or getmetatable(term) ~= Term then fail("only 1 can be added to a term") end
   local number = number_of[term] + 1
   note_reached(number)
-  -- A loop that counts terms would never end.
-  if number > host.max_term + 32 and not run.is_asking then run.withhold_at_bound() end
+  if number > host.max_term and not run.is_asking then
+    passed_in = run.turn
+    if number > host.max_term + 32 then run.withhold_at_bound() end  -- a loop might never end
+  end
   if not terms[number] then
     terms[number] = setmetatable({}, Term)
     number_of[terms[number]] = number
   end
   return terms[number]
-end
--- A rule may compare with any term. The bound withholds only a step that keeps or sends a later one.
-local function kept_term(number)
-  if number > host.max_term and not run.is_asking then run.withhold_at_bound() end
-  return number
 end
 
 -- Nodes, and `none`.
@@ -413,6 +433,7 @@ end
 
 function run.compare(place, a, b)
   local site = host.sites[place]
+  if passed_in == run.turn then look_at(a); look_at(b) end
   local holds = compare(site, a, b)
   if run.notes then
     if site.left then atoms[#atoms + 1] = site.left .. " is " .. show(a) end

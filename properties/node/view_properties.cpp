@@ -5,6 +5,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "model/raft/world_view.h"
 #include "model/user_text.h"
@@ -311,6 +312,13 @@ std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabula
     }
   }
   return all;
+}
+
+std::string roles_text(const Vocabulary& words) {
+  const auto leads = [&](const std::string& role) { return words.leads(role); };
+  return fmt::format(
+      "nobody leads; the roles seen are {}{}", fmt::join(words.roles, ", "),
+      std::ranges::any_of(words.roles, leads) ? "" : R"(, and a leader's role is "leader")");
 }
 
 void require_in_view(const Rules& rules, const PropertyChoice& choice) {

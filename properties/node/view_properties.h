@@ -20,6 +20,9 @@
 namespace scrutineer::node {
 
 inline constexpr std::string_view no_panic = "no_panic";
+inline constexpr std::string_view someone_elected = "leader_elected";
+/// What takes the place of election safety where a view has no term.
+inline constexpr std::string_view without_terms = "single_leader";
 
 /// All properties and premises that any program may have, without their functions.
 [[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties();
@@ -42,6 +45,8 @@ inline constexpr std::string_view no_panic = "no_panic";
 /// name.
 [[nodiscard]] std::vector<std::pair<std::string, std::string_view>> near_misses(
     const Vocabulary& words);
+/// Returns "nobody leads; the roles seen are ...".
+[[nodiscard]] std::string roles_text(const Vocabulary& words);
 /// Throws UnavailableProperty.
 void require_in_view(const Rules& rules, const PropertyChoice& choice);
 
