@@ -33,7 +33,7 @@ std::optional<Objection> objection_to_trap(const Settings& settings, const Path<
   const bool is_later = !future.way && !settings.rules->is_opaque();
   const Settings wide = is_later ? with_many_terms(settings) : settings;
   if (is_later) future = later_future(settings, wide, trap, question);
-  if (!future.way) return Objection{"a bound withholds a step that may lead out"};
+  if (!future.way) return Objection{"a bound blocks a step that may lead out"};
   std::vector<std::string> texts;
   for (const Action& one : *future.way) texts.push_back(describe(one, wide));
   if (is_later) future.way->clear();

@@ -14,9 +14,9 @@
 #include "cli/system/errors.h"
 #include "cli/system/running_program.h"
 #include "explorer/base/durable_file.h"
-#include "model/lua/scripted_protocol.h"
 #include "model/packed/tables.h"
 #include "model/user_text.h"
+#include "properties/lua/protocol_file.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {
@@ -207,8 +207,7 @@ TablesOfToday tables_of_today(const SavedCheck& saved, const CheckOptions& optio
                                                                ? closure->digest()
                                                                : TablesDigest(*closure).value());
   });
-  const auto* const file = dynamic_cast<const script::ScriptedProtocol*>(settings.rules.get());
-  return {stop ? "" : identity, file == nullptr || !file->has_looked_beyond()};
+  return {stop ? "" : identity, !has_looked_beyond_last_term(*settings.rules)};
 }
 
 }  // namespace
@@ -248,7 +247,8 @@ std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options) {
   }
   const bool is_of_one_build =
       is_compiled_by_user(protocol) || stored.tables.starts_with(learned_by);
-  if (tables.empty() ? !is_of_one_build && is_as_in_first_version : tables == stored.tables) return "";
+  if (tables.empty() ? !is_of_one_build && is_as_in_first_version : tables == stored.tables)
+    return "";
   return is_of_one_build ? "they come from another build, whose rules may differ"
                          : "the tables of the model have changed";
 }

@@ -116,8 +116,9 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
                                      ? hidden_term(answers[at(i)], rules.program().dialect)
                                      : "";
         if (!term.empty()) {
-          return {fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
-                              printable(term))};
+          return {
+              fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
+                          printable(term))};
         }
         if (answers[at(i)].size() < endless) continue;
         return {fastest_member(answers[at(i)], rules.program().dialect)};

@@ -232,7 +232,8 @@ void Program::exchange(const Requests& requests, std::size_t replayed, Listener 
   constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;
   const std::size_t piece = waiting_bytes_max / longest_line_ + 2;
   std::unique_ptr<Process> process = copies_->take(hello);
-  const Deadline last = first_calls > 0 ? copies_->last_moment() : Deadline::max();
+  const bool is_timed = first_calls > 0 || is_too_slow_;
+  const Deadline last = is_timed ? copies_->last_moment() : Deadline::max();
   Process::Heard heard;
   for (std::size_t first = 0; first < requests.size(); first += piece) {
     const std::size_t count = std::min(piece, requests.size() - first);
@@ -244,7 +245,12 @@ void Program::exchange(const Requests& requests, std::size_t replayed, Listener 
       text += '\n';
     }
     heard.lines.clear();
-    if (heard.end.empty()) heard = process->ask(text, count, copies_->command.timeout, last);
+    try {
+      if (heard.end.empty()) heard = process->ask(text, count, copies_->command.timeout, last);
+    } catch (const kit::OutOfTime&) {
+      is_too_slow_ = true;
+      throw;
+    }
     if (heard.end.empty()) require_no_more(*process, heard, count);
     for (std::size_t k = 0; k < std::max(count, heard.lines.size()); ++k) {
       const bool is_there = k < heard.lines.size();

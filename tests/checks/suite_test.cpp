@@ -320,7 +320,9 @@ TEST_CASE("suite: a witness that is never reached fails, unless it is expected")
       again.properties.push_back({{std::string(witness), PropertyKind::reachable, "",
                                    PropertyVerdict::holds, false, std::nullopt}});
     }
-    again.properties.back().verdict = PropertyVerdict::undecided;  // that max_term cuts
+    const auto cut = run.protocol->premises_of(premise_of_term_bound).front();
+    std::ranges::find(again.properties, cut, &CheckedProperty::name)->verdict =
+        PropertyVerdict::undecided;
     return again;
   };
   auto result = judged_result(run, unweighed(), {}, {}, false, {});

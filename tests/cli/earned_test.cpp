@@ -30,7 +30,7 @@ TEST_CASE("earned: no limit on states, memory or time turns another verdict into
       {"check raft --set guards.wait_for_quorum=false", 1},
       {"check raft --set guards.persist_vote=false --set max_crashes=1", 1},
       {"check raft --max-term 1 --set max_entries=1", 3},
-      {"check raft --reaches 'a.term > 5'", 3},
+      {"check raft --reaches '#a.votes > 5'", 3},
       {"check " + members + " --max-term 1", 3},
       {"settle " + own + "narrow-window.lua", 1},
       {"settle " + own + "narrow-window.lua --set max_lag=1", 1},
@@ -80,7 +80,7 @@ TEST_CASE("earned: built-in Raft and raft-members wait for the same premises") {
   const std::string file = "check --quiet " + members + " --property ";
   check_run(file + "election_safety --max-term 1", 3, no_election + "; try max_term = 2");
   check_run(file + "leader_completeness --max-term 1", 3, no_heir);
-  check_run(file + "leader_completeness --set max_entries=1", 3, no_commit);
+  check_run(file + "leader_completeness --set max_entries=0", 3, no_commit);
 }
 
 TEST_CASE("earned: grow is green only if one of its searches is") {
@@ -108,8 +108,7 @@ TEST_CASE("earned: a remark names each bound that cut something, and a strict su
   const TemporaryFolder folder;
   const std::string suite = folder.write(
       "suite.toml",
-      "[[run]]\nname = \"queues\"\nnetwork = \"fifo\"\nmax_queue = 1\nallow = [\"max_term\"]\n"
-      "expect = \"holds\"\n");
+      "[[run]]\nname = \"queues\"\nnetwork = \"fifo\"\nmax_queue = 1\nallow = [\"max_term\"]\n");
   check_run("suite --strict " + suite, 0, "queues");
 }
 
@@ -120,7 +119,7 @@ TEST_CASE("earned: to compare with a later term withholds no step") {
 TEST_CASE("earned: a rule that only counts up to a later term is withheld, and cannot fail") {
   const TemporaryFolder folder;
   const std::string file = folder.write("counts.lua", R"(protocol("counts", "a term is a number")
-persistent { number = up_to(2) }
+persistent { number = up_to(2), unused = term }
 function input.Rise(me)
   local term = term_0
   for _ = 0, me.number do term = term + 1 end

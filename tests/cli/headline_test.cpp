@@ -28,7 +28,10 @@ TEST_CASE("check: the head of a report names each setting that was changed, what
     const std::string change = fmt::format("{}={}", key, value);
     const ProgramResult set =
         run_line(fmt::format("check raft --max-states 5 --set {}={}", key, value));
-    CHECK_MESSAGE(has(lines_of(set.out).at(0), change), set.out);
+    const bool is_ignored = key == "max_queue" || key == "max_losses";  // by this command
+    CHECK_MESSAGE(has(is_ignored ? set.err : lines_of(set.out).at(0),
+                      is_ignored ? key + " would be ignored" : change),
+                  set.out);
     const bool is_text = setting.type == raft::SettingType::choice;
     const std::string file = folder.write(
         "ours.toml",

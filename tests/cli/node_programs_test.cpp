@@ -56,7 +56,7 @@ TEST_CASE("node programs: what goes wrong has its status and its words") {
   const std::vector<Row> rows = {{"panic", 1, "the ballot box is on fire"},
                                  {"exit", 1, "last words of"},
                                  {"signal", 1, "SIGKILL"},
-                                 {"unreached-panic", 0, "tests that its state is complete"},
+                                 {"unreached-panic", 0, "spot checks that its state is complete"},
                                  {"random", 65, "answers the same history in two ways"},
                                  {"forgotten-votes", 65, "its state lacks something"},
                                  {"two-views", 65, "view.tally"},
@@ -87,7 +87,9 @@ TEST_CASE("node programs: a remark names what a check has left out") {
     CAPTURE(row.mode);
     CHECK(has(check_node("odd.py " + row.mode, "--max-term 1 " + row.options).out, row.words));
   }
-  CHECK(!has(check_node("odd.py plain", "--max-term 1").out, "remark"));
+  const auto plain = parse_json(check_node("odd.py plain", "--max-term 1 --quiet --json -").out);
+  REQUIRE(plain.at("remarks").size() == 1);
+  CHECK(plain["remarks"][0].at("subject") == "max_term");
 }
 
 TEST_CASE("node programs: a refused program fails its runs of a suite, and no others") {

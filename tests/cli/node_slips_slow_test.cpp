@@ -85,12 +85,12 @@ TEST_CASE("slips: a bound that hides the bug is named") {
 }
 
 TEST_CASE("slips: a report has what the bounds and the adapter have left out") {
-  const std::string options = "--max-term 1 --set max_inputs.timeout=1 --set network=fifo";
+  const std::string options = "--max-term 1 --set max_inputs.timeout=2 --set network=fifo";
   const ProgramResult result = check_node("slips.py cuts assumes", options);
   INFO(result.out);
   CHECK(result.exit_status == 0);
   CHECK(has(result.out, R"(the adapter's bound "a leader sends no heartbeats" cuts behaviour)"));
-  CHECK(has(result.out, "max_inputs.timeout 1 withholds inputs"));
+  CHECK(has(result.out, "max_inputs.timeout 2 withholds inputs"));
   CHECK(has(result.out, "max_term 1 withholds inputs"));
   CHECK(has(result.out.substr(result.out.find("rests on")), "3 clocks stand still"));
   const auto json = parse_json(check_node("slips.py assumes", "--servers 2 --quiet --json -").out);

@@ -111,7 +111,7 @@ TEST_CASE("saved files: nesting and the length of a line have limits") {
                       ":2: nested too deep");
   expect_refused_file("a.toml", "\nservers = " + nested_in(32, "[", "", "]"),
                       ":2: servers is an array");
-  expect_refused_file("a.json", nested_in(33, "[", "", "]"), ": is nested deeper than 32");
+  expect_refused_file("a.json", nested_in(257, "[", "", "]"), ": is nested deeper than 256");
   // Lua accepts the last text as it is written, but not after its conditions are rewritten.
   for (const std::string& deep :
        {"local x = " + nested_in(250, "(", "1", ")"), nested_in(250, "do ", "", " end"),

@@ -52,9 +52,9 @@ TEST_CASE("cli: the bully algorithm has the verdicts and lengths of the table in
     for (const std::string network : {"duplicating", "at-most-once", "rpc", "fifo"}) {
       if (servers == 4 && !runs_all()) continue;
       const auto length = [&](const std::string& more) {
-        const std::string line = "bully --servers " + std::to_string(servers) +
-                                 " --set network=" + network +
-                                 (network == "fifo" ? " --set max_queue=1 " : " ") + more;
+        const std::string line =
+            "bully --servers " + std::to_string(servers) + " --set network=" + network +
+            (network == "fifo" ? " --set max_queue=1 --allow max_queue " : " ") + more;
         CAPTURE(line);
         const auto json = check_json(line);
         if (json.at("verdict") == "holds") return 0;

@@ -49,17 +49,24 @@ TEST_CASE("words: the last part of a setting's key is a near name, and no list b
   CHECK(has(refused("check --set zzz=1").err, "accepted: servers, max_term, "));
 }
 
-TEST_CASE("words: what is known not to be modelled is told as that, wherever it is named") {
-  for (const std::string word :
-       {"membership", "snapshots", "liveness", "ReadIndex", "joint-consensus"}) {
+TEST_CASE("words: a subject that is no option is told where it is, wherever it is named") {
+  const std::string absent = "which is not modelled (see " + limitations + ")";
+  for (const auto& [word, hint] :
+       std::vector<std::pair<std::string, std::string>>{{"membership", "init raft-members"},
+                                                        {"joint-consensus", "init raft-members"},
+                                                        {"liveness", "docs/progress.md"},
+                                                        {"fairness", "settle --fairness"},
+                                                        {"snapshots", absent},
+                                                        {"ReadIndex", absent}}) {
     for (const std::string& place : {"check --set " + word + "=true", "check --property " + word,
                                      "check " + word, "check --" + word}) {
       CAPTURE(place);
       const std::string err = refused(place).err;
-      CHECK(has(err, "which is not modelled (see " + limitations + ")"));
+      CHECK(has(err, hint));
+      CHECK(has(err, "not modelled") == (hint == absent));
     }
   }
-  CHECK(has(read_file(std::string(SCRUTINEER_SOURCE_DIR) + "/" + limitations), "Membership"));
+  CHECK(has(read_file(std::string(SCRUTINEER_SOURCE_DIR) + "/" + limitations), "Snapshots"));
 }
 
 TEST_CASE("words: a slip in a table's name is answered with the table") {

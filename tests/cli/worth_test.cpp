@@ -59,9 +59,11 @@ TEST_CASE("worth: a guard that is off and cannot matter is no proof, and the bou
 TEST_CASE("worth: for all of Raft, and any other protocol, the bound is named too" *
           doctest::test_suite("unsanitized")) {
   for (const Case& one : {
-           Case{"raft --set max_entries=1 --max-term 1 --set guards.persist_vote=false",
+           Case{"raft --set max_entries=1 --max-term 1 --set guards.persist_vote=false "
+                "--allow leader_completeness",
                 "persist_vote is off and cannot matter: max_crashes is 0; try max_crashes = 1"},
-           {"raft --set max_entries=1 --max-term 1 --set guards.pre_vote_keeps_vote=false",
+           {"raft --set max_entries=1 --max-term 1 --set guards.pre_vote_keeps_vote=false "
+            "--allow leader_completeness",
             "pre_vote_keeps_vote is off and cannot matter: pre_vote is false and max_term is 1; "
             "try pre_vote = true and max_term = 2"},
            {"bully-without-await-answers --servers 1",
@@ -130,7 +132,7 @@ TEST_CASE("worth: a property of which nothing ever happened is vacuous" *
            {"--max-term 1 --servers 2" + writes, "try max_term = 2"},
            {"--servers 2 --set mitigations.max_grants=1" + leases + writes,
             "try mitigations.max_grants = 2"},
-           {"--property alarm_catches", "two servers were elected in one term"},
+           {"--property alarm_catches", "in one term; if it can happen at all, raise max_term"},
        }) {
     const std::string& words_here = words;  // clang 14 captures no structured binding
     CAPTURE(words_here);

@@ -24,10 +24,20 @@ struct Correction {
 };
 
 const std::string idle_guard = "count_voters_once is off and cannot matter";
+const std::string no_later_leader = "leader_completeness says nothing here";
 const std::string widest_check = "scrutineer check split-brain --servers 7 --max-term 7";
 const std::vector<Correction> corrections = {
     // Size is no reason to refuse.
     {"a373ca1", widest_check, 1, "VIOLATED: election_safety in 2 steps"},
+    // One term has no leader after a commit.
+    {"a373ca1",
+     "scrutineer check raft --set max_entries=1 --set pre_vote=true --set network=fifo --set "
+     "max_queue=1 --max-term 1",
+     3, no_later_leader},
+    {"a373ca1", "scrutineer check my-full-raft.lua --set pre_vote=false --max-term 1", 3,
+     no_later_leader},
+    {"a373ca1", "scrutineer check examples/protocols/raft-full.lua --max-term 1", 3,
+     no_later_leader},
     // Two suites expected "holds" of runs that are vacuous.
     {"007122b", "scrutineer suite examples/suites/incident-split-brain.toml --strict", 3,
      "vacuous"},
