@@ -30,7 +30,8 @@ def check(program: str, library: str, *options: str) -> tuple[int, int, float, b
     begin = time.monotonic()
     run = subprocess.run(
         [program, "check", "--node", str(NODES / library / "node"), "--threads", str(THREADS),
-         "--quiet", "--json", "-", *settings_of(library), *options],
+         "--quiet", "--json", "-", "--allow", "leader_completeness",  # some have one election
+         *settings_of(library), *options],
         stdout=subprocess.PIPE, check=False)
     seconds = time.monotonic() - begin
     if run.returncode not in (0, 2):

@@ -38,6 +38,7 @@ const std::vector<Correction> corrections = {
      no_later_leader},
     {"a373ca1", "scrutineer check examples/protocols/raft-full.lua --max-term 1", 3,
      no_later_leader},
+    {"a373ca1", "scrutineer suite examples/suites/museum.toml --strict", 3, no_later_leader},
     // Two suites expected "holds" of runs that are vacuous.
     {"007122b", "scrutineer suite examples/suites/incident-split-brain.toml --strict", 3,
      "vacuous"},
