@@ -35,8 +35,10 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
     remarks.back().is_final = true;  // without a term, the search may have no end
   }
   if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
-    const bool needs_advice = words.has("role") && misses.empty();
-    const std::string advice = fmt::format("; add it, or ask for --property {}", without_terms);
+    const bool needs_advice = (words.has("role") || words.has("term")) && misses.empty();
+    const std::string advice =
+        words.has("role") ? fmt::format("; add it, or ask for --property {}", without_terms)
+                          : "; add it, or name what to check with --property";
     remarks.push_back({"election_safety",
                        fmt::format("election_safety is off: {}{}", why, needs_advice ? advice : ""),
                        needs_advice});

@@ -71,6 +71,9 @@ class SuiteReader {
       add_runs(suite, *run);
     }
     require_all_asked();
+    Limits from_now_on;  // each search has its run's budget
+    from_now_on.time_max = left_of(deadline_, begun_);
+    limit_programs(from_now_on, std::chrono::steady_clock::now());
     return suite;
   }
 

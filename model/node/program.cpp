@@ -173,12 +173,16 @@ Program::Room::~Room() {
 }
 
 Program::FirstCalls::FirstCalls(Program& program)
-    : room_(program,
+    : program_(program),
+      room_(program,
             program.is_live() ? program.copies_->allowance.memory_bytes_max : std::nullopt) {
   ++first_calls;
 }
 
-Program::FirstCalls::~FirstCalls() { --first_calls; }
+Program::FirstCalls::~FirstCalls() {
+  --first_calls;
+  if (program_.is_late()) program_.has_used_up_time_ = true;
+}
 
 // Most answers are one of a few lines, and to parse them would take most of our time.
 const Answer* Program::answer_of(std::string line, bool is_end) {
@@ -232,7 +236,7 @@ void Program::exchange(const Requests& requests, std::size_t replayed, Listener 
   constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;
   const std::size_t piece = waiting_bytes_max / longest_line_ + 2;
   std::unique_ptr<Process> process = copies_->take(hello);
-  const bool is_timed = first_calls > 0 || is_too_slow_;
+  const bool is_timed = first_calls > 0 || has_used_up_time_;
   const Deadline last = is_timed ? copies_->last_moment() : Deadline::max();
   Process::Heard heard;
   for (std::size_t first = 0; first < requests.size(); first += piece) {
@@ -245,12 +249,7 @@ void Program::exchange(const Requests& requests, std::size_t replayed, Listener 
       text += '\n';
     }
     heard.lines.clear();
-    try {
-      if (heard.end.empty()) heard = process->ask(text, count, copies_->command.timeout, last);
-    } catch (const kit::OutOfTime&) {
-      is_too_slow_ = true;
-      throw;
-    }
+    if (heard.end.empty()) heard = process->ask(text, count, copies_->command.timeout, last);
     if (heard.end.empty()) require_no_more(*process, heard, count);
     for (std::size_t k = 0; k < std::max(count, heard.lines.size()); ++k) {
       const bool is_there = k < heard.lines.size();

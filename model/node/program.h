@@ -130,6 +130,7 @@ class Program {
     ~FirstCalls();
 
    private:
+    Program& program_;
     Room room_;
   };
 
@@ -203,7 +204,7 @@ class Program {
   std::shared_ptr<Copies> copies_;
   std::atomic<std::size_t> hangs_{0}, deaths_{0};
   std::atomic<std::uint64_t> bytes_{0}, longest_line_{1};
-  std::atomic<bool> is_too_slow_{false};  // for its first calls; a search would only repeat them
+  std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait
 
   mutable std::mutex mutex_;
   std::deque<History> histories_;

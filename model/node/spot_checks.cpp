@@ -21,7 +21,7 @@ using Rows = std::vector<const History*>;
 constexpr std::uint64_t neighbour_requests_max = 50'000;
 constexpr std::uint64_t aimed_requests_max = 100'000;
 constexpr std::uint64_t walk_requests_per_row = 12;
-constexpr std::uint64_t walk_requests_max = 30'000;
+constexpr std::uint64_t walk_requests_max = 24'000;
 constexpr std::uint64_t usual_length = 8;  // real lengths depend on which thread came first
 constexpr int walk_moves_max = 24;
 constexpr std::size_t repetitions = 40;
@@ -112,7 +112,7 @@ class SpotChecks {
     for (const auto& [hash, one] : locals_) {
       const Rows first = rows_to(one.first);
       if (!one.idle.empty()) {
-        trials.push_back({joined(first, one.idle), first.size()});
+        if (k % stride == 0) trials.push_back({joined(first, one.idle), first.size()});
         add_rows_after(joined(first, one.idle), one, k, stride, trials);
       }
       if (one.other != nullptr) {

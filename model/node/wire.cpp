@@ -317,6 +317,8 @@ Answer read_answer(std::string line, const Dialect& dialect) {
     leave_out(all["state"], dialect.left_out);
   }
   answer.panic = text_in(all, "panic");
+  // A bare assertion has no text, and nothing else is a reason to send this answer.
+  if (all == json{{"panic", ""}}) answer.panic = "(no text)";
   if (!answer.panic) {
     if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
       answer = {};

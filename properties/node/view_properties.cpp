@@ -307,7 +307,11 @@ std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabula
   std::vector<std::pair<std::string, std::string_view>> all;
   for (const std::string& member : words.members) {
     for (const auto& [meant, others] : spellings) {
-      const bool is_near = std::ranges::count(others, letters_of(member)) > 0;
+      const std::string letters = letters_of(member);
+      const bool is_of_commit =
+          meant == "commit" && words.has("log") &&
+          (letters.find("commit") != std::string::npos || letters.starts_with("decided"));
+      const bool is_near = is_of_commit || std::ranges::count(others, letters) > 0;
       if (is_near && !words.has(std::string(meant))) all.emplace_back(member, meant);
     }
   }

@@ -45,6 +45,7 @@ TEST_CASE("corners: a fault of the program is named for what it is") {
   check_corners({{"orphan", "--servers 1 --node-timeout 5m", 1, "ended with status 3"},
                  {"long_line", "--servers 1 --node-timeout 5m", 65, "more than 64 MiB"},
                  {"random_input", "--servers 1", 65, "the same history in two ways"},
+                 {"bare_assertion", "--servers 1", 1, "no_panic in 1 step"},
                  {"assumes_a_word", "", 65, R"(assumes is "clocks")"}});
 }
 

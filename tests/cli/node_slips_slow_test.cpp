@@ -46,6 +46,8 @@ TEST_CASE("slips: a leader leads in any usual spelling, and else the roles are l
 TEST_CASE("slips: a near miss in the view names the rename, unless the user names a property") {
   check_slips({{"role=state", "--max-term 1", 3, "rename state to role"},
                {"log commit=commit_index", "--max-term 1", 3, "rename commit_index to commit"},
+               {"log commit=commit_len", "--max-term 1", 3, "rename commit_len to commit"},
+               {"votes-twice role=phase", "--max-term 1", 3, "the view has no role; add it"},
                {"log log=entries", "--max-term 1", 3, "rename entries to log"},
                {"term=current_term last-term=1", "", 3, "rename current_term to term"},
                {"term= last-term=1", "", 3, "--property single_leader"},

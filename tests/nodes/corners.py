@@ -35,6 +35,10 @@ def no_panic(s, q):
     return {**once(s), "panic": False}
 
 
+def bare_assertion(s, q):
+    return once(s, panic="")
+
+
 def deep_view(s, q):
     return {**once(s), "view": {"k": json.loads("[" * 40 + "]" * 40) if s["steps"] else 0}}
 
@@ -158,4 +162,5 @@ for line in sys.stdin:
     elif request["type"] == "input":
         state["steps"] += 1
     answer = globals().get(sys.argv[1], no_panic)(state, request)
-    print("{}" if request.get("replay") else json.dumps({**answer, "state": state}), flush=True)
+    answer = answer if answer == {"panic": ""} else {**answer, "state": state}
+    print("{}" if request.get("replay") else json.dumps(answer), flush=True)
