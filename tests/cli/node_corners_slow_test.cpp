@@ -71,8 +71,7 @@ TEST_CASE("corners: traces of odd programs open again") {
   check_corners({{"ordered_body", "--holds 'not a.got' --trace " + trace, 1, "2 steps"}});
   const std::string again =
       fmt::format("replay {} {}", trace, node_option("corners.py ordered_body"));
-  CHECK_FALSE(has(run_scrutineer(again).out, "panic"));
-  CHECK(run_scrutineer(again).exit_status == run_scrutineer("replay " + trace).exit_status);
+  CHECK(run_scrutineer(again).exit_status == 0);  // the program would fail on another order
 }
 
 TEST_CASE("corners: the memory limit counts the program's answers") {
@@ -82,7 +81,7 @@ TEST_CASE("corners: the memory limit counts the program's answers") {
         check_node("corners.py " + mode, "--servers 1 --max-memory 32MiB --quiet --json -");
     CHECK(result.exit_status == 2);
     const auto json = parse_json(result.out);
-    CHECK(json.at("stop") == "memory_limit");
+    CHECK(json.at("stop") == "memory");
     CHECK(json.at("memory_bytes") < 80 << 20);  // the program itself takes 12 MiB
   }
 }

@@ -147,7 +147,7 @@ TEST_CASE("odd protocols: where only max_term stops everybody, a trace is of no 
                     {"lost", "all"}};
   const ProgramResult told = run_inside({"replay", "-"}, file.dump());
   CHECK(told.exit_status == 1);
-  CHECK(told.out.find("blocks a step") != std::string::npos);
+  CHECK(told.out.find("leader_followed becomes true after") != std::string::npos);
 }
 
 }  // namespace scrutineer::test
