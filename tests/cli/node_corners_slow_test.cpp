@@ -68,6 +68,10 @@ TEST_CASE("corners: traces of odd programs open again") {
   check_corners(
       {{"two_torn_types", torn + "--servers 2 --set max_crashes=1 --trace " + trace, 1, "2 steps"},
        {"two_torn_types", torn + "--start " + trace, 1, "in 2 steps"}});
+  // Its torn delivery has no type in its text.
+  const std::string released = SCRUTINEER_SOURCE_DIR "/tests/released/de478f2/two-torn-types.json";
+  CHECK(run_scrutineer("show " + released).exit_status == 0);
+  check_corners({{"two_torn_types", torn + "--start " + released, 1, "in 2 steps"}});
   check_corners({{"ordered_body", "--holds 'not a.got' --trace " + trace, 1, "2 steps"}});
   const std::string again =
       fmt::format("replay {} {}", trace, node_option("corners.py ordered_body"));

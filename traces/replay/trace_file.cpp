@@ -210,8 +210,12 @@ Json path_json(const TraceModel& model, const Trace& path) {
 
 // The places of steps do not count: a protocol file may get another line above a rule, and its
 // traces stay the same. Nor does a node program's recording: its logs may have the time in them.
+// Nor does the type in the text of a torn delivery, which version 0.2.0 has only in other members.
 std::string digest_of_content(Json content) {
-  for (Json& step : content["steps"]) step.erase("place");
+  for (Json& step : content["steps"]) {
+    step.erase("place");
+    step["action"]["text"] = kit::without_type(step["action"]["text"].get<std::string>());
+  }
   content.erase("node");
   const boost::uuids::name_generator_sha1 generate(boost::uuids::ns::url());
   return boost::uuids::to_string(generate(dumped(content, -1)));
