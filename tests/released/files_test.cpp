@@ -20,6 +20,9 @@ std::vector<std::string> traces_in(const ReleasedCopy& copy) {
 // The option that names the program of a trace; empty for the trace of a protocol.
 std::string program_of(const std::string& trace) {
   if (trace.starts_with("node")) return " --node 'python3 node.py'";
+  if (trace == "two-torn-types.json") {
+    return " --node 'python3 " SCRUTINEER_SOURCE_DIR "/tests/nodes/corners.py two_torn_types'";
+  }
   return trace == "torn.json" ? " --node 'python3 torn.py'" : "";
 }
 
