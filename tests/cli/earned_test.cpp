@@ -42,7 +42,9 @@ TEST_CASE("earned: no limit on states, memory or time turns another verdict into
   std::mt19937 random(53);
   const auto up_to = [&](unsigned bits) { return 1 + random() % (2U << random() % bits); };
   int cut_short = 0;
-  for (const auto& [line, status] : runs) {
+  for (const auto& run : runs) {
+    const std::string& line = run.first;  // clang 14 captures no structured binding
+    const int status = run.second;
     CAPTURE(line);
     REQUIRE(run_scrutineer(line).exit_status == status);
     const int rounds = is_sanitized || has(line, "--node") ? 1 : sized(6, 60);
