@@ -20,7 +20,7 @@ using Rows = std::vector<const History*>;
 // The effort, in requests. Beyond it, an even sample of the rows must do.
 constexpr std::uint64_t neighbour_requests_max = 50'000;
 constexpr std::uint64_t aimed_requests_max = 100'000;
-constexpr std::uint64_t walk_requests_per_row = 12;
+constexpr std::uint64_t walk_requests_per_row = 24;
 constexpr std::uint64_t walk_requests_max = 24'000;
 constexpr std::uint64_t usual_length = 8;  // real lengths depend on which thread came first
 constexpr int walk_moves_max = 24;
