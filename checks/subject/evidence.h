@@ -14,7 +14,7 @@ namespace scrutineer {
 /// vacuity check, and as remarks after it.
 [[nodiscard]] Verdict earned_verdict(const CheckOutcome& outcome);
 
-/// The same for one question about progress.
+/// Returns *holds* for a question about progress only if its search has decided every situation.
 [[nodiscard]] PropertyVerdict earned_verdict(const LivenessResult& answer);
 
 }  // namespace scrutineer

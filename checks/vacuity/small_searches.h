@@ -62,7 +62,7 @@ enum class Sought : std::uint8_t {
                                 FunctionRef<bool(const kit::World&)> is_it,
                                 const std::atomic<bool>* stop_requested, int walks = 64);
 
-/// The same for a step with this action, or with this state after it.
+/// Seeks a step by its action, or by the state after it, as `seek_state` does.
 [[nodiscard]] Sought seek_step(
     const kit::Machine& machine,
     const std::function<bool(const kit::Action&, const kit::World& next)>& is_it,
