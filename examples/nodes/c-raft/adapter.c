@@ -1,8 +1,11 @@
 // C-Raft, unchanged, as a node program. The adapter is its `struct raft_io`: clock, random numbers,
-// network and disk. Only the election is checked. No client writes, so each log holds just the
-// first configuration, which has term 1. The first election is therefore that of term 2.
+// network and disk. Each log begins with the first configuration, which has term 1. The first
+// election is therefore that of term 2, and the first write has index 2. All writes are the same
+// empty command, so the disk and the messages need only the terms of the entries.
 
 #include "../wire/wire.h"
+
+#include <limits.h>
 
 #include <raft.h>
 
@@ -19,7 +22,10 @@ static struct node {
   raft_time now;
   raft_term stored_term;
   raft_id stored_vote;
-  bool has_stored;                        // in this step
+  json_t* stored_log;
+  struct raft_io_append* append;  // the write that completes at the end of this step, or NULL
+  json_t* appended;               // its entries
+  bool has_stored;                // in this step
   struct raft_io_send* sends[sends_max];  // the library learns after the step that they have left
   int send_count;
 } node;
@@ -28,19 +34,33 @@ static const char* address_of(int id) {
   return json_string_value(json_array_get(json_object_get(wire.greeting, "nodes"), id - 1));
 }
 
-// Returns a copy of the first entry of every log. The library frees it.
-static struct raft_entry* first_entry(void) {
+static bool has_writes(void) { return json_is_true(wire_setting("writes")); }
+
+static json_t* pack(const struct raft_entry* entries, unsigned count) {
+  json_t* terms = json_array();
+  for (unsigned i = 0; i < count; i++) json_array_append_new(terms, json_integer(entries[i].term));
+  return terms;
+}
+
+// Returns `count` entries that follow the index `after`. The library frees them, and expects them
+// to share one batch of memory. The first entry of a log is known without `terms`.
+static struct raft_entry* unpack(json_t* terms, size_t count, raft_index after) {
+  if (count == 0) return NULL;
   struct raft_configuration all;
   raft_configuration_init(&all);
   for (int id = 1; id <= wire_node_count(); id++) {
     raft_configuration_add(&all, id, address_of(id), RAFT_VOTER);
   }
-  struct raft_entry* entry = raft_malloc(sizeof *entry);
-  *entry = (struct raft_entry){.term = 1, .type = RAFT_CHANGE};
-  raft_configuration_encode(&all, &entry->buf);
-  entry->batch = entry->buf.base;
+  struct raft_buffer batch;
+  raft_configuration_encode(&all, &batch);
   raft_configuration_close(&all);
-  return entry;
+  struct raft_entry* entries = raft_malloc(count * sizeof *entries);
+  for (size_t i = 0; i < count; i++) {
+    const raft_term term = json_integer_value(json_array_get(terms, i));
+    entries[i] = (struct raft_entry){term, RAFT_COMMAND, {batch.base, 0}, batch.base};
+  }
+  if (after == 0) entries[0] = (struct raft_entry){1, RAFT_CHANGE, batch, batch.base};
+  return entries;
 }
 
 // ---- messages
@@ -74,7 +94,12 @@ static void copy_members(struct raft_message* m, json_t* body, bool is_sending) 
     COPY(append_entries, prev_log_term);
     COPY(append_entries, leader_commit);
     COPY(append_entries, n_entries);
-    if (!is_sending && m->append_entries.n_entries > 0) m->append_entries.entries = first_entry();
+    struct raft_append_entries* a = &m->append_entries;
+    if (!is_sending) {
+      a->entries = unpack(json_object_get(body, "entry_terms"), a->n_entries, a->prev_log_index);
+    } else if (a->n_entries > 0 && has_writes()) {
+      json_object_set_new(body, "entry_terms", pack(a->entries, a->n_entries));
+    }
   } else if (m->type == RAFT_IO_APPEND_ENTRIES_RESULT) {
     COPY(append_entries_result, term);
     COPY(append_entries_result, rejected);
@@ -87,7 +112,7 @@ static void copy_members(struct raft_message* m, json_t* body, bool is_sending) 
   }
 }
 
-// ---- struct raft_io. The functions for new entries and for snapshots are never called.
+// ---- struct raft_io. The functions for snapshots are never called.
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
@@ -102,8 +127,9 @@ static int io_load(struct raft_io* io, raft_term* term, raft_id* vote,
   *term = node.stored_term;
   *vote = node.stored_vote;
   *snapshot = NULL;
-  *entries = first_entry();
-  *first = *count = 1;
+  *first = 1;
+  *count = json_array_size(node.stored_log);
+  *entries = unpack(node.stored_log, *count, 0);
   return 0;
 }
 
@@ -114,13 +140,20 @@ static int io_start(struct raft_io* io, unsigned ms, raft_io_tick_cb tick, raft_
 }
 
 static json_t* stored(void) {
-  return json_pack("{s:i, s:i}", "term", (int)node.stored_term, "vote", (int)node.stored_vote);
+  json_t* disk =
+      json_pack("{s:i, s:i}", "term", (int)node.stored_term, "vote", (int)node.stored_vote);
+  if (has_writes()) json_object_set_new(disk, "log", json_copy(node.stored_log));
+  return disk;
 }
 
 // Each call of the library is a write of its own, so a crash may come between two of them.
-static int store(raft_term term, raft_id vote) {
+static void begin_write(void) {
   if (node.has_stored) wire_crash_point(stored());
   node.has_stored = true;
+}
+
+static int store(raft_term term, raft_id vote) {
+  begin_write();
   node.stored_term = term;
   node.stored_vote = vote;
   return 0;
@@ -129,6 +162,31 @@ static int store(raft_term term, raft_id vote) {
 // The contract of set_term is to store the term and no vote, in one write.
 static int io_set_term(struct raft_io* io, raft_term term) { return store(term, 0); }
 static int io_set_vote(struct raft_io* io, raft_id id) { return store(node.stored_term, id); }
+
+static int io_truncate(struct raft_io* io, raft_index first) {
+  begin_write();
+  while (json_array_size(node.stored_log) >= first) json_array_remove(node.stored_log, first - 1);
+  return 0;
+}
+
+static int io_append(struct raft_io* io, struct raft_io_append* request,
+                     const struct raft_entry entries[], unsigned count, raft_io_append_cb done) {
+  wire_require(node.append == NULL, "one step appends twice");
+  request->cb = done;
+  node.append = request;
+  node.appended = pack(entries, count);
+  return 0;
+}
+
+// A leader sends its entries while it writes them, so a crash may leave them only in the network.
+static void finish_append(void) {
+  if (node.has_stored || node.send_count > 0) wire_crash_point(stored());
+  json_array_extend(node.stored_log, node.appended);
+  json_decref(node.appended);
+  struct raft_io_append* request = node.append;
+  node.append = NULL;
+  request->cb(request, 0);
+}
 
 static int io_send(struct raft_io* io, struct raft_io_send* request,
                    const struct raft_message* message, raft_io_send_cb done) {
@@ -142,9 +200,25 @@ static int io_send(struct raft_io* io, struct raft_io_send* request,
   return 0;
 }
 
+// ---- the client and the state machine
+
+static int apply(struct raft_fsm* fsm, const struct raft_buffer* command, void** result) {
+  *result = NULL;
+  return 0;
+}
+
+static void end_request(struct raft_apply* request, int status, void* result) { free(request); }
+
+static void propose(void) {
+  const struct raft_buffer command = {NULL, 0};
+  struct raft_apply* request = calloc(1, sizeof *request);
+  wire_require(!raft_apply(&node.raft, request, &command, 1, end_request), node.raft.errmsg);
+}
+
 // ---- the wire
 
 static void finish_step(void) {
+  if (node.append != NULL) finish_append();
   for (int i = 0; i < node.send_count; i++) node.sends[i]->cb(node.sends[i], 0);
   node.send_count = 0;
   node.has_stored = false;
@@ -152,11 +226,14 @@ static void finish_step(void) {
 }
 
 static void node_start(int id, json_t* disk) {
-  static struct raft_fsm machine = {.version = 1};
+  static struct raft_fsm machine = {.version = 1, .apply = apply};
   if (node.raft.id != 0) raft_close(&node.raft, NULL);
+  json_decref(node.stored_log);
+  json_t* log = json_object_get(disk, "log");
   node = (struct node){.now = timeout_ms,  // at time 0, a new leader would send no heartbeat
                        .stored_term = disk != NULL ? wire_number(disk, "term") : 1,
-                       .stored_vote = wire_number(disk, "vote")};
+                       .stored_vote = wire_number(disk, "vote"),
+                       .stored_log = log != NULL ? json_copy(log) : json_pack("[i]", 1)};
   node.io = (struct raft_io){.version = 1,
                              .init = io_init,
                              .close = io_close,
@@ -165,11 +242,14 @@ static void node_start(int id, json_t* disk) {
                              .set_term = io_set_term,
                              .set_vote = io_set_vote,
                              .send = io_send,
+                             .append = io_append,
+                             .truncate = io_truncate,
                              .time = io_time,
                              .random = io_random};
   wire_require(!raft_init(&node.raft, &node.io, &machine, id, address_of(id)), node.raft.errmsg);
   raft_set_election_timeout(&node.raft, timeout_ms);
   raft_set_heartbeat_timeout(&node.raft, heartbeat_ms);
+  raft_set_snapshot_threshold(&node.raft, UINT_MAX);
   raft_set_pre_vote(&node.raft, json_is_true(wire_setting("pre_vote")));
   wire_require(!raft_start(&node.raft), node.raft.errmsg);
   finish_step();
@@ -179,6 +259,8 @@ static void node_start(int id, json_t* disk) {
 static void node_input(const char* name) {
   if (strcmp(name, "transfer") == 0) {  // the library chooses the target
     wire_require(!raft_transfer(&node.raft, &node.transfer, 0, NULL), node.raft.errmsg);
+  } else if (strcmp(name, "write") == 0) {
+    propose();
   } else {
     node.now += strcmp(name, "heartbeat") == 0 ? heartbeat_ms : timeout_ms;
     node.tick(&node.io);
@@ -222,6 +304,17 @@ static json_t* role_state(const struct raft* r) {
                    r->candidate_state.in_pre_vote);
 }
 
+// Returns the log that the library has in memory, where it is a ring.
+static json_t* log_view(const struct raft_log* log) {
+  json_t* all = json_array();
+  for (size_t i = log->front; i != log->back; i = (i + 1) % log->size) {
+    const struct raft_entry* entry = &log->entries[i];
+    json_array_append_new(all, json_pack("{s:i, s:s}", "term", (int)entry->term, "value",
+                                         entry->type == RAFT_CHANGE ? "members" : "write"));
+  }
+  return all;
+}
+
 static json_t* node_report(void) {
   static const char* const roles[] = {"unavailable", "follower", "candidate", "leader"};
   const struct raft* r = &node.raft;
@@ -237,6 +330,17 @@ static json_t* node_report(void) {
       json_is_true(wire_setting("transfer"))) {
     json_array_append_new(inputs, json_string("transfer"));
   }
+  if (has_writes()) {
+    json_object_set_new(view, "log", log_view(&r->log));
+    json_object_set_new(view, "commit", json_integer(r->commit_index));
+    json_object_set_new(state, "last_stored", json_integer(r->last_stored));
+    json_object_set_new(state, "last_applied", json_integer(r->last_applied));
+    json_object_set_new(state, "disk", stored());
+    // The library refuses a write during a transfer.
+    if (r->state == RAFT_LEADER && r->transfer == NULL) {
+      json_array_append_new(inputs, json_string("write"));
+    }
+  }
   return json_pack("{s:o, s:o, s:o, s:o}", "state", state, "view", view, "inputs", inputs, "disk",
                    stored());
 }
@@ -245,11 +349,12 @@ int main(void) {
   return wire_serve(
       "{\"name\": \"c-raft\", \"sentence\": \"C-Raft's election\", \"usual\": {\"max_term\": 3},"
       " \"assumes\": ["
-      "  \"no client writes, no member changes, and no snapshot is taken\","
-      "  \"no write or send fails, and each send completes within its step\","
+      "  \"no member changes, no snapshot is taken, and clients write only with writes=true\","
+      "  \"no write or send fails, and each completes within its step\","
       "  \"a transfer expires at its server's next timeout, and only then\","
       "  \"the readings of the clock, which the state leaves out, decide nothing\"],"
       " \"settings\": {"
       "  \"transfer\": {\"default\": false, \"sentence\": \"a leader may hand over its role\"},"
+      "  \"writes\": {\"default\": false, \"sentence\": \"a client may write at a leader\"},"
       "  \"pre_vote\": {\"default\": false, \"sentence\": \"a trial election comes first\"}}}");
 }

@@ -11,6 +11,7 @@ import (
 
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/etcd/raft/tracker"
 )
 
 func main() {
@@ -22,13 +23,16 @@ func main() {
 			"store_vote":  {Default: true, Sentence: "the application stores the vote"},
 			"store_first": {Default: true, Sentence: "the application stores before it sends"},
 			"transfers":   {Default: false, Sentence: "a leader may hand over to the next member"},
+			"writes":      {Default: false, Sentence: "a client may write at a leader"},
+			"compacts":    {Default: false, Sentence: "a snapshot may replace the applied entries"},
 			"joiners": {Default: 0, Min: 0, Max: 6,
 				Sentence: "how many of the servers are no members until a leader adds them"},
 		},
 		Assumes: []string{
-			"no client writes or reads, and no log is compacted",
+			"no client reads, and clients write only at a leader and with writes=true",
+			"a log is compacted only with compacts=true, and then up to the last applied entry",
 			"CheckQuorum is off",
-			"no send is reported as failed",
+			"only the sends of snapshots are reported, all pending ones at once and alike",
 			"a transfer goes to the next member and never times out",
 			"each Ready is stored in one write before the next event",
 			"Advance covers a change of members only once it is applied",
@@ -37,30 +41,40 @@ func main() {
 	})
 }
 
-// An entry's value is "noop", or the name of the server that it adds.
+// An entry's value is "noop", "write", or the name of the server that it adds. All writes are
+// alike, since index and term tell entries apart.
 type entry struct {
 	Term  uint64 `json:"term"`
 	Value string `json:"value"`
 }
 
-type disk struct {
-	Term   uint64  `json:"term"`
-	Vote   uint64  `json:"vote"`
-	Commit uint64  `json:"commit"`
-	Log    []entry `json:"log"`
+// A snapshot has no data, since the application keeps nothing but the members.
+type snapshot struct {
+	Index  uint64   `json:"index"`
+	Term   uint64   `json:"term"`
+	Voters []uint64 `json:"voters"`
 }
 
-// message is pb.Message as a trace should show it. Nothing compacts a log, so it has no snapshot.
+type disk struct {
+	Term     uint64    `json:"term"`
+	Vote     uint64    `json:"vote"`
+	Commit   uint64    `json:"commit"`
+	Log      []entry   `json:"log"`
+	Snapshot *snapshot `json:"snapshot,omitempty"`
+}
+
+// message is pb.Message as a trace should show it.
 type message struct {
-	Type    string  `json:"type"`
-	Term    uint64  `json:"term"`
-	Index   uint64  `json:"index,omitempty"`
-	LogTerm uint64  `json:"log_term,omitempty"`
-	Entries []entry `json:"entries,omitempty"`
-	Commit  uint64  `json:"commit,omitempty"`
-	Reject  bool    `json:"reject,omitempty"`
-	Hint    uint64  `json:"hint,omitempty"`
-	Context string  `json:"context,omitempty"`
+	Type     string    `json:"type"`
+	Term     uint64    `json:"term"`
+	Index    uint64    `json:"index,omitempty"`
+	LogTerm  uint64    `json:"log_term,omitempty"`
+	Entries  []entry   `json:"entries,omitempty"`
+	Commit   uint64    `json:"commit,omitempty"`
+	Reject   bool      `json:"reject,omitempty"`
+	Hint     uint64    `json:"hint,omitempty"`
+	Context  string    `json:"context,omitempty"`
+	Snapshot *snapshot `json:"snapshot,omitempty"`
 }
 
 // storage knows the first members without a snapshot, so that the log begins at index 1.
@@ -70,8 +84,17 @@ type storage struct {
 }
 
 func (s storage) InitialState() (pb.HardState, pb.ConfState, error) {
-	hard, _, err := s.MemoryStorage.InitialState()
-	return hard, pb.ConfState{Voters: s.founders}, err
+	hard, members, err := s.MemoryStorage.InitialState()
+	if s.logStart() == 0 {
+		members.Voters = s.founders
+	}
+	return hard, members, err
+}
+
+// logStart returns the number of entries that the snapshot has replaced.
+func (s storage) logStart() uint64 {
+	first, _ := s.FirstIndex()
+	return first - 1
 }
 
 type logger struct {
@@ -97,7 +120,10 @@ func start(host *Host) Adapter {
 	var d disk
 	host.Load(&d)
 	must(a.storage.SetHardState(pb.HardState{Term: d.Term, Vote: d.Vote, Commit: d.Commit}))
-	must(a.storage.Append(unpack(d.Log, 0)))
+	if d.Snapshot != nil {
+		must(a.storage.ApplySnapshot(unpackSnapshot(d.Snapshot)))
+	}
+	must(a.storage.Append(unpack(d.Log, a.storage.logStart())))
 	var err error
 	a.node, err = raft.NewRawNode(&raft.Config{
 		ID: idOf(host.Name), Storage: a.storage, PreVote: host.Flag("pre_vote"),
@@ -120,11 +146,39 @@ func (a *application) Input(name string) {
 		a.node.TransferLeader(idOf(a.host.Name)%uint64(len(a.members())) + 1)
 	case "add": // an error says that the package has dropped the proposal, during a transfer
 		_ = a.node.ProposeConfChange(addition(a.host.Nodes[len(a.members())]))
+	case "write": // it may be dropped in the same way
+		_ = a.node.Propose([]byte("write"))
 	case "apply":
 		a.node.ApplyConfChange(changeIn(*a.waiting))
 		a.applied = a.waiting.Index
+	case "compact":
+		status := a.node.Status()
+		members := pb.ConfState{Voters: status.Config.Voters[0].Slice()}
+		_, err := a.storage.CreateSnapshot(status.Applied, &members, nil)
+		must(err)
+		must(a.storage.Compact(status.Applied))
+	case "snapshot_sent":
+		a.reportSnapshots(raft.SnapshotFinish)
+	case "snapshot_failed":
+		a.reportSnapshots(raft.SnapshotFailure)
 	}
 	a.handleReady()
+}
+
+// A sender cannot know what has arrived, so either report may come whatever the network does.
+func (a *application) reportSnapshots(outcome raft.SnapshotStatus) {
+	for _, id := range a.awaitingSnapshot() {
+		a.node.ReportSnapshot(id, outcome)
+	}
+}
+
+func (a *application) awaitingSnapshot() (ids []uint64) {
+	a.node.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
+		if progress.State == tracker.StateSnapshot {
+			ids = append(ids, id)
+		}
+	})
+	return ids
 }
 
 func (a *application) Deliver(src string, body Body) {
@@ -134,6 +188,7 @@ func (a *application) Deliver(src string, body Body) {
 		Type: pb.MessageType(pb.MessageType_value[m.Type]), From: idOf(src), To: idOf(a.host.Name),
 		Term: m.Term, Index: m.Index, LogTerm: m.LogTerm, Entries: unpack(m.Entries, m.Index),
 		Commit: m.Commit, Reject: m.Reject, RejectHint: m.Hint, Context: []byte(m.Context),
+		Snapshot: unpackSnapshot(m.Snapshot),
 	}
 	if err := a.node.Step(received); err != raft.ErrStepPeerNotFound {
 		must(err)
@@ -148,7 +203,7 @@ func (a *application) handleReady() {
 		first, second = second, first
 	}
 	first(ready)
-	if len(ready.Messages) > 0 && ready.MustSync {
+	if len(ready.Messages) > 0 && (ready.MustSync || !raft.IsEmptySnap(ready.Snapshot)) {
 		a.host.CrashPoint()
 	}
 	second(ready)
@@ -166,7 +221,7 @@ func (a *application) handleReady() {
 
 func (a *application) store(ready raft.Ready) {
 	if !raft.IsEmptySnap(ready.Snapshot) {
-		panic("Ready has a snapshot, although no log is compacted")
+		must(a.storage.ApplySnapshot(ready.Snapshot))
 	}
 	must(a.storage.Append(ready.Entries))
 	// Only Ready says what to store. The node's status would hide a Ready that lacks something.
@@ -178,13 +233,16 @@ func (a *application) store(ready raft.Ready) {
 	}
 	hard, _, err := a.storage.InitialState()
 	must(err)
-	a.host.Store(disk{hard.Term, hard.Vote, hard.Commit, a.log()})
+	latest, err := a.storage.Snapshot()
+	must(err)
+	a.host.Store(disk{hard.Term, hard.Vote, hard.Commit, a.log(), packSnapshot(latest)})
 }
 
 func (a *application) send(ready raft.Ready) {
 	for _, m := range ready.Messages {
 		a.host.Send(nameOf(m.To), message{m.Type.String(), m.Term, m.Index, m.LogTerm,
-			pack(m.Entries), m.Commit, m.Reject, m.RejectHint, string(m.Context)})
+			pack(m.Entries), m.Commit, m.Reject, m.RejectHint, string(m.Context),
+			packSnapshot(m.Snapshot)})
 	}
 }
 
@@ -196,16 +254,25 @@ func (a *application) Report() Report {
 	if a.host.Number("joiners") > 0 {
 		view["members"] = a.members()
 	}
-	leads := role == "leader"
+	leads, compacts := role == "leader", a.host.Flag("compacts")
+	if compacts {
+		view["log_start"] = a.storage.logStart()
+	}
+	isSending := len(a.awaitingSnapshot()) > 0
 	inputs := Offered(map[string]bool{
 		"timeout": !leads, "heartbeat": leads, "transfer": leads && a.host.Flag("transfers"),
 		"add": leads && len(a.members()) < len(a.host.Nodes), "apply": a.waiting != nil,
+		"write":         leads && a.host.Flag("writes"),
+		"compact":       compacts && status.Applied > a.storage.logStart(),
+		"snapshot_sent": isSending, "snapshot_failed": isSending,
 	})
-	// No window of 256 messages fills within the bounds, and only CheckQuorum reads RecentActive.
-	// The role decides the functions step and tick.
-	state := Dump(a, "logger", "electionElapsed", "heartbeatElapsed", "randomizedElectionTimeout",
-		"Inflights", "RecentActive", "step", "tick")
-	return Report{State: state, View: view, Inputs: inputs}
+	// No window of 256 messages fills within the bounds. The role decides step and tick.
+	leaveOut := []string{"logger", "electionElapsed", "heartbeatElapsed",
+		"randomizedElectionTimeout", "Inflights", "step", "tick"}
+	if !compacts { // without CheckQuorum, RecentActive decides only whether a snapshot is sent
+		leaveOut = append(leaveOut, "RecentActive")
+	}
+	return Report{State: Dump(a, leaveOut...), View: view, Inputs: inputs}
 }
 
 // Servers join in order, so the members are always the first ones.
@@ -215,10 +282,10 @@ func (a *application) members() []string {
 
 func (a *application) log() []entry {
 	last, _ := a.storage.LastIndex()
-	if last == 0 {
+	if last == a.storage.logStart() {
 		return []entry{}
 	}
-	entries, err := a.storage.Entries(1, last+1, math.MaxUint64)
+	entries, err := a.storage.Entries(a.storage.logStart()+1, last+1, math.MaxUint64)
 	must(err)
 	return pack(entries)
 }
@@ -228,6 +295,8 @@ func pack(entries []pb.Entry) (packed []entry) {
 		value := "noop"
 		if e.Type == pb.EntryConfChange {
 			value = nameOf(changeIn(e).NodeID)
+		} else if len(e.Data) > 0 {
+			value = string(e.Data)
 		}
 		packed = append(packed, entry{e.Term, value})
 	}
@@ -237,7 +306,9 @@ func pack(entries []pb.Entry) (packed []entry) {
 func unpack(packed []entry, after uint64) (entries []pb.Entry) {
 	for i, p := range packed {
 		e := pb.Entry{Term: p.Term, Index: after + 1 + uint64(i)}
-		if p.Value != "noop" {
+		if p.Value == "write" {
+			e.Data = []byte(p.Value)
+		} else if p.Value != "noop" {
 			change := addition(p.Value)
 			data, err := change.Marshal()
 			must(err)
@@ -246,6 +317,21 @@ func unpack(packed []entry, after uint64) (entries []pb.Entry) {
 		entries = append(entries, e)
 	}
 	return entries
+}
+
+func packSnapshot(s pb.Snapshot) *snapshot {
+	if raft.IsEmptySnap(s) {
+		return nil
+	}
+	return &snapshot{s.Metadata.Index, s.Metadata.Term, s.Metadata.ConfState.Voters}
+}
+
+func unpackSnapshot(packed *snapshot) (s pb.Snapshot) {
+	if packed != nil {
+		s.Metadata = pb.SnapshotMetadata{Index: packed.Index, Term: packed.Term,
+			ConfState: pb.ConfState{Voters: packed.Voters}}
+	}
+	return s
 }
 
 func addition(name string) pb.ConfChange {
