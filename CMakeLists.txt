@@ -191,6 +191,7 @@ add_part(engine each_state
   model/packed/numbered_)
 add_part(search each_state checks/safety/packed_)
 add_part(steps each_state checks/safety/novelty checks/protocols/kit_hunt)
+add_part(cover each_state checks/cover/)
 add_part(reading each_state audit/reading/)  # runs for each line of a log
 add_part(analyses each_case checks/safety/ checks/protocols/raft/search
   checks/progress/ "audit/(cluster|model|verdict)/")

@@ -32,6 +32,13 @@ void choose_properties(Check& check, std::span<const std::string> names) {
   asked.require_available(check.properties, check.settings);
 }
 
+void require_method(const Check& check) {
+  if (check.method != Method::cover) return;
+  const std::string why = check.protocol->obstacle_to_cover(check.settings, check.properties);
+  if (why.empty()) return;
+  throw UnavailableProperty("a cover cannot decide this: " + why + "; accepted: the search check");
+}
+
 // ---- 2. Plan
 
 void plan_reductions(Check& check, const std::optional<ReductionNames>& asked) {
@@ -101,10 +108,10 @@ ReductionPlan plan_question(const Check& check, const LivenessQuestion& question
 
 }  // namespace
 
-// One breadth-first search (`explorer/search/search.h`) decides all safety properties. For each
-// finding, `safety/model_check.h` derives a shortest trace, and the judge (`traces/judge.h`)
-// replays it with the plain rules. Questions about liveness (`progress/`) follow, unless a
-// violation has ended the check.
+// One breadth-first search (`explorer/search/search.h`) decides all safety properties, or a
+// cover does (`cover/cover.h`). For each finding, `safety/model_check.h` derives a shortest trace,
+// and the judge (`traces/judge.h`) replays it with the plain rules. Questions about liveness
+// (`progress/`) follow, unless a violation has ended the check.
 CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   using Clock = std::chrono::steady_clock;
   const Clock::time_point begin = Clock::now();
@@ -119,8 +126,9 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   CheckOutcome outcome;
   if (asked.has_search()) {
     search_as_planned(check.reductions, options.search, [&] {
+      const auto search = check.method == Method::cover ? &Subject::cover : &Subject::check;
       outcome =
-          check.protocol->check(check.settings, asked, time_left(), check.reductions.in_force);
+          (check.protocol->*search)(check.settings, asked, time_left(), check.reductions.in_force);
     });
     check.reductions.switch_off(outcome.switched_off);
     outcome.verdict = earned_verdict(outcome);

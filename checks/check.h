@@ -16,6 +16,9 @@ namespace scrutineer {
 /// UnknownProperty, UnavailableProperty and kit::RuleFault.
 void choose_properties(Check& check, std::span<const std::string> names);
 
+/// Throws UnavailableProperty if the check's method cannot decide what it asks.
+void require_method(const Check& check);
+
 /// 2. Plan. Keeps the asked reductions that are sound here; by default all are asked.
 void plan_reductions(Check& check, const std::optional<ReductionNames>& asked = {});
 

@@ -56,7 +56,10 @@ struct Progress {
   bool is_restoring = false;
   /// Set while tables are made: their rows so far. No states are counted then.
   std::optional<std::uint64_t> table_rows;
-  bool is_requested = false;   // by `progress_requested`
+  /// Of a covering search; only `distinct`, `expanded`, `frontier` and the memory have a meaning.
+  bool is_of_cover = false;
+  std::uint64_t calls = 0, local_states = 0;  // of a node program
+  bool is_requested = false;                  // by `progress_requested`
   std::uint64_t restored = 0;  // states of the checkpoint that the search goes on from
   std::uint64_t distinct = 0;
   std::uint64_t generated = 0;

@@ -31,6 +31,7 @@ class Achievements {
       for (ServerId i = 1; i <= rules_->servers(); ++i) {
         const kit::Value node = rules_->initial(i);
         if (leads(node)) first_term_ = std::max(first_term_, count(term_, node));
+        start_term_ = std::max(start_term_, count(term_, node));
         first_commit_ = std::max(first_commit_, count(commit_, node));
         first_logs_.insert(log_.of(node));
       }
@@ -41,6 +42,21 @@ class Achievements {
     return count_nodes(state, [&](kit::Value one) {
              return leads(one) && count(term_, one) > first_term_;
            }) > 0;
+  }
+  // Without a history of elections, a leader two terms after the first has to stand for both.
+  [[nodiscard]] bool has_two_elections(const kit::Cluster& state) const {
+    if (rules_->record_name() != "elected" || rules_->records() == 0) {
+      return count_nodes(state, [&](kit::Value one) {
+               return leads(one) && count(term_, one) >= start_term_ + 2;
+             }) > 0;
+    }
+    int terms = 0;
+    for (unsigned k = 0; k < rules_->records(); ++k) {
+      const auto has_it = [&](std::uint32_t records) { return ((records >> k) & 1U) != 0; };
+      const bool is_new = rules_->term_of_record(k) > first_term_;
+      terms += is_new && std::ranges::any_of(state.records, has_it) ? 1 : 0;
+    }
+    return terms >= 2;
   }
   [[nodiscard]] bool has_two_logs(const kit::Cluster& state) const {
     return count_nodes(state, [&](kit::Value one) { return has_new_log(one); }) > 1;
@@ -108,6 +124,7 @@ class Achievements {
   kit::FieldSet log_;
   // Of all servers together, so that no premise tells them apart.
   std::int64_t first_term_ = -1;  // that has a leader
+  std::int64_t start_term_ = 0;
   std::int64_t first_commit_ = 0;
   std::set<kit::Value> first_logs_;
 };
@@ -128,6 +145,11 @@ const std::vector<ReadyPremise>& ready_premise_list() {
        {"role", "term"},
        &Achievements::has_election,
        {"election_safety"}},
+      {premise_of_sweep,
+       "servers have been elected in two terms",
+       {"role", "term"},
+       &Achievements::has_two_elections,
+       {"(sweep)"}},
       {"(two logs)",
        "two servers have new entries",
        {"log"},
@@ -208,6 +230,9 @@ std::vector<Property<kit::Cluster>> ready_premises(
       if (std::ranges::any_of(premise.members, is_it)) one.reads.push_back(field.name);
     }
     const bool reads_marks = premise.members.back() == "commit" && !rules->mark_fields().empty();
+    if (premise.name == premise_of_sweep && rules->records() > 0) {
+      one.reads.push_back(rules->record_name());
+    }
     if (reads_marks) one.reads.push_back(rules->mark_name());
   }
   return all;

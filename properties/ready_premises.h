@@ -19,6 +19,8 @@ namespace scrutineer {
 inline const std::vector<std::string_view> all_ready_members = {"role", "term", "commit", "log"};
 /// The premise of `election_safety`.
 inline constexpr std::string_view premise_of_election = "(election)";
+/// What a sweep needs before it says *holds*: two elections. It belongs to no property.
+inline constexpr std::string_view premise_of_sweep = "(two elections)";
 
 /// Returns the names of `all_ready_members` that these nodes have, with their usual kinds.
 [[nodiscard]] std::vector<std::string_view> ready_members_in(const kit::Protocol& rules);

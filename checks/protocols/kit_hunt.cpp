@@ -10,6 +10,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/safety/learner.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
 #include "model/packed/known.h"
@@ -121,6 +122,9 @@ class Hunt {
     outcome.found_at.resize(found.size());
     for (int width = 1; width <= novelty_width_max; ++width) {
       searches_.emplace_back(terrain, seeds_, lister(width), workers_);
+      if (!terrain.machine().protocol().is_opaque()) continue;
+      const auto poll = [this] { heed_limits(); };
+      searches_.back().set_courtesy({announcer(terrain.machine(), workers_, poll), poll});
     }
     try {
       outcome.stop = run();
@@ -128,6 +132,8 @@ class Hunt {
       outcome.stop = StopReason::memory_limit;
     } catch (const kit::OutOfTime&) {
       outcome.stop = StopReason::time_limit;
+    } catch (const WorkStopped& stopped) {
+      outcome.stop = stopped.reason;
     }
     for (const Search& one : searches_) outcome.widths.push_back({one.kept(), one.is_over()});
     outcome.search_bytes = bytes();
@@ -219,13 +225,13 @@ class Hunt {
     return sum;
   }
 
+  void heed_limits() const { require_time(options_, begin_); }
+
   void look_at_limits(std::size_t k) {
-    const Limits& limits = options_.limits;
+    heed_limits();
     const HuntClock::time_point now = HuntClock::now();
-    if (bytes() > limits.memory_bytes_max.value_or(UINT64_MAX)) stop_ = StopReason::memory_limit;
-    if (limits.time_max && now - begin_ >= *limits.time_max) stop_ = StopReason::time_limit;
-    if (options_.stop_requested != nullptr && *options_.stop_requested) {
-      stop_ = StopReason::interrupted;
+    if (bytes() > options_.limits.memory_bytes_max.value_or(UINT64_MAX)) {
+      stop_ = StopReason::memory_limit;
     }
     if (!options_.on_progress || now - last_progress_ < options_.progress_interval) return;
     last_progress_ = now;
@@ -252,15 +258,24 @@ class Hunt {
 
 }  // namespace
 
+HuntOutcome KitSubject::hunt_once(const Values& values, const PropertyChoice& choice,
+                                  const SearchOptions& options) const {
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+  const Path<Model> way = path_after(Model(here), start_);
+  const Terrain terrain(here, way);
+  Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
+  done.outcome.properties = with_traces(here, way, std::move(done.found));
+  return std::move(done.outcome);
+}
+
 HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
                              const SearchOptions& options) const {
+  const HuntClock::time_point begin = HuntClock::now();
   const auto search = [&] {
-    const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
-    const Path<Model> way = path_after(Model(here), start_);
-    const Terrain terrain(here, way);
-    Hunt done(terrain, on_worlds(rulebook_.chosen(choice, here)), options);
-    done.outcome.properties = with_traces(here, way, std::move(done.found));
-    return std::move(done.outcome);
+    SearchOptions left = options;
+    left.limits.time_max = left_of(options.limits.time_max, begin);
+    node::count_calls(rulebook_, values, left);
+    return hunt_once(values, choice, left);
   };
   return node::with_all_words(rulebook_, values, search, options);
 }

@@ -228,18 +228,28 @@ std::vector<CheckedProperty> KitSubject::with_traces(
 
 CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choice,
                                const CheckOptions& options, const ReductionNames& in_force) const {
+  return search(&KitSubject::check_once, values, choice, options, in_force);
+}
+
+CheckOutcome KitSubject::cover(const Values& values, const PropertyChoice& choice,
+                               const CheckOptions& options, const ReductionNames& in_force) const {
+  return search(&KitSubject::cover_once, values, choice, options, in_force);
+}
+
+CheckOutcome KitSubject::search(SearchOnce once, const Values& values, const PropertyChoice& choice,
+                                const CheckOptions& options, const ReductionNames& in_force) const {
   const auto begin = std::chrono::steady_clock::now();
-  const auto search = [&] {
+  const auto attempt = [&] {
     CheckOptions left = is_program() ? options.left_since(begin) : options;
     const std::string growth = node::fit_options(rulebook_, values, left);
-    CheckOutcome outcome = check_once(values, choice, left, in_force);
+    CheckOutcome outcome = (this->*once)(values, choice, left, in_force);
     if (!growth.empty() && outcome.tables) {
       outcome.tables->obstacle = "the local states seem to have no end";
       outcome.tables->endless = growth;
     }
     return outcome;
   };
-  return node::with_all_words(rulebook_, values, search, options.search);
+  return node::with_all_words(rulebook_, values, attempt, options.search);
 }
 
 CheckOutcome KitSubject::check_once(const Values& values, const PropertyChoice& choice,
@@ -258,7 +268,7 @@ CheckOutcome KitSubject::check_once(const Values& values, const PropertyChoice& 
       const auto stop = learner.limited([&] {
         own = representatives_->search(values, choice, users, learner.options(), in_force);
       });
-      if (stop) own = not_begun(asked, *stop);
+      if (stop) own = after_limit(model_after(here, way), asked, *stop);
       if (own && !stop) own->tables.emplace();
       if (stop == StopReason::outgrown && !is_relative) own.reset();
     }

@@ -64,6 +64,11 @@ class KitSubject final : public Subject {
   [[nodiscard]] CheckOutcome check(const Values& values, const PropertyChoice& choice,
                                    const CheckOptions& options,
                                    const ReductionNames& in_force) const override;
+  [[nodiscard]] std::string obstacle_to_cover(const Values& values,
+                                              const PropertyChoice& choice) const override;
+  [[nodiscard]] CheckOutcome cover(const Values& values, const PropertyChoice& choice,
+                                   const CheckOptions& options,
+                                   const ReductionNames& in_force) const override;
   [[nodiscard]] LivenessResult check_liveness(const Values& values,
                                               const LivenessQuestion& question,
                                               const CheckOptions& options,
@@ -92,6 +97,16 @@ class KitSubject final : public Subject {
   [[nodiscard]] CheckOutcome check_once(const Values& values, const PropertyChoice& choice,
                                         const CheckOptions& options,
                                         const ReductionNames& in_force) const;
+  [[nodiscard]] CheckOutcome cover_once(const Values& values, const PropertyChoice& choice,
+                                        const CheckOptions& options,
+                                        const ReductionNames& in_force) const;
+  [[nodiscard]] HuntOutcome hunt_once(const Values& values, const PropertyChoice& choice,
+                                      const SearchOptions& options) const;
+  using SearchOnce = CheckOutcome (KitSubject::*)(const Values&, const PropertyChoice&,
+                                                  const CheckOptions&, const ReductionNames&) const;
+  [[nodiscard]] CheckOutcome search(SearchOnce once, const Values& values,
+                                    const PropertyChoice& choice, const CheckOptions& options,
+                                    const ReductionNames& in_force) const;
   void begin_at(const StartPoint& start);
   [[nodiscard]] bool has_representatives(const Values& values) const;
   [[nodiscard]] bool lowers_terms(const Values& values) const;

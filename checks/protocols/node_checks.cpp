@@ -7,6 +7,7 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/learner.h"
+#include "checks/safety/thresholds.h"
 #include "checks/subject/evidence.h"
 #include "model/node/spot_checks.h"
 #include "model/user_text.h"
@@ -119,24 +120,34 @@ void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& ou
 
 }  // namespace
 
+void count_calls(const served::Rulebook& rulebook, const Settings& values, SearchOptions& options) {
+  if (rulebook.described.program == nullptr || !options.on_progress) return;
+  options.on_progress = [program = rulebook.described.program->program_for(values),
+                         show = options.on_progress](Progress progress) {
+    const kit::CallCounts counts = program->counts();
+    progress.calls = counts.calls;
+    progress.local_states = counts.local_states;
+    show(progress);
+  };
+}
+
 std::string fit_options(const served::Rulebook& rulebook, const Settings& values,
                         CheckOptions& options) {
-  constexpr std::uint64_t states_max = 100'000;
-  constexpr std::size_t history_rows_max = 8192;
   const auto& program = rulebook.described.program;
   if (program == nullptr) return "";
+  count_calls(rulebook, values, options.search);
   std::string growth = program->growth(values).text;
   program->require_unrefused(values);
   // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
   if (!program->rules(values)->program().has_state()) {
     options.closure_rows_max = 0;
-    options.table_rows_max = options.table_rows_max.value_or(history_rows_max);
+    options.table_rows_max = options.table_rows_max.value_or(threshold::history_rows);
   }
   if (growth.empty()) return growth;
   options.closure_rows_max = options.table_rows_max = 0;
   options.guesses = false;
   Limits& limits = options.search.limits;
-  if (!limits.states_max && !limits.time_max) limits.states_max = states_max;
+  if (!limits.states_max && !limits.time_max) limits.states_max = threshold::endless_states;
   return growth;
 }
 
@@ -211,7 +222,7 @@ std::string first_exchanges(const served::Rulebook& rulebook, const Settings& va
   text += exchange_text(program.hello_for(values), program.greeting());
   for (const Exchange& one : run_of(here, path)) {
     if (one.step > 0) text += fmt::format("  n{}:\n", one.server);
-    text += exchange_text(one.text(), one.answer->line);
+    text += exchange_text(one.text(), one.answer->line());
   }
   const Vocabulary& words = program.rules(values)->words();
   const auto names_in = [](const auto& map) {

@@ -30,6 +30,9 @@ auto with_all_words(const served::Rulebook& rulebook, const Settings& values, co
   }
 }
 
+/// Makes the progress of a node program count its calls and local states.
+void count_calls(const served::Rulebook& rulebook, const Settings& values, SearchOptions& options);
+
 /// Fits the options to a program. Without `state` it gets small tables only. Where its local states
 /// seem to have no end, it gets no tables and a limit, and the result says what grows; else "".
 [[nodiscard]] std::string fit_options(const served::Rulebook& rulebook, const Settings& values,

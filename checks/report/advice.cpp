@@ -36,7 +36,7 @@ std::string smaller_loops_text(const LivenessResult& future) {
 
 }  // namespace
 
-std::string advice_text(const CheckOutcome& outcome) {
+std::string advice_text(const CheckOutcome& outcome, bool may_cover) {
   const StopReason stop = outcome.stop;
   const bool is_too_large = stop == StopReason::state_limit || stop == StopReason::memory_limit ||
                             stop == StopReason::time_limit || stop == StopReason::disk_full;
@@ -57,7 +57,24 @@ std::string advice_text(const CheckOutcome& outcome) {
         "servers\n",
         printable(outcome.tables->widest));
   }
-  return text + "next        the command hunt looks for violations in bounds that are too large\n";
+  text += "next        the command hunt looks for violations in bounds that are too large\n";
+  if (outcome.cover || !outcome.tables->endless.empty() || !may_cover) return text;
+  return text + "            --search cover often proves them, with far fewer states\n";
+}
+
+std::string masked_text(const Check& check, const CheckOutcome& outcome) {
+  std::vector<std::string_view> open;
+  bool has_panicked = false;
+  for (const CheckedProperty& one : outcome.properties) {
+    if (one.verdict == PropertyVerdict::undecided) open.push_back(one.name);
+    has_panicked |= one.name == "no_panic" && one.verdict == PropertyVerdict::violated;
+  }
+  if (!has_panicked || open.empty() || !check.properties.companions_stop ||
+      outcome.stop != StopReason::violation) {
+    return "";
+  }
+  return fmt::format("next        a panic came first; with --continue the search goes on for {}\n",
+                     printable(fmt::format("{}", fmt::join(open, ", "))));
 }
 
 std::string unasked_text(const Check& check) {

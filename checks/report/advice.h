@@ -13,7 +13,10 @@ namespace scrutineer {
 }
 
 /// What to do after a limit; empty after any other end.
-[[nodiscard]] std::string advice_text(const CheckOutcome& outcome);
+[[nodiscard]] std::string advice_text(const CheckOutcome& outcome, bool may_cover = false);
+
+/// Names `--continue` if a panic has ended the search for the user's own properties; else empty.
+[[nodiscard]] std::string masked_text(const Check& check, const CheckOutcome& outcome);
 
 /// Says so if the variant is about a named question that this check does not ask; else empty.
 [[nodiscard]] std::string unasked_text(const Check& check);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/report/advice.h"
 #include "checks/report/text.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
@@ -27,8 +28,10 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
     text += fmt::format("width {:<5} {}{}\n", k + 1, count_text(states, "state", "states"),
                         is_over ? "" : ", not finished");
   }
-  return text + fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
-                            size_text(check.peak_memory_bytes));
+  return text +
+         fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
+                     size_text(check.peak_memory_bytes)) +
+         masked_text(check, outcome);
 }
 
 std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
@@ -51,9 +54,15 @@ std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
                      printable(constraint));
 }
 
+std::string calls_text(std::uint64_t calls, std::uint64_t local_states) {
+  return fmt::format("{} calls in {} local states", count_text(calls), count_text(local_states));
+}
+
 std::string hunt_progress_text(const Progress& progress) {
-  return fmt::format("{:.1f} s  width {}  {} states  {}", progress.elapsed.count(), progress.level,
-                     count_text(progress.distinct), size_text(progress.memory_bytes));
+  return fmt::format(
+      "{:.1f} s  width {}  {} states  {}{}", progress.elapsed.count(), progress.level,
+      count_text(progress.distinct), size_text(progress.memory_bytes),
+      progress.calls > 0 ? "  " + calls_text(progress.calls, progress.local_states) : "");
 }
 
 }  // namespace scrutineer

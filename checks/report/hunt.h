@@ -13,4 +13,7 @@ namespace scrutineer {
 [[nodiscard]] std::string hunt_verdict(const Check& check, const HuntOutcome& outcome);
 [[nodiscard]] std::string hunt_progress_text(const Progress& progress);
 
+/// "8,139 calls in 912 local states".
+[[nodiscard]] std::string calls_text(std::uint64_t calls, std::uint64_t local_states);
+
 }  // namespace scrutineer

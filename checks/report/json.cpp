@@ -155,6 +155,13 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
   json["levels"] = outcome.levels;
   json["exact_depth"] = outcome.exact_depth();
   json["tables"] = outcome.tables ? tables_json(*outcome.tables) : Json();
+  if (const auto& cover = outcome.cover) {
+    json["cover"] = {{"states", cover->members},
+                     {"cores", cover->cores},
+                     {"rows", cover->rows},
+                     {"certified", cover->is_certified},
+                     {"suspected", cover->suspected}};
+  }
   if (const auto& code = outcome.code) {
     const std::string growth = outcome.tables ? outcome.tables->endless : "";
     json["code"] = {{"calls", code->calls},

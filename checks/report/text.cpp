@@ -140,19 +140,44 @@ std::string code_text(const CheckOutcome& outcome) {
   return text;
 }
 
+std::string cover_text(const CheckOutcome& outcome) {
+  if (!outcome.cover) return "";
+  const CoverSummary& cover = *outcome.cover;
+  if (!cover.suspected.empty()) {
+    return fmt::format("cover       cannot decide {}, so the exact search went on\n",
+                       printable(fmt::format("{}", fmt::join(cover.suspected, ", "))));
+  }
+  return fmt::format(
+      "cover       {} with {}, from {}; {}\n", count_text(cover.members, "state", "states"),
+      count_text(cover.cores, "core", "cores"), count_text(cover.rows, "row", "rows"),
+      cover.is_certified ? "a judge has confirmed it" : "not finished");
+}
+
 std::string counts_text(const Check& check, const CheckOutcome& outcome) {
+  if (outcome.cover && outcome.cover->suspected.empty()) {
+    return cover_text(outcome) +
+           fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
+                       size_text(check.peak_memory_bytes)) +
+           code_text(outcome) + advice_text(outcome);
+  }
+  const bool may_cover =
+      is_limit(outcome.stop) && check.protocol != nullptr &&
+      check.protocol->obstacle_to_cover(check.settings, check.properties).empty();
   std::vector<std::string> actions;
   for (const auto& [name, count] : outcome.actions) {
     if (count > 0) actions.push_back(fmt::format("{} {}", name, count_text(count)));
   }
   const double rate =
       outcome.seconds > 0 ? static_cast<double>(outcome.distinct) / outcome.seconds : 0;
-  std::string text = fmt::format(
-      "states      {} distinct{}, {} generated, depth {}\n"
-      "cost        {:.2f} s ({} states/s), {} at the peak\n",
-      count_text(outcome.distinct), check.reductions.in_force.empty() ? "" : " up to reductions",
-      count_text(outcome.generated), outcome.depth, outcome.seconds,
-      count_text(static_cast<std::uint64_t>(rate)), size_text(check.peak_memory_bytes));
+  std::string text =
+      cover_text(outcome) + fmt::format(
+                                "states      {} distinct{}, {} generated, depth {}\n"
+                                "cost        {:.2f} s ({} states/s), {} at the peak\n",
+                                count_text(outcome.distinct),
+                                check.reductions.in_force.empty() ? "" : " up to reductions",
+                                count_text(outcome.generated), outcome.depth, outcome.seconds,
+                                count_text(static_cast<std::uint64_t>(rate)),
+                                size_text(check.peak_memory_bytes));
   if (outcome.distinct == 0) return text + tables_text(outcome) + advice_text(outcome);
   if (outcome.stop == StopReason::constraint) {
     text += "covered     every state within the constraint, and the first ones outside\n";
@@ -174,7 +199,7 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome) {
         count_text(outcome.graph->transitions.size()), count_text(analysis.strong_components),
         count_text(analysis.terminal_states));
   }
-  return text + advice_text(outcome);
+  return text + advice_text(outcome, may_cover);
 }
 
 std::string finding_text(const CheckOutcome& outcome, PropertyVerdict verdict,
@@ -295,6 +320,8 @@ std::string stop_text(const CheckOutcome& outcome, const Limits& limits, bool is
 }
 
 std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
+  const bool is_by_cover = outcome.cover && outcome.cover->suspected.empty();
+  const auto is_unproved = [](const One& one) { return is_violated(one) && !one.shortest; };
   std::string head;
   switch (outcome.verdict) {
     case Verdict::holds:
@@ -305,6 +332,9 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
       break;
     case Verdict::violated:
       head = fmt::format("VIOLATED: {}", finding_text(outcome, PropertyVerdict::violated));
+      if (is_by_cover && std::ranges::any_of(outcome.properties, is_unproved)) {
+        head += "; not proved shortest";
+      }
       if (is_limit(outcome.stop)) head += fmt::format(" ({})", stop_text(outcome, check.limits));
       break;
     case Verdict::incomplete:
@@ -322,10 +352,11 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
   std::string text = printable(head) + "\n";
   if (has_search(outcome)) {
     const std::string constraint = check.protocol->constraint;
-    text += fmt::format("  within {}{}; reductions {}; storage exact\n",
+    text += fmt::format("  within {}{}; reductions {}; storage exact{}\n",
                         check.protocol->bounds_text(check.settings),
                         constraint.empty() ? "" : "; " + printable(constraint),
-                        printable(reductions_text(check.reductions)));
+                        printable(reductions_text(check.reductions)),
+                        is_by_cover ? "; search cover" : "");
   }
   for (const One& one : outcome.properties) {
     if (!one.liveness || one.liveness->stop == StopReason::violation) continue;
@@ -424,7 +455,7 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
   text += remarks_text(outcome.remarks);
   text +=
       has_search(outcome) ? counts_text(check, outcome) : code_text(outcome) + advice_text(outcome);
-  return text + unasked_text(check) + verdict_line(check, outcome);
+  return text + masked_text(check, outcome) + unasked_text(check) + verdict_line(check, outcome);
 }
 
 namespace {

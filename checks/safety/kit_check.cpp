@@ -7,6 +7,7 @@
 
 #include "checks/safety/learner.h"
 #include "checks/safety/packed_check.h"
+#include "checks/safety/thresholds.h"
 #include "explorer/base/small_search.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "explorer/graph/graph_checkpoint.h"
@@ -29,8 +30,6 @@ class Rounds {
       : check_(std::move(check)), options_(options), names_(names), learner_(options) {}
 
   Found run() {
-    // Large tables take seconds, in which a search without any may come to its end.
-    constexpr std::uint64_t states_without_tables = 250'000;
     // The states in a checkpoint come from a search that is past this stage, or is learning in it.
     const Checkpoint* const saved = options_.search.checkpoint;
     const auto has_states = [&] { return saved != nullptr && saved->position().has_value(); };
@@ -38,7 +37,7 @@ class Rounds {
     if (options_.may_lack_tables && !options_.table_rows_max && !has_closure) {
       learner_.set_brief(true);
       if (search_with_tables()) return result();
-      if (!has_states() && search_without_tables(states_without_tables)) return result();
+      if (!has_states() && search_without_tables(states_before_tables())) return result();
       learner_.set_brief(false);
     }
     if (!search_with_tables() && options_.may_lack_tables) search_without_tables(std::nullopt);
@@ -72,6 +71,29 @@ class Rounds {
     }
     stop_ = stop.value_or(StopReason::interrupted);
     return stop_ != StopReason::outgrown;
+  }
+
+  // Large tables take seconds, in which a search without any may come to its end.
+  std::uint64_t states_before_tables() {
+    const auto is_broken = [&](const kit::World& world) {
+      return std::ranges::any_of(check_.properties, [&](const Property<Cluster>& one) {
+        return one.kind == PropertyKind::invariant && one.stops_search && !one.holds(world);
+      });
+    };
+    const auto see = [&](const kit::World& world) {
+      if (is_broken(world)) throw WorkStopped{StopReason::violation};
+    };
+    const bool would_end = !options_.search.continue_after_violation && check_.within.empty();
+    const kit::Machine& machine = check_.model.machine();
+    const auto stop = learner_.limited([&] {
+      if (!would_end) return;
+      (void)kit::fault_in([&] {
+        (void)learner_.visit(machine, std::array{machine.initial()}, threshold::short_hunt_width,
+                             threshold::short_hunt_states, see);
+      });
+    });
+    return stop == StopReason::violation ? threshold::states_before_violation
+                                         : threshold::states_before_tables;
   }
 
   // Each rank searches alone. Returns false if `states_max` came before the check's own limits.
@@ -148,7 +170,9 @@ class Rounds {
   }
 
   Found result() {
-    Found found = furthest_ ? *std::move(furthest_) : not_begun(check_.properties, stop_);
+    const bool has_states = furthest_ && furthest_->distinct > 0;
+    Found found = has_states ? *std::move(furthest_)
+                             : after_limit(check_.model, check_.properties, stop_, check_.within);
     found.stop = stop_;
     if (!is_limit(stop_) || stop_ == StopReason::constraint) return found;
     if (!found.tables)
@@ -167,10 +191,27 @@ class Rounds {
 
 }  // namespace
 
-Found not_begun(const std::vector<Property<Cluster>>& properties, StopReason stop) {
+Found after_limit(const ReadableModel& model, const std::vector<Property<Cluster>>& properties,
+                  StopReason stop, const std::vector<Property<Cluster>>& within) {
+  using std::chrono::milliseconds;
+  // A node program that has answered few calls so far may be slow.
+  const kit::Protocol& rules = model.machine().protocol();
+  const bool is_quick =
+      rules.runaways() == 0 &&
+      (!rules.is_opaque() || rules.call_counts().calls > threshold::states_after_limit);
+  CheckOptions brief;
+  brief.search.threads = 1;
+  brief.search.limits = {threshold::states_after_limit, {}, milliseconds(is_quick ? 100 : 0)};
+  PackedCheck asked{model, properties};
+  asked.within = within;
   Found found;
-  found.stop = stop;
   for (const Property<Cluster>& one : properties) found.properties.push_back({summary_of(one)});
+  if (stop != StopReason::outgrown) (void)kit::fails([&] { found = run(asked, brief); });
+  for (auto& one : found.properties) {
+    if (!one.trace) one.verdict = PropertyVerdict::undecided;
+  }
+  if (found.verdict != Verdict::violated) found.verdict = Verdict::incomplete;
+  found.stop = stop;
   return found;
 }
 

@@ -30,9 +30,11 @@ namespace scrutineer {
     const CheckOptions& options = {}, const ReductionNames& reductions = {},
     const std::vector<Property<kit::Cluster>>& within = {});
 
-/// Returns the outcome of a search that has ended for this reason before its first state.
-[[nodiscard]] Outcome<kit::ReadableModel> not_begun(
-    const std::vector<Property<kit::Cluster>>& properties, StopReason stop);
+/// Returns the outcome of a check that has ended for this reason before its tables were ready: what
+/// a search without tables sees in a moment.
+[[nodiscard]] Outcome<kit::ReadableModel> after_limit(
+    const kit::ReadableModel& model, const std::vector<Property<kit::Cluster>>& properties,
+    StopReason stop, const std::vector<Property<kit::Cluster>>& within = {});
 
 // -------------------------------------------------------------------------------------------------
 // What a search of any protocol of the kit leaves out, by name: see

@@ -6,23 +6,13 @@
 #include <utility>
 
 #include "checks/safety/novelty.h"
+#include "checks/safety/thresholds.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/packed/encounters.h"
 #include "model/packed/world.h"
 
 namespace scrutineer {
 namespace {
-
-constexpr std::size_t quick_divisor = 32;  // of the rows that a closure may have
-// A closure with so many times the local states that runs reach is mostly waste.
-constexpr std::size_t waste_factor = 8;
-constexpr std::size_t brief_learned_divisor = 16;  // each round makes the tables anew
-constexpr std::uint64_t guessed_states = 2048;
-constexpr int guess_width = 2;
-constexpr std::size_t symmetry_samples = 64;
-// Without guesses a round may learn as little as one value. The search without tables is then
-// faster than ever more rounds.
-constexpr std::uint64_t tight_rounds_max = 24;
 
 std::shared_ptr<const kit::Tables> closure_within(const kit::Machine& machine,
                                                   const kit::TableBudget& budget) {
@@ -43,7 +33,7 @@ std::size_t value_count(const kit::Known& known) {
 
 std::shared_ptr<const kit::Tables> quick_closure(const kit::Machine& machine) {
   if (machine.protocol().turns_max() <= kit::slow_turns) return nullptr;
-  return closure_within(machine, {machine.protocol().turns_max() / quick_divisor});
+  return closure_within(machine, {machine.protocol().turns_max() / threshold::quick_divisor});
 }
 
 Learner::Learner(const CheckOptions& options)
@@ -53,28 +43,32 @@ Learner::Learner(const CheckOptions& options)
 
 // ---- limits
 
-void Learner::require_time() const {
-  const SearchOptions& search = options_.search;
-  if (search.stop_requested != nullptr && search.stop_requested->load()) {
+void require_time(const SearchOptions& options, std::chrono::steady_clock::time_point begin) {
+  if (options.stop_requested != nullptr && options.stop_requested->load()) {
     throw WorkStopped{StopReason::interrupted};
   }
-  if (search.limits.time_max && Clock::now() - begin_ >= *search.limits.time_max) {
+  const auto& time_max = options.limits.time_max;
+  if (time_max && std::chrono::steady_clock::now() - begin >= *time_max) {
     throw WorkStopped{StopReason::time_limit};
   }
 }
 
-void Learner::share(std::size_t count, bool is_worth_threads, FunctionRef<void(std::size_t)> body) {
-  // Small tables are finished whatever the limit, unless their handlers are very slow.
+// Small tables are finished whatever the limit, unless their handlers are very slow.
+void Learner::heed_limits() const {
   constexpr std::chrono::milliseconds grace(500);
+  if (Clock::now() - begin_ > grace) require_time(options_.search, begin_);
+}
+
+void Learner::share(std::size_t count, bool is_worth_threads, FunctionRef<void(std::size_t)> body) {
   workers_.for_each_index(count, is_worth_threads, [&](std::size_t k) {
-    if (Clock::now() - begin_ > grace) require_time();
+    heed_limits();
     body(k);
   });
 }
 
 void Learner::poll(std::uint64_t rows, std::uint64_t bytes) {
-  require_time();
   const SearchOptions& search = options_.search;
+  require_time(search, begin_);
   if (search.limits.memory_bytes_max && bytes > *search.limits.memory_bytes_max) {
     throw WorkStopped{StopReason::memory_limit};
   }
@@ -107,12 +101,12 @@ std::shared_ptr<const kit::Tables> Learner::closure_of(const kit::Machine& machi
   const std::pair asked(key_of(machine), machine.bounds());
   if (std::ranges::count(not_closed_, asked) > 0) return nullptr;
   kit::TableBudget budget{options_.closure_rows_max.value_or(machine.protocol().turns_max())};
-  auto tables = closure_within(machine, {budget.rows_max / quick_divisor});
+  auto tables = closure_within(machine, {budget.rows_max / threshold::quick_divisor});
   if (tables == nullptr && budget.rows_max > 0) {
     if (is_brief_) budget.rows_max = std::min(budget.rows_max, brief_rows(machine.protocol()));
     Knowledge reached;
-    if (guess(machine, {machine.initial()}, guessed_states, reached)) {
-      budget.locals_max = waste_factor * reached.known.local_count();
+    if (guess(machine, {machine.initial()}, threshold::guessed_states, reached)) {
+      budget.locals_max = threshold::waste_factor * reached.known.local_count();
     }
     tables = closure_within(machine, budget);
   }
@@ -137,7 +131,7 @@ Learner::Knowledge& Learner::knowledge_of(const kit::Machine& machine) {
   if (has_other_states_) throw UnusableStates("the tables of the model have changed");
   if (knowledge.stored.empty()) {
     knowledge.known.add(machine.protocol(), machine.initial());
-    (void)guess(machine, {machine.initial()}, guessed_states, knowledge);
+    (void)guess(machine, {machine.initial()}, threshold::guessed_states, knowledge);
   } else {
     std::span<const std::uint64_t> numbers = knowledge.stored;
     if (machine.protocol().is_opaque()) {
@@ -155,54 +149,50 @@ Learner::Knowledge& Learner::knowledge_of(const kit::Machine& machine) {
 
 std::shared_ptr<const kit::Tables> Learner::learned_tables(const kit::Machine& machine) {
   Knowledge& knowledge = knowledge_of(machine);
-  if (knowledge.tight_rounds > tight_rounds_max) {
-    throw kit::TablesTooLarge("the tables keep growing at the edge of their room");
-  }
   const std::size_t rows_max =
       options_.table_rows_max.value_or(std::max(machine.protocol().turns_max(), kit::slow_turns) /
-                                       (is_brief_ ? brief_learned_divisor : 1));
-  const auto make = [&] {
-    kit::Known known = knowledge.known;
-    if (knowledge.looks_symmetric && !known.add_renamed(machine, rows_max / 16)) {
-      throw kit::TablesTooLarge("the servers have too many states under all their names");
-    }
-    auto tables = std::make_shared<const kit::Tables>(machine, kit::TableBudget{rows_max}, &known);
-    if (machine.protocol().is_opaque()) knowledge.digest = tables->digest();
-    if (std::exchange(knowledge.stored_digest, {}).value_or(knowledge.digest) != knowledge.digest) {
-      throw UnusableStates("the node program answers otherwise now");
-    }
-    knowledge.without_guess.reset();
-    tell_checkpoint();
-    return tables;
-  };
-  try {
-    return make();
-  } catch (const kit::TablesTooLarge&) {
-    if (!knowledge.without_guess || is_brief_) throw;
+                                       (is_brief_ ? threshold::brief_learned_divisor : 1));
+  kit::Known known = knowledge.known;
+  if (knowledge.looks_symmetric &&
+      !known.add_renamed(machine, rows_max / threshold::images_divisor)) {
+    throw kit::TablesTooLarge("the servers have too many states under all their names");
   }
-  // The guess looks far ahead, and the search may end before it needs all of that.
-  knowledge.known = *std::exchange(knowledge.without_guess, std::nullopt);
-  knowledge.tight_rounds = 1;
-  return make();
+  auto tables = std::make_shared<const kit::Tables>(machine, kit::TableBudget{rows_max}, &known);
+  if (machine.protocol().is_opaque()) knowledge.digest = tables->digest();
+  if (std::exchange(knowledge.stored_digest, {}).value_or(knowledge.digest) != knowledge.digest) {
+    throw UnusableStates("the node program answers otherwise now");
+  }
+  tell_checkpoint();
+  return tables;
 }
 
 // Returns whether the search by novelty came to its end.
 bool Learner::guess(const kit::Machine& machine, const std::vector<kit::World>& seeds,
                     std::uint64_t states_max, Knowledge& knowledge) {
   if (!options_.guesses) return false;
-  knowledge.without_guess = knowledge.known;
   std::uint64_t count = 0;
   const auto see = [&](const kit::World& world) {
     knowledge.known.add(machine.protocol(), world);
-    if (++count % (states_max / symmetry_samples) != 1 || !knowledge.looks_symmetric) return;
+    if (++count % (states_max / threshold::symmetry_samples) != 1 || !knowledge.looks_symmetric)
+      return;
     (void)kit::fails([&] { knowledge.looks_symmetric = has_symmetric_steps(machine, world); });
   };
+  return visit(machine, seeds, threshold::guess_width, states_max, see);
+}
+
+bool Learner::visit(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
+                    std::uint64_t states_max, FunctionRef<void(const kit::World&)> see) {
   const auto between_batches = [&] {
     poll(0, machine.protocol().bytes());
     kit::require_few_runaways(machine.protocol());
   };
+  const auto between_calls = [&] {
+    heed_limits();
+    kit::require_few_runaways(machine.protocol());
+  };
   try {
-    return visit_novel(machine, seeds, guess_width, states_max, workers_, between_batches, see);
+    return visit_novel(machine, seeds, width, states_max, workers_, between_batches, see,
+                       between_calls);
   } catch (const std::bad_alloc&) {
     throw WorkStopped{StopReason::memory_limit};
   }
@@ -297,14 +287,12 @@ Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t sta
     knowledge.known.add(machine, node, what);
   }
   const bool has_grown = value_count(knowledge.known) > before;
-  if (knowledge.tight_rounds > 0) {
-    ++knowledge.tight_rounds;
-  } else {
-    // A state of the guess costs about as much as eight of the search.
-    std::ranges::sort(seeds);
-    seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
-    (void)guess(machine, seeds, guessed_states + 4 * seeds.size() + states / 8, knowledge);
-  }
+  std::ranges::sort(seeds);
+  seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
+  (void)guess(machine, seeds,
+              threshold::guessed_states + threshold::guessed_per_seed * seeds.size() +
+                  states / threshold::searched_per_guessed,
+              knowledge);
   return has_grown ? Lesson::values : Lesson::none;
 }
 
@@ -313,8 +301,9 @@ void Learner::throw_fault() const {
   throw std::logic_error("a handler has failed once, and does not fail again");
 }
 
-// ---- checkpoints: for each extent its key, two numbers, and the known values. Nothing tells that
-// a node program has changed, so a digest of its tables follows.
+// ---- checkpoints: for each extent its key, whether it looks symmetric, a number that nobody
+// reads, and the known values. Nothing tells that a node program has changed, so a digest of its
+// tables follows.
 
 void Learner::read_checkpoint() {
   const Checkpoint& checkpoint = *options_.search.checkpoint;
@@ -323,7 +312,6 @@ void Learner::read_checkpoint() {
     if (numbers.size() < 6) throw UnusableStates("the learned values do not fit the model");
     Knowledge& knowledge = knowledge_[{numbers[0], numbers[1], numbers[2]}];
     knowledge.looks_symmetric = numbers[3] != 0;
-    knowledge.tight_rounds = numbers[4];
     knowledge.stored.assign(numbers.begin() + 5, numbers.end());
   }
 }
@@ -333,7 +321,7 @@ void Learner::tell_checkpoint() const {
   std::vector<std::vector<std::uint64_t>> all;
   for (const auto& [key, knowledge] : knowledge_) {
     std::vector<std::uint64_t>& numbers = all.emplace_back(key.begin(), key.end());
-    numbers.insert(numbers.end(), {knowledge.looks_symmetric ? 1U : 0U, knowledge.tight_rounds});
+    numbers.insert(numbers.end(), {knowledge.looks_symmetric ? 1U : 0U, 0U});
     numbers.insert(numbers.end(), knowledge.stored.begin(), knowledge.stored.end());
     if (!knowledge.machine) continue;
     knowledge.known.write(knowledge.machine->protocol(), numbers);

@@ -35,6 +35,9 @@ struct WorkStopped {
   StopReason reason;
 };
 
+/// Throws WorkStopped after a signal, or if a search that began then has used up its time.
+void require_time(const SearchOptions& options, std::chrono::steady_clock::time_point begin);
+
 /// A run has reached a handler that fails, and it is the handler of a crash.
 class CrashFault : public kit::RuleFault {
  public:
@@ -89,6 +92,10 @@ class Learner final : public kit::TableWork {
   void share(std::size_t count, bool is_worth_threads,
              FunctionRef<void(std::size_t)> body) override;
   void poll(std::uint64_t rows, std::uint64_t bytes) override;
+  void heed_limits() const override;
+  /// `visit_novel` (`novelty.h`) within the limits. Throws as `tables_of`.
+  bool visit(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
+             std::uint64_t states_max, FunctionRef<void(const kit::World&)> see);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -97,10 +104,8 @@ class Learner final : public kit::TableWork {
     std::optional<kit::Machine> machine;  // the first of this extent
     std::vector<std::uint64_t> stored;    // by a checkpoint, until that machine comes
     kit::Known known;
-    std::optional<kit::Known> without_guess;  // in case the last guess is too much for tables
     bool looks_symmetric = true;
-    std::uint64_t tight_rounds = 0;  // since a guess was too much
-    std::uint64_t digest = 0;        // of the last tables of a node program
+    std::uint64_t digest = 0;  // of the last tables of a node program
     std::optional<std::uint64_t> stored_digest;
   };
 
@@ -112,7 +117,6 @@ class Learner final : public kit::TableWork {
   [[nodiscard]] Lesson learn_from(const kit::Tables& tables, std::uint64_t states);
   void read_checkpoint();
   void tell_checkpoint() const;
-  void require_time() const;
 
   CheckOptions options_;
   Clock::time_point begin_ = Clock::now();

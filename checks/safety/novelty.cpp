@@ -5,6 +5,7 @@
 #include <bit>
 #include <exception>
 
+#include "model/kit/coming_turns.h"
 #include "model/kit/texts.h"
 
 namespace scrutineer {
@@ -23,9 +24,28 @@ std::uint64_t hash_of_surroundings(const kit::World& world) {
   return joined(hash, (world.seen * 256U + world.crashes) * 256U + world.cuts);
 }
 
+// Hashes of nodes are added up. One multiplication is nearly linear, and would let the change of
+// one node undo the change of another.
 std::uint64_t hash_of_node(const kit::World& world, std::size_t k,
                            kit::Value members = ~kit::Value{0}) {
-  return joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k] & members);
+  return scrambled(
+      joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k] & members));
+}
+
+void list_queues(const kit::Machine& machine, const kit::World& state,
+                 std::span<const std::uint64_t> local, Features& out) {
+  constexpr std::size_t room = servers_max + 1;
+  std::array<std::uint8_t, room * room> lengths{};
+  for (const kit::Value message : state.messages) {
+    const kit::Envelope way = machine.envelope_of(message);
+    const std::uint64_t place = ++lengths[at(way.from) * room + at(way.to)];
+    out.push_back(joined(joined(local[at(way.to)], message), place));
+  }
+  for (ServerId from = 1; from <= machine.bounds().servers; ++from) {
+    for (ServerId to = 1; to <= machine.bounds().servers; ++to) {
+      out.push_back(joined(~local[at(from)], lengths[at(from) * room + at(to)] * room + at(to)));
+    }
+  }
 }
 
 }  // namespace
@@ -70,6 +90,7 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
     if (!has_all_messages) continue;
     for (const kit::Value message : state.messages) out.push_back(joined(local[at(i)], message));
   }
+  if (machine.bounds().has_queues()) list_queues(machine, state, local, out);
   // Messages keep their order, so one pass tells the old ones from the new ones.
   std::span<const kit::Value> old;
   if (before != nullptr) old = before->messages;
@@ -83,12 +104,32 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
   }
 }
 
+std::function<void(const std::deque<kit::World>&, std::size_t)> announcer(
+    const kit::Machine& machine, Workers& workers, std::function<void()> poll) {
+  return [&machine, &workers, poll = std::move(poll), calls = std::uint64_t{0}](
+             const std::deque<kit::World>& frontier, std::size_t count) mutable {
+    constexpr std::size_t states_per_call_max = 16;  // beyond, to list the turns costs more
+    const std::uint64_t before = std::exchange(calls, machine.protocol().call_counts().calls);
+    if ((calls - before + 1) * states_per_call_max < count) return;
+    std::vector<kit::ComingTurn> turns;
+    for (std::size_t k = 0; k < count; ++k) add_coming_turns(machine, frontier[k], turns);
+    const auto share = [&](std::size_t slices, FunctionRef<void(std::size_t)> body) {
+      workers.for_each_index(slices, true, body);
+    };
+    prepare_turns(machine.protocol(), std::move(turns), share, poll);
+  };
+}
+
 bool visit_novel(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
                  std::uint64_t states_max, Workers& workers, FunctionRef<void()> poll,
-                 FunctionRef<void(const kit::World&)> see) {
+                 FunctionRef<void(const kit::World&)> see,
+                 const std::function<void()>& heed_limits) {
   const kit::ReadableModel model(machine.remembering());
   const auto list = [&](auto&&... step) { list_features(model.machine(), width, step...); };
   NoveltySearch<kit::ReadableModel> search(model, seeds, list, workers);
+  if (machine.protocol().is_opaque()) {
+    search.set_courtesy({announcer(model.machine(), workers, heed_limits), heed_limits});
+  }
   const auto keep = [&](const kit::World*, const kit::World& state) {
     if (search.kept() > states_max) return false;
     see(state);

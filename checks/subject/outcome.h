@@ -137,6 +137,16 @@ struct CodeSummary {
   std::vector<std::string> assumptions = {};  // of the adapter
 };
 
+/// What a covering search (`checks/cover/cover.h`) has come to.
+struct CoverSummary {
+  std::uint64_t members = 0;
+  std::uint64_t cores = 0;
+  std::uint64_t rows = 0;
+  bool is_certified = false;  // it is closed, and its judge has confirmed that
+  /// The properties that it has left to the exact search, whose counts the outcome then has.
+  std::vector<std::string> suspected = {};
+};
+
 /// What a search found, but for the properties.
 struct OutcomeSummary {
   Verdict verdict = Verdict::incomplete;
@@ -160,12 +170,14 @@ struct OutcomeSummary {
   /// What `stop` was before answers about liveness were added: see `liveness.h`.
   std::optional<StopReason> stop_before_answers;
   std::optional<TableSummary> tables;  // empty for other models than the kit's
-  std::optional<CodeSummary> code;     // of a node program
+  std::optional<CoverSummary> cover;
+  std::optional<CodeSummary> code;  // of a node program
   /// Reductions that the plan has in force, and that the tables did not allow.
   std::vector<SwitchedOff> switched_off;
 
   /// The levels up to this depth are complete: the search has expanded all before it, and gone on.
   [[nodiscard]] std::uint32_t exact_depth() const {
+    if (cover && cover->suspected.empty()) return 0;  // it has no levels of runs
     if (!is_limit(stop)) return depth;
     std::uint32_t exact = 0;
     for (std::uint64_t below = 0; exact < depth && (below += levels[exact]) < expanded;) ++exact;

@@ -9,6 +9,7 @@
 // every command would be compiled once for each.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -32,6 +33,13 @@ namespace scrutineer {
 
 class Subject;
 
+/// How the properties are decided: by every state, by a cover, or only refuted by a hunt.
+enum class Method : std::uint8_t { check, cover, hunt };
+inline constexpr std::array<std::string_view, 3> method_names = {"check", "cover", "hunt"};
+[[nodiscard]] constexpr std::string_view name_of(Method method) {
+  return method_names.at(static_cast<std::size_t>(method));
+}
+
 /// All that the user asks of one check. `checks/check.h` has the steps that carry it out.
 struct Check {
   const Subject* protocol = nullptr;
@@ -44,6 +52,7 @@ struct Check {
   std::size_t others_max = 0;           // see CheckOptions
   std::set<std::string> allowed = {};   // the subjects of remarks that the user accepts
   std::vector<std::string> shown = {};  // expressions whose values the traces show
+  Method method = Method::check;
   /// What a settings file asks if the user names no property, and the questions that it defines.
   std::vector<std::string> properties_in_file = {};
   QuestionTable questions = {};
@@ -105,6 +114,17 @@ class Subject : public Catalogue {
   [[nodiscard]] virtual CheckOutcome check(const Settings& values, const PropertyChoice& choice,
                                            const CheckOptions& options,
                                            const ReductionNames& in_force) const = 0;
+  /// Says why a covering search cannot decide this check; empty if it can.
+  [[nodiscard]] virtual std::string obstacle_to_cover(const Settings& /*values*/,
+                                                      const PropertyChoice& /*choice*/) const {
+    return "this model is not made of nodes and messages";
+  }
+  /// The same as `check` by a cover (`checks/cover/cover.h`). REQUIRES: there is no obstacle.
+  [[nodiscard]] virtual CheckOutcome cover(const Settings& values, const PropertyChoice& choice,
+                                           const CheckOptions& options,
+                                           const ReductionNames& in_force) const {
+    return check(values, choice, options, in_force);
+  }
   /// Throws SettingError where the question cannot be asked.
   [[nodiscard]] virtual LivenessResult check_liveness(const Settings& values,
                                                       const LivenessQuestion& question,

@@ -163,7 +163,7 @@ RunResult judged_result(const SuiteRun& run, CheckOutcome outcome, const Reducti
   judging.seeks_actions = true;
   judging.search.limits.time_max = limits.time_max;
   judging.search.stop_requested = options.stop_requested;
-  if (!run.is_hunt) judge_outcome(check, judging, outcome);
+  if (!run.is_hunt()) judge_outcome(check, judging, outcome);
   result.outcome = std::move(outcome);
   result.comparisons = compare(run.expectation, *result.outcome);
   result.remarks = result.outcome->remarks;

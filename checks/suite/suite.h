@@ -65,7 +65,7 @@ struct SuiteRun {
   SettingPlaces places;            // of those that a settings file gives, and the suite leaves so
   PropertyChoice properties;       // with the protocol's witnesses_for(properties)
   std::vector<std::string> shown;  // expressions that traces tell, see `report/text.h`
-  bool is_hunt = false;  // a hunt has no reductions or remarks, and the cache does not keep it
+  Method method = Method::check;   // a hunt has no reductions or remarks; only a check is cached
   bool continue_after_violation = false;
   std::optional<ReductionNames> reductions;  // asked for; none: all that there are
   Limits budget;
@@ -75,9 +75,10 @@ struct SuiteRun {
 
   /// Returns the run as the steps of `checks/check.h` take it.
   [[nodiscard]] Check check(ReductionPlan plan = {}) const {
-    return {protocol,        variant, description, settings, properties,
-            std::move(plan), budget,  0,           allowed,  shown};
+    return {protocol, variant, description, settings, properties, std::move(plan),
+            budget,   0,       allowed,     shown,    method};
   }
+  [[nodiscard]] bool is_hunt() const { return method == Method::hunt; }
 };
 
 struct Suite {

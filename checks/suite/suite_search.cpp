@@ -61,6 +61,7 @@ class SuiteSearch {
 
   void attempt(std::size_t k, bool is_first) {
     const SuiteRun& run = suite_.runs[k];
+    if (is_first && run.method == Method::cover) return;  // few of its states take long
     try {
       search(k, run, is_first);
     } catch (const std::bad_alloc&) {
@@ -85,9 +86,9 @@ class SuiteSearch {
 
   void search(std::size_t k, const SuiteRun& run, bool is_first) {
     Check check = run.check();
-    if (!run.is_hunt) plan_reductions(check, run.reductions);
+    if (!run.is_hunt()) plan_reductions(check, run.reductions);
     const ReductionPlan plan = check.reductions;
-    if (is_first && options_.recall && !run.is_hunt) {
+    if (is_first && options_.recall && run.method == Method::check) {
       std::unique_lock lock(mutex_);
       auto known = options_.recall(run, plan);
       lock.unlock();
@@ -110,7 +111,7 @@ class SuiteSearch {
     }
     const CheckOptions options = search_options(run, *limits, is_first);
     CheckOutcome outcome;
-    if (run.is_hunt) {
+    if (run.is_hunt()) {
       HuntOutcome found = run.protocol->hunt(run.settings, run.properties, options.search);
       outcome = static_cast<CheckOutcome&&>(found);
     } else {
@@ -130,7 +131,7 @@ class SuiteSearch {
     const bool is_cut_short =
         is_limit(outcome.stop) || is_interrupted() ||
         (limits->time_max && std::chrono::duration<double>(outcome.seconds) >= *limits->time_max);
-    if (!is_cut_short && options_.keep && is_as_planned && !run.is_hunt) {
+    if (!is_cut_short && options_.keep && is_as_planned && run.method == Method::check) {
       const std::lock_guard lock(mutex_);
       options_.keep(run, plan, outcome);
     }

@@ -21,9 +21,7 @@ kit::Machine with_room(const kit::Machine& machine) {
   kit::Bounds bounds = machine.bounds();
   for (auto& [name, most] : bounds.max_inputs) most = INT_MAX;
   bounds.max_queue = INT_MAX;
-  // The caller's machine keeps the rules alive.
-  return {std::shared_ptr<const kit::Protocol>(std::shared_ptr<void>(), &machine.protocol()),
-          bounds};
+  return machine.with(bounds);
 }
 
 // A protocol file bounds its log with a setting of its own, and only its text shows that.

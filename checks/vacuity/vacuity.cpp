@@ -248,6 +248,8 @@ class SearchRemarks {
   void remark_on_action(unsigned kind) {
     const auto& [name, count] = outcome_.actions[kind];
     if (count > 0 || !is_expected(rulebook_.configured(check_.settings), kind)) return;
+    // A cover may have left the cuts out.
+    if (outcome_.cover && settings_.machine->kinds().is_of_links(kind)) return;
     const auto drops_messages = [](const std::string& one) { return one != "symmetry"; };
     const kit::ActionKinds& kinds = settings_.machine->kinds();
     const bool is_post = kind >= kinds.first_post && kind < kinds.torn;
@@ -280,7 +282,8 @@ class SearchRemarks {
       const std::string how =
           kit::has_relative_terms(values)
               ? fmt::format("a server that would leave another one {} terms behind waits", last)
-              : "only this bound forbids a timeout, first after " + steps_text(witness->length());
+              : fmt::format("only this bound forbids a timeout, {} after {}",
+                            outcome_.cover ? "as" : "first", steps_text(witness->length()));
       cuts_.push_back({"max_term", fmt::format("max_term {} cuts behaviour: {}", last, how)});
     }
   }

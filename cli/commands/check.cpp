@@ -59,6 +59,7 @@ class SafetyCommand final : public CheckCommand {
   SafetyCommand() : CheckCommand(check_help) {
     add_property_options(*this, arguments.properties);
     add_start_options(*this, arguments.target);
+    add(option::search, &arguments.search);
     add(option::dry_run, &arguments.is_dry_run);
     add(option::estimate, &arguments.is_estimate);
     add(option::keep_going, &arguments.continue_after_violation);
@@ -73,6 +74,23 @@ ProgressForm progress_form(const CheckArguments& arguments) {
   return arguments.progress.value_or(arguments.is_quiet ? ProgressForm::none : ProgressForm::text);
 }
 
+void take_cover(const CheckArguments& arguments, Check& check, Ranks& ranks) {
+  require_one_rank(ranks, "--search cover");
+  for (const auto& [name, is_given] : {std::pair("--checkpoint", !arguments.checkpoint.empty()),
+                                       {"--graph", !arguments.graph.empty()},
+                                       {"--spill", !arguments.level_folder.empty()},
+                                       {"--estimate", arguments.is_estimate},
+                                       {"--another", arguments.others_max > 0}}) {
+    if (is_given) throw UsageError(fmt::format("--search cover and {} cannot go together", name));
+  }
+  check.method = Method::cover;
+  try {
+    require_method(check);
+  } catch (const UnavailableProperty& error) {
+    throw ConfigurationError(error.what());
+  }
+}
+
 Check check_of_arguments(const CheckArguments& arguments, const Streams& streams) {
   if (arguments.target.start == "-") require_one_rank(*streams.ranks, "--start -");
   Check check = [&] {
@@ -85,6 +103,7 @@ Check check_of_arguments(const CheckArguments& arguments, const Streams& streams
   check.allowed.merge(allowed_words(arguments.allowed));
   take_properties(arguments.properties, check);
   require_heeded(arguments.target, check, true);
+  if (arguments.search == name_of(Method::cover)) take_cover(arguments, check, *streams.ranks);
   check.shown = shown_expressions(arguments.view.shown, check);
   return check;
 }

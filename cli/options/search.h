@@ -18,6 +18,7 @@ namespace scrutineer::cli {
 struct CheckArguments {
   Target target;
   PropertyWords properties;
+  std::string search;        // the name of a Method; empty for a check
   bool is_dry_run = false;   // look for everything that could be wrong, but do not search
   bool is_estimate = false;  // say what the search would cost
   bool continue_after_violation = false;

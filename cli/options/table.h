@@ -141,6 +141,11 @@ inline constexpr Option property_of_trace{"--property", "NAME", checked,
     property_choices};
 inline constexpr Option dry_run{"--dry-run", "", checked,
     "try the functions of a protocol without a full search, and say what was tried"};
+inline constexpr Option search{"--search", "KIND", checked,
+    "check (the default) visits every state; cover proves the same with far fewer",
+    [] { return Choices{"check", "cover"}; }, {.takes_only_choices = true}};
+inline constexpr Option vary{"--vary", "NAME", checked,
+    "also try the other values of this setting; repeatable"};
 inline constexpr Option keep_going{"--continue", "", checked,
     "continue after a violation, to find the shortest counterexample for each property"};
 inline constexpr Count another{count_up_to<9>, {"--another", "N", checked,
@@ -241,6 +246,8 @@ inline constexpr Option plot{"--plot", "FILE", results,
 inline constexpr Option report_file{"", "FILE", results, ""};
 inline constexpr Option html{"--html", "FOLDER", results,
     "write an index, and one page per run"};
+inline constexpr Option write_suite{"--write-suite", "FILE", results,
+    "write the proved bounds as a suite, a gate for CI"};
 inline constexpr Option baseline{"--baseline", "FILE", results,
     "a file with the fingerprints of known bugs; these bugs do not fail a run"};
 inline constexpr Option update_baseline{"--update-baseline", "", results,

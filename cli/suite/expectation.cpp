@@ -97,7 +97,7 @@ void take_property(SuiteRun& run, const std::string& path, const std::string& na
                             name, did_you_mean(name, accepted), fmt::join(accepted, ", ")));
   }
   PropertyExpectation expectation = property_expectation(*run.protocol, path, name, node);
-  expectation.is_length_bound = run.is_hunt;
+  expectation.is_length_bound = run.method != Method::check;
   auto& all = run.expectation.properties;
   const auto earlier =
       std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.property == name; });
@@ -113,7 +113,7 @@ void take_table(SuiteRun& run, const std::string& path, const toml::table& table
   for (const auto& [key, value] : table) {
     const std::string name(std::string_view{key});
     if (name == "where") continue;
-    if (run.is_hunt && (name == "distinct" || name == "generated" || name == "depth")) {
+    if (run.is_hunt() && (name == "distinct" || name == "generated" || name == "depth")) {
       reject_node(path, value,
                   fmt::format("a hunt cannot tell '{}'; accepted: search = \"check\"", name));
     }

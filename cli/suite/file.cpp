@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/check.h"
 #include "checks/subject/ignored_settings.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
@@ -148,6 +149,7 @@ class SuiteReader {
                          const SuiteCell& cell) const {
     try {
       run.protocol->require_available(run.properties, run.settings);
+      require_method(run.check());
     } catch (const kit::RuleFault& error) {
       reject_question(table, error, cell);
     } catch (const UnavailableProperty& error) {
@@ -169,7 +171,7 @@ class SuiteReader {
     for (const Setting& row : run.settings.table()) {
       const toml::node* const node = table.get(row.key);
       if (node == nullptr) continue;
-      const Ignored ignored = why_ignored(row.key, run.settings, run.properties, !run.is_hunt);
+      const Ignored ignored = why_ignored(row.key, run.settings, run.properties, !run.is_hunt());
       if (!ignored.misleads) continue;
       reject_node(path_, *node,
                   fmt::format("{}: {} would be ignored: {}", run.name, row.key, ignored.why));
@@ -250,12 +252,15 @@ class SuiteReader {
     if (const toml::node* node = value(table, "budget")) take_budget(run.budget, *node);
     if (const toml::node* node = value(table, "search")) {
       const std::string search = scalar_text(path_, "search", *node);
-      run.is_hunt = search == "hunt";
-      if (!run.is_hunt && search != "check") {
-        reject_node(path_, *node, fmt::format("search is '{}'; accepted: check, hunt", search));
+      const auto* const named = std::ranges::find(method_names, search);
+      if (named == method_names.end()) {
+        reject_node(
+            path_, *node,
+            fmt::format("search is '{}'; accepted: {}", search, fmt::join(method_names, ", ")));
       }
+      run.method = static_cast<Method>(named - method_names.begin());
     }
-    if (run.is_hunt && !run.budget.time_max) run.budget.time_max = usual_hunt_time;
+    if (run.is_hunt() && !run.budget.time_max) run.budget.time_max = usual_hunt_time;
     if (defaults_ != nullptr) take_allowed(run, *defaults_);
     take_allowed(run, table);
     return run;
@@ -304,8 +309,8 @@ class SuiteReader {
     } catch (const kit::RuleFault& error) {
       reject_question(table, error, cell);
     }
-    if (!run.is_hunt) run.properties.witnesses = run.protocol->witnesses_for(run.properties);
-    if (!run.is_hunt || run.properties.liveness.empty()) return;
+    if (!run.is_hunt()) run.properties.witnesses = run.protocol->witnesses_for(run.properties);
+    if (!run.is_hunt() || run.properties.liveness.empty()) return;
     reject_node(path_, node != nullptr ? *node : table,
                 fmt::format("a hunt cannot decide '{}'; accepted: search = \"check\"",
                             run.properties.liveness.front().name()));

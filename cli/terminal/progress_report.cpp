@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/report/hunt.h"
 #include "cli/system/streams.h"
 #include "model/user_text.h"
 #include "traces/formats/text/line.h"
@@ -33,7 +34,16 @@ std::string progress_json(const Progress& progress, const Outlook& outlook) {
                {"restored", progress.restored},
                {"distinct", progress.distinct}};
   if (progress.table_rows) json.update({{"phase", "tables"}, {"rows", *progress.table_rows}});
-  if (progress.is_restoring || progress.table_rows) return json.dump();
+  if (progress.calls > 0) {
+    json.update({{"calls", progress.calls}, {"local_states", progress.local_states}});
+  }
+  if (progress.is_of_cover) {
+    json.update({{"phase", "cover"},
+                 {"expanded", progress.expanded},
+                 {"frontier", progress.frontier},
+                 {"memory_bytes", progress.memory_bytes}});
+  }
+  if (progress.is_restoring || progress.table_rows || progress.is_of_cover) return json.dump();
   const std::size_t next = std::size_t{progress.level} + 1;
   json["generated"] = progress.generated;
   json["expanded"] = progress.expanded;
@@ -66,7 +76,7 @@ std::string checkpoint_json(const CheckpointNote& note) {
 }
 
 void ProgressReport::show(const Progress& progress) {
-  const Outlook outlook = forecast_.look(progress);
+  const Outlook outlook = progress.is_of_cover ? Outlook() : forecast_.look(progress);
   // JSON lines come every second; the clock of the search is a little late at times.
   const auto interval =
       form_ == ProgressForm::json ? std::chrono::milliseconds(0) : line_.interval() * 19 / 20;
@@ -138,8 +148,13 @@ std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
   }
   if (progress.table_rows) {
     parts.push_back({fmt::format("making tables: {} rows", count_text(*progress.table_rows)), 0});
-    return parts;
+  } else if (progress.is_of_cover) {
+    parts.push_back({fmt::format("cover of {} states", count_text(progress.distinct)), 0});
+    parts.push_back({fmt::format("{} waiting", count_text(progress.frontier)), 1});
+    parts.push_back({size_text(progress.memory_bytes), 5});
   }
+  if (progress.calls > 0) parts.push_back({calls_text(progress.calls, progress.local_states), 2});
+  if (progress.table_rows || progress.is_of_cover) return parts;
   parts.push_back({fmt::format("level {}", progress.level), 1});
   parts.push_back({fmt::format("{} states", count_text(progress.distinct)), 0});
   parts.push_back({rate_text(progress, outlook), 2});

@@ -91,12 +91,23 @@ class NoveltySearch {
   NoveltySearch(const Model& model, std::span<const State> seeds, Lister list, Workers& workers)
       : model_(model), seeds_(seeds), list_(std::move(list)), workers_(workers) {}
 
+  /// For a model that learns from what it is asked, such as a node program.
+  struct Courtesy {
+    std::function<void(const std::deque<State>& frontier, std::size_t count)> announce;  // a batch
+    std::function<void()> poll;  // workers call it before each state; it may throw
+  };
+  /// From now on the clock and the threads have no say in the size of a batch. So the model is
+  /// asked the same in every run, also about the states after the last one that counts.
+  void set_courtesy(Courtesy courtesy) { courtesy_ = std::move(courtesy); }
+
   /// Keeps some more seeds, or expands some more states, but at most `most`. A call takes some
   /// hundredths of a second. Returns false if `see` has ended the search.
   bool advance(std::uint64_t most, See see, Fail fail) {
     if (kept() < seeds_.size()) return keep_seeds(see);
     const auto begin = std::chrono::steady_clock::now();
+    if (courtesy_.announce) batch_ = std::clamp<std::size_t>(expanded_ / 8, 2, 512);
     const std::size_t count = std::min({most, batch_, frontier_.size()});
+    if (courtesy_.announce) courtesy_.announce(frontier_, count);
     slabs_.resize(std::min<std::size_t>(count, std::size_t{8} * workers_.threads()));
     workers_.for_each_index(slabs_.size(), true, [&](std::size_t k) {
       expand(count * k / slabs_.size(), count * (k + 1) / slabs_.size(), slabs_[k]);
@@ -184,6 +195,7 @@ class NoveltySearch {
     slab.features.clear();
     Features listed;
     for (std::size_t k = begin; k < end; ++k) {
+      if (courtesy_.poll) courtesy_.poll();
       const State& state = frontier_[k];
       std::uint64_t steps = 0;
       const auto failure = try_successors(state, [&](const Action& action, const State& next) {
@@ -218,6 +230,7 @@ class NoveltySearch {
   std::span<const State> seeds_;
   Lister list_;
   Workers& workers_;
+  Courtesy courtesy_;
   FeatureSet seen_;
   std::deque<Origin> origins_;  // by number
   std::deque<State> frontier_;  // from number `expanded_` on

@@ -140,26 +140,43 @@ Envelope Machine::envelope_of(Value message) const {
   return known.envelope;
 }
 
-// The result lasts until this thread's next call.
-const Outcome& Machine::remembered_turn(const NodeEvent& what, Value node) const {
-  struct Row {
-    std::uint64_t memory = 0;
-    Value node = 0;
-    NodeEvent what{};
-    Outcome outcome;
-  };
+namespace {
+
+struct RecentTurn {
+  std::uint64_t memory = 0;
+  Value node = 0;
+  Machine::NodeEvent what{};
+  Outcome outcome;
+
+  [[nodiscard]] bool is(std::uint64_t of, const Machine::NodeEvent& other, Value before) const {
+    return memory == of && node == before && what.node == other.node && what.event == other.event;
+  }
+};
+
+// The one place in which this thread may have the turn.
+RecentTurn& place_of_turn(const Machine::NodeEvent& what, Value node) {
   constexpr unsigned bits = 13;
-  thread_local std::vector<Row> rows(std::size_t{1} << bits);
+  thread_local std::vector<RecentTurn> rows(std::size_t{1} << bits);
   const Event& event = what.event;
   const int small = ((event.amount * 8 + event.peer) * 8 + what.node) * 8 + int(event.kind);
   std::uint64_t hash = event.number + (static_cast<std::uint64_t>(small) << 8U);
   for (const Value word : {event.service, event.message, node}) {
     hash = (hash ^ hash >> 32U ^ word) * 0x9e3779b97f4a7c15;
   }
-  Row& row = rows[hash >> (64 - bits)];
-  if (row.memory != memory_ || row.node != node || row.what.node != what.node ||
-      row.what.event != event) {
-    row = {memory_, node, what, protocol_->turn(what.node, node, event)};
+  return rows[hash >> (64 - bits)];
+}
+
+}  // namespace
+
+bool Machine::remembers(const NodeEvent& what, Value node) const {
+  return memory_ != 0 && place_of_turn(what, node).is(memory_, what, node);
+}
+
+// The result lasts until this thread's next call.
+const Outcome& Machine::remembered_turn(const NodeEvent& what, Value node) const {
+  RecentTurn& row = place_of_turn(what, node);
+  if (!row.is(memory_, what, node)) {
+    row = {memory_, node, what, protocol_->turn(what.node, node, what.event)};
   }
   return row.outcome;
 }

@@ -64,6 +64,10 @@ class Machine {
   [[nodiscard]] World initial() const { return start_ ? *start_ : first_state(); }
   /// The state in which all nodes begin, wherever this machine does.
   [[nodiscard]] World first_state() const;
+  /// The same rules in other bounds, as the constructor takes them.
+  [[nodiscard]] Machine with(const Bounds& bounds, std::optional<World> start = {}) const {
+    return {protocol_, bounds, std::move(start)};
+  }
   /// The same machine for searches without tables: each thread remembers its recent turns.
   [[nodiscard]] Machine remembering() const;
 
@@ -85,6 +89,8 @@ class Machine {
     Event event;
   };
   using Events = boost::container::small_vector<NodeEvent, servers_max + 1>;
+  /// Whether this thread remembers the turn (see `remembering`).
+  [[nodiscard]] bool remembers(const NodeEvent& what, Value node) const;
   [[nodiscard]] Events events_of(const World& world, const Action& action) const;
   /// The service that such an event may change; -1 for none.
   [[nodiscard]] int service_in(const NodeEvent& what) const;

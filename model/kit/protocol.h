@@ -20,6 +20,7 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "model/function_ref.h"
 #include "model/kit/fields.h"
 #include "model/kit/turn.h"
 #include "model/servers.h"
@@ -59,6 +60,22 @@ struct Outcome {
   // GCC 12 warns of a read past the end when it moves a struct that ends with a small_vector.
   bool is_wanted = true;  // see TurnBase::wants
   bool operator==(const Outcome&) const = default;
+};
+
+/// A turn that somebody is about to ask for (`coming_turns.h`).
+struct ComingTurn {
+  enum class Guess : std::uint8_t { none, idle, changing };  // what it will do to the node
+  ServerId me = no_server;
+  Value node = 0;
+  Event event;
+  Guess guess = Guess::none;
+  auto operator<=>(const ComingTurn&) const = default;
+};
+
+/// How much the code of a node program has been asked so far.
+struct CallCounts {
+  std::uint64_t calls = 0;         // pairs of a local state and a request
+  std::uint64_t local_states = 0;  // that are up
 };
 
 /// A way in which a bound takes behaviours away.
@@ -246,6 +263,10 @@ class Protocol {
     return false;
   }
   [[nodiscard]] virtual std::set<Value> sent_messages() const { return {}; }
+  /// Makes these turns quick, if many together cost less than each alone. It changes no outcome.
+  /// `poll` is called every few hundredths of a second, and may throw.
+  virtual void prepare(std::span<const ComingTurn> /*turns*/, FunctionRef<void()> /*poll*/) const {}
+  [[nodiscard]] virtual CallCounts call_counts() const { return {}; }
 };
 
 }  // namespace scrutineer::kit

@@ -92,6 +92,9 @@ class ReadableModel {
     machine_.for_each_step(state,
                            [&](const Action& action, const State& next) { sink(action, next); });
   }
+  [[nodiscard]] std::optional<State> after(const State& state, const Action& action) const {
+    return machine_.after(state, action);
+  }
   [[nodiscard]] std::vector<std::string_view> action_kinds() const {
     return machine_.kinds().all_names();
   }

@@ -1,6 +1,7 @@
 #include "model/node/first_walks.h"
 
 #include <array>
+#include <map>
 #include <random>
 #include <set>
 
@@ -78,50 +79,85 @@ std::size_t endless_log(const kit::Bounds& bounds) {
   return entries;
 }
 
+// What one walk has seen of one node.
+struct Seen {
+  // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
+  static constexpr std::size_t usual_states_max = 160;
+  static constexpr std::size_t repetitions_max = 1000;  // of a counter that has an end
+
+  std::set<kit::Value> locals;
+  std::vector<const Answer*> answers;
+  std::map<std::string, std::size_t> inputs;  // how many of the local states each one has brought
+  std::size_t states_max = usual_states_max;
+};
+
+// The inputs that have brought a large share of the local states.
+std::vector<std::string> frequent_inputs(const Seen& seen) {
+  std::size_t most = 0;
+  for (const auto& [name, count] : seen.inputs) most = std::max(most, count);
+  std::vector<std::string> names;
+  for (const auto& [name, count] : seen.inputs) {
+    if (4 * count >= most && 16 * count >= seen.answers.size()) names.push_back(name);
+  }
+  return names;
+}
+
+// `action` has led to a local state that is new in this walk.
+Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Value node,
+                 Seen& seen, bool is_log_bounded) {
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  const Dialect& dialect = rules.program().dialect;
+  const Answer* const answer = seen.answers.emplace_back(rules.answer_in(node));
+  const kit::ActionKinds& kinds = machine.kinds();
+  const bool is_input = kinds.is_input(action.kind) && !kinds.is_crash[action.kind];
+  if (is_input) ++seen.inputs[rules.name_of_input(kinds.input_of(action.kind))];
+  const std::uint64_t first = rules.log_length(*seen.answers.front());
+  if (!is_log_bounded && rules.log_length(*answer) >= first + endless_log(machine.bounds())) {
+    return {"the log; bound it with max_entries", true};
+  }
+  const std::string term = seen.answers.size() % 16 == 0 ? hidden_term(seen.answers, dialect) : "";
+  if (!term.empty()) {
+    return {fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
+                        printable(term))};
+  }
+  // A counter may have an end, and then the walk has to go on for longer.
+  if (seen.answers.size() == Seen::usual_states_max && is_input) {
+    const std::size_t more =
+        rules.repetitions(node, kinds.input_of(action.kind), Seen::repetitions_max);
+    if (more < Seen::repetitions_max && answer->state) seen.states_max += more + 2;
+  }
+  if (seen.answers.size() < seen.states_max) return {};
+  return {fastest_member(seen.answers, dialect), false, frequent_inputs(seen)};
+}
+
 }  // namespace
 
 Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
   constexpr int walks = 12;
   constexpr int patience = 24;  // steps without a new local state
-  // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
-  constexpr std::size_t endless = 160;
   const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
   std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
   const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
   for (int walk = 0; walk < walks && goes_on(); ++walk) {
     kit::World world = machine.initial();
-    std::array<std::set<kit::Value>, servers_max + 1> seen;
-    std::array<std::vector<const Answer*>, servers_max + 1> answers;
+    std::array<Seen, servers_max + 1> seen;
     for (int idle = 0; idle < patience && goes_on(); ++idle) {
       std::vector<kit::Action> actions = machine.actions_to_try(world);
       std::optional<kit::World> next;
+      kit::Action action;
       while (!actions.empty() && (!next || *next == world) && !rules.program().is_late()) {
         std::swap(actions[random() % actions.size()], actions.back());
-        next = machine.after(world, actions.back());
+        next = machine.after(world, action = actions.back());
         actions.pop_back();
       }
       if (!next || *next == world) break;
       world = *std::move(next);
       for (ServerId i = 1; i <= rules.servers(); ++i) {
-        const Answer* const answer = rules.answer_in(world.node[at(i)]);
-        if (answer == nullptr || !seen[at(i)].insert(world.node[at(i)]).second) continue;
+        const kit::Value node = world.node[at(i)];
+        if (rules.answer_in(node) == nullptr || !seen[at(i)].locals.insert(node).second) continue;
         idle = 0;
-        answers[at(i)].push_back(answer);
-        const std::size_t first = log_of(answers[at(i)].front()->log).size();
-        if (!is_log_bounded &&
-            log_of(answer->log).size() >= first + endless_log(machine.bounds())) {
-          return {"the log; bound it with max_entries", true};
-        }
-        const std::string term = answers[at(i)].size() % 16 == 0
-                                     ? hidden_term(answers[at(i)], rules.program().dialect)
-                                     : "";
-        if (!term.empty()) {
-          return {
-              fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
-                          printable(term))};
-        }
-        if (answers[at(i)].size() < endless) continue;
-        return {fastest_member(answers[at(i)], rules.program().dialect)};
+        Growth growth = growth_at(machine, action, node, seen[at(i)], is_log_bounded);
+        if (!growth.text.empty()) return growth;
       }
     }
   }

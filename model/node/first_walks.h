@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "model/kit/machine.h"
 
@@ -12,6 +13,7 @@ namespace scrutineer::node {
 struct Growth {
   std::string text = {};  // "the member state.ticks", with advice; empty if nothing does
   bool is_of_log = false;
+  std::vector<std::string> inputs = {};  // that have brought much of it
 };
 
 /// REQUIRES: the machine has a node program's rules. It throws what they throw, also for want of a

@@ -90,6 +90,30 @@ std::string with_wide_numbers_quoted(std::string_view line) {
   return text.empty() ? text : text.append(copied, line.data() + line.size());
 }
 
+// Most of an answer is its state, so this loop looks at each character once, and makes no tokens.
+std::string_view state_in(std::string_view line) {
+  constexpr std::string_view name = R"("state")";
+  std::string_view found;
+  std::size_t begin = 0;  // of the state's object or list, while it is open
+  bool is_named = false;  // the last text at the top was the name
+  int depth = 0;
+  for (std::size_t k = 0; k < line.size(); ++k) {
+    const char c = line[k];
+    if (c == '"') {
+      const std::size_t first = k++;
+      while (k < line.size() && line[k] != '"') k += line[k] == '\\' ? 2U : 1U;
+      if (depth == 1) is_named = line.substr(first, k + 1 - first) == name;
+      if (depth == 1 && is_named && !found.empty()) return {};
+    } else if (c == '{' || c == '[') {
+      if (depth++ == 1 && is_named) begin = k;
+    } else if ((c == '}' || c == ']') && --depth == 1 && begin > 0) {
+      found = line.substr(begin, k + 1 - begin);
+      begin = 0;
+    }
+  }
+  return found;
+}
+
 std::vector<std::string> bodies_and_disks_in(std::string_view line) {
   std::vector<std::string> all;
   const auto add = [&](std::string_view value) {

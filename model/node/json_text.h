@@ -20,4 +20,7 @@ inline constexpr std::string_view wide_prefix = "number:";
 /// Returns the bodies and disks of an answer, as the program has written them but without blanks.
 [[nodiscard]] std::vector<std::string> bodies_and_disks_in(std::string_view line);
 
+/// Returns the text of an answer's `state`, if that is one object or list; else an empty text.
+[[nodiscard]] std::string_view state_in(std::string_view line);
+
 }  // namespace scrutineer::node

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <new>
+#include <unordered_set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,7 +12,6 @@
 
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
-#include "model/node/json_text.h"
 
 namespace scrutineer::node {
 namespace {
@@ -22,53 +22,13 @@ constexpr std::string_view usual_causes =
     "The usual causes are random numbers, clocks, the order of a map, threads, and what a start "
     "does not reset";
 
+constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;  // of answers in one exchange
+
 thread_local int first_calls = 0;  // counts this thread's Program::FirstCalls
 
 // The end of a process is a panic.
 std::string line_of_end(const Process::Heard& heard) {
   return text_of_json({{"panic", "the program " + heard.end}});
-}
-
-// With the nodes of its maps.
-std::uint64_t bytes_of(const Answer& answer) {
-  return sizeof(Answer) + answer.line.capacity() +
-         96 * (answer.view.size() + answer.inputs.size()) + sizeof(Sent) * answer.sent.capacity();
-}
-
-// The last lines of a log, for a message.
-std::string log_note(std::string log) {
-  log.erase(0, log.size() - std::min<std::size_t>(log.size(), 600));
-  log.erase(log.find_last_not_of('\n') + 1);
-  return log.empty() ? "" : "; its standard error ends with: " + log;
-}
-
-// A line of a log in JSON has members, but none that the wire knows.
-bool is_foreign(const std::string& line) {
-  constexpr std::array<std::string_view, 8> known = {R"("state")",  R"("view")",   R"("send")",
-                                                     R"("inputs")", R"("disk")",   R"("panic")",
-                                                     R"("bound")",  R"("version")"};
-  const auto is_there = [&](std::string_view text) { return line.find(text) != line.npos; };
-  return line.size() > 2 && is_there("\"") && std::ranges::none_of(known, is_there);
-}
-
-// A line too many would be taken for the answer to the next request.
-void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
-                     milliseconds wait = {}) {
-  for (const std::string& line : heard.lines) {
-    if (heard.lines.size() > count) (void)object_in(line);
-  }
-  // The wire allows such an answer, so we wait for the real one only once.
-  const auto odd = std::ranges::find_if(heard.lines, is_foreign);
-  if (odd != heard.lines.end() && !std::exchange(process.was_doubted, true)) {
-    wait = milliseconds(200);
-  }
-  std::string more = heard.lines.size() > count ? heard.lines[count] : process.stray_output(wait);
-  if (more.empty() && heard.lines.size() <= count) return;
-  (void)object_in(more.substr(0, more.find('\n')));
-  throw kit::ProgramFault(fmt::format(
-      "the node program wrote {} to standard output, and more lines than it got requests; "
-      "accepted: one answer a request, each with its newline, and all else on standard error",
-      quoted_line(odd != heard.lines.end() ? *odd : more)));
 }
 
 }  // namespace
@@ -98,78 +58,21 @@ std::string history_text(std::span<const Request> requests) {
   return fmt::format("{}", fmt::join(texts, "; "));
 }
 
-// ---- copies
-
-Deadline Copies::last_moment() const {
-  constexpr milliseconds grace(500);
-  if (allowance.deadline == Deadline::max()) return Deadline::max();
-  return std::max(allowance.deadline, std::chrono::steady_clock::now()) + grace;
-}
-
-std::vector<std::string> Copies::assumptions(const std::string& hello) {
-  const std::lock_guard lock(mutex_);
-  return assumptions_[hello];
-}
-
-std::string Copies::greet(Process& process, const std::string& hello, Deadline last) {
-  const milliseconds patience = std::max<milliseconds>(std::chrono::seconds(30), command.timeout);
-  const Process::Heard heard =
-      process.ask(hello + "\n", 1, patience, last);  // it may compile itself
-  if (heard.lines.empty()) {
-    const std::string_view hint =
-        heard.has_hung ? " (does it flush its output after each line?)" : "";
-    throw kit::ProgramFault(fmt::format("the node program '{}' {} at hello{}{}",
-                                        fmt::join(command.words, " "), heard.end, hint,
-                                        log_note(process.take_log())));
-  }
-  const nlohmann::json answer = object_in(heard.lines[0]);
-  if (answer.value("version", nlohmann::json()) != 1) {
-    throw kit::ProgramFault(fmt::format(
-        R"(the node program answered hello with {}; accepted: {{"version": 1, "name": ...}})",
-        quoted_line(heard.lines[0])));
-  }
-  require_no_more(process, heard, 1);
-  process.greeting = hello;
-  (void)process.take_log();  // what it printed so far belongs to no step
-  const std::lock_guard lock(mutex_);
-  assumptions_[hello] = assumptions_in(answer);
-  return heard.lines[0];
-}
-
-std::unique_ptr<Process> Copies::take(const std::string& hello) {
-  std::unique_ptr<Process> process;
-  if (const std::lock_guard lock(mutex_); !idle_.empty()) {
-    process = std::move(idle_.back());
-    idle_.pop_back();
-  }
-  if (process == nullptr) process = std::make_unique<Process>(command);
-  if (process->greeting != hello) (void)greet(*process, hello, last_moment());
-  return process;
-}
-
-void Copies::give_back(std::unique_ptr<Process> process) {
-  const std::lock_guard lock(mutex_);
-  idle_.push_back(std::move(process));
-}
-
-void Copies::end_all() {
-  const std::lock_guard lock(mutex_);
-  idle_.clear();
-}
-
 // ---- rows
 
 Program::Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect)
     : hello(std::move(its_hello)), dialect(std::move(its_dialect)), copies_(std::move(copies)) {}
 
 Program::Room::Room(Program& program, std::optional<std::uint64_t> bytes_max) : program_(program) {
-  const std::lock_guard lock(program.mutex_);
+  const std::lock_guard lock(program.room_mutex_);
   place_ = program.rooms_.insert(bytes_max.value_or(UINT64_MAX));
+  program.room_ = *program.rooms_.rbegin();
 }
 
 Program::Room::~Room() {
-  const std::lock_guard lock(program_.mutex_);
+  const std::lock_guard lock(program_.room_mutex_);
   program_.rooms_.erase(place_);
+  program_.room_ = program_.rooms_.empty() ? UINT64_MAX : *program_.rooms_.rbegin();
 }
 
 Program::FirstCalls::FirstCalls(Program& program)
@@ -184,79 +87,46 @@ Program::FirstCalls::~FirstCalls() {
   if (program_.is_late()) program_.has_used_up_time_ = true;
 }
 
-// Most answers are one of a few lines, and to parse them would take most of our time.
-const Answer* Program::answer_of(std::string line, bool is_end) {
-  const std::uint64_t hash = is_end ? ~kit::hash_of_text(line) : kit::hash_of_text(line);
-  {
-    const std::lock_guard lock(mutex_);
-    if (const auto found = answers_.find(hash); found != answers_.end()) return &found->second;
-  }
-  Answer answer = read_answer(std::move(line), dialect);
-  answer.is_end = is_end;
-  if (answer.goes_on()) note_spellings(answer.line);
-  const std::lock_guard lock(mutex_);
-  const auto [place, is_new] = answers_.try_emplace(hash, std::move(answer));
-  if (is_new) bytes_ += bytes_of(place->second);
-  longest_line_ = std::max<std::uint64_t>(longest_line_, place->second.line.size());
-  return &place->second;
+void Program::require_room() const {
+  if (bytes() > room_) throw std::bad_alloc();
 }
 
-Program::Digest Program::digest_of(std::string line) {
-  const std::uint64_t hash = kit::hash_of_text(line);
-  std::unique_lock lock(mutex_);
-  if (const auto found = answers_.find(hash); found != answers_.end()) {
-    return {found->second.effect, found->second.whole_state};
-  }
-  lock.unlock();
-  const Answer answer = read_answer(std::move(line), dialect);
-  if (answer.goes_on()) note_spellings(answer.line);
-  return {answer.effect, answer.whole_state};
-}
-
-void Program::note_spellings(const std::string& line) {
-  for (std::string& text : bodies_and_disks_in(line)) {
-    const std::lock_guard lock(mutex_);
-    if (!spelled_.insert(kit::hash_of_text(text)).second) continue;
-    std::vector<std::string>& known = spellings_[number_of_text(text)];
-    bytes_ += 3 * text.size() + 256;  // the datum has it too
-    if (known.size() < 2) known.push_back(std::move(text));
-  }
-}
-
-// REQUIRES: the lock.
-std::string Program::line_of(const Request& request, bool is_replay) const {
-  const auto found = spellings_.find(request.what);
-  return request.line(is_replay, found == spellings_.end() ? std::string_view() : found->second[0]);
+Process::Heard Program::converse(Process& process, std::string_view text, std::size_t count) {
+  const bool is_timed = first_calls > 0 || has_used_up_time_;
+  const Deadline last = is_timed ? copies_->last_moment() : Deadline::max();
+  const auto begin = std::chrono::steady_clock::now();
+  Process::Heard heard = process.ask(text, count, copies_->command.timeout, last);
+  const std::chrono::nanoseconds each = (std::chrono::steady_clock::now() - begin) / count;
+  nanoseconds_of_request_ = (3 * nanoseconds_of_request_ + each.count()) / 4;
+  if (heard.end.empty()) require_no_more(process, heard, count);
+  is_fragile_ = is_fragile_ || !heard.end.empty();
+  return heard;
 }
 
 // If the process ends, the answers that it still owes are that end. `last_text` spells the datum of
 // the last request.
 void Program::exchange(const Requests& requests, std::size_t replayed, Listener hear,
                        std::string_view last_text) {
-  constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;
-  const std::size_t piece = waiting_bytes_max / longest_line_ + 2;
+  const std::size_t piece = waiting_bytes_max / answers_.longest_line() + 2;
   std::unique_ptr<Process> process = copies_->take(hello);
-  const bool is_timed = first_calls > 0 || has_used_up_time_;
-  const Deadline last = is_timed ? copies_->last_moment() : Deadline::max();
   Process::Heard heard;
   for (std::size_t first = 0; first < requests.size(); first += piece) {
     const std::size_t count = std::min(piece, requests.size() - first);
     std::string text;
-    for (std::unique_lock lock(mutex_);
-         const Request& one : std::span(requests).subspan(first, count)) {
+    for (const Request& one : std::span(requests).subspan(first, count)) {
       const bool is_respelled = &one == &requests.back() && !last_text.empty();
-      text += is_respelled ? one.line(false, last_text) : line_of(one, &one < &requests[replayed]);
+      text += is_respelled ? one.line(false, last_text)
+                           : answers_.line_of(one, &one < &requests[replayed]);
       text += '\n';
     }
     heard.lines.clear();
-    if (heard.end.empty()) heard = process->ask(text, count, copies_->command.timeout, last);
-    if (heard.end.empty()) require_no_more(*process, heard, count);
+    if (heard.end.empty()) heard = converse(*process, text, count);
     for (std::size_t k = 0; k < std::max(count, heard.lines.size()); ++k) {
       const bool is_there = k < heard.lines.size();
       if (first + k >= replayed && k < count) {
         hear(first + k, is_there ? std::move(heard.lines[k]) : line_of_end(heard), !is_there);
       } else if (is_there && heard.lines[k] != "{}") {
-        (void)digest_of(std::move(heard.lines[k]));  // it has to be an answer all the same
+        (void)answers_.digest_of(std::move(heard.lines[k]));  // it has to be an answer all the same
       }
     }
   }
@@ -267,7 +137,7 @@ void Program::exchange(const Requests& requests, std::size_t replayed, Listener 
 const Answer* Program::last_answer(const Requests& requests, std::string_view text) {
   const Answer* answer = nullptr;
   const auto keep = [&](std::size_t, std::string line, bool is_end) {
-    answer = answer_of(std::move(line), is_end);
+    answer = answers_.keep(std::move(line), is_end);
   };
   exchange(requests, requests.size() - 1, keep, text);
   return answer;
@@ -275,72 +145,183 @@ const Answer* Program::last_answer(const Requests& requests, std::string_view te
 
 std::vector<Program::Digest> Program::digests(const Requests& requests, std::size_t replayed) {
   std::vector<Digest> all;
-  exchange(requests, replayed,
-           [&](std::size_t, std::string line, bool) { all.push_back(digest_of(std::move(line))); });
+  exchange(requests, replayed, [&](std::size_t, std::string line, bool) {
+    all.push_back(answers_.digest_of(std::move(line)));
+  });
   return all;
 }
 
-const History* Program::history_of(std::uint64_t local) const {
-  const std::lock_guard lock(mutex_);
-  const auto found = locals_.find(local);
-  return found == locals_.end() ? nullptr : found->second;
-}
-
 const History* Program::row(const History* from, const Request& request) {
-  {
-    const std::lock_guard lock(mutex_);
-    const auto found = rows_.find({from == nullptr ? 0 : from->local, request});
-    if (found != rows_.end()) return found->second;
-    if (!rooms_.empty() && bytes_ > *rooms_.rbegin()) throw std::bad_alloc();
-  }
+  if (const History* known = rows_.find(from == nullptr ? 0 : from->local, request)) return known;
+  require_room();
   if (!is_live()) return nullptr;
-  if (from == nullptr) return insert(from, request, last_answer({request}));
+  if (from == nullptr) return insert(row_after(from, request, last_answer({request})));
   const Requests history = requests_of(from);
   Requests all = history;
   all.push_back(request);
   std::array<const Answer*, 2> answers{};
   exchange(all, history.size() - 1, [&](std::size_t k, std::string line, bool is_end) {
-    answers.at(k + 1 - history.size()) = answer_of(std::move(line), is_end);
+    answers.at(k + 1 - history.size()) = answers_.keep(std::move(line), is_end);
   });
   // A program may hold its answers back until no request waits, and then they die with it.
   require_same(history, *from->answer, answers[0]->is_end ? *last_answer(history) : *answers[0]);
-  return insert(from, request, answers[1]);
-}
-
-std::vector<const History*> Program::rows() const {
-  const std::lock_guard lock(mutex_);
-  std::vector<const History*> all;
-  for (const auto& [key, row] : rows_) all.push_back(row);
-  return all;
+  return insert(row_after(from, request, answers[1]));
 }
 
 const History* Program::add(const History* from, const Request& request, std::string line) {
-  return insert(from, request, answer_of(std::move(line)));
+  return insert(row_after(from, request, answers_.keep(std::move(line))));
 }
 
-const History* Program::insert(const History* from, const Request& request, const Answer* answer) {
-  History row{from, from == nullptr ? request.server : from->server, request, answer};
-  const Key key{from == nullptr ? 0 : from->local, request};
+History Program::row_after(const History* from, const Request& request,
+                           const Answer* answer) const {
+  History row{from, request, answer};
+  row.server = from == nullptr ? request.server : from->server;
   if (from != nullptr) row.length = from->length + 1;
-  if (answer->goes_on()) {
-    row.local = kit::hash_of_text(
-        answer->state ? fmt::format("{} {} {}", row.server, *answer->state, answer->disk)
-                      : fmt::format("{} {}", key.first, request.line()));
+  if (!answer->goes_on()) return row;
+  row.local = kit::hash_of_text(
+      answer->state ? fmt::format("{} {} {}", row.server, *answer->state, answer->disk)
+                    : fmt::format("{} {}", from == nullptr ? 0 : from->local, request.line()));
+  return row;
+}
+
+// A row that is refused is not kept, so that the next run of a suite is refused too.
+const History* Program::insert(const History& row) {
+  return rows_.add(row, [&](const History& first) { require_same_view(first, row); });
+}
+
+std::size_t Program::repetitions(const History& from, const Request& input, std::size_t most) {
+  std::unique_ptr<Process> process = copies_->take(hello);
+  std::string text;
+  for (const Request& one : requests_of(&from)) text += answers_.line_of(one, true) + '\n';
+  std::unordered_set<std::uint64_t> seen = {from.local};
+  Answer last = *from.answer;
+  for (std::size_t count = from.length; seen.size() <= most && !is_late(); count = 0) {
+    if (std::ranges::none_of(last.inputs, [&](const std::string& name) {
+          return number_of_json(name) == input.what;
+        })) {
+      break;
+    }
+    Process::Heard heard =
+        converse(*process, std::exchange(text, {}) + input.line() + '\n', count + 1);
+    if (!heard.end.empty()) return seen.size() - 1;
+    last = read_answer(std::move(heard.lines.back()), dialect);
+    if (!last.state || !seen.insert(row_after(&from, input, &last).local).second) break;
   }
-  const std::lock_guard lock(mutex_);
-  if (const auto found = rows_.find(key); found != rows_.end()) {
-    return found->second;  // another thread was faster
+  copies_->give_back(std::move(process));
+  return seen.size() - 1;
+}
+
+// ---- many calls at once
+
+// A copy of what the node has just taken in is idle, and so is what was idle a step ago.
+bool Program::seems_idle(const Call& call) const {
+  using Guess = kit::ComingTurn::Guess;
+  if (call.guess != Guess::none) return call.guess == Guess::idle;
+  int steps_back = 4;
+  for (const History* way = call.from; way->before != nullptr && steps_back-- > 0;
+       way = way->before) {
+    if (way->request == call.request) return true;
+    if (const History* row = rows_.find(way->before->local, call.request)) return row->is_idle();
   }
-  // A row that is refused is not kept, so that the next run of a suite is refused too.
-  if (const auto same = locals_.find(row.local); same != locals_.end()) {
-    require_same_view(*same->second, row);
+  return false;
+}
+
+// Limits are heeded between two exchanges, so a slow program gets short ones.
+std::size_t Program::requests_at_once() const {
+  constexpr std::int64_t exchange_nanoseconds = 20'000'000;
+  const auto by_time =
+      static_cast<std::size_t>(exchange_nanoseconds / (nanoseconds_of_request_ + 1));
+  return std::min<std::size_t>(by_time, waiting_bytes_max / answers_.longest_line());
+}
+
+// After a wrong guess the node may no longer offer an input, so no input is part of a chain.
+std::vector<Program::Chain> Program::chains_in(std::vector<Call>& calls) const {
+  const std::size_t chain_max = std::min<std::size_t>(requests_at_once(), 24);
+  std::vector<Chain> chains;
+  for (auto first = calls.begin(); first != calls.end();) {
+    const auto end = std::find_if(
+        first, calls.end(), [&](const Call& one) { return one.from->local != first->from->local; });
+    std::ranges::sort(first, end, {}, &Call::request);
+    const auto idle_end = std::stable_partition(first, end, [&](const Call& one) {
+      return one.request.kind == Request::Kind::deliver && one.from->answer->state &&
+             seems_idle(one);
+    });
+    while (first != end) {
+      const std::ptrdiff_t size =
+          std::max<std::ptrdiff_t>(std::min(idle_end - first, std::ptrdiff_t(chain_max)), 1);
+      chains.emplace_back(first, first + size);
+      first += size;
+    }
   }
-  const History* const added = rows_[key] = &histories_.emplace_back(row);
-  bytes_ += 4 * sizeof(History);  // with its places in our maps, and in the rules' memory
-  if (row.local == 0) return added;
-  const History*& shortest = locals_.try_emplace(row.local, added).first->second;
-  if (added->length < shortest->length) shortest = added;
-  return added;
+  return chains;
+}
+
+void Program::ask_chains(std::span<const Chain> chains, std::vector<Call>& again) {
+  std::string text;
+  std::size_t count = 0;
+  std::vector<bool> is_tested;
+  for (const Chain& chain : chains) {
+    const History* const from = chain[0].from;
+    const bool is_first = &chain == chains.data() || (&chain)[-1][0].from->local != from->local;
+    is_tested.push_back(is_first && !rows_.has_rows(from->local));
+    const Requests history = requests_of(from);
+    for (const Request& one : history) {
+      (text += answers_.line_of(one, &one != &history.back() || !is_tested.back())) += '\n';
+    }
+    for (const Call& call : chain) (text += answers_.line_of(call.request)) += '\n';
+    count += history.size() + chain.size();
+  }
+  std::unique_ptr<Process> process = copies_->take(hello);
+  Process::Heard heard = converse(*process, text, count);
+  if (!heard.end.empty()) return;  // only single calls tell which request has ended it
+  copies_->give_back(std::move(process));
+  auto line = heard.lines.begin();
+  for (std::size_t c = 0; c < chains.size(); ++c) {
+    const History* const from = chains[c][0].from;
+    line += from->length;
+    if (is_tested[c]) require_same(requests_of(from), *from->answer, *answers_.keep(line[-1]));
+    const History* last = nullptr;
+    bool has_moved = false;
+    for (Call call : chains[c]) {
+      std::string& answer = *line++;
+      if (!has_moved) {
+        History row = row_after(from, call.request, answers_.keep(std::move(answer)));
+        row.asked_after = last;
+        has_moved = !row.is_idle();
+        call.guess = kit::ComingTurn::Guess::changing;
+        if (!has_moved || last == nullptr) {
+          last = insert(row);
+          continue;
+        }
+      }
+      again.push_back(call);
+    }
+  }
+}
+
+void Program::ask(std::vector<Call> calls, FunctionRef<void()> poll) {
+  const auto is_same = [](const Call& one, const Call& other) {
+    return one.from->local == other.from->local && one.request == other.request;
+  };
+  const auto key_of = [](const Call& one) { return std::pair(one.from->local, one.request); };
+  std::erase_if(calls, [&](const Call& one) { return rows_.find(one.from->local, one.request); });
+  std::ranges::stable_sort(calls, {}, key_of);
+  calls.erase(std::unique(calls.begin(), calls.end(), is_same), calls.end());
+  while (!calls.empty() && is_live()) {
+    const std::vector<Chain> chains = chains_in(calls);
+    std::vector<Call> again;
+    for (std::size_t first = 0, end = 0; first < chains.size(); first = end) {
+      if (is_fragile_) return;
+      poll();
+      require_room();
+      const std::size_t most = requests_at_once();
+      for (std::size_t count = 0; end < chains.size() && (count < most || end == first); ++end) {
+        count += chains[end][0].from->length + chains[end].size();
+      }
+      ask_chains(std::span(chains).subspan(first, end - first), again);
+    }
+    calls = std::move(again);
+  }
 }
 
 // ---- tests of the program
@@ -373,10 +354,26 @@ void Program::require_same(const Requests& history, const Answer& first, const A
       first.is_end || again.is_end ? "; for a slow step, raise --node-timeout" : ""));
 }
 
+// Returns a history that gets the row's answer. Of the idle rows that the code was asked before, it
+// has only the ones that matter.
+Program::Requests Program::history_behind(const History& row) {
+  Requests history = requests_of(&row);
+  const auto first_idle = std::ssize(history) - 1;
+  for (const History* idle = row.asked_after; idle != nullptr; idle = idle->asked_after) {
+    history.insert(history.begin() + first_idle, idle->request);
+  }
+  for (auto k = std::ssize(history) - 2; k >= first_idle; --k) {
+    Requests shorter = history;
+    shorter.erase(shorter.begin() + k);
+    if (last_answer(shorter)->effect == row.answer->effect) history = std::move(shorter);
+  }
+  return history;
+}
+
 // `other` ends with the request of the row, and has led to the same local state before.
 void Program::require_same_effect(const History& row, const Requests& other, const Answer& answer) {
   if (row.answer->effect == answer.effect) return;
-  const Requests first = requests_of(&row);
+  const Requests first = history_behind(row);
   // Chance would explain the difference too, so both histories get more tries.
   for (int tries = 0; tries < (answer.is_end || row.answer->is_end ? 1 : 8); ++tries) {
     require_same(first, *row.answer, *last_answer(first));
@@ -398,7 +395,7 @@ void Program::refuse_state(const History& row, const Requests& other, std::uint6
   // The spot check had no replay marks, and chance may have to strike again.
   for (int tries = 0; tries < 8 && (answer == nullptr || answer->effect != effect); ++tries) {
     exchange(other, 0, [&](std::size_t k, std::string line, bool is_end) {
-      if (k + 1 == other.size()) answer = answer_of(std::move(line), is_end);
+      if (k + 1 == other.size()) answer = answers_.keep(std::move(line), is_end);
     });
     require_same_effect(row, other, *answer);
   }
@@ -409,14 +406,11 @@ void Program::refuse_state(const History& row, const Requests& other, std::uint6
 }
 
 void Program::require_any_order(const History& row) {
-  std::unique_lock lock(mutex_);
-  const auto found = spellings_.find(row.request.what);
-  if (found == spellings_.end() || found->second.size() < 2) return;
-  std::vector<std::string> texts = found->second;
-  lock.unlock();
+  std::vector<std::string> texts = answers_.spellings_of(row.request.what);
+  if (texts.size() < 2) return;
   const Requests history = requests_of(&row);
   if (last_answer(history, texts[1])->effect == row.answer->effect) return;
-  require_same(history, *row.answer, *last_answer(history));
+  require_same_effect(row, history, *last_answer(history));
   std::ranges::sort(texts);
   throw kit::ProgramFault(fmt::format(
       "the node program writes {} and {}, and acts differently on them, but the order of members "
@@ -424,28 +418,19 @@ void Program::require_any_order(const History& row) {
       quoted_line(texts[0]), quoted_line(texts[1])));
 }
 
-bool Program::has_state() const {
-  const std::lock_guard lock(mutex_);
-  return std::ranges::any_of(answers_,
-                             [](const auto& one) { return one.second.state.has_value(); });
-}
-
 bool Program::has_in_state(const std::string& member) const {
-  const std::lock_guard lock(mutex_);
-  return std::ranges::any_of(answers_, [&](const auto& one) {
-    return one.second.state &&
-           defined_part(one.second, {}) != defined_part(one.second, {0, {member}});
+  return answers_.any_of([&](const Answer& one) {
+    return one.state && defined_part(one, {}) != defined_part(one, {0, {member}});
   });
 }
 
 Evidence Program::evidence() const {
-  Evidence all{.has_state = has_state()};
+  Evidence all{rows_.size(), rows_.local_count(), 0, has_state()};
   if (is_live()) all.assumptions = copies_->assumptions(hello);
-  const std::lock_guard lock(mutex_);
-  all.calls = rows_.size();
-  all.local_states = locals_.size();
-  for (const auto& [key, row] : rows_) {
-    all.replays += key.first != 0 ? 1 : 0;
+  std::uint64_t last = 0;
+  for (const History* row : rows_.all()) {
+    const std::uint64_t from = row->before == nullptr ? 0 : row->before->local;
+    all.replays += std::exchange(last, from) != from ? 1U : 0U;
     all.has_crash_points |= !row->answer->crash_points.empty();
   }
   return all;
@@ -464,14 +449,12 @@ void Program::play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare
     if (process == nullptr) process = std::make_unique<Process>(copies_->command);
     if (process->greeting.empty()) (void)copies_->greet(*process, hello, Deadline::max());
     prepare(one);
-    std::unique_lock lock(mutex_);
-    const std::string line = line_of(one.request);
-    lock.unlock();
+    const std::string line = answers_.line_of(one.request);
     one.line = line == one.request.line() ? "" : line;
     Process::Heard heard = process->ask(line + '\n', 1, copies_->command.timeout);
     if (heard.end.empty()) require_no_more(*process, heard, 1);
-    one.answer = heard.lines.empty() ? answer_of(line_of_end(heard), true)
-                                     : answer_of(std::move(heard.lines[0]));
+    one.answer = heard.lines.empty() ? answers_.keep(line_of_end(heard), true)
+                                     : answers_.keep(std::move(heard.lines[0]));
     one.log = process->take_log();
     if (!heard.end.empty()) process = nullptr;
     if (!goes_on(one)) return;

@@ -1,8 +1,12 @@
 // What a node program does, as far as it has been asked: one row for each local state and request.
 //
 // Idea: the code cannot copy itself, so we go back to a local state by `start` and the shortest
-// history that we know. All requests of a call are written at once. The last answer of the history
-// is compared with the known one, so every call also tests that the program is deterministic.
+// history that we know. Most rows leave the state as it is, and the next row then needs no replay.
+// `ask` guesses which rows are idle, and writes the requests of many calls at once. After a wrong
+// guess it drops the later answers of that chain, and asks again.
+//
+// Only idle rows follow each other, so a history always has the answers of its plain replay. The
+// first replay of a local state compares its last answer: that tests for determinism.
 //
 // A local state is known by a hash of its node, `state` and `disk`; without `state`, by a hash of
 // its history. So it has the same number in every thread, rank and run.
@@ -11,73 +15,27 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <deque>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
-#include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 #include "model/function_ref.h"
-#include "model/node/child.h"
+#include "model/kit/protocol.h"
+#include "model/node/copies.h"
+#include "model/node/rows.h"
 #include "model/node/wire.h"
 
 namespace scrutineer::node {
-
-/// What a command allows a node program before any search has limits of its own.
-struct Allowance {
-  Deadline deadline = Deadline::max();
-  std::optional<std::uint64_t> memory_bytes_max = {};
-};
-
-/// The copies of one command. A thread that needs one takes an idle one, or starts another. Any
-/// thread.
-class Copies {
- public:
-  explicit Copies(Command its_command) : command(std::move(its_command)) {}
-
-  /// Sends `hello`, and returns the answer. Throws kit::ProgramFault and kit::OutOfTime.
-  std::string greet(Process& process, const std::string& hello, Deadline last);
-  /// Returns a copy that has answered this `hello`. Throws as `greet`.
-  [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
-  /// The `assumes` of its answer to this `hello`; none before a copy has answered it.
-  [[nodiscard]] std::vector<std::string> assumptions(const std::string& hello);
-  /// When a call that begins now has to end. Quick calls succeed whatever the limit.
-  [[nodiscard]] Deadline last_moment() const;
-  void give_back(std::unique_ptr<Process> process);
-  void end_all();
-
-  const Command command;
-  // Only the one thread that reads the settings writes these.
-  std::string first_greeting;
-  Allowance allowance;
-
- private:
-  std::mutex mutex_;
-  std::vector<std::unique_ptr<Process>> idle_;
-  std::map<std::string, std::vector<std::string>> assumptions_;
-};
-
-/// A request with its answer, after those before it. Immutable.
-struct History {
-  const History* before = nullptr;  // null for a start
-  ServerId server = no_server;
-  Request request;
-  const Answer* answer = nullptr;
-  std::uint64_t local = 0;  // the local state that it leads to; 0 after a panic
-  std::uint32_t length = 1;
-};
 
 /// On what a verdict about a node program rests.
 struct Evidence {
   std::uint64_t calls = 0;         // pairs of a local state and a request that the code was asked
   std::uint64_t local_states = 0;  // that are up
-  std::uint64_t replays = 0;       // calls that have repeated a history, and compared its answer
+  std::uint64_t replays = 0;       // local states whose history was repeated, and compared
   bool has_state = false;          // else its history is its state, and needs no test
   bool has_crash_points = false;
   std::vector<std::string> assumptions = {};
@@ -143,10 +101,23 @@ class Program {
     return is_live() && std::chrono::steady_clock::now() > copies_->allowance.deadline;
   }
   /// The shortest history of a local state; null if there is none.
-  [[nodiscard]] const History* history_of(std::uint64_t local) const;
+  [[nodiscard]] const History* history_of(std::uint64_t local) const {
+    return rows_.history_of(local);
+  }
   /// Returns the row of this request; `from` is null for a start. Null if only the code could
   /// tell, and it is not live.
   [[nodiscard]] const History* row(const History* from, const Request& request);
+  struct Call {
+    const History* from;
+    Request request;
+    kit::ComingTurn::Guess guess = {};
+  };
+  /// Asks for the rows that are not known yet. It may leave some to `row`. `poll` may throw.
+  void ask(std::vector<Call> calls, FunctionRef<void()> poll);
+  /// Returns how often in a row this input leads from there to another local state, up to `most`.
+  /// It keeps no row.
+  [[nodiscard]] std::size_t repetitions(const History& from, const Request& input,
+                                        std::size_t most);
   /// Takes in an answer that a trace file has recorded.
   const History* add(const History* from, const Request& request, std::string line);
   /// Counts hangs, and deaths by the dozen: both cost much time.
@@ -160,15 +131,13 @@ class Program {
   void confirm(std::span<Exchange> run);
 
   /// All rows, by local state and request; so their order is the same in every run.
-  [[nodiscard]] std::vector<const History*> rows() const;
-  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+  [[nodiscard]] std::vector<const History*> rows() const { return rows_.all(); }
+  [[nodiscard]] kit::CallCounts counts() const { return {rows_.size(), rows_.local_count()}; }
+  [[nodiscard]] std::uint64_t bytes() const { return rows_.bytes() + answers_.bytes(); }
 
   // ---- for `spot_checks.h`; these keep no answer unless they refuse the program
 
-  /// What Answer has under these names.
-  struct Digest {
-    std::uint64_t effect, whole_state;
-  };
+  using Digest = AnswerStore::Digest;
   /// Returns the answers to all but the first `replayed` requests.
   [[nodiscard]] std::vector<Digest> digests(const Requests& requests, std::size_t replayed);
   /// `other` ends with the request of the row in the row's local state, and got another answer.
@@ -177,43 +146,49 @@ class Program {
   void require_any_order(const History& row);
 
   [[nodiscard]] Evidence evidence() const;
-  /// Whether any answer so far has had a `state`; and one with this member, at any depth.
-  [[nodiscard]] bool has_state() const;
+  /// Whether any answer so far has had a `state`; a `disk`; a state with this member, at any depth.
+  [[nodiscard]] bool has_state() const { return answers_.has_state(); }
+  [[nodiscard]] bool has_disk() const {
+    return answers_.any_of([](const Answer& one) { return one.disk != 0; });
+  }
   [[nodiscard]] bool has_in_state(const std::string& member) const;
 
   const std::string hello;
   const Dialect dialect;
 
  private:
-  using Key = std::pair<std::uint64_t, Request>;
   // Hears the answer to a request; `is_end`: it is a panic in the name of a process that has ended.
   using Listener = FunctionRef<void(std::size_t request, std::string line, bool is_end)>;
+  using Chain = std::span<const Call>;  // of one local state; all but the last seem idle
 
-  [[nodiscard]] const Answer* answer_of(std::string line, bool is_end = false);
-  [[nodiscard]] Digest digest_of(std::string line);
-  void note_spellings(const std::string& line);
-  [[nodiscard]] std::string line_of(const Request& request, bool is_replay = false) const;
+  [[nodiscard]] Process::Heard converse(Process& process, std::string_view text, std::size_t count);
   void exchange(const Requests& requests, std::size_t replayed, Listener hear,
                 std::string_view last_text = {});
   [[nodiscard]] const Answer* last_answer(const Requests& requests, std::string_view text = {});
-  const History* insert(const History* from, const Request& request, const Answer* answer);
+  [[nodiscard]] bool seems_idle(const Call& call) const;
+  [[nodiscard]] std::size_t requests_at_once() const;
+  [[nodiscard]] std::vector<Chain> chains_in(std::vector<Call>& calls) const;
+  void ask_chains(std::span<const Chain> chains, std::vector<Call>& again);
+  [[nodiscard]] History row_after(const History* from, const Request& request,
+                                  const Answer* answer) const;
+  const History* insert(const History& row);
+  void require_room() const;
   void require_same_view(const History& first, const History& second) const;
   void require_same(const Requests& history, const Answer& first, const Answer& again);
+  [[nodiscard]] Requests history_behind(const History& row);
   void require_same_effect(const History& row, const Requests& other, const Answer& answer);
 
   std::shared_ptr<Copies> copies_;
+  AnswerStore answers_{dialect};
+  RowStore rows_;
   std::atomic<std::size_t> hangs_{0}, deaths_{0};
-  std::atomic<std::uint64_t> bytes_{0}, longest_line_{1};
   std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait
+  std::atomic<bool> is_fragile_{false};        // a process has ended, and taken answers with it
+  std::atomic<std::int64_t> nanoseconds_of_request_{0};  // lately
 
-  mutable std::mutex mutex_;
-  std::deque<History> histories_;
-  std::unordered_map<std::uint64_t, Answer> answers_;         // by the hash of their line
-  std::unordered_map<std::uint64_t, const History*> locals_;  // the shortest
-  std::map<Key, const History*> rows_;
-  std::unordered_map<std::uint64_t, std::vector<std::string>> spellings_;  // by datum: one or two
-  std::unordered_set<std::uint64_t> spelled_;  // hashes of all texts that were looked at
+  std::mutex room_mutex_;
   std::multiset<std::uint64_t> rooms_;
+  std::atomic<std::uint64_t> room_{UINT64_MAX};  // the largest
 };
 
 }  // namespace scrutineer::node

@@ -232,6 +232,7 @@ bool Rules::shows_renamed(kit::Value node, kit::Value image,
     const std::uint64_t there = field.number_in(image);
     if (field.kind == FieldKind::server) return to[here] == there;
     if (field.kind != FieldKind::datum || field.is_hidden) return field.is_hidden || here == there;
+    if (here == there && kit::datum_of(here).json.find("\"n") == std::string::npos) return true;
     return renamed_json(nlohmann::json::parse(kit::datum_of(here).json), to) ==
            renamed_json(nlohmann::json::parse(kit::datum_of(there).json), {});
   });
@@ -312,14 +313,34 @@ kit::Outcome Rules::outcome_of(const History& row, kit::Value node) const {
   if (records() > 0 && leads(outcome.node)) {
     outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
   }
-  if (mark_.empty()) return outcome;
-  const Answer* const before = answer_in(node);
-  const std::vector<LogEntry>& log = log_of(answer.log, words_.is_literal);
-  const std::uint64_t known = before == nullptr ? 0 : before->commit;
-  for (std::uint64_t k = known; k < std::min<std::uint64_t>(answer.commit, log.size()); ++k) {
-    outcome.marks.push_back(kit::value_of(mark_, std::array{log[k].entry, k + 1, answer.term}));
-  }
+  if (!mark_.empty()) add_decided(answer, node, outcome);
   return outcome;
+}
+
+// A step may commit an entry and compact it. A leader had that entry before; any other node may
+// have had a stale one in its place.
+void Rules::add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const {
+  const Answer* const before = answer_in(node);
+  const bool keeps_leading =
+      before != nullptr && leads(node) && leads(outcome.node) && before->term == answer.term;
+  const auto entry_at = [&](const Answer& one, std::uint64_t k) -> const LogEntry* {
+    const std::vector<LogEntry>& log = log_of(one.log, words_.is_literal);
+    const std::uint64_t start = log_length(one) - log.size();
+    return k >= start && k - start < log.size() ? &log[k - start] : nullptr;
+  };
+  const std::uint64_t replaced = words_.is_literal ? 0 : answer.log_start;
+  const std::uint64_t first =
+      std::max(before == nullptr ? 0 : before->commit,
+               keeps_leading ? std::min(before->log_start, replaced) : replaced);
+  for (std::uint64_t k = first; k < std::min(answer.commit, log_length(answer)); ++k) {
+    const LogEntry* const one = entry_at(k < replaced ? *before : answer, k);
+    if (one == nullptr) continue;
+    outcome.marks.push_back(kit::value_of(mark_, std::array{one->entry, k + 1, answer.term}));
+  }
+}
+
+std::uint64_t Rules::log_length(const Answer& answer) const {
+  return (words_.is_literal ? 0 : answer.log_start) + log_of(answer.log).size();
 }
 
 kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk) const {
@@ -339,7 +360,7 @@ bool Rules::is_beyond_terms(const Answer& answer) const {
 }
 
 bool Rules::is_beyond_entries(const Answer& answer) const {
-  return bounds_.max_entries >= 0 && log_of(answer.log).size() > at(bounds_.max_entries);
+  return bounds_.max_entries >= 0 && log_length(answer) > at(bounds_.max_entries);
 }
 
 std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
@@ -371,7 +392,7 @@ kit::Outcome Rules::begin(ServerId i) const {
   }
   if (is_beyond_entries(*first.answer)) {
     throw kit::RuleFault(fmt::format("n{} starts with a log of {}, and max_entries is {}", i,
-                                     log_of(first.answer->log).size(), bounds_.max_entries));
+                                     log_length(*first.answer), bounds_.max_entries));
   }
   return outcome_of(first, 0);
 }
@@ -395,6 +416,30 @@ const History* Rules::row_of(const Exchange& asked, kit::Value node) const {
   if (asked.request.kind == Request::Kind::start) return program_->row(nullptr, asked.request);
   const History* const from = program_->history_of(hidden().number_in(node));
   return from == nullptr ? nullptr : program_->row(from, asked.request);
+}
+
+// It asks only for rows that `run` would ask for.
+void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {
+  std::vector<Program::Call> calls;
+  const History* from = nullptr;
+  for (const kit::ComingTurn& one : turns) {
+    if (&one == turns.data() || (&one)[-1].node != one.node) {
+      from = is_up(one.node) ? program_->history_of(hidden().number_in(one.node)) : nullptr;
+    }
+    const Kind kind = one.event.kind;
+    if (from == nullptr || kind == Kind::crash || kind == Kind::restart) continue;
+    if (kind == Kind::input) {
+      const Meaning& meaning = meanings_[one.event.number];
+      if (!from->answer->inputs.contains(meaning.name) || !meaning.spent_budget.empty()) continue;
+    }
+    calls.push_back({from, exchange_of(one.me, one.node, one.event).request, one.guess});
+  }
+  program_->ask(std::move(calls), poll);
+}
+
+std::size_t Rules::repetitions(kit::Value node, unsigned input, std::size_t most) const {
+  return program_->repetitions(*program_->history_of(hidden().number_in(node)),
+                               {Request::Kind::input, no_server, meanings_[input].datum}, most);
 }
 
 kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,

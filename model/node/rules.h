@@ -34,13 +34,14 @@ struct Vocabulary {
   std::size_t start_points = 0;
   std::set<std::string> members, roles;
   bool leads_in_term_0 = false;
-  /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads, and
-  /// every member of an entry counts.
+  /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads,
+  /// every member of an entry counts, and `log_start` means nothing.
   bool is_literal = false;
 
   bool operator==(const Vocabulary&) const = default;
   [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
   [[nodiscard]] bool leads(std::string_view role) const;
+  [[nodiscard]] bool compacts() const { return !is_literal && has("log_start"); }
 };
 
 /// The words that steps have needed, for all rules that share them. Any thread.
@@ -76,6 +77,17 @@ class Rules final : public kit::Protocol {
                      std::vector<Exchange>& run) const;
   /// The messages that any turn has sent so far.
   [[nodiscard]] std::set<kit::Value> sent_messages() const override;
+
+  void prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const override;
+  [[nodiscard]] kit::CallCounts call_counts() const override { return program_->counts(); }
+  /// Returns how often in a row this input of the kit changes the node, up to `most`.
+  [[nodiscard]] std::size_t repetitions(kit::Value node, unsigned input, std::size_t most) const;
+  /// The input's name as the program knows it; empty for a restart.
+  [[nodiscard]] const std::string& name_of_input(unsigned input) const {
+    return meanings_[input].name;
+  }
+  /// How many entries the log has, with the ones that a snapshot has replaced.
+  [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
   [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
@@ -145,6 +157,7 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;
   [[nodiscard]] bool is_beyond_entries(const Answer& answer) const;
   [[nodiscard]] kit::Outcome outcome_of(const History& row, kit::Value node) const;
+  void add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const;
   [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk) const;
   [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
   void add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const;

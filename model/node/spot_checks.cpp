@@ -15,6 +15,7 @@
 namespace scrutineer::node {
 namespace {
 
+using kit::Share;
 using Rows = std::vector<const History*>;
 
 // The effort, in requests. Beyond it, an even sample of the rows must do.
@@ -74,6 +75,8 @@ class SpotChecks {
       if (from == 0 || !row->before->answer->state) continue;
       (row->local == from ? locals_[from].idle : locals_[from].changing).push_back(row);
     }
+    // The program was asked its idle rows in their order, so the reverse shows more.
+    for (auto& [hash, one] : locals_) std::ranges::reverse(one.idle);
   }
 
   SpotCheckCounts run() {

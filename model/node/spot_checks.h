@@ -17,8 +17,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "model/function_ref.h"
 #include "model/kit/bounds.h"
+#include "model/kit/coming_turns.h"
 #include "model/node/program.h"
 
 namespace scrutineer::node {
@@ -29,12 +29,9 @@ struct SpotCheckCounts {
   std::uint64_t aimed = 0;
 };
 
-/// share(count, body) calls body(0) ... body(count - 1) from any threads.
-using Share = FunctionRef<void(std::size_t, FunctionRef<void(std::size_t)>)>;
-
 /// Walks and repetitions keep to the budgets of `bounds`. Throws kit::ProgramFault with two
 /// histories that `state` takes for one, and what `share` throws.
-[[nodiscard]] SpotCheckCounts spot_check(Program& program, const kit::Bounds& bounds, Share share,
-                                         std::uint64_t seed = 1);
+[[nodiscard]] SpotCheckCounts spot_check(Program& program, const kit::Bounds& bounds,
+                                         kit::Share share, std::uint64_t seed = 1);
 
 }  // namespace scrutineer::node

@@ -126,7 +126,7 @@ void leave_out(json& value, const std::set<std::string>& names) {
   for (json& one : value) leave_out(one, names);
 }
 
-void read_view(const json& view, int servers, Answer& answer) {
+void read_view(const json& view, int servers, bool is_recorded, Answer& answer) {
   if (view.is_null()) return;
   if (!view.is_object()) reject("view", view, "an object");
   for (const auto& [name, value] : view.items()) answer.view[name] = number_of_json(value);
@@ -137,6 +137,11 @@ void read_view(const json& view, int servers, Answer& answer) {
         answer.role, [](char c) { return c == '"' || c == '\\'; }, '_');
   }
   answer.term = count_in(member_of(view, "term"), "view.term");
+  // Traces of release de478f2 may have any value under this name.
+  if (const json& start = member_of(view, "log_start");
+      start.is_number_unsigned() || !is_recorded) {
+    answer.log_start = count_in(start, "view.log_start");
+  }
   answer.commit = count_in(member_of(view, "commit"), "view.commit");
   if (const json& vote = member_of(view, "voted_for"); !vote.is_null()) {
     answer.voted_for = server_in(vote, "view.voted_for, unless it is null,", servers);
@@ -161,7 +166,7 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
                                       : kit::hash_of_text(text_of_json(all["state"]));
   }
   answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 200));
-  read_view(member_of(all, "view"), dialect.servers, answer);
+  read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);
   for (const json& one : list_in(all, "send")) {
     if (!one.is_object() || !member_of(one, "body").is_object()) {
       reject("a message of send", one, R"({"dest": NAME, "body": {...}})");
@@ -309,7 +314,11 @@ std::vector<std::string> assumptions_in(const json& greeting) {
   return all.is_null() ? std::vector<std::string>() : all.get<std::vector<std::string>>();
 }
 
-Answer read_answer(std::string line, const Dialect& dialect) {
+std::string Answer::line() const {
+  return state_text == nullptr ? text : std::string(text).replace(state_place, 1, state_text->text);
+}
+
+Answer read_answer(std::string line, const Dialect& dialect, const StateText* known) {
   json all = object_in(line);
   Answer answer;
   if (all.contains("state") && !dialect.left_out.empty()) {
@@ -325,14 +334,18 @@ Answer read_answer(std::string line, const Dialect& dialect) {
       answer.fault = *std::move(fault);
     }
   }
-  answer.line = std::move(line);
+  if (known != nullptr && answer.goes_on()) {
+    answer.state = known->state;
+    answer.whole_state = known->whole_state;
+  }
+  answer.text = std::move(line);
   answer.effect = hash_of(answer);
   return answer;
 }
 
 json defined_part(const Answer& answer, const Dialect& dialect) {
   if (answer.panic) return {{"panic", *answer.panic}};
-  json all = object_in(answer.line);
+  json all = object_in(answer.line());
   json part = json::object();
   for (const char* name : {"state", "view", "send", "disk", "crash_points"}) {
     if (!member_of(all, name).empty()) part[name] = std::move(all[name]);

@@ -71,8 +71,19 @@ struct LogEntry {
 
 inline constexpr std::uint64_t term_limit = (std::uint64_t{1} << 31U) - 1;
 
+/// The text of a `state`, which many answers share, and its hashes (see Answer).
+struct StateText {
+  std::string text;
+  std::uint64_t state = 0;
+  std::uint64_t whole_state = 0;
+};
+
 struct Answer {
-  std::string line;
+  // The line; if there is a `state_text`, the character at `state_place` stands for that.
+  std::string text;
+  const StateText* state_text = nullptr;
+  std::size_t state_place = 0;
+
   std::optional<std::string> panic = {};  // with one, nothing below is set
   std::string fault = {};                 // why the answer makes no sense; the same holds then
   bool is_end = false;                    // the panic is the end of the process
@@ -89,11 +100,13 @@ struct Answer {
   std::uint64_t term = 0;  // at most `term_limit`
   ServerId voted_for = no_server;
   std::uint64_t log = 0;
+  std::uint64_t log_start = 0;  // how many entries a snapshot has replaced
   std::uint64_t commit = 0;
 
   std::uint64_t effect = 0;       // a hash of all that the wire defines
   std::uint64_t whole_state = 0;  // a hash of `state` with the members that are left out, if any
 
+  [[nodiscard]] std::string line() const;
   [[nodiscard]] bool goes_on() const { return !panic && fault.empty(); }
 };
 
@@ -110,8 +123,9 @@ struct Dialect {
 [[nodiscard]] std::uint64_t number_of_text(std::string_view text);
 /// The `assumes` of an answer to hello. Throws kit::ProgramFault.
 [[nodiscard]] std::vector<std::string> assumptions_in(const nlohmann::json& greeting);
-/// Throws as `object_in`.
-[[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect);
+/// Throws as `object_in`. If the state is `known`, the line may have any value in its place.
+[[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect,
+                                 const StateText* known = nullptr);
 /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
 [[nodiscard]] nlohmann::json recorded(const Answer& answer, const Dialect& dialect);
 /// Returns the members of the answer that the wire defines.

@@ -333,6 +333,14 @@ class Tables::Survey {
     outcomes_.resize(std::max(outcomes_.size(), calls_.size()));
     const std::size_t pieces = (calls_.size() + piece - 1) / piece;
     TableWork* const work = TableWork::current();
+    if (work != nullptr && protocol_.is_opaque()) {
+      std::vector<ComingTurn> turns;
+      for (const Call& call : calls_) {
+        const auto& [i, event] = call.group->what;
+        turns.push_back({i, found_locals(i)[call.local], event});
+      }
+      work->prepare(protocol_, std::move(turns));
+    }
     if (work != nullptr) {
       const bool are_many = calls_.size() >= protocol_.turns_max() / batch_size;
       work->share(pieces, are_many && tables_.is_large(), call_piece);

@@ -79,7 +79,12 @@ bool Images::follow(const Known& known) {
       }
       require_few_runaways(rules_);
     };
-    if (work != nullptr) work->share(turns.size(), turns.size() > 16, take);
+    if (work != nullptr) {
+      std::vector<ComingTurn> coming;
+      for (const Turn& one : turns) coming.push_back({i, one.before, one.event});
+      work->prepare(rules_, std::move(coming));
+      work->share(turns.size(), turns.size() > 16, take);
+    }
     for (std::size_t k = 0; work == nullptr && k < turns.size(); ++k) take(k);
     for (Turn& one : turns) {
       if (!brings_any(known, one)) continue;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "model/function_ref.h"
+#include "model/kit/coming_turns.h"
 
 namespace scrutineer::kit {
 
@@ -29,6 +30,16 @@ class TableWork {
                      FunctionRef<void(std::size_t)> body) = 0;
   /// Hears how many rows there are, and what memory the work takes. It may throw to end the work.
   virtual void poll(std::uint64_t rows, std::uint64_t bytes) = 0;
+  /// Throws to end the work. Any thread.
+  virtual void heed_limits() const = 0;
+
+  /// Announces turns to a node program.
+  void prepare(const Protocol& rules, std::vector<ComingTurn> turns) {
+    const auto among_threads = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
+      share(count, true, body);
+    };
+    prepare_turns(rules, std::move(turns), among_threads, [&] { heed_limits(); });
+  }
 
  private:
   static inline thread_local TableWork* current_ = nullptr;

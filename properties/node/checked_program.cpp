@@ -188,7 +188,7 @@ void CheckedProgram::require_sensible(const Settings& values) {
 
 std::string CheckedProgram::hello_for(const Settings& values) const {
   json own = json::object();
-  for (const Setting& row : std::span(described_.settings).first(declared_)) {
+  for (const Setting& row : own_settings()) {
     const int value = values[row.key];
     json& told = own[std::string(row.key)] = value;
     if (row.type == SettingType::boolean) told = value != 0;
@@ -261,11 +261,18 @@ void CheckedProgram::require_unrefused(const Settings& values) {
   if (!refusal.empty()) throw kit::ProgramFault(refusal);
 }
 
-bool CheckedProgram::learn_words(const Settings& values) {
+bool CheckedProgram::lacks_words(const Settings& values) {
   const std::lock_guard lock(mutex_);
   Family& family = families_[family_key(values)];
   const std::lock_guard needing(family.needed->mutex);
-  if (family.needed->words == family.words) return false;
+  return family.needed->words != family.words;
+}
+
+bool CheckedProgram::learn_words(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  if (!lacks_words(values)) return false;
+  Family& family = families_[family_key(values)];
+  const std::lock_guard needing(family.needed->mutex);
   family.words = family.needed->words;
   family.rules.clear();
   return true;
@@ -283,12 +290,21 @@ Growth CheckedProgram::growth(const Settings& values) {
 // Each leader may add an entry of its own, and a client gets one more.
 std::optional<int> CheckedProgram::needed_entries(const Settings& values) {
   if (!is_live() || !growth(values).is_of_log) return std::nullopt;
-  std::size_t first = 0;
+  return std::min(first_state(values).entries + values["max_term"] + 1, 255);
+}
+
+CheckedProgram::FirstState CheckedProgram::first_state(const Settings& values) {
+  FirstState first;
+  Program& program = *program_for(values);
+  const Program::FirstCalls limited(program);
   for (ServerId i = 1; i <= values["servers"]; ++i) {
-    const History* const start = program_for(values)->row(nullptr, {Request::Kind::start, i});
-    first = std::max(first, log_of(start->answer->log).size());
+    const Answer& start = *program.row(nullptr, {Request::Kind::start, i})->answer;
+    const std::uint64_t entries =
+        std::min(start.log_start + log_of(start.log).size(), term_limit / 2);
+    first.term = std::max(first.term, static_cast<int>(start.term));
+    first.entries = std::max(first.entries, static_cast<int>(entries));
   }
-  return std::min(static_cast<int>(first) + values["max_term"] + 1, 255);
+  return first;
 }
 
 std::shared_ptr<const Rules> CheckedProgram::rules_of(const kit::Extent& extent) {

@@ -42,6 +42,8 @@ class CheckedProgram {
 
   /// Throws kit::RuleFault for a program that cannot even start under these settings.
   [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values);
+  /// Whether steps have needed words that the rules under these settings lack.
+  [[nodiscard]] bool lacks_words(const Settings& values);
   /// Takes in the words that steps have needed under these settings. Returns whether there are any.
   bool learn_words(const Settings& values);
   /// Throws what the walks under these settings have found wrong with the program.
@@ -50,6 +52,16 @@ class CheckedProgram {
   [[nodiscard]] Growth growth(const Settings& values);
   /// Returns a max_entries for a log that has no end under these settings.
   [[nodiscard]] std::optional<int> needed_entries(const Settings& values);
+  /// The greatest term and the longest log with which any node starts.
+  struct FirstState {
+    int term = 0;
+    int entries = 0;
+  };
+  [[nodiscard]] FirstState first_state(const Settings& values);
+  /// The settings that the program itself has declared.
+  [[nodiscard]] std::span<const Setting> own_settings() const {
+    return std::span(described_.settings).first(declared_);
+  }
   [[nodiscard]] std::string hello_for(const Settings& values) const;
   [[nodiscard]] const std::shared_ptr<Program>& program_for(const Settings& values);
 

@@ -37,16 +37,20 @@ class Logs {
   [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const {
     return log_of(number(i, "log"), rules_.words().is_literal);
   }
-  [[nodiscard]] std::uint64_t commit(ServerId i) const {
-    const std::string& text = kit::datum_of(number(i, "commit")).json;
-    std::uint64_t count = 0;
-    std::from_chars(text.data(), text.data() + text.size(), count);
-    return count;
+  [[nodiscard]] std::uint64_t commit(ServerId i) const { return count_in(i, "commit"); }
+  /// How many entries a snapshot has replaced, and how many there are with those.
+  [[nodiscard]] std::uint64_t start(ServerId i) const {
+    return compacts_ ? count_in(i, "log_start") : 0;
   }
+  [[nodiscard]] std::uint64_t length(ServerId i) const { return start(i) + log(i).size(); }
   [[nodiscard]] bool leads(ServerId i) const { return rules_.leads(state_.node[at(i)]); }
   [[nodiscard]] bool is_up(ServerId i) const { return rules_.is_up(state_.node[at(i)]); }
+  /// A snapshot stands for the decided entries that it has replaced.
   [[nodiscard]] bool has(ServerId i, const Decided& one) const {
-    return one.index <= log(i).size() && log(i)[one.index - 1].entry == one.entry;
+    const std::uint64_t first = start(i);
+    if (one.index <= first) return true;
+    const std::vector<LogEntry>& entries = log(i);
+    return one.index - first <= entries.size() && entries[one.index - first - 1].entry == one.entry;
   }
   [[nodiscard]] int count(const auto& is_so) const {
     int all = 0;
@@ -58,12 +62,33 @@ class Logs {
   std::vector<Decided> decided;
 
  private:
+  [[nodiscard]] std::uint64_t count_in(ServerId i, std::string_view member) const {
+    const std::string& text = kit::datum_of(number(i, member)).json;
+    std::uint64_t count = 0;
+    std::from_chars(text.data(), text.data() + text.size(), count);
+    return count;
+  }
+
   const Rules& rules_;
   const Cluster& state_;
+  bool compacts_ = rules_.words().compacts();
 };
 
+// The entries of two logs from the first index on that neither has compacted.
+using Entries = std::span<const LogEntry>;
+std::pair<Entries, Entries> side_by_side(const Logs& one, ServerId i, const Logs& other,
+                                         ServerId j) {
+  const std::uint64_t first = std::max(one.start(i), other.start(j));
+  const auto rest = [&](const Logs& all, ServerId k) {
+    const Entries log = all.log(k);
+    return log.subspan(std::min<std::uint64_t>(first - all.start(k), log.size()));
+  };
+  return {rest(one, i), rest(other, j)};
+}
+
 bool do_logs_match(const Logs& all) {
-  const auto differ = [](const std::vector<LogEntry>& one, const std::vector<LogEntry>& other) {
+  const auto differ = [&](ServerId i, ServerId j) {
+    const auto [one, other] = side_by_side(all, i, all, j);
     bool has_differed = false;
     for (std::size_t k = 0; k < std::min(one.size(), other.size()); ++k) {
       has_differed = has_differed || one[k] != other[k];
@@ -72,7 +97,7 @@ bool do_logs_match(const Logs& all) {
     return false;
   };
   return 0 == all.count([&](ServerId i) {
-    return all.count([&](ServerId j) { return differ(all.log(i), all.log(j)); }) > 0;
+    return all.count([&](ServerId j) { return i < j && differ(i, j); }) > 0;
   });
 }
 
@@ -85,6 +110,13 @@ bool are_leaders_complete(const Logs& all) {
 }
 
 bool is_data_the_same(const Logs& all) {
+  std::uint64_t last_decided = 0;
+  for (const Logs::Decided& one : all.decided) last_decided = std::max(last_decided, one.index);
+  // A snapshot applies its entries. A node that restarts may have forgotten its commit.
+  const auto is_early = [&](ServerId i) {
+    return all.start(i) > last_decided && all.start(i) > all.commit(i);
+  };
+  if (all.count(is_early) > 0) return false;
   return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
     const auto conflicts = [&](const Logs::Decided& other) {
       return other.index == one.index && other.entry != one.entry;
@@ -104,9 +136,10 @@ bool does_committed_stay(const Logs& all) {
 // A crash may take entries that a leader has not stored yet.
 bool do_leaders_only_append(const Logs& before, const Logs& after) {
   return 0 == before.count([&](ServerId i) {
-    return before.leads(i) && after.is_up(i) &&
-           before.number(i, "term") == after.number(i, "term") &&
-           std::ranges::mismatch(before.log(i), after.log(i)).in1 != before.log(i).end();
+    if (!before.leads(i) || !after.is_up(i)) return false;
+    if (before.number(i, "term") != after.number(i, "term")) return false;
+    const auto [old, now] = side_by_side(before, i, after, i);
+    return after.length(i) < before.length(i) || std::ranges::mismatch(old, now).in1 != old.end();
   });
 }
 
@@ -190,6 +223,9 @@ ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Ru
   if (property.holds_on_step || one.holds_on_step != nullptr) property.reads.emplace_back("up");
   property.judges_nodes_alone = property.kind == PropertyKind::step_invariant;
   if (rules == nullptr) return property;
+  if (rules->words().compacts() && std::ranges::count(property.reads, "log") > 0) {
+    property.reads.emplace_back("log_start");
+  }
   if (one.holds != nullptr) {
     property.holds = [rules, one](const Cluster& state) { return one.holds({*rules, state}); };
   } else if (one.holds_on_step != nullptr) {
@@ -223,6 +259,13 @@ void require_no_dummy(const Rules& rules, std::string_view property) {
   for (ServerId i = 1; i <= rules.servers(); ++i) {
     const Answer& first = *rules.program().row(nullptr, {Request::Kind::start, i})->answer;
     const std::vector<LogEntry>& log = log_of(first.log);
+    if (rules.words().compacts() && first.log_start > first.commit) {
+      throw UnavailableProperty(fmt::format(
+          "{} cannot be asked of this node program: n{} starts with log_start {} and commit {}; "
+          "accepted: a log_start that counts the entries which a snapshot has replaced, so 0 "
+          "without a snapshot, and a commit that counts them too",
+          property, i, first.log_start, first.commit));
+    }
     if (log.empty() || log.front().term > 0 || first.commit > 0) continue;
     throw UnavailableProperty(fmt::format(
         "{} cannot be asked of this node program: n{} starts with an uncommitted entry of term 0, "
@@ -301,6 +344,7 @@ std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabula
       {"term", {"term", "currentterm", "curterm", "currterm", "raftterm", "myterm"}},
       {"voted_for", {"votedfor", "votefor", "votedforid", "votedto"}},
       {"log", {"log", "logs", "entries", "logentries", "raftlog"}},
+      {"log_start", {"logstart"}},
       {"commit",
        {"commit", "commitindex", "commitidx", "committed", "committedindex", "commitlength",
         "commitcount", "lastcommitted"}}};

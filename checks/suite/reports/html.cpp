@@ -95,7 +95,7 @@ std::string comparisons_text(const RunResult& result) {
 std::string search_text(const SuiteRun& run, const RunResult& result) {
   if (!result.outcome) return "";
   const CheckOutcome& outcome = *result.outcome;
-  if (run.is_hunt) {
+  if (run.is_hunt()) {
     return fmt::format("<h2>The hunt</h2>\n<p>{} states; {:.2f} s.</p>\n",
                        count_text(outcome.distinct), outcome.seconds);
   }

@@ -18,7 +18,7 @@ Json outcome_json(const SuiteRun& run, const RunResult& result) {
 
   std::vector<const Story*> told;
   for (const Bug& bug : result.bugs) told.push_back(&bug.story);
-  const auto write = run.is_hunt ? hunt_json : report_json;
+  const auto write = run.is_hunt() ? hunt_json : report_json;
   Json json = Json::parse(write(run.check(result.reductions), *result.outcome, told));
   json.erase("seconds");
   json.erase("memory_bytes");
@@ -45,7 +45,7 @@ Json run_json(const SuiteReport& report, const SuiteRun& run, const RunResult& r
                             {"fingerprint", bug.fingerprint},
                             {"standing", standing_name(bug.standing, report.has_baseline)}});
   }
-  json["search"] = run.is_hunt ? "hunt" : "check";
+  json["search"] = name_of(run.method);
   json["result"] = outcome_json(run, result);
   json["is_cached"] = result.is_cached;
   json["seconds"] = result.outcome ? result.outcome->seconds : 0;

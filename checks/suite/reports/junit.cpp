@@ -114,8 +114,8 @@ JunitSuite suite_of(const SuiteReport& report, const SuiteRun& run, const RunRes
   if (result.outcome) {
     properties.emplace_back("distinct", std::to_string(result.outcome->distinct));
   }
-  if (run.is_hunt) properties.emplace_back("search", "hunt");
-  if (result.outcome && !run.is_hunt) {
+  if (run.method != Method::check) properties.emplace_back("search", name_of(run.method));
+  if (result.outcome && !run.is_hunt()) {
     properties.emplace_back("generated", std::to_string(result.outcome->generated));
     properties.emplace_back("depth", std::to_string(result.outcome->depth));
   }

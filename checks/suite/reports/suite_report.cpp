@@ -151,7 +151,9 @@ std::string bounds_line(const SuiteRun& run, const RunResult& result) {
   const ReductionNames& names = result.reductions.in_force;
   return fmt::format("{}; reductions {}{}", run.protocol->bounds_text(run.settings),
                      names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")),
-                     run.is_hunt ? "; a hunt, so no trace is proved shortest" : "");
+                     run.is_hunt()                 ? "; a hunt, so no trace is proved shortest"
+                     : run.method == Method::cover ? "; search cover"
+                                                   : "");
 }
 
 std::string bug_trace(const Bug& bug) {

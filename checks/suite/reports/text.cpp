@@ -66,7 +66,8 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
                                  printable(run.name), printable(found_line(result)));
   if (result.outcome) {
     text +=
-        fmt::format("  ({}{} states, {}{:.2f} s)", run.is_hunt ? "hunt, " : "",
+        fmt::format("  ({}{} states, {}{:.2f} s)",
+                    run.method == Method::check ? "" : fmt::format("{}, ", name_of(run.method)),
                     count_text(result.outcome->distinct),
                     result.is_cached ? "from the cache, originally " : "", result.outcome->seconds);
   }

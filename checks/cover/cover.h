@@ -1,0 +1,32 @@
+// A cover: a proof that no run breaks a property, as plain data.
+//
+// Call all of a state but its messages the *core*. A state *covers* another if it has the same core
+// and all its messages. Where a delivered message stays in flight, more messages never forbid a
+// step. So a set of states that covers the initial state, and every successor of its members,
+// covers every reachable state. If its cores keep a property, then all runs do.
+//
+// `search.h` finds a cover, and `judge.h` confirms it. `docs/soundness.md` has the argument.
+#pragma once
+
+#include <array>
+#include <unordered_map>
+#include <vector>
+
+#include "model/kit/machine.h"
+#include "model/kit/renaming.h"
+
+namespace scrutineer::cover {
+
+struct Cover {
+  /// By value: what it becomes under each of `names`.
+  using Images = std::unordered_map<kit::Value, std::vector<kit::Value>>;
+
+  /// Ascending. Each stands for its images too.
+  std::vector<kit::World> members;
+  /// All renamings of the servers, the identity first; or none, and then there are no images.
+  std::vector<kit::NewNames> names = {};
+  std::array<Images, servers_max + 1> nodes = {};
+  Images messages = {}, marks = {};
+};
+
+}  // namespace scrutineer::cover
