@@ -154,16 +154,23 @@ std::string_view status_name(RunStatus status) {
 
 RunResult judged_result(const SuiteRun& run, CheckOutcome outcome, const ReductionPlan& reductions,
                         const Limits& limits, bool is_deadline, const SuiteOptions& options) {
-  RunResult result;
-  result.reductions = reductions;
-  result.limits = limits;
   Check check = run.check(reductions);
   check.allowed = allowed_in(run);
   CheckOptions judging;
   judging.seeks_actions = true;
   judging.search.limits.time_max = limits.time_max;
+  judging.search.threads = options.threads;
   judging.search.stop_requested = options.stop_requested;
   if (!run.is_hunt()) judge_outcome(check, judging, outcome);
+  return compared_result(run, std::move(outcome), reductions, limits, is_deadline, options);
+}
+
+RunResult compared_result(const SuiteRun& run, CheckOutcome outcome,
+                          const ReductionPlan& reductions, const Limits& limits, bool is_deadline,
+                          const SuiteOptions& options) {
+  RunResult result;
+  result.reductions = reductions;
+  result.limits = limits;
   result.outcome = std::move(outcome);
   result.comparisons = compare(run.expectation, *result.outcome);
   result.remarks = result.outcome->remarks;

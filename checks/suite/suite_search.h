@@ -65,5 +65,9 @@ struct SuiteOptions {
 [[nodiscard]] RunResult judged_result(const SuiteRun& run, CheckOutcome outcome,
                                       const ReductionPlan& reductions, const Limits& limits,
                                       bool is_deadline, const SuiteOptions& options);
+/// The result of a run whose outcome is judged already.
+[[nodiscard]] RunResult compared_result(const SuiteRun& run, CheckOutcome outcome,
+                                        const ReductionPlan& reductions, const Limits& limits,
+                                        bool is_deadline, const SuiteOptions& options);
 
 }  // namespace scrutineer

@@ -10,6 +10,7 @@
 // clang-format off
 #define SCRUTINEER_COMMANDS(COMMAND) \
   COMMAND(check) \
+  COMMAND(sweep) \
   COMMAND(list) \
   COMMAND(show) \
   COMMAND(replay) \

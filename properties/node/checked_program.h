@@ -36,6 +36,8 @@ class CheckedProgram {
       const std::shared_ptr<Copies>& copies, const std::set<std::string>& keys);
 
   [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
+  /// REQUIRES: is_live().
+  [[nodiscard]] const Command& command() const { return copies_->command; }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   /// What is returned keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);

@@ -1,0 +1,198 @@
+#include "checks/sweep/finding.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "properties/node/view_properties.h"
+#include "traces/judge.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+struct Uses {
+  bool crash = false;
+  bool duplicate = false;
+  bool reordering = false;
+};
+
+// The messages of one link, in the order in which they were sent.
+class Link {
+ public:
+  void send(kit::Value message) { sent_.emplace_back(message, false); }
+
+  void deliver(kit::Value message, Uses& uses) {
+    const std::pair waiting(message, false);
+    auto found = std::find(sent_.begin() + next_, sent_.end(), waiting);
+    if (found != sent_.end()) {
+      next_ = found - sent_.begin() + 1;
+    } else {
+      found = std::ranges::find(sent_, waiting);
+      (found == sent_.end() ? uses.duplicate : uses.reordering) = true;
+    }
+    if (found != sent_.end()) found->second = true;
+  }
+
+ private:
+  std::vector<std::pair<kit::Value, bool>> sent_;  // with whether it has arrived
+  std::ptrdiff_t next_ = 0;                        // the place after the latest that has arrived
+};
+
+Uses uses_of(const Attempt& attempt) {
+  const auto& subject = static_cast<const served::KitSubject&>(*attempt.check.protocol);
+  const CheckedProperty& one = *attempt.violated();
+  const served::Settings here = subject.rulebook().for_traces(attempt.check.settings, one.name);
+  const kit::Machine& machine = *here.machine;
+  const auto path = served::path_after(served::Model(here), actions_of(*one.trace));
+  Uses uses;
+  std::map<std::pair<ServerId, ServerId>, Link> links;
+  const auto link_of = [&](kit::Value message) -> Link& {
+    const kit::Envelope way = machine.envelope_of(message);
+    return links[{way.from, way.to}];
+  };
+  for (ServerId i = 1; i <= here.rules->servers(); ++i) {
+    for (const kit::Value message : here.rules->begin(i).sent) link_of(message).send(message);
+  }
+  for (std::size_t k = 0; k < path.steps.size(); ++k) {
+    const kit::World& before = state_after(path, k);
+    const kit::Action& action = path.steps[k].first;
+    uses.crash |= machine.kinds().is_crash[action.kind];
+    if (machine.kinds().is_delivery(action.kind))
+      link_of(action.message).deliver(action.message, uses);
+    for (const auto& [i, event] : machine.events_of(before, action)) {
+      for (const kit::Value message : here.rules->turn(i, before.node[at(i)], event).sent) {
+        link_of(message).send(message);
+      }
+    }
+  }
+  return uses;
+}
+
+class Refiner {
+ public:
+  Refiner(Attempt found, const Ladder& ladder, Rung rung, const Searches& searches,
+          Seconds patience)
+      : best_(std::move(found)),
+        name_(best_.violated()->name),
+        steps_(actions_of(*best_.violated()->trace)),
+        ladder_(ladder),
+        rung_(std::move(rung)),
+        searches_(searches),
+        patience_(patience) {}
+
+  Finding run() {
+    bool is_shortest = false;
+    try {
+      lower_bounds();
+      drop_needs();
+      const Seconds enough = 4 * patience_;
+      is_shortest =
+          adopt(rung_, Method::check, enough) && best_.outcome.stop == StopReason::violation;
+    } catch (const kit::OutOfTime&) {
+      // The finding stays as it is.
+    }
+    const Uses uses = uses_of(best_);
+    const int servers = best_.check.settings["servers"];
+    Finding finding{std::move(best_), is_shortest};
+    auto& all = finding.attempt.outcome.properties;
+    std::erase_if(all, [&](const CheckedProperty& one) { return one.name != name_; });
+    finding.attempt.check.properties.witnesses.clear();
+    finding.follows_panic =
+        name_ != node::no_panic && searches_.closed.contains(std::string(node::no_panic));
+    constexpr std::array<std::string_view, servers_max - 3> words = {"four", "five", "six",
+                                                                     "seven"};
+    if (uses.crash) finding.needs.emplace_back("a crash");
+    if (uses.duplicate) finding.needs.emplace_back("a duplicate");
+    if (uses.reordering) finding.needs.emplace_back("reordering");
+    if (servers > 3) finding.needs.push_back(fmt::format("{} servers", words.at(at(servers - 4))));
+    return finding;
+  }
+
+ private:
+  [[nodiscard]] Assignments settings_of(const Rung& rung) const {
+    Assignments all = ladder_.settings_of(rung, searches_.target);
+    if (!network_.empty()) all.emplace_back("network", network_);
+    return all;
+  }
+
+  // Returns whether a search on this rung has found the violation; it is the finding then.
+  bool adopt(const Rung& rung, Method method, Seconds time_max) try {
+    if (searches_.time_left() == Seconds()) return false;
+    Attempt other = searches_.run(settings_of(rung), method, time_max, {}, name_);
+    if (other.violated() == nullptr || other.violated()->name != name_) return false;
+    best_ = std::move(other);
+    rung_ = rung;
+    return true;
+  } catch (const kit::RuleFault&) {
+    return false;  // the rules are unfit for these bounds
+  }
+
+  // As far as the same steps stay possible.
+  void lower_bounds() {
+    for (std::size_t a = 1; a < rung_.size(); ++a) {
+      while (rung_[a] > 0 && searches_.time_left() > Seconds() && replays_with_less(a)) {
+      }
+    }
+  }
+
+  bool replays_with_less(std::size_t axis) try {
+    Rung less = rung_;
+    --less[axis];
+    const Check check = searches_.target.check_with(settings_of(less));
+    (void)replayed(*check.protocol->model(check.settings, name_), name_, steps_);
+    rung_ = std::move(less);
+    return true;
+  } catch (const TraceRejected&) {
+    return false;
+  } catch (const kit::RuleFault&) {
+    return false;
+  } catch (const UnknownProperty&) {
+    return false;
+  }
+
+  void drop_needs() {
+    for (Rung fewer = rung_; ladder_.servers_of(fewer) > 3 && fewer[0] > 0;) {
+      --fewer[0];
+      if (!adopt(fewer, Method::cover, patience_)) break;
+    }
+    for (std::size_t a = 0; a < rung_.size(); ++a) {
+      Rung calm = rung_;
+      calm[a] = 0;
+      if (ladder_.axes[a].keys[0] != "max_crashes" || rung_[a] == 0) continue;
+      (void)adopt(calm, Method::cover, patience_);
+    }
+    const auto is_varied = [](const auto& one) { return one.first == "network"; };
+    if (searches_.target.fixed.contains("network") ||
+        std::ranges::any_of(ladder_.varied, is_varied)) {
+      return;
+    }
+    if (uses_of(best_).duplicate) try_network("at-most-once");
+    if (uses_of(best_).reordering && !uses_of(best_).duplicate) try_network("fifo");
+  }
+
+  void try_network(std::string network) {
+    std::swap(network, network_);
+    if (!adopt(rung_, Method::hunt, patience_)) network_ = std::move(network);
+  }
+
+  Attempt best_;
+  const std::string name_;
+  const std::vector<std::string> steps_;  // as it was found
+  const Ladder& ladder_;
+  Rung rung_;
+  const Searches& searches_;
+  const Seconds patience_;
+  std::string network_;  // empty: the target's own
+};
+
+}  // namespace
+
+Finding refined(Attempt found, const Ladder& ladder, Rung rung, const Searches& searches,
+                Seconds patience) {
+  return Refiner(std::move(found), ladder, std::move(rung), searches, patience).run();
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,290 @@
+#include "checks/sweep/report.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "checks/report/json.h"
+#include "checks/subject/evidence.h"
+#include "checks/suite/suite_search.h"
+#include "model/user_text.h"
+#include "model/version.h"
+#include "properties/lua/question_text.h"
+#include "traces/json/fields.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+std::string_view name_of(Status status) {
+  constexpr std::array<std::string_view, 5> names = {"not tried", "only hunted", "proved",
+                                                     "violated", "refused"};
+  return names.at(static_cast<std::size_t>(status));
+}
+
+std::string for_shell(const std::string& word) {
+  constexpr std::string_view plain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=./:,@";
+  if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
+  std::string text = "'";
+  for (const char c : word) text += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return text + "'";
+}
+
+// A larger rung says more of what was done, and a smaller one of what was left or has failed.
+bool is_worth_a_row(const Climb& climb, const RungResult& result) {
+  if (result.status == Status::refused) return false;
+  const bool is_done = result.status == Status::proved || result.status == Status::hunted;
+  return std::ranges::none_of(climb.rungs, [&](const RungResult& other) {
+    if (&other == &result || other.status != result.status) return false;
+    return is_done ? includes(other.rung, result.rung) : includes(result.rung, other.rung);
+  });
+}
+
+std::string rows_text(const Climb& climb) {
+  const std::vector<Axis>& axes = climb.ladder.axes;
+  const auto line = [&](std::string_view status, const auto& cell, std::string_view states,
+                        std::string_view time) {
+    std::string text = fmt::format("{:<11}", status);
+    for (std::size_t a = 0; a < axes.size(); ++a) {
+      const std::string head = axes[a].keys.size() > 1 ? "max_inputs" : printable(axes[a].keys[0]);
+      text += fmt::format("  {:>{}}", cell(a, head), head.size());
+    }
+    text += fmt::format("  {:>11}  {:>7}", states, time);
+    return text.erase(text.find_last_not_of(' ') + 1) + "\n";
+  };
+  std::string text = line(
+      "", [](std::size_t, const std::string& head) { return head; }, "states", "time");
+  for (const Status status :
+       {Status::violated, Status::proved, Status::hunted, Status::not_tried}) {
+    std::vector<const RungResult*> rows;
+    for (const RungResult& one : climb.rungs) {
+      if (one.status == status && is_worth_a_row(climb, one)) rows.push_back(&one);
+    }
+    std::ranges::sort(rows, {}, &RungResult::rung);
+    for (const RungResult* one : rows) {
+      const auto value = [&](std::size_t a, const std::string&) {
+        return axes[a].values[one->rung[a]];
+      };
+      const bool has_cost = status != Status::not_tried;
+      text += line(name_of(status), value, has_cost ? count_text(one->states) : "",
+                   has_cost ? fmt::format("{:.1f} s", one->seconds) : "");
+    }
+  }
+  return text;
+}
+
+std::vector<std::string> notes_of(const Climb& climb) {
+  std::vector<std::string> notes = climb.ladder.notes;
+  for (const RungResult& one : climb.rungs) {
+    const std::string note = fmt::format("{} servers cannot be checked: {}",
+                                         climb.ladder.servers_of(one.rung), one.refusal);
+    if (one.status == Status::refused && std::ranges::count(notes, note) == 0)
+      notes.push_back(note);
+  }
+  // What the user should know of a proof, apart from the bounds that the table has.
+  for (const RungResult& one : climb.rungs) {
+    if (!one.is_judged) continue;
+    for (const Remark& remark : one.proof->outcome.remarks) {
+      const bool is_of_program = remark.subject == "view" || remark.subject == "leave_out" ||
+                                 remark.subject == "bound" ||
+                                 remark.text.find(" is off: ") != std::string::npos;
+      const auto is_told = [&](const std::string& note) {
+        return note.starts_with(remark.text.substr(0, 40));
+      };
+      if (is_of_program && std::ranges::none_of(notes, is_told)) notes.push_back(remark.text);
+    }
+  }
+  return notes;
+}
+
+std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses) {
+  std::vector<std::string> names;
+  for (const Climb& climb : result.climbs) {
+    for (const RungResult& rung : climb.rungs) {
+      if (!rung.is_judged) continue;
+      for (const CheckedProperty& one : rung.proof->outcome.properties) {
+        const bool is_new = std::ranges::count(names, one.name) == 0;
+        const bool is_of_kind = (one.kind == PropertyKind::reachable) == are_witnesses;
+        if (is_new && is_of_kind && one.verdict == PropertyVerdict::holds)
+          names.push_back(one.name);
+      }
+    }
+  }
+  return names;
+}
+
+Json object_of(const Assignments& settings) {
+  Json json = Json::object();
+  for (const auto& [key, value] : settings) {
+    const Json typed = Json::parse(value, nullptr, false);
+    json[key] = typed.is_number() || typed.is_boolean() ? typed : Json(value);
+  }
+  return json;
+}
+
+}  // namespace
+
+std::string command_for(const Finding& finding, const Invocation& invocation) {
+  const Check& check = finding.attempt.check;
+  std::vector<std::string> words = {invocation.program,
+                                    check.method == Method::hunt ? "hunt" : "check"};
+  words.insert(words.end(), invocation.target.begin(), invocation.target.end());
+  for (const auto& [key, value] : finding.attempt.settings) {
+    words.insert(words.end(), {"--set", fmt::format("{}={}", key, value)});
+  }
+  words.insert(words.end(),
+               {"--property", asked_as(check.protocol->properties, finding.property().name)});
+  if (check.method == Method::cover) words.insert(words.end(), {"--search", "cover"});
+  if (finding.follows_panic) words.emplace_back("--continue");
+  for (std::string& word : words) word = for_shell(word);
+  return fmt::format("{}", fmt::join(words, " "));
+}
+
+std::string finding_text(const Finding& finding, const Invocation& invocation) {
+  const std::string needs = finding.needs.empty()
+                                ? "no crash, no duplicate, no reordering, and at most three servers"
+                                : fmt::format("{}", fmt::join(finding.needs, ", "));
+  return fmt::format("needs        {}\nrepeat       {}\n", needs,
+                     printable(command_for(finding, invocation)));
+}
+
+std::string table_text(const SweepResult& result, const Invocation& invocation) {
+  std::string text;
+  for (const Climb& climb : result.climbs) {
+    if (!climb.ladder.varied.empty())
+      text += fmt::format("with {}\n", text_of(climb.ladder.varied));
+    text += rows_text(climb);
+    for (const std::string& note : notes_of(climb))
+      text += fmt::format("note         {}\n", printable(note));
+  }
+  const auto has_proof = [](const Climb& one) {
+    return std::ranges::any_of(one.rungs, &RungResult::is_judged);
+  };
+  if (!result.findings.empty() && std::ranges::any_of(result.climbs, has_proof)) {
+    text += "note         a proof leaves out the properties that had a finding before it\n";
+  }
+  text += "not tried    any larger bounds\n";
+  if (!invocation.not_varied.empty()) {
+    text +=
+        fmt::format("not varied   {}; --vary NAME varies one\n", text_of(invocation.not_varied));
+  }
+  for (const std::string& one : invocation.assumptions) {
+    text += fmt::format("assumes      {}\n", printable(one));
+  }
+  return text;
+}
+
+std::string verdict_text(const SweepResult& result) {
+  std::vector<std::string> parts;
+  for (const Finding& one : result.findings) {
+    parts.push_back(fmt::format("{} in {}{}", one.property().name,
+                                steps_text(one.property().length()),
+                                one.is_shortest ? "" : " (not proved shortest)"));
+  }
+  std::string text = fmt::format("VIOLATED: {}", fmt::join(parts, ", "));
+  if (result.verdict == Verdict::incomplete) {
+    text = fmt::format("INCOMPLETE: {}; a longer --time-limit may help", result.reason);
+  } else if (result.verdict == Verdict::expectation_not_met) {
+    text = "EXPECTATION NOT MET: " + result.reason;
+  } else if (result.verdict == Verdict::holds) {
+    text =
+        fmt::format("HOLDS within the proved bounds: {}", fmt::join(names_of(result, false), ", "));
+    const std::vector<std::string> seen = names_of(result, true);
+    if (!seen.empty()) text += fmt::format("; witnessed: {}", fmt::join(seen, ", "));
+  }
+  return printable(text) + "\n";
+}
+
+std::string json_text(const SweepResult& result, const Invocation& invocation) {
+  Json json = {{"schema", "scrutineer-sweep"},
+               {"version", 1},
+               {"verdict", verdict_name(result.verdict)},
+               {"reason", result.reason.empty() ? Json() : Json(result.reason)}};
+  for (const char* list : {"rungs", "findings", "notes"}) json[list] = Json::array();
+  for (const Climb& climb : result.climbs) {
+    for (const RungResult& one : climb.rungs) {
+      json["rungs"].push_back({{"settings", object_of(climb.ladder.settings_of(one.rung, {}))},
+                               {"status", name_of(one.status)},
+                               {"states", one.states},
+                               {"seconds", one.seconds}});
+    }
+    for (const std::string& note : notes_of(climb)) json["notes"].push_back(note);
+  }
+  for (const Finding& one : result.findings) {
+    const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;
+    json["findings"].push_back(
+        {{"property", one.property().name},
+         {"length", one.property().length()},
+         {"shortest", one.is_shortest},
+         {"needs", one.needs},
+         {"command", command_for(one, invocation)},
+         {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
+  }
+  json["not_varied"] = object_of(invocation.not_varied);
+  json["assumes"] = invocation.assumptions;
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+std::vector<const Attempt*> largest_proofs(const SweepResult& result) {
+  std::vector<const Attempt*> all;
+  for (const Climb& climb : result.climbs) {
+    for (const RungResult& one : climb.rungs) {
+      const auto is_larger = [&](const RungResult& other) {
+        return &other != &one && other.is_judged && includes(other.rung, one.rung);
+      };
+      if (one.is_judged && std::ranges::none_of(climb.rungs, is_larger)) all.push_back(&*one.proof);
+    }
+  }
+  return all;
+}
+
+SuiteRun run_of(const Attempt& proof) {
+  const Check& check = proof.check;
+  SuiteRun run;
+  run.protocol = check.protocol;
+  run.name = "sweep";
+  for (const auto& [key, value] : proof.settings)
+    run.name += printable(fmt::format("/{}={}", key, value));
+  run.variant = check.variant;
+  run.description = check.description;
+  run.settings = check.settings;
+  run.properties = check.properties;
+  run.method = check.method;
+  run.allowed = check.allowed;
+  for (const Remark& one : proof.outcome.remarks) {
+    if (one.is_decisive) run.allowed.insert(one.subject);
+  }
+  for (const CheckedProperty& one : proof.outcome.properties) {
+    if (one.verdict != PropertyVerdict::expectation_not_met) continue;
+    run.expectation.properties.push_back({one.name, one.verdict, std::nullopt});
+  }
+  return run;
+}
+
+SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
+  SuiteReport report;
+  report.suite.title = "sweep of " + check.variant;
+  const auto add = [&](const Attempt& attempt, const std::string& suffix) {
+    SuiteRun& run = report.suite.runs.emplace_back(run_of(attempt));
+    run.name += suffix;
+    CheckOutcome outcome = attempt.outcome;
+    for (Remark& one : outcome.remarks) one.is_allowed = run.allowed.contains(one.subject);
+    outcome.verdict = earned_verdict(outcome);
+    report.results.push_back(compared_result(run, std::move(outcome), attempt.check.reductions,
+                                             attempt.check.limits, false, {}));
+  };
+  for (const Finding& one : result.findings) add(one.attempt, printable("/" + one.property().name));
+  for (const Attempt* proof : largest_proofs(result)) add(*proof, "");
+  if (result.reason.empty()) return report;
+  report.suite.runs.push_back(run_of({{}, check, {}}));
+  RunResult& open = report.results.emplace_back();
+  open.status = result.verdict == Verdict::incomplete ? RunStatus::undecided : RunStatus::failed;
+  open.reason = result.reason;
+  return report;
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,37 @@
+// The result of a sweep for people, for programs, and as a suite.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checks/suite/reports/suite_report.h"
+#include "checks/sweep/sweep.h"
+
+namespace scrutineer::sweep {
+
+/// What only the command line knows of a sweep.
+struct Invocation {
+  std::string program;              // the name of this one
+  std::vector<std::string> target;  // the words that name the target and its settings
+  Assignments not_varied;           // a node program's own settings
+  std::vector<std::string> assumptions;
+};
+
+/// The command that finds it again, for a shell.
+[[nodiscard]] std::string command_for(const Finding& finding, const Invocation& invocation);
+/// What follows the trace of a finding: what it needs, and its command.
+[[nodiscard]] std::string finding_text(const Finding& finding, const Invocation& invocation);
+/// The table of rungs, and what the sweep has left out.
+[[nodiscard]] std::string table_text(const SweepResult& result, const Invocation& invocation);
+[[nodiscard]] std::string verdict_text(const SweepResult& result);
+/// `docs/json.md` has the members.
+[[nodiscard]] std::string json_text(const SweepResult& result, const Invocation& invocation);
+
+/// The judged proofs that no larger one includes.
+[[nodiscard]] std::vector<const Attempt*> largest_proofs(const SweepResult& result);
+/// The run that repeats a proof. It allows what this proof alone has not put to the test.
+[[nodiscard]] SuiteRun run_of(const Attempt& proof);
+/// The proofs and the findings as runs. A sweep that has earned no verdict has one more run.
+[[nodiscard]] SuiteReport suite_report_of(const SweepResult& result, const Check& check);
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,94 @@
+#include "checks/sweep/searches.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/check.h"
+#include "checks/protocols/kit_subject.h"
+#include "model/user_text.h"
+#include "properties/node/view_properties.h"
+#include "properties/ready_premises.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+std::shared_ptr<const kit::Protocol> rules_of(const Check& check) {
+  const auto& subject = static_cast<const served::KitSubject&>(*check.protocol);
+  return subject.rulebook().configured(check.settings, check.properties.names).rules;
+}
+
+// A cover saves states by its messages, and where there are services it has few.
+bool is_for_cover(const Check& check) {
+  return check.protocol->obstacle_to_cover(check.settings, check.properties).empty() &&
+         rules_of(check)->services().empty();
+}
+
+void add_two_elections(Check& check) {
+  const std::vector<std::string_view> members = ready_members_in(*rules_of(check));
+  if (std::ranges::count(members, "role") == 0 || std::ranges::count(members, "term") == 0) return;
+  check.properties.witnesses.push_back(premise_of_sweep);
+}
+
+}  // namespace
+
+const CheckedProperty* Attempt::violated() const {
+  const CheckedProperty* found = nullptr;
+  for (const CheckedProperty& one : outcome.properties) {
+    if (one.verdict != PropertyVerdict::violated) continue;
+    if (found == nullptr || (one.stops_search && !found->stops_search)) found = &one;
+  }
+  return found;
+}
+
+Seconds Searches::time_left() const {
+  const std::atomic<bool>* const stop = options_.search.stop_requested;
+  if (stop != nullptr && stop->load()) return {};
+  return std::max(Seconds(end_ - Clock::now()), Seconds());
+}
+
+CheckOptions Searches::options_for(Seconds time_max) const {
+  CheckOptions options = options_;
+  options.search.limits.time_max =
+      std::chrono::ceil<std::chrono::milliseconds>(std::min(time_max, time_left()));
+  return options;
+}
+
+Attempt Searches::run(const Assignments& settings, Method method, Seconds time_max,
+                      std::optional<std::uint64_t> states_max, const std::string& only) const {
+  const Clock::time_point begin = Clock::now();
+  Attempt attempt{settings, target.check_with(settings), {}};
+  Check& check = attempt.check;
+  std::erase_if(check.properties.names, [&](std::string_view name) {
+    if (name == only) return false;
+    return closed.contains(std::string(name)) || (!only.empty() && name != node::no_panic);
+  });
+  check.properties.companions_stop |= !only.empty();
+  check.method = method == Method::cover && !is_for_cover(check) ? Method::check : method;
+  CheckOptions options = options_for(time_max).left_since(begin);
+  options.search.limits.states_max = states_max;
+  options.search.on_progress = [&](const Progress& progress) {
+    show_(text_of(settings), check.method, progress);
+  };
+  check.limits = options.search.limits;
+  if (method == Method::hunt) {
+    HuntOutcome found = check.protocol->hunt(check.settings, check.properties, options.search);
+    attempt.outcome = static_cast<CheckOutcome&&>(found);
+  } else {
+    plan_reductions(check);
+    if (only.empty()) add_premises(check);
+    if (only.empty()) add_two_elections(check);
+    attempt.outcome = run_searches(check, options);
+  }
+  attempt.outcome.seconds = Seconds(Clock::now() - begin).count();
+  return attempt;
+}
+
+std::string text_of(const Assignments& settings) {
+  std::vector<std::string> parts;
+  for (const auto& [key, value] : settings) parts.push_back(fmt::format("{} {}", key, value));
+  return printable(fmt::format("{}", fmt::join(parts, ", ")));
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,272 @@
+#include "checks/sweep/sweep.h"
+
+#include <algorithm>
+#include <map>
+
+#include "checks/check.h"
+#include "checks/sweep/verdict.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+// Shares of the whole time. A phase ends at its share, and leaves what it does not need to the
+// next.
+constexpr double end_of_short_hunts = 0.15;
+constexpr double end_of_proofs = 0.88;
+constexpr double end_of_hunts = 0.99;
+constexpr double slice_of_need = 0.03;  // for one search that refines a finding
+// Shares of the phase for one proof, while others are waiting; and for one that the verdict needs.
+constexpr double first_slice = 0.3;
+constexpr double urgent_slice = 0.7;
+constexpr std::uint64_t states_of_short_hunt = 3000;
+
+struct Ended {};  // by a finding
+
+class Sweep {
+ public:
+  Sweep(const Target& target, const SweepOptions& options)
+      : options_(options), searches_(target, options.check, options.end, options.on_progress) {}
+
+  SweepResult run(const std::vector<Assignments>& variations) {
+    try {
+      for (const Assignments& varied : variations) add_climb(varied);
+      in_turns(end_of_short_hunts, &Sweep::hunt_briefly);
+      in_turns(end_of_proofs, &Sweep::prove);
+      in_turns(end_of_hunts, &Sweep::hunt_longer);
+    } catch (const Ended&) {
+    } catch (const kit::OutOfTime&) {
+      if (result_.climbs.empty()) throw;
+    }
+    for (Climb& climb : result_.climbs) renew_traces(climb);
+    for (Finding& one : result_.findings) renew_traces(one.attempt);
+    conclude(result_, variations.size());
+    return std::move(result_);
+  }
+
+ private:
+  // ---- time
+
+  [[nodiscard]] Seconds left_until(Clock::time_point end) const {
+    return std::min(Seconds(end - Clock::now()), searches_.time_left());
+  }
+
+  // Each climb gets an even share of what is left of the phase.
+  void in_turns(double share, void (Sweep::*phase)(Climb&, Clock::time_point)) {
+    const auto end = begin_ + std::chrono::duration_cast<Clock::duration>(whole_ * share);
+    auto waiting = std::ssize(result_.climbs);
+    for (Climb& climb : result_.climbs) {
+      const Clock::time_point now = Clock::now();
+      if (climb.reason.empty()) (this->*phase)(climb, now + (end - now) / waiting);
+      --waiting;
+    }
+  }
+
+  // ---- single searches
+
+  // A slip in a view makes every proof worthless, and a search of one state shows it.
+  void add_climb(const Assignments& varied) {
+    Climb climb{ladder_for(searches_.target, varied)};
+    for (const Rung& rung : climb.ladder.rungs) climb.rungs.push_back({rung});
+    const Assignments first = climb.ladder.settings_of(climb.rungs[0].rung, searches_.target);
+    if (searches_.target.check_with(first).protocol->is_program()) {
+      Attempt trial = searches_.run(first, Method::cover, whole_, 1);
+      trial.outcome.stop = StopReason::state_limit;
+      judge_outcome(trial.check, searches_.options_for(whole_), trial.outcome);
+      if (trial.violated() == nullptr) climb.reason = final_remarks_text(trial.outcome);
+    }
+    result_.climbs.push_back(std::move(climb));
+  }
+
+  // Returns nothing if the rules are unfit for the rung. After a finding it searches again.
+  std::optional<Attempt> search(Climb& climb, RungResult& result, Method method, Seconds time_max,
+                                std::optional<std::uint64_t> states_max = {}) {
+    const Assignments settings = climb.ladder.settings_of(result.rung, searches_.target);
+    for (;;) {
+      Attempt attempt;
+      try {
+        attempt = searches_.run(settings, method, time_max, states_max);
+      } catch (const kit::RuleFault& fault) {
+        if (climb.ladder.servers_of(result.rung) == climb.ladder.servers_of(climb.rungs[0].rung))
+          throw;
+        refuse_size(climb, result.rung, fault.what());
+        return std::nullopt;
+      }
+      result.seconds += attempt.outcome.seconds;
+      result.states = std::max(result.states, attempt.outcome.distinct);
+      result.status = std::max(result.status, Status::hunted);
+      if (attempt.violated() == nullptr) return attempt;
+      result.status = Status::violated;
+      take_finding(climb, result.rung, std::move(attempt));
+      if (searches_.time_left() == Seconds()) return std::nullopt;
+    }
+  }
+
+  // Code may be written for one size of cluster.
+  static void refuse_size(Climb& climb, const Rung& rung, const std::string& why) {
+    for (RungResult& one : climb.rungs) {
+      if (one.rung[0] != rung[0] || one.status == Status::violated) continue;
+      one = {.rung = one.rung, .status = Status::refused, .refusal = why};
+    }
+  }
+
+  void take_finding(const Climb& climb, const Rung& rung, Attempt attempt) {
+    options_.on_violation(attempt);
+    searches_.closed.insert(attempt.violated()->name);
+    const auto is_open = [&](const CheckedProperty& one) {
+      return one.kind != PropertyKind::reachable && !searches_.closed.contains(one.name);
+    };
+    const bool is_any_open = std::ranges::any_of(attempt.outcome.properties, is_open);
+    options_.on_finding(result_.findings.emplace_back(
+        refined(std::move(attempt), climb.ladder, rung, searches_, whole_ * slice_of_need)));
+    if (!options_.continues || !is_any_open) throw Ended();
+  }
+
+  // ---- hunts
+
+  void hunt_each(Climb& climb, const std::vector<RungResult*>& rungs, Clock::time_point end,
+                 std::optional<std::uint64_t> states_max) {
+    for (std::size_t k = 0; k < rungs.size() && left_until(end) > Seconds(); ++k) {
+      if (rungs[k]->status == Status::refused) continue;
+      // Most short hunts end with their states, long before their share of the time.
+      const double share = (states_max ? 4.0 : 1.0) / static_cast<double>(rungs.size() - k);
+      (void)search(climb, *rungs[k], Method::hunt, left_until(end) * std::min(share, 1.0),
+                   states_max);
+    }
+  }
+
+  void hunt_briefly(Climb& climb, Clock::time_point end) {
+    std::vector<RungResult*> all;
+    for (RungResult& one : climb.rungs) all.push_back(&one);
+    hunt_each(climb, all, end, states_of_short_hunt);
+  }
+
+  // The smallest rungs that have no proof.
+  void hunt_longer(Climb& climb, Clock::time_point end) {
+    std::vector<RungResult*> open;
+    for (RungResult& one : climb.rungs) {
+      const auto is_inside = [&](const RungResult* other) {
+        return includes(one.rung, other->rung);
+      };
+      const bool is_open = !has_proof(climb, one.rung) && one.status != Status::refused;
+      if (is_open && std::ranges::none_of(open, is_inside)) open.push_back(&one);
+    }
+    hunt_each(climb, open, end, std::nullopt);
+  }
+
+  // ---- proofs
+
+  [[nodiscard]] static bool has_proof(const Climb& climb, const Rung& rung) {
+    return std::ranges::any_of(
+        climb.rungs, [&](const RungResult& one) { return one.proof && includes(one.rung, rung); });
+  }
+
+  // The spot checks of a program take as long as a small proof, and a larger proof will make most
+  // small ones needless. So a proof waits for them, unless the verdict does.
+  [[nodiscard]] static std::vector<RungResult*> waiting_proofs(Climb& climb) {
+    std::vector<RungResult*> all;
+    for (RungResult& one : climb.rungs) {
+      const auto is_larger = [&](const RungResult& other) {
+        return &other != &one && other.proof && includes(other.rung, one.rung);
+      };
+      const bool is_waiting = one.proof && !one.is_judged;
+      if (is_waiting && std::ranges::none_of(climb.rungs, is_larger)) all.push_back(&one);
+    }
+    return all;
+  }
+
+  void judge(Climb& climb, RungResult& result) {
+    const Clock::time_point begin = Clock::now();
+    Attempt& proof = *result.proof;
+    const double seconds = std::exchange(proof.outcome.seconds, 0);
+    result.has_two_elections = has_two_elections(proof);
+    judge_outcome(proof.check, searches_.options_for(whole_), proof.outcome);
+    proof.outcome.seconds += seconds;
+    judging_ = Clock::now() - begin;
+    result.seconds += judging_.count();
+    if (proof.outcome.stop != StopReason::exhausted) return result.proof.reset();
+    result.is_judged = true;
+    for (RungResult& one : climb.rungs) {
+      if (includes(result.rung, one.rung)) one.status = std::max(one.status, Status::proved);
+    }
+    result.states = proof.outcome.distinct;
+  }
+
+  // Returns whether the proof has come to its end.
+  bool prove_one(Climb& climb, RungResult& result, Seconds time_max) {
+    // Where a smaller cover has only raised a false suspicion, a larger one will do so too.
+    const bool is_in_vain = std::ranges::any_of(climb.rungs, [&](const RungResult& one) {
+      return one.proof && one.proof->check.method == Method::check &&
+             includes(result.rung, one.rung);
+    });
+    auto attempt = search(climb, result, is_in_vain ? Method::check : Method::cover, time_max);
+    if (!attempt || attempt->outcome.stop != StopReason::exhausted) return false;
+    const auto& cover = attempt->outcome.cover;
+    if (cover && !cover->suspected.empty()) attempt->check.method = Method::check;
+    result.proof = std::move(attempt);
+    if (would_help_verdict(climb, result)) judge(climb, result);
+    return true;
+  }
+
+  // A proof that outlasts its slice gets a longer one when all others have had theirs.
+  void prove(Climb& climb, Clock::time_point end) {
+    const Seconds phase = left_until(end);
+    const auto time_to_prove = [&] {
+      return left_until(end) - judging_ * static_cast<double>(waiting_proofs(climb).size());
+    };
+    std::map<Rung, Seconds> failed;  // with the time that it had
+    for (bool has_tried = true; std::exchange(has_tried, false);) {
+      std::vector<Rung> too_large;
+      for (RungResult& one : climb.rungs) {
+        const auto is_inside = [&](const Rung& other) { return includes(one.rung, other); };
+        if (one.status == Status::refused || has_proof(climb, one.rung)) continue;
+        if (std::ranges::any_of(too_large, is_inside)) continue;
+        const Seconds before = failed[one.rung];
+        const bool is_urgent = !is_earned(climb) && may_earn(climb, one.rung);
+        Seconds slice = std::max(phase * (is_urgent ? urgent_slice : first_slice), 3 * before);
+        slice = std::min(slice, time_to_prove());
+        const bool is_worth_it = slice > 1.5 * before && slice > Seconds();
+        has_tried |= is_worth_it;
+        if (is_worth_it && prove_one(climb, one, slice)) continue;
+        too_large.push_back(one.rung);
+        if (is_worth_it) failed[one.rung] = slice;
+      }
+    }
+    for (auto waiting = waiting_proofs(climb); !waiting.empty(); waiting = waiting_proofs(climb)) {
+      if (searches_.time_left() == Seconds()) return;
+      judge(climb, *waiting.front());
+    }
+  }
+
+  // ---- the end
+
+  // A later search may have taught the rules new words, which change all values of a program.
+  static void renew_traces(Attempt& attempt) {
+    for (CheckedProperty& one : attempt.outcome.properties) {
+      if (!one.trace || !attempt.check.protocol->is_program()) continue;
+      const auto model = attempt.check.protocol->model(attempt.check.settings, one.name);
+      one.trace = replayed(*model, one.name, actions_of(*one.trace));
+    }
+  }
+
+  static void renew_traces(Climb& climb) {
+    for (RungResult& one : climb.rungs) {
+      if (one.is_judged) renew_traces(*one.proof);
+    }
+  }
+
+  const SweepOptions& options_;
+  Searches searches_;
+  const Clock::time_point begin_ = Clock::now();
+  const Seconds whole_ = options_.end - begin_;
+  Seconds judging_{};  // what the last proof took to judge
+  SweepResult result_;
+};
+
+}  // namespace
+
+SweepResult run_sweep(const Target& target, const std::vector<Assignments>& variations,
+                      const SweepOptions& options) {
+  return Sweep(target, options).run(variations);
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,65 @@
+// A sweep: searches on a ladder of bounds (`ladder.h`), for a user who does not know where a bug
+// is.
+//
+// It has three phases: short hunts on all rungs, then proofs, then longer hunts. The proofs get
+// most of the time, since a cover that does not finish still finds deep bugs sooner than a hunt.
+//
+// The clock decides how far a sweep comes. Each result that it shows is one of a search that
+// anybody can repeat, with the same answer for any number of threads.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checks/sweep/finding.h"
+
+namespace scrutineer::sweep {
+
+enum class Status : std::uint8_t { not_tried, hunted, proved, violated, refused };
+
+struct RungResult {
+  Rung rung;
+  Status status = Status::not_tried;
+  std::uint64_t states = 0;  // of its proof, or of its largest other search
+  double seconds = 0;        // of all its searches
+  /// The search that has come to its end. Once it is judged, it proves all rungs that it includes.
+  std::optional<Attempt> proof = {};
+  bool is_judged = false;
+  bool has_two_elections = false;
+  std::string refusal = {};  // why the rules are unfit for this number of servers
+};
+
+/// What has become of one ladder.
+struct Climb {
+  Ladder ladder;
+  std::vector<RungResult> rungs = {};
+  Verdict verdict = Verdict::incomplete;  // without the findings
+  std::string reason = {};                // why it does not hold
+};
+
+struct SweepResult {
+  std::vector<Climb> climbs;
+  std::vector<Finding> findings;
+  /// *Holds* only if each climb has a proof of at least 3 servers with two elections, and each
+  /// property was put to the test in some proof.
+  Verdict verdict = Verdict::incomplete;
+  std::string reason;
+};
+
+struct SweepOptions {
+  CheckOptions check;  // its threads, limit of memory and signal serve all searches
+  Clock::time_point end;
+  bool continues = false;  // after a finding, for the other properties
+  Searches::Show on_progress;
+  std::function<void(const Attempt&)> on_violation;  // at once
+  std::function<void(const Finding&)> on_finding;    // when it is refined
+};
+
+/// Throws kit::RuleFault and kit::ProgramFault, and kit::OutOfTime before the first ladder is made.
+[[nodiscard]] SweepResult run_sweep(const Target& target,
+                                    const std::vector<Assignments>& variations,
+                                    const SweepOptions& options);
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,284 @@
+// `scrutineer sweep`: looks for a bug, and proves what it can, without bounds from the user.
+#include "checks/sweep/sweep.h"
+
+#include <algorithm>
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "checks/report/hunt.h"
+#include "checks/subject/exit_status.h"
+#include "checks/sweep/report.h"
+#include "cli/commands/commands.h"
+#include "cli/files/node_programs.h"
+#include "cli/files/settings_file.h"
+#include "cli/options/target.h"
+#include "cli/options/view.h"
+#include "cli/suite/outputs.h"
+#include "cli/suite/writing.h"
+#include "cli/system/running_program.h"
+#include "cli/system/signals.h"
+#include "model/user_text.h"
+#include "properties/node/checked_program.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::cli {
+namespace {
+
+constexpr CommandHelp sweep_help = {
+    .name = "sweep",
+    .summary = "Find a bug without knowing its bounds, and prove what time allows",
+    .notes = R"(
+The sweep goes through rungs of servers, terms, entries and crashes: short hunts on all, then
+proofs, then longer hunts. A bound that you set stays fixed.)",
+    .examples = R"(
+  {0} sweep --time-limit 10s --trace found.json
+  {0} sweep --time-limit 10s --write-suite proved.toml)",
+    .ending = R"(
+Exit status:
+  0 at least 3 servers with two elections are proved, and each property was put to the test
+  1 a property is violated   2 the time was too short   3 the bounds cannot ask the question
+  others: {0} help)"};
+
+class SweepCommand final : public Command {
+ public:
+  SweepCommand() : Command(sweep_help) {
+    add_target_options(*this, target_);
+    add(option::vary, &varied_);
+    add(option::property, &properties_.named);
+    add(option::holds, &properties_.holds);
+    add(option::reaches, &properties_.reaches);
+    add(option::keep_going, &options_.continues,
+        "continue after a finding, to collect one for each property");
+    add(option::threads, &options_.check.search.threads);
+    add(option::max_memory, &limits_.memory_bytes_max,
+        "the memory for each search: 512M, 4G; default: 90% of the machine's");
+    add(option::time_limit, &limits_.time_max,
+        "the time for all searches together: 30s, 10m, 1h; default: 2m");
+    add(option::json, &json_);
+    add(option::trace, &trace_, "write the trace of the first finding to a file, for 'replay'");
+    add(option::write_suite, &suite_file_);
+    add_report_options(*this, outputs_, false);
+    add(option::allow, &allowed_);
+    add(option::quiet, &is_quiet_);
+    add_view_options(*this, view_);
+  }
+
+  [[nodiscard]] bool is_search() const override { return true; }
+
+  int run(const Streams& streams) override try {
+    if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
+    limit_programs(limits_, begun_);
+    const sweep::Target target{
+        [&](const sweep::Assignments& more) { return check_with(more, streams); }, fixed_keys()};
+    const Check check = first_check(streams);
+    invocation_ = invocation_of(check);
+    const SignalWatch signals;
+    const sweep::SweepResult result = sweep_all(target, check, signals, streams);
+    write_results(result, check, streams);
+    if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
+    return exit_status_of(result.verdict);
+  } catch (const kit::OutOfTime&) {
+    return end_unready(limits_, json_, streams);
+  }
+
+ private:
+  // ---- settings
+
+  [[nodiscard]] Check usual_check(const sweep::Assignments& more, const Streams& streams) const {
+    Target target = target_;
+    for (const auto& [key, value] : more) target.assignments.push_back(key + "=" + value);
+    Check check = check_of_target(target, streams);
+    take_properties(properties_, check);
+    check.allowed.merge(allowed_words(allowed_));
+    check.shown = shown_expressions(view_.shown, check);
+    return check;
+  }
+
+  [[nodiscard]] Check check_with(const sweep::Assignments& more, const Streams& streams) const try {
+    return usual_check(more, streams);
+  } catch (const ConfigurationError& error) {
+    throw kit::RuleFault(error.what());
+  }
+
+  [[nodiscard]] std::set<std::string> fixed_keys() const {
+    std::set<std::string> keys;
+    for (const auto& [key, value] : target_.settings()) keys.insert(key);
+    if (is_file_name(target_.name) && !is_protocol_file(target_.name)) {
+      for (const auto& [key, line] : read_settings_file(target_.name, keys).lines) keys.insert(key);
+    }
+    return keys;
+  }
+
+  // Refuses what would fail after the searches.
+  [[nodiscard]] Check first_check(const Streams& streams) {
+    Check check = usual_check({}, streams);
+    if (!check.properties.liveness.empty() || check.protocol->leaves_states_out) {
+      throw UsageError(fmt::format("a sweep cannot decide {}; accepted: check",
+                                   check.properties.liveness.empty()
+                                       ? "what is within a constraint"
+                                       : "'" + check.properties.liveness.front().name() + "'"));
+    }
+    if (std::ranges::all_of(check.properties.names, [&](std::string_view name) {
+          return std::ranges::find(check.protocol->properties, name, &PropertyText::name)->kind ==
+                 PropertyKind::reachable;
+        })) {
+      throw UsageError("a sweep needs an invariant to refute or to prove; accepted: check");
+    }
+    require_heeded(target_, check, true);
+    for (const auto& [key, value] : target_.settings()) {
+      if (std::ranges::count(varied_, key) == 0) continue;
+      throw UsageError(fmt::format("{} is both set and varied; accepted: one of the two", key));
+    }
+    for (const std::string& key : varied_) {
+      if (std::ranges::count(varied_, key) > 1)
+        throw UsageError(fmt::format("--vary has {} twice", key));
+    }
+    NamedFiles files = {{"--json", json_}, {"--trace", trace_}, {"--write-suite", suite_file_}};
+    for (const auto& [name, file] : files) refuse_option_as_file(name, file);
+    require_usable_outputs(files, view_, check, streams);
+    files.emplace_back("--output", view_.output);
+    if (is_file_name(target_.name)) files.emplace_back("the target", target_.name);
+    std::erase_if(files, [](const auto& one) { return one.second.empty() || one.second == "-"; });
+    require_outputs(outputs_, files);
+    return check;
+  }
+
+  [[nodiscard]] sweep::Invocation invocation_of(const Check& check) const {
+    sweep::Invocation all;
+    all.program = program_name();
+    std::vector<std::string>& words = all.target;
+    if (target_.name != default_target()) words.push_back(target_.name);
+    if (!node_options().command.empty())
+      words.insert(words.end(), {"--node", node_options().command});
+    if (was_typed(option::node_timeout)) {
+      words.insert(words.end(),
+                   {"--node-timeout", fmt::format("{}ms", node_options().timeout.count())});
+    }
+    for (const auto& [key, value] : target_.settings()) {
+      words.insert(words.end(), {"--set", fmt::format("{}={}", key, value)});
+    }
+    if (!check.protocol->is_program()) return all;
+    const auto& program =
+        *static_cast<const served::KitSubject&>(*check.protocol).rulebook().described.program;
+    for (const Setting& row : program.own_settings()) {
+      if (std::ranges::count(varied_, row.key) > 0) continue;
+      all.not_varied.emplace_back(row.key, value_text(row, check.settings[row.key]));
+    }
+    all.assumptions = node::assumptions_in(node::object_in(program.greeting()));
+    return all;
+  }
+
+  // ---- the sweep
+
+  // With something for programs on standard output, the report for people goes beside it.
+  [[nodiscard]] bool is_beside() const {
+    return json_ == "-" || trace_ == "-" || suite_file_ == "-" || is_view_printed(view_);
+  }
+
+  void tell(const std::string& text, const Check& check, const Streams& streams) const {
+    const Terminal terminal =
+        is_beside() ? file_beside(streams.out_terminal) : streams.out_terminal;
+    const RenderOptions view =
+        render_options(view_, terminal, check.protocol->lanes(check.settings));
+    (is_beside() ? streams.err : streams.out)
+        << fitted(text, terminal.is_terminal ? view.columns : 0, view.use_color) << std::flush;
+  }
+
+  void tell(const sweep::Finding& finding, const Streams& streams) const {
+    const Check& check = finding.attempt.check;
+    const Terminal terminal =
+        is_beside() ? file_beside(streams.out_terminal) : streams.out_terminal;
+    const RenderOptions view =
+        render_options(view_, terminal, check.protocol->lanes(check.settings));
+    std::ostream& out = is_beside() ? streams.err : streams.out;
+    if (!is_view_printed(view_))
+      out << "\n" << text_of_trace(story_of(check, finding.property()), view);
+    out << "\n" << finding_text(finding, invocation_) << std::endl;  // a command stays on one line
+  }
+
+  sweep::SweepResult sweep_all(const sweep::Target& target, const Check& check,
+                               const SignalWatch& signals, const Streams& streams) try {
+    ProgressLine progress(streams.err, streams.is_err_terminal);
+    SearchOptions& search = options_.check.search;
+    search.limits.memory_bytes_max =
+        limits_.memory_bytes_max ? limits_.memory_bytes_max : default_memory_limit(search.threads);
+    search.level_folder = default_level_folder();
+    search.stop_requested = &signals.stop_requested();
+    search.progress_interval = progress.interval();
+    options_.end = begun_ + *limits_.time_max;
+    options_.on_progress = [&](const std::string& name, Method method, const Progress& one) {
+      if (is_quiet_) return;
+      if (method == Method::hunt) return progress.show_text(name + "  " + hunt_progress_text(one));
+      progress.show(one, name);
+    };
+    options_.on_violation = [&](const sweep::Attempt& one) {
+      progress.clear();
+      if (is_quiet_) return;
+      tell(printable(fmt::format("found        {} is violated in {}; looking for a simpler run",
+                                 one.violated()->name, steps_text(one.violated()->length()))) +
+               "\n",
+           check, streams);
+    };
+    options_.on_finding = [&](const sweep::Finding& one) {
+      progress.clear();
+      if (!is_quiet_) tell(one, streams);
+    };
+    const auto variations = sweep::variations(check.settings, varied_);
+    if (!is_quiet_)
+      tell(printable(check.variant + ": " + check.description) + "\n\n", check, streams);
+    return run_sweep(target, variations, options_);
+  } catch (const SettingError& error) {
+    throw ConfigurationError(error.what());
+  } catch (const kit::RuleFault& fault) {
+    throw ConfigurationError(with_place(fault.what(), check.questions));
+  }
+
+  // ---- results
+
+  void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
+    tell((is_quiet_ ? "" : table_text(result, invocation_)) + verdict_text(result), check, streams);
+    if (!json_.empty()) write_text(json_, json_text(result, invocation_), streams);
+    const sweep::Finding* const first =
+        result.findings.empty() ? nullptr : &result.findings.front();
+    write_traces(trace_, view_, first != nullptr ? first->attempt.check : check,
+                 first != nullptr ? &first->property() : nullptr, streams);
+    if (!suite_file_.empty()) write_suite(result, streams);
+    SuiteReport report = suite_report_of(result, check);
+    report.suite.file = is_file_name(target_.name) ? target_.name : "sweep";
+    report.repository = repository_around(report.suite.file);
+    report.seconds = sweep::Seconds(sweep::Clock::now() - begun_).count();
+    write_outputs(outputs_, report, {}, streams);
+  }
+
+  // A gate must not be green for code with a known bug, nor for want of runs.
+  void write_suite(const sweep::SweepResult& result, const Streams& streams) const {
+    const std::vector<const sweep::Attempt*> proofs = largest_proofs(result);
+    if (proofs.empty() || !result.findings.empty()) {
+      streams.err << fmt::format(
+          "scrutineer: {} was not written: {}\n", printable(suite_file_),
+          result.findings.empty() ? "nothing is proved" : "a property is violated");
+      return;
+    }
+    write_text(suite_file_, suite_text(proofs, properties_.names(), suite_file_), streams);
+  }
+
+  const sweep::Clock::time_point begun_ = sweep::Clock::now();
+  Target target_;
+  PropertyWords properties_;
+  std::vector<std::string> varied_, allowed_;
+  Limits limits_;
+  std::string json_, trace_, suite_file_;
+  SuiteOutputs outputs_;
+  ViewOptions view_;
+  bool is_quiet_ = false;
+  sweep::SweepOptions options_;
+  sweep::Invocation invocation_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_sweep_command() { return std::make_unique<SweepCommand>(); }
+
+}  // namespace scrutineer::cli

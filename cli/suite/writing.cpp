@@ -1,0 +1,115 @@
+#include "cli/suite/writing.h"
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "checks/sweep/report.h"
+#include "cli/files/output.h"
+#include "cli/files/protocols.h"
+#include "cli/files/settings_file.h"
+#include "properties/node/checked_program.h"
+
+namespace scrutineer::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string toml_text(std::string_view text) {
+  std::string all = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') all += '\\';
+    const bool is_control = static_cast<unsigned char>(c) < 0x20 || c == 0x7f;
+    all += is_control ? fmt::format("\\u{:04x}", static_cast<int>(c)) : std::string(1, c);
+  }
+  return all + '"';
+}
+
+std::string toml_list(const auto& texts) {
+  std::vector<std::string> all;
+  for (const auto& one : texts) all.push_back(toml_text(one));
+  return fmt::format("[{}]", fmt::join(all, ", "));
+}
+
+// An input may have any name.
+std::string toml_key(std::string_view key) {
+  const std::size_t begin = key.find('.') + 1;
+  const std::string_view name = key.substr(begin);
+  const bool is_bare = node::identifier_of(name) == name;
+  return std::string(key.substr(0, begin)) + (is_bare ? std::string(name) : toml_text(name));
+}
+
+std::string seen_from(const fs::path& folder, const fs::path& file) {
+  const fs::path place = place_of(fs::absolute(file).parent_path()) / file.filename();
+  return place.lexically_relative(folder).string();
+}
+
+// A suite runs a program in its own folder. So each word that names a file has to do so from there.
+std::vector<std::string> words_from(const fs::path& folder, const node::Command& command) {
+  std::vector<std::string> words = command.words;
+  for (std::string& word : words) {
+    const bool is_first = &word == words.data();
+    const fs::path file = fs::path(command.folder) / word;
+    std::error_code error;  // what cannot be looked at is no file
+    if (word.empty() || word.starts_with('/') || !fs::exists(file, error)) continue;
+    if (is_first && word.find('/') == std::string::npos) continue;  // it is on the PATH
+    word = seen_from(folder, file);
+    if (is_first && word.find('/') == std::string::npos) word.insert(0, "./");
+  }
+  return words;
+}
+
+std::string subject_line(const Subject& subject, const fs::path& folder) {
+  const auto& program =
+      static_cast<const served::KitSubject&>(subject).rulebook().described.program;
+  if (program != nullptr) return "node = " + toml_list(words_from(folder, program->command()));
+  const std::string name(subject.reference);
+  return "protocol = " + toml_text(is_protocol_file(name) ? seen_from(folder, name) : name);
+}
+
+std::string run_text(const sweep::Attempt& proof) {
+  constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
+  const SuiteRun run = sweep::run_of(proof);
+  std::string text = fmt::format("\n[[run]]\nname = {}\nsearch = {}\n", toml_text(run.name),
+                                 toml_text(name_of(run.method)));
+  const Settings& usual = run.protocol->variants.front().settings;
+  for (const Setting& row : run.settings.table()) {
+    const auto is_it = [&](const auto& one) { return one.first == row.key; };
+    const int value = run.settings.get(row);
+    if (value == usual[row.key] && std::ranges::none_of(proof.settings, is_it)) continue;
+    const bool is_bare =
+        row.type == SettingType::boolean || (row.type == SettingType::integer && value != no_bound);
+    const std::string told = value_text(row, value);
+    text += fmt::format("{} = {}\n", toml_key(row.key), is_bare ? told : toml_text(told));
+  }
+  text += fmt::format("budget = {{ time = \"{:.0f}m\" }}\n",
+                      1 + std::ceil(proof.outcome.seconds * slower / 60));
+  if (!run.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(run.allowed));
+  for (const PropertyExpectation& one : run.expectation.properties) {
+    text += fmt::format("expect.{} = {}\n", toml_text(one.property),
+                        toml_text(verdict_name(one.verdict)));
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string suite_text(const std::vector<const sweep::Attempt*>& proofs,
+                       std::vector<std::string> properties, const std::string& path) {
+  const Check& check = proofs.front()->check;
+  const fs::path folder = path == "-" ? place_of(".") : place_of(fs::absolute(path).parent_path());
+  std::string text = fmt::format("title = {}\n\n[defaults]\n{}\n",
+                                 toml_text("the proved bounds of " + check.variant),
+                                 subject_line(*check.protocol, folder));
+  properties = properties.empty() ? check.properties_in_file
+                                  : with_questions(std::move(properties), check.questions);
+  if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));
+  for (const sweep::Attempt* proof : proofs) text += run_text(*proof);
+  return text;
+}
+
+}  // namespace scrutineer::cli
