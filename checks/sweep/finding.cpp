@@ -89,8 +89,8 @@ class Refiner {
       lower_bounds();
       drop_needs();
       const Seconds enough = 4 * patience_;
-      is_shortest =
-          adopt(rung_, Method::check, enough) && best_.outcome.stop == StopReason::violation;
+      is_shortest = seek(rung_, Method::check, enough) == Result::found &&
+                    best_.outcome.stop == StopReason::violation;
     } catch (const kit::OutOfTime&) {
       // The finding stays as it is.
     }
@@ -104,10 +104,14 @@ class Refiner {
         name_ != node::no_panic && searches_.closed.contains(std::string(node::no_panic));
     constexpr std::array<std::string_view, servers_max - 3> words = {"four", "five", "six",
                                                                      "seven"};
-    if (uses.crash) finding.needs.emplace_back("a crash");
-    if (uses.duplicate) finding.needs.emplace_back("a duplicate");
-    if (uses.reordering) finding.needs.emplace_back("reordering");
-    if (servers > 3) finding.needs.push_back(fmt::format("{} servers", words.at(at(servers - 4))));
+    const auto add = [&](std::string need, bool is_sure) {
+      if (!is_sure) finding.unsure.push_back(need);
+      finding.needs.push_back(std::move(need));
+    };
+    if (uses.crash) add("a crash", needed_.crash);
+    if (uses.duplicate) add("a duplicate", needed_.duplicate);
+    if (uses.reordering) add("reordering", needed_.reordering);
+    if (servers > 3) add(fmt::format("{} servers", words.at(at(servers - 4))), are_servers_needed_);
     return finding;
   }
 
@@ -118,16 +122,20 @@ class Refiner {
     return all;
   }
 
-  // Returns whether a search on this rung has found the violation; it is the finding then.
-  bool adopt(const Rung& rung, Method method, Seconds time_max) try {
-    if (searches_.time_left() == Seconds()) return false;
+  enum class Result : std::uint8_t { found, absent, open };
+
+  // If a search on this rung finds the violation, that is the finding from now on.
+  Result seek(const Rung& rung, Method method, Seconds time_max) try {
+    if (searches_.time_left() == Seconds()) return Result::open;
     Attempt other = searches_.run(settings_of(rung), method, time_max, {}, name_);
-    if (other.violated() == nullptr || other.violated()->name != name_) return false;
+    if (other.violated() == nullptr || other.violated()->name != name_) {
+      return other.outcome.stop == StopReason::exhausted ? Result::absent : Result::open;
+    }
     best_ = std::move(other);
     rung_ = rung;
-    return true;
+    return Result::found;
   } catch (const kit::RuleFault&) {
-    return false;  // the rules are unfit for these bounds
+    return Result::open;  // the rules are unfit for these bounds
   }
 
   // As far as the same steps stay possible.
@@ -156,26 +164,33 @@ class Refiner {
   void drop_needs() {
     for (Rung fewer = rung_; ladder_.servers_of(fewer) > 3 && fewer[0] > 0;) {
       --fewer[0];
-      if (!adopt(fewer, Method::cover, patience_)) break;
+      const Result result = seek(fewer, Method::cover, patience_);
+      are_servers_needed_ = result == Result::absent;
+      if (result != Result::found) break;
     }
     for (std::size_t a = 0; a < rung_.size(); ++a) {
       Rung calm = rung_;
       calm[a] = 0;
       if (ladder_.axes[a].keys[0] != "max_crashes" || rung_[a] == 0) continue;
-      (void)adopt(calm, Method::cover, patience_);
+      needed_.crash = seek(calm, Method::cover, patience_) == Result::absent;
     }
-    const auto is_varied = [](const auto& one) { return one.first == "network"; };
+    const auto is_network = [](const auto& one) { return one.first == "network"; };
     if (searches_.target.fixed.contains("network") ||
-        std::ranges::any_of(ladder_.varied, is_varied)) {
+        std::ranges::any_of(ladder_.varied, is_network)) {
       return;
     }
-    if (uses_of(best_).duplicate) try_network("at-most-once");
-    if (uses_of(best_).reordering && !uses_of(best_).duplicate) try_network("fifo");
+    if (uses_of(best_).duplicate) needed_.duplicate = is_absent_in("at-most-once");
+    const Uses uses = uses_of(best_);
+    if (uses.reordering && !uses.duplicate) needed_.reordering = is_absent_in("fifo");
   }
 
-  void try_network(std::string network) {
+  // A cover is the same for all networks, so it cannot tell them apart.
+  bool is_absent_in(std::string network) {
     std::swap(network, network_);
-    if (!adopt(rung_, Method::hunt, patience_)) network_ = std::move(network);
+    Result result = seek(rung_, Method::hunt, patience_ / 2);
+    if (result == Result::open) result = seek(rung_, Method::check, patience_);
+    if (result != Result::found) network_ = std::move(network);
+    return result == Result::absent;
   }
 
   Attempt best_;
@@ -185,6 +200,8 @@ class Refiner {
   Rung rung_;
   const Searches& searches_;
   const Seconds patience_;
+  Uses needed_;  // without these, a search has come to its end
+  bool are_servers_needed_ = false;
   std::string network_;  // empty: the target's own
 };
 

@@ -12,9 +12,10 @@ struct Finding {
   Attempt attempt;  // the search that repeats it; its outcome has the one property
   bool is_shortest = false;
   bool follows_panic = false;  // so its command has to continue after that
-  /// What its run has, and a short search without that has not found: "a crash", "a duplicate",
-  /// "reordering", "five servers".
+  /// What its run has: "a crash", "a duplicate", "reordering", "five servers".
   std::vector<std::string> needs = {};
+  /// The needs for which no search has shown that the property holds without them.
+  std::vector<std::string> unsure = {};
 
   [[nodiscard]] const CheckedProperty& property() const { return attempt.outcome.properties[0]; }
 };

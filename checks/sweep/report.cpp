@@ -145,9 +145,12 @@ std::string command_for(const Finding& finding, const Invocation& invocation) {
 }
 
 std::string finding_text(const Finding& finding, const Invocation& invocation) {
-  const std::string needs = finding.needs.empty()
-                                ? "no crash, no duplicate, no reordering, and at most three servers"
-                                : fmt::format("{}", fmt::join(finding.needs, ", "));
+  std::vector<std::string> parts;
+  for (const std::string& one : finding.needs) {
+    parts.push_back((std::ranges::count(finding.unsure, one) > 0 ? "perhaps " : "") + one);
+  }
+  const std::string needs =
+      parts.empty() ? "nothing unusual" : fmt::format("{}", fmt::join(parts, ", "));
   return fmt::format("needs        {}\nrepeat       {}\n", needs,
                      printable(command_for(finding, invocation)));
 }
@@ -221,6 +224,7 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
          {"length", one.property().length()},
          {"shortest", one.is_shortest},
          {"needs", one.needs},
+         {"unsure", one.unsure},
          {"command", command_for(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
   }
