@@ -119,7 +119,11 @@ case $3 in
     answer_of "$node" timeout |
       grep '"crash_points":.*"Term":2,"VoteTerm":0,.*"VoteTerm":2,"Vote":""'
     ;;
-  etcd) break_etcd_ready ;;
+  etcd)
+    break_etcd_ready
+    mkdir bench && cp "$1/bench/compare_cover.py" bench
+    bench/compare_cover.py "$SCRUTINEER" "$SCRUTINEER" --quick | grep '^| 2 servers | .* MiB | [0-9.]* |$'
+    ;;
 esac
 if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && [ -f "examples/nodes/$3/long.toml" ]; then
   examples/nodes/run "$3" long

@@ -14,7 +14,7 @@ namespace scrutineer::tidy {
 
 // A room is a top-level folder's own files, or one of its folders with all that lies below. A file
 // may include its own room and the rooms before it.
-inline constexpr std::array<std::string_view, 56> rooms = {
+inline constexpr std::array<std::string_view, 58> rooms = {
     // clang-format off
     "model", "model/kit", "model/packed", "model/reduction", "model/raft", "model/bully",
         "model/lua", "model/node",
@@ -23,8 +23,9 @@ inline constexpr std::array<std::string_view, 56> rooms = {
         "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks", "explorer/hunt",
     "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/formats",
         "traces/replay", "traces/kit", "traces/raft", "traces/node",
-    "checks/subject", "checks/safety", "checks/progress", "checks/vacuity", "checks/protocols",
-        "checks/report", "checks", "checks/suite", "checks/forecast",
+    "checks/subject", "checks/safety", "checks/cover", "checks/progress", "checks/vacuity",
+        "checks/protocols", "checks/report", "checks", "checks/suite", "checks/forecast",
+        "checks/sweep",
     "audit", "audit/reading", "audit/cluster", "audit/model", "audit/verdict", "audit/reports",
     "cli/system", "cli/files", "cli/terminal", "cli/options", "cli/launch", "cli/suite",
         "cli/commands", "cli",

@@ -24,12 +24,9 @@ std::uint64_t hash_of_surroundings(const kit::World& world) {
   return joined(hash, (world.seen * 256U + world.crashes) * 256U + world.cuts);
 }
 
-// Hashes of nodes are added up. One multiplication is nearly linear, and would let the change of
-// one node undo the change of another.
 std::uint64_t hash_of_node(const kit::World& world, std::size_t k,
                            kit::Value members = ~kit::Value{0}) {
-  return scrambled(
-      joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k] & members));
+  return joined(detail::hash_seed + (k << 32U) + world.records[k], world.node[k] & members);
 }
 
 void list_queues(const kit::Machine& machine, const kit::World& state,

@@ -203,7 +203,7 @@ class Sweep {
     const auto& cover = attempt->outcome.cover;
     if (cover && !cover->suspected.empty()) attempt->check.method = Method::check;
     result.proof = std::move(attempt);
-    if (would_help_verdict(climb, result)) judge(climb, result);
+    if (result_.findings.empty() && would_help_verdict(climb, result)) judge(climb, result);
     return true;
   }
 
@@ -221,7 +221,8 @@ class Sweep {
         if (one.status == Status::refused || has_proof(climb, one.rung)) continue;
         if (std::ranges::any_of(too_large, is_inside)) continue;
         const Seconds before = failed[one.rung];
-        const bool is_urgent = !is_earned(climb) && may_earn(climb, one.rung);
+        const bool is_urgent =
+            result_.findings.empty() && !is_earned(climb) && may_earn(climb, one.rung);
         Seconds slice = std::max(phase * (is_urgent ? urgent_slice : first_slice), 3 * before);
         slice = std::min(slice, time_to_prove());
         const bool is_worth_it = slice > 1.5 * before && slice > Seconds();
