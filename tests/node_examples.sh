@@ -122,7 +122,8 @@ case $3 in
   etcd)
     break_etcd_ready
     mkdir bench && cp "$1/bench/compare_cover.py" bench
-    bench/compare_cover.py "$SCRUTINEER" "$SCRUTINEER" --quick | grep '^| 2 servers | .* MiB | [0-9.]* |$'
+    bench/compare_cover.py "$SCRUTINEER" "$SCRUTINEER" --quick |
+      grep '^| 2 servers | .* MiB | [0-9.]* |$'
     ;;
 esac
 if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && [ -f "examples/nodes/$3/long.toml" ]; then

@@ -216,6 +216,10 @@ kit::Machine covering_machine(const kit::Machine& real, const Properties& proper
   return real.with(bounds, start);
 }
 
+bool is_promising(const kit::Machine& real, const Properties& properties) {
+  return !do_steps_read_more(covering_machine(real, properties));
+}
+
 Outcome<kit::ReadableModel> check(const kit::Machine& real, const Properties& properties,
                                   const CheckOptions& options, bool may_use_symmetry) {
   return CoverCheck(real, properties, options).run(may_use_symmetry);

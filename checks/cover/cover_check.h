@@ -15,6 +15,10 @@ namespace scrutineer::cover {
 [[nodiscard]] kit::Machine covering_machine(const kit::Machine& real,
                                             const std::vector<Property<kit::Cluster>>& properties);
 
+/// Whether a cover may be faster than the exact search: if each of its steps reads one server.
+[[nodiscard]] bool is_promising(const kit::Machine& real,
+                                const std::vector<Property<kit::Cluster>>& properties);
+
 /// A property holds, or has no witness, only by a cover that the judge has confirmed. A trace is a
 /// run of `real`, and not proved shortest. What the cover suspects and no run shows stays
 /// undecided, and `suspected` names it; after a suspicion that stops the search, the stop is

@@ -14,13 +14,6 @@ namespace {
 
 constexpr int symmetric_servers_max = 5;  // each row is asked under all 120 renamings
 
-bool do_steps_read_more(const kit::Machine& machine) {
-  const kit::Protocol& rules = machine.protocol();
-  return !rules.services().empty() || !rules.sights().empty() || rules.listens_to_any() ||
-         std::ranges::any_of(rules.inputs(), &kit::InputText::is_common) ||
-         machine.bounds().needs_suspicion || machine.bounds().max_cuts > 0;
-}
-
 [[noreturn]] void tell_asymmetry() { throw Asymmetric("the rules tell servers apart"); }
 
 }  // namespace
@@ -33,6 +26,13 @@ std::uint64_t Core::hash() const {
   for (std::size_t p = 0; p < local.size(); ++p) add(std::uint64_t{records[p]} << 32U | local[p]);
   for (const Id mark : marks) add(mark);
   return scrambled(all);
+}
+
+bool do_steps_read_more(const kit::Machine& machine) {
+  const kit::Protocol& rules = machine.protocol();
+  return !rules.services().empty() || !rules.sights().empty() || rules.listens_to_any() ||
+         std::ranges::any_of(rules.inputs(), &kit::InputText::is_common) ||
+         machine.bounds().needs_suspicion || machine.bounds().max_cuts > 0;
 }
 
 std::string obstacle_to_symmetry(const kit::Machine& machine) {

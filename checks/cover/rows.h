@@ -73,6 +73,8 @@ class Asymmetric : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// Whether any step reads more than one server, so that the core is one part.
+[[nodiscard]] bool do_steps_read_more(const kit::Machine& machine);
 /// Says why the rows of this machine cannot have images; empty if they may.
 [[nodiscard]] std::string obstacle_to_symmetry(const kit::Machine& machine);
 

@@ -101,7 +101,6 @@ CheckOutcome KitSubject::cover_once(const Values& values, const PropertyChoice& 
   }
   suspected.clear();
   if (!has_ended() || !options.has_traces) return outcome;
-  if (outcome.stop == StopReason::exhausted) outcome.stop = StopReason::violation;
 
   // Most counterexamples are so short that a search without tables soon has a shortest one.
   CheckOptions brief = with_states_max(options.left_since(begin), threshold::states_for_shortest);

@@ -57,22 +57,6 @@ namespace scrutineer {
 [[nodiscard]] std::string unmet_text(const CheckOutcome& outcome);
 
 // -------------------------------------------------------------------------------------------------
-// The outcome of a simulation as text for a person.
-
-/// The whole report: counterexamples (`stories`, those of `counterexample_stories` or none), a line
-/// a property with the walk that met it, what was walked, and last the verdict line. Ends with a
-/// newline. `options`: of the simulation.
-[[nodiscard]] std::string simulation_text(const Check& check, const SimulationOptions& options,
-                                          const WalkOutcome& outcome,
-                                          const std::vector<Story>& stories,
-                                          const RenderOptions& view);
-
-/// The verdict line alone, which names the bounds, the walks and the seed, and claims neither that
-/// anything holds nor that a trace is shortest. Ends with a newline.
-[[nodiscard]] std::string simulation_verdict(const Check& check, const SimulationOptions& options,
-                                             const WalkOutcome& outcome);
-
-// -------------------------------------------------------------------------------------------------
 // A trace with what a reader wants to follow in it: expressions over the state.
 
 /// Adds to the remarks of a story what these expressions are: in the beginning, and where that

@@ -89,7 +89,7 @@ class Rounds {
       if (!would_end) return;
       (void)kit::fault_in([&] {
         (void)learner_.visit(machine, std::array{machine.initial()}, threshold::short_hunt_width,
-                             threshold::short_hunt_states, see);
+                             threshold::short_hunt_states, see, is_broken);
       });
     });
     return stop == StopReason::violation ? threshold::states_before_violation

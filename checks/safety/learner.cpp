@@ -181,7 +181,8 @@ bool Learner::guess(const kit::Machine& machine, const std::vector<kit::World>& 
 }
 
 bool Learner::visit(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
-                    std::uint64_t states_max, FunctionRef<void(const kit::World&)> see) {
+                    std::uint64_t states_max, FunctionRef<void(const kit::World&)> see,
+                    const std::function<bool(const kit::World&)>& is_sought) {
   const auto between_batches = [&] {
     poll(0, machine.protocol().bytes());
     kit::require_few_runaways(machine.protocol());
@@ -192,7 +193,7 @@ bool Learner::visit(const kit::Machine& machine, std::span<const kit::World> see
   };
   try {
     return visit_novel(machine, seeds, width, states_max, workers_, between_batches, see,
-                       between_calls);
+                       between_calls, is_sought);
   } catch (const std::bad_alloc&) {
     throw WorkStopped{StopReason::memory_limit};
   }

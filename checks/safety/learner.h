@@ -95,7 +95,8 @@ class Learner final : public kit::TableWork {
   void heed_limits() const override;
   /// `visit_novel` (`novelty.h`) within the limits. Throws as `tables_of`.
   bool visit(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
-             std::uint64_t states_max, FunctionRef<void(const kit::World&)> see);
+             std::uint64_t states_max, FunctionRef<void(const kit::World&)> see,
+             const std::function<bool(const kit::World&)>& is_sought = {});
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -119,10 +119,14 @@ std::function<void(const std::deque<kit::World>&, std::size_t)> announcer(
 
 bool visit_novel(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
                  std::uint64_t states_max, Workers& workers, FunctionRef<void()> poll,
-                 FunctionRef<void(const kit::World&)> see,
-                 const std::function<void()>& heed_limits) {
+                 FunctionRef<void(const kit::World&)> see, const std::function<void()>& heed_limits,
+                 const std::function<bool(const kit::World&)>& is_sought) {
   const kit::ReadableModel model(machine.remembering());
-  const auto list = [&](auto&&... step) { list_features(model.machine(), width, step...); };
+  const auto list = [&](const kit::World* before, const kit::Action* action,
+                        const kit::World& state, Features& out) {
+    list_features(model.machine(), width, before, action, state, out);
+    if (is_sought && is_sought(state)) out.push_back(detail::hash_final);
+  };
   NoveltySearch<kit::ReadableModel> search(model, seeds, list, workers);
   if (machine.protocol().is_opaque()) {
     search.set_courtesy({announcer(model.machine(), workers, heed_limits), heed_limits});

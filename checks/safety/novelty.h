@@ -43,10 +43,12 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
 /// search keeps, up to `states_max` states. A state whose handler throws (kit::RuleFault,
 /// kit::OutOfRange) is not expanded further. Returns whether it came to its end before
 /// `states_max`. `poll` is called between batches, and `heed_limits` by any thread while a node
-/// program answers; both may throw.
+/// program answers; both may throw. The first state that `is_sought` is kept even if it is not
+/// novel.
 bool visit_novel(
     const kit::Machine& machine, std::span<const kit::World> seeds, int width,
     std::uint64_t states_max, Workers& workers, FunctionRef<void()> poll,
-    FunctionRef<void(const kit::World&)> see, const std::function<void()>& heed_limits = [] {});
+    FunctionRef<void(const kit::World&)> see, const std::function<void()>& heed_limits = [] {},
+    const std::function<bool(const kit::World&)>& is_sought = {});
 
 }  // namespace scrutineer

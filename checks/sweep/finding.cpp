@@ -111,6 +111,7 @@ class Refiner {
     if (uses.crash) add("a crash", needed_.crash);
     if (uses.duplicate) add("a duplicate", needed_.duplicate);
     if (uses.reordering) add("reordering", needed_.reordering);
+    if (servers == 2 && are_servers_needed_) add("two servers", true);
     if (servers > 3) add(fmt::format("{} servers", words.at(at(servers - 4))), are_servers_needed_);
     return finding;
   }
@@ -162,6 +163,10 @@ class Refiner {
   }
 
   void drop_needs() {
+    const std::vector<int>& sizes = ladder_.axes[0].values;
+    if (Rung more = rung_; sizes[more[0]] == 2 && ++more[0] < sizes.size()) {
+      are_servers_needed_ = seek(more, Method::cover, patience_) == Result::absent;
+    }
     for (Rung fewer = rung_; ladder_.servers_of(fewer) > 3 && fewer[0] > 0;) {
       --fewer[0];
       const Result result = seek(fewer, Method::cover, patience_);

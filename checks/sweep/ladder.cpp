@@ -7,23 +7,26 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/sweep/searches.h"
 #include "model/user_text.h"
 #include "properties/node/checked_program.h"
 
 namespace scrutineer::sweep {
 namespace {
 
-enum Column : std::uint8_t { of_servers, of_terms, of_entries, of_crashes, of_budgets };
+enum Column : std::uint8_t { of_servers, of_terms, of_entries, of_crashes, of_budgets, of_queue };
 
-// Servers; terms and entries beyond the first state; crashes; the budget of an endless input.
+// Servers; terms and entries beyond the first state; crashes; the budget of an endless input; the
+// room of a queue beyond the target's own.
 // clang-format off
-constexpr std::array<std::array<int, 5>, 26> table = {{
-    {3, 1, 1, 0,  2}, {2, 2, 2, 0,  4}, {3, 1, 1, 1,  2}, {3, 2, 1, 0,  3}, {4, 1, 1, 0,  2},
-    {5, 1, 1, 0,  2}, {2, 3, 2, 1,  8}, {3, 2, 2, 0,  4}, {3, 2, 1, 1,  3}, {3, 3, 1, 0,  4},
-    {3, 1, 3, 1, 12}, {4, 2, 1, 0,  3}, {3, 2, 2, 0, 24}, {3, 4, 1, 0,  6}, {3, 3, 2, 0,  6},
-    {3, 2, 3, 0,  8}, {3, 2, 2, 1,  4}, {3, 2, 1, 2,  3}, {3, 3, 1, 1,  6}, {5, 2, 1, 0,  3},
-    {3, 4, 2, 0,  8}, {2, 4, 3, 2, 48}, {3, 3, 3, 1, 12}, {4, 3, 2, 1,  8}, {5, 3, 2, 1,  8},
-    {3, 4, 3, 2, 48}}};
+constexpr std::array<std::array<int, 6>, 27> table = {{
+    {3, 1, 1, 0,  2, 0}, {2, 2, 2, 0,  4, 1}, {3, 1, 1, 1,  2, 0}, {3, 2, 1, 0,  3, 0},
+    {4, 1, 1, 0,  2, 0}, {5, 1, 1, 0,  2, 0}, {3, 1, 1, 0,  2, 2}, {2, 3, 2, 1,  8, 0},
+    {3, 2, 2, 0,  4, 0}, {3, 2, 1, 1,  3, 0}, {3, 3, 1, 0,  4, 0}, {3, 1, 3, 1, 12, 1},
+    {4, 2, 1, 0,  3, 0}, {3, 2, 2, 0, 24, 1}, {3, 4, 1, 0,  6, 0}, {3, 3, 2, 0,  6, 0},
+    {3, 2, 3, 0,  8, 2}, {3, 2, 2, 1,  4, 0}, {3, 2, 1, 2,  3, 0}, {3, 3, 1, 1,  6, 0},
+    {5, 2, 1, 0,  3, 0}, {3, 4, 2, 0,  8, 1}, {2, 4, 3, 2, 48, 2}, {3, 3, 3, 1, 12, 1},
+    {4, 3, 2, 1,  8, 1}, {5, 3, 2, 1,  8, 1}, {3, 4, 3, 2, 48, 2}}};
 // clang-format on
 
 // The values of a column, moved by `first`, as far as the setting accepts them.
@@ -63,6 +66,12 @@ class LadderMaker {
       }
       (void)add(check, "max_crashes", of_crashes);
     }
+    if (kit::bounds_of(check.settings).has_queues()) {
+      (void)add(check, "max_queue", of_queue, check.settings["max_queue"]);
+    }
+    ladder_.is_blind =
+        program != nullptr && !check.properties.companions_stop && !shows_elections(check);
+    list_fixed(check);
     list_rungs();
     return std::move(ladder_);
   }
@@ -132,6 +141,21 @@ class LadderMaker {
     if (axis.keys.empty()) return;
     ladder_.axes.push_back(std::move(axis));
     firsts_.push_back(0);
+  }
+
+  void list_fixed(const Check& check) {
+    for (const Setting& row : check.settings.table()) {
+      const std::string key(row.key);
+      const auto has_it = [&](const Axis& axis) { return std::ranges::count(axis.keys, key) > 0; };
+      const bool is_varied =
+          std::ranges::count(ladder_.varied, key, &Assignments::value_type::first) > 0;
+      const bool matters =
+          key == "network" || key == "max_cuts" || key == "timeouts" ||
+          (key.starts_with("max_") && fixed_.contains(key)) ||
+          (key.starts_with(kit::budget_prefix) && check.settings.get(row) != no_bound);
+      if (!matters || is_varied || std::ranges::any_of(ladder_.axes, has_it)) continue;
+      ladder_.fixed.emplace_back(key, value_text(row, check.settings));
+    }
   }
 
   void list_rungs() {

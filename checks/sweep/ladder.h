@@ -11,15 +11,22 @@
 #include <vector>
 
 #include "checks/subject/subject.h"
+#include "model/kit/condition.h"
 
 namespace scrutineer::sweep {
 
 /// Keys and values, as `--set` takes them.
 using Assignments = std::vector<std::pair<std::string, std::string>>;
 
+/// The target does not take these settings, or does not start under them.
+class Unfit : public kit::RuleFault {
+ public:
+  using kit::RuleFault::RuleFault;
+};
+
 /// What the user has named.
 struct Target {
-  /// Returns its check with these further settings. Throws kit::RuleFault if there is none.
+  /// Returns its check with these further settings. Throws Unfit.
   std::function<Check(const Assignments&)> check_with;
   std::set<std::string> fixed;  // the keys that the user has set
 };
@@ -42,6 +49,8 @@ struct Ladder {
   Assignments varied;
   std::vector<Axis> axes = {};  // the first is of servers, and may have one value
   std::vector<Rung> rungs = {};
+  Assignments fixed = {};               // the other settings around the nodes that matter
+  bool is_blind = false;                // nobody could tell whether it elects
   std::vector<std::string> notes = {};  // what it has decided for the user
 
   /// The varied settings and the bounds, without the keys that the user has set.

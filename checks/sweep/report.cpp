@@ -80,10 +80,11 @@ std::string rows_text(const Climb& climb) {
 std::vector<std::string> notes_of(const Climb& climb) {
   std::vector<std::string> notes = climb.ladder.notes;
   for (const RungResult& one : climb.rungs) {
-    const std::string note = fmt::format("{} servers cannot be checked: {}",
-                                         climb.ladder.servers_of(one.rung), one.refusal);
-    if (one.status == Status::refused && std::ranges::count(notes, note) == 0)
-      notes.push_back(note);
+    const auto is_told = [&](const std::string& note) {
+      return note.starts_with(one.refusal.substr(0, 28));
+    };
+    if (one.status == Status::refused && std::ranges::none_of(notes, is_told))
+      notes.push_back(one.refusal);
   }
   // What the user should know of a proof, apart from the bounds that the table has.
   for (const RungResult& one : climb.rungs) {
@@ -161,6 +162,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
     if (!climb.ladder.varied.empty())
       text += fmt::format("with {}\n", text_of(climb.ladder.varied));
     text += rows_text(climb);
+    text += fmt::format("fixed        {}\n", text_of(climb.ladder.fixed));
     for (const std::string& note : notes_of(climb))
       text += fmt::format("note         {}\n", printable(note));
   }
@@ -190,7 +192,7 @@ std::string verdict_text(const SweepResult& result) {
   }
   std::string text = fmt::format("VIOLATED: {}", fmt::join(parts, ", "));
   if (result.verdict == Verdict::incomplete) {
-    text = fmt::format("INCOMPLETE: {}; a longer --time-limit may help", result.reason);
+    text = "INCOMPLETE: " + result.reason;
   } else if (result.verdict == Verdict::expectation_not_met) {
     text = "EXPECTATION NOT MET: " + result.reason;
   } else if (result.verdict == Verdict::holds) {
@@ -199,7 +201,7 @@ std::string verdict_text(const SweepResult& result) {
     const std::vector<std::string> seen = names_of(result, true);
     if (!seen.empty()) text += fmt::format("; witnessed: {}", fmt::join(seen, ", "));
   }
-  return printable(text) + "\n";
+  return printable(text) + (result.is_interrupted ? " (the sweep was interrupted)\n" : "\n");
 }
 
 std::string json_text(const SweepResult& result, const Invocation& invocation) {
@@ -211,6 +213,7 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
   for (const Climb& climb : result.climbs) {
     for (const RungResult& one : climb.rungs) {
       json["rungs"].push_back({{"settings", object_of(climb.ladder.settings_of(one.rung, {}))},
+                               {"fixed", object_of(climb.ladder.fixed)},
                                {"status", name_of(one.status)},
                                {"states", one.states},
                                {"seconds", one.seconds}});
@@ -233,20 +236,10 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-std::vector<const Attempt*> largest_proofs(const SweepResult& result) {
-  std::vector<const Attempt*> all;
-  for (const Climb& climb : result.climbs) {
-    for (const RungResult& one : climb.rungs) {
-      const auto is_larger = [&](const RungResult& other) {
-        return &other != &one && other.is_judged && includes(other.rung, one.rung);
-      };
-      if (one.is_judged && std::ranges::none_of(climb.rungs, is_larger)) all.push_back(&*one.proof);
-    }
-  }
-  return all;
-}
+namespace {
 
-SuiteRun run_of(const Attempt& proof) {
+// The run that repeats a search. It allows all remarks but the doubts.
+SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) {
   const Check& check = proof.check;
   SuiteRun run;
   run.protocol = check.protocol;
@@ -260,29 +253,48 @@ SuiteRun run_of(const Attempt& proof) {
   run.method = check.method;
   run.allowed = check.allowed;
   for (const Remark& one : proof.outcome.remarks) {
-    if (one.is_decisive) run.allowed.insert(one.subject);
+    if (!one.is_notice && !doubts.contains(one.subject)) run.allowed.insert(one.subject);
   }
   for (const CheckedProperty& one : proof.outcome.properties) {
-    if (one.verdict != PropertyVerdict::expectation_not_met) continue;
+    if (one.verdict != PropertyVerdict::expectation_not_met || doubts.contains(one.name)) continue;
     run.expectation.properties.push_back({one.name, one.verdict, std::nullopt});
   }
   return run;
 }
 
+}  // namespace
+
+std::vector<ProvedRun> proved_runs(const SweepResult& result) {
+  std::vector<ProvedRun> all;
+  for (const Climb& climb : result.climbs) {
+    for (const RungResult& one : climb.rungs) {
+      const auto is_larger = [&](const RungResult& other) {
+        return &other != &one && other.is_judged && includes(other.rung, one.rung);
+      };
+      if (!one.is_judged || std::ranges::any_of(climb.rungs, is_larger)) continue;
+      all.push_back({run_of(*one.proof, climb.doubts), &*one.proof});
+    }
+  }
+  return all;
+}
+
 SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
   SuiteReport report;
   report.suite.title = "sweep of " + check.variant;
-  const auto add = [&](const Attempt& attempt, const std::string& suffix) {
-    SuiteRun& run = report.suite.runs.emplace_back(run_of(attempt));
-    run.name += suffix;
+  const auto add = [&](const SuiteRun& run, const Attempt& attempt) {
+    report.suite.runs.push_back(run);
     CheckOutcome outcome = attempt.outcome;
     for (Remark& one : outcome.remarks) one.is_allowed = run.allowed.contains(one.subject);
     outcome.verdict = earned_verdict(outcome);
     report.results.push_back(compared_result(run, std::move(outcome), attempt.check.reductions,
                                              attempt.check.limits, false, {}));
   };
-  for (const Finding& one : result.findings) add(one.attempt, printable("/" + one.property().name));
-  for (const Attempt* proof : largest_proofs(result)) add(*proof, "");
+  for (const Finding& one : result.findings) {
+    SuiteRun run = run_of(one.attempt);
+    run.name += printable("/" + one.property().name);
+    add(run, one.attempt);
+  }
+  for (const ProvedRun& one : proved_runs(result)) add(one.run, *one.proof);
   if (result.reason.empty()) return report;
   report.suite.runs.push_back(run_of({{}, check, {}}));
   RunResult& open = report.results.emplace_back();

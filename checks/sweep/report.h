@@ -27,10 +27,12 @@ struct Invocation {
 /// `docs/json.md` has the members.
 [[nodiscard]] std::string json_text(const SweepResult& result, const Invocation& invocation);
 
+struct ProvedRun {
+  SuiteRun run;  // it allows what this proof alone has not put to the test, if another one has
+  const Attempt* proof;
+};
 /// The judged proofs that no larger one includes.
-[[nodiscard]] std::vector<const Attempt*> largest_proofs(const SweepResult& result);
-/// The run that repeats a proof. It allows what this proof alone has not put to the test.
-[[nodiscard]] SuiteRun run_of(const Attempt& proof);
+[[nodiscard]] std::vector<ProvedRun> proved_runs(const SweepResult& result);
 /// The proofs and the findings as runs. A sweep that has earned no verdict has one more run.
 [[nodiscard]] SuiteReport suite_report_of(const SweepResult& result, const Check& check);
 

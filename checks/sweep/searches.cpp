@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "checks/cover/cover_check.h"
 #include "checks/protocols/kit_subject.h"
 #include "model/user_text.h"
 #include "properties/node/view_properties.h"
@@ -14,24 +15,24 @@
 namespace scrutineer::sweep {
 namespace {
 
-std::shared_ptr<const kit::Protocol> rules_of(const Check& check) {
-  const auto& subject = static_cast<const served::KitSubject&>(*check.protocol);
-  return subject.rulebook().configured(check.settings, check.properties.names).rules;
+const served::Rulebook& rulebook_of(const Check& check) {
+  return static_cast<const served::KitSubject&>(*check.protocol).rulebook();
 }
 
-// A cover saves states by its messages, and where there are services it has few.
 bool is_for_cover(const Check& check) {
-  return check.protocol->obstacle_to_cover(check.settings, check.properties).empty() &&
-         rules_of(check)->services().empty();
-}
-
-void add_two_elections(Check& check) {
-  const std::vector<std::string_view> members = ready_members_in(*rules_of(check));
-  if (std::ranges::count(members, "role") == 0 || std::ranges::count(members, "term") == 0) return;
-  check.properties.witnesses.push_back(premise_of_sweep);
+  if (!check.protocol->obstacle_to_cover(check.settings, check.properties).empty()) return false;
+  const served::Settings here =
+      rulebook_of(check).configured(check.settings, check.properties.names);
+  return cover::is_promising(*here.machine, rulebook_of(check).chosen(check.properties, here));
 }
 
 }  // namespace
+
+bool shows_elections(const Check& check) {
+  const std::vector<std::string_view> members = ready_members_in(
+      *rulebook_of(check).configured(check.settings, check.properties.names).rules);
+  return std::ranges::count(members, "role") > 0 && std::ranges::count(members, "term") > 0;
+}
 
 const CheckedProperty* Attempt::violated() const {
   const CheckedProperty* found = nullptr;
@@ -79,7 +80,8 @@ Attempt Searches::run(const Assignments& settings, Method method, Seconds time_m
   } else {
     plan_reductions(check);
     if (only.empty()) add_premises(check);
-    if (only.empty()) add_two_elections(check);
+    if (only.empty() && shows_elections(check))
+      check.properties.witnesses.push_back(premise_of_sweep);
     attempt.outcome = run_searches(check, options);
   }
   attempt.outcome.seconds = Seconds(Clock::now() - begin).count();

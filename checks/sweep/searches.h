@@ -53,6 +53,9 @@ class Searches {
   Show show_;
 };
 
+/// Whether the nodes have a role and a term, from which a run's elections follow.
+[[nodiscard]] bool shows_elections(const Check& check);
+
 /// "servers 3, max_term 2".
 [[nodiscard]] std::string text_of(const Assignments& settings);
 

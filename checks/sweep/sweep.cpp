@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <map>
 
+#include <fmt/format.h>
+
 #include "checks/check.h"
 #include "checks/sweep/verdict.h"
+#include "properties/node/view_properties.h"
 
 namespace scrutineer::sweep {
 namespace {
@@ -39,6 +42,8 @@ class Sweep {
     }
     for (Climb& climb : result_.climbs) renew_traces(climb);
     for (Finding& one : result_.findings) renew_traces(one.attempt);
+    const std::atomic<bool>* const stop = options_.check.search.stop_requested;
+    result_.is_interrupted = stop != nullptr && stop->load();
     conclude(result_, variations.size());
     return std::move(result_);
   }
@@ -67,12 +72,16 @@ class Sweep {
   void add_climb(const Assignments& varied) {
     Climb climb{ladder_for(searches_.target, varied)};
     for (const Rung& rung : climb.ladder.rungs) climb.rungs.push_back({rung});
-    const Assignments first = climb.ladder.settings_of(climb.rungs[0].rung, searches_.target);
-    if (searches_.target.check_with(first).protocol->is_program()) {
-      Attempt trial = searches_.run(first, Method::cover, whole_, 1);
-      trial.outcome.stop = StopReason::state_limit;
-      judge_outcome(trial.check, searches_.options_for(whole_), trial.outcome);
-      if (trial.violated() == nullptr) climb.reason = final_remarks_text(trial.outcome);
+    try {
+      const Assignments first = climb.ladder.settings_of(climb.rungs[0].rung, searches_.target);
+      if (searches_.target.check_with(first).protocol->is_program()) {
+        Attempt trial = searches_.run(first, Method::cover, whole_, 1);
+        trial.outcome.stop = StopReason::state_limit;
+        judge_outcome(trial.check, searches_.options_for(whole_), trial.outcome);
+        if (trial.violated() == nullptr) climb.reason = final_remarks_text(trial.outcome);
+      }
+    } catch (const Unfit&) {
+      // The rung's own search says so.
     }
     result_.climbs.push_back(std::move(climb));
   }
@@ -81,14 +90,15 @@ class Sweep {
   std::optional<Attempt> search(Climb& climb, RungResult& result, Method method, Seconds time_max,
                                 std::optional<std::uint64_t> states_max = {}) {
     const Assignments settings = climb.ladder.settings_of(result.rung, searches_.target);
+    const bool is_usual_size = result.rung[0] == climb.rungs[0].rung[0];
     for (;;) {
       Attempt attempt;
       try {
         attempt = searches_.run(settings, method, time_max, states_max);
+        if (!is_usual_size) require_start(attempt);
       } catch (const kit::RuleFault& fault) {
-        if (climb.ladder.servers_of(result.rung) == climb.ladder.servers_of(climb.rungs[0].rung))
-          throw;
-        refuse_size(climb, result.rung, fault.what());
+        if (is_usual_size && dynamic_cast<const Unfit*>(&fault) == nullptr) throw;
+        refuse(climb, result, is_usual_size, fault.what());
         return std::nullopt;
       }
       result.seconds += attempt.outcome.seconds;
@@ -102,10 +112,23 @@ class Sweep {
   }
 
   // Code may be written for one size of cluster.
-  static void refuse_size(Climb& climb, const Rung& rung, const std::string& why) {
+  static void require_start(const Attempt& attempt) {
+    const CheckedProperty* const one = attempt.violated();
+    if (one != nullptr && one->name == node::no_panic && one->length() == 0) {
+      throw Unfit("a node panics as it starts");
+    }
+  }
+
+  static void refuse(Climb& climb, const RungResult& result, bool is_alone,
+                     const std::string& why) {
+    const Rung rung = result.rung;
+    const std::string text = is_alone ? "some rungs cannot be checked: " + why
+                                      : fmt::format("{} servers cannot be checked: {}",
+                                                    climb.ladder.servers_of(rung), why);
     for (RungResult& one : climb.rungs) {
-      if (one.rung[0] != rung[0] || one.status == Status::violated) continue;
-      one = {.rung = one.rung, .status = Status::refused, .refusal = why};
+      const bool is_meant = is_alone ? one.rung == rung : one.rung[0] == rung[0];
+      if (!is_meant || one.status == Status::violated) continue;
+      one = {.rung = one.rung, .status = Status::refused, .refusal = text};
     }
   }
 
@@ -193,18 +216,36 @@ class Sweep {
 
   // Returns whether the proof has come to its end.
   bool prove_one(Climb& climb, RungResult& result, Seconds time_max) {
-    // Where a smaller cover has only raised a false suspicion, a larger one will do so too.
+    // Where the exact search has had to prove a smaller rung, a larger cover will fail too.
     const bool is_in_vain = std::ranges::any_of(climb.rungs, [&](const RungResult& one) {
       return one.proof && one.proof->check.method == Method::check &&
              includes(result.rung, one.rung);
     });
-    auto attempt = search(climb, result, is_in_vain ? Method::check : Method::cover, time_max);
-    if (!attempt || attempt->outcome.stop != StopReason::exhausted) return false;
+    const auto has_ended = [](const std::optional<Attempt>& one) {
+      return one && one->outcome.stop == StopReason::exhausted;
+    };
+    // Where the network delivers less, the exact search may have fewer states than a cover.
+    const auto& fixed = climb.ladder.fixed;
+    const bool may_be_smaller =
+        !is_in_vain && std::ranges::count(fixed, std::pair<std::string, std::string>(
+                                                     "network", "duplicating")) == 0;
+    const Seconds share = may_be_smaller ? time_max / 2 : time_max;
+    auto attempt = search(climb, result, is_in_vain ? Method::check : Method::cover, share);
+    if (attempt && !has_ended(attempt) && may_be_smaller)
+      attempt = search(climb, result, Method::check, share);
+    if (!has_ended(attempt)) return false;
     const auto& cover = attempt->outcome.cover;
     if (cover && !cover->suspected.empty()) attempt->check.method = Method::check;
     result.proof = std::move(attempt);
     if (result_.findings.empty() && would_help_verdict(climb, result)) judge(climb, result);
     return true;
+  }
+
+  // One of the first few rungs that may earn the verdict, while that is open.
+  [[nodiscard]] bool is_urgent(const Climb& climb, const Rung& rung) const {
+    if (!result_.findings.empty() || is_earned(climb)) return false;
+    const std::vector<const RungResult*> first = earning_rungs(climb);
+    return std::ranges::count(first, rung, &RungResult::rung) > 0;
   }
 
   // A proof that outlasts its slice gets a longer one when all others have had theirs.
@@ -214,23 +255,27 @@ class Sweep {
       return left_until(end) - judging_ * static_cast<double>(waiting_proofs(climb).size());
     };
     std::map<Rung, Seconds> failed;  // with the time that it had
-    for (bool has_tried = true; std::exchange(has_tried, false);) {
-      std::vector<Rung> too_large;
-      for (RungResult& one : climb.rungs) {
-        const auto is_inside = [&](const Rung& other) { return includes(one.rung, other); };
-        if (one.status == Status::refused || has_proof(climb, one.rung)) continue;
-        if (std::ranges::any_of(too_large, is_inside)) continue;
-        const Seconds before = failed[one.rung];
-        const bool is_urgent =
-            result_.findings.empty() && !is_earned(climb) && may_earn(climb, one.rung);
-        Seconds slice = std::max(phase * (is_urgent ? urgent_slice : first_slice), 3 * before);
-        slice = std::min(slice, time_to_prove());
-        const bool is_worth_it = slice > 1.5 * before && slice > Seconds();
-        has_tried |= is_worth_it;
-        if (is_worth_it && prove_one(climb, one, slice)) continue;
-        too_large.push_back(one.rung);
-        if (is_worth_it) failed[one.rung] = slice;
-      }
+    const auto try_rung = [&](RungResult& one, std::vector<Rung>& too_large) {
+      const auto is_inside = [&](const Rung& other) { return includes(one.rung, other); };
+      if (one.status == Status::refused || has_proof(climb, one.rung)) return false;
+      if (std::ranges::any_of(too_large, is_inside)) return false;
+      const Seconds before = failed[one.rung];
+      const Seconds usual = phase * (is_urgent(climb, one.rung) ? urgent_slice : first_slice);
+      const Seconds slice = std::min(std::max(usual, 3 * before), time_to_prove());
+      const bool is_worth_it = slice > 1.5 * before && slice > Seconds();
+      if (is_worth_it && prove_one(climb, one, slice)) return true;
+      too_large.push_back(one.rung);
+      if (is_worth_it) failed[one.rung] = slice;
+      return is_worth_it;
+    };
+    std::vector<Rung> too_large;
+    for (RungResult& one : climb.rungs) {
+      // The first rung takes a moment, so even a short sweep proves something.
+      if (&one == climb.rungs.data() || is_urgent(climb, one.rung)) (void)try_rung(one, too_large);
+    }
+    for (bool has_tried = true; has_tried; too_large.clear()) {
+      has_tried = !too_large.empty();
+      for (RungResult& one : climb.rungs) has_tried |= try_rung(one, too_large);
     }
     for (auto waiting = waiting_proofs(climb); !waiting.empty(); waiting = waiting_proofs(climb)) {
       if (searches_.time_left() == Seconds()) return;

@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,13 +29,14 @@ struct RungResult {
   std::optional<Attempt> proof = {};
   bool is_judged = false;
   bool has_two_elections = false;
-  std::string refusal = {};  // why the rules are unfit for this number of servers
+  std::string refusal = {};  // a sentence, if the rules are unfit for it
 };
 
 /// What has become of one ladder.
 struct Climb {
   Ladder ladder;
   std::vector<RungResult> rungs = {};
+  std::set<std::string> doubts = {};      // the subjects of remarks that no proof has cleared
   Verdict verdict = Verdict::incomplete;  // without the findings
   std::string reason = {};                // why it does not hold
 };
@@ -43,9 +45,10 @@ struct SweepResult {
   std::vector<Climb> climbs;
   std::vector<Finding> findings;
   /// *Holds* only if each climb has a proof of at least 3 servers with two elections, and each
-  /// property was put to the test in some proof.
+  /// property was put to the test in some proof of at least 3 servers.
   Verdict verdict = Verdict::incomplete;
   std::string reason;
+  bool is_interrupted = false;
 };
 
 struct SweepOptions {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/protocols/kit_subject.h"
+#include "model/kit/bounds.h"
 #include "properties/ready_premises.h"
 
 namespace scrutineer::sweep {
@@ -37,18 +37,22 @@ std::string doubt_about(const std::string& subject, const Attempt& proof) {
   return is_unmet ? fmt::format("no state is a witness of {}", subject) : "";
 }
 
-// A property needs one proof that has tested it. Any other doubt counts unless a proof that is
-// large enough is free of it.
-std::vector<std::string> open_doubts(const Climb& climb) {
-  const std::vector<const RungResult*> proofs = judged_proofs(climb);
+// By subject. A property needs one proof that has tested it. Any other doubt counts unless a proof
+// with two elections is free of it. Two servers count only while no more are proved.
+std::map<std::string, std::string> open_doubts(const Climb& climb) {
+  std::vector<const RungResult*> proofs = judged_proofs(climb);
+  const auto is_small = [&](const RungResult* one) {
+    return climb.ladder.servers_of(one->rung) < servers_min;
+  };
+  if (!std::ranges::all_of(proofs, is_small)) std::erase_if(proofs, is_small);
+  const bool has_elections = std::ranges::any_of(proofs, &RungResult::has_two_elections);
   std::map<std::string, bool> subjects;  // with whether it is a property
   for (const RungResult* one : proofs) {
-    for (const Remark& remark : one->proof->outcome.remarks)
-      subjects.emplace(remark.subject, false);
-    for (const CheckedProperty& property : one->proof->outcome.properties)
-      subjects[property.name] = true;
+    const CheckOutcome& outcome = one->proof->outcome;
+    for (const Remark& remark : outcome.remarks) subjects.emplace(remark.subject, false);
+    for (const CheckedProperty& property : outcome.properties) subjects[property.name] = true;
   }
-  std::vector<std::string> doubts;
+  std::map<std::string, std::string> doubts;
   for (const auto& [subject, is_property] : subjects) {
     std::string last;
     bool is_cleared = false;
@@ -56,12 +60,12 @@ std::vector<std::string> open_doubts(const Climb& climb) {
       const auto& asked = one->proof->outcome.properties;
       const bool counts = is_property
                               ? std::ranges::count(asked, subject, &CheckedProperty::name) > 0
-                              : is_large_enough(climb, *one);
+                              : one->has_two_elections || !has_elections;
       if (!counts) continue;
       last = doubt_about(subject, *one->proof);
       is_cleared |= last.empty();
     }
-    if (!is_cleared && !last.empty()) doubts.push_back(last);
+    if (!is_cleared && !last.empty()) doubts[subject] = last;
   }
   return doubts;
 }
@@ -71,22 +75,48 @@ bool has_large_proof(const Climb& climb) {
                              [&](const RungResult* one) { return is_large_enough(climb, *one); });
 }
 
+bool may_earn(const Climb& climb, const RungResult& result) {
+  const Ladder& ladder = climb.ladder;
+  for (std::size_t a = 1; a < result.rung.size(); ++a) {
+    const Axis& axis = ladder.axes[a];
+    if (axis.keys[0] == "max_term" && result.rung[a] == 0 && axis.values.size() > 1) return false;
+    if (axis.keys[0] == "max_crashes" && result.rung[a] > 0) return false;
+  }
+  const int servers = ladder.servers_of(result.rung);
+  return result.status != Status::refused &&
+         (servers == servers_min || (servers > servers_min && ladder.axes[0].values.size() == 1));
+}
+
 void conclude(Climb& climb) {
+  std::vector<std::string> texts;
+  for (const auto& [subject, text] : open_doubts(climb)) {
+    climb.doubts.insert(subject);
+    texts.push_back(text);
+  }
   climb.verdict = Verdict::expectation_not_met;
   if (!climb.reason.empty()) return;
-  if (has_large_proof(climb)) {
-    climb.reason = fmt::format("{}", fmt::join(open_doubts(climb), "; "));
-    if (climb.reason.empty()) climb.verdict = Verdict::holds;
+  if (climb.ladder.is_blind) {
+    climb.reason =
+        "the view shows no election; give it a role and a term, or name what to check with "
+        "--property or --holds";
+    return;
+  }
+  if (has_large_proof(climb) && texts.empty()) {
+    climb.verdict = Verdict::holds;
     return;
   }
   const auto is_open = [&](const RungResult& one) {
-    return one.status < Status::proved && climb.ladder.servers_of(one.rung) >= servers_min;
+    return one.status < Status::proved && may_earn(climb, one);
   };
-  if (std::ranges::any_of(climb.rungs, is_open)) {
-    climb.verdict = Verdict::incomplete;
-    climb.reason = "no proof of 3 servers with two elections has come to its end";
+  const bool is_short = std::ranges::any_of(climb.rungs, is_open);
+  if (is_short) climb.verdict = Verdict::incomplete;
+  if (has_large_proof(climb)) {
+    climb.reason = fmt::format(
+        "{}{}", is_short ? "larger rungs were not proved in time, and on the proved ones " : "",
+        fmt::join(texts, "; "));
   } else {
-    climb.reason = "no run within these bounds has 3 servers and two elections";
+    climb.reason = is_short ? "no proof of 3 servers with two elections came to its end in time"
+                            : "no run within these bounds has 3 servers and two elections";
   }
 }
 
@@ -96,22 +126,18 @@ bool has_two_elections(const Attempt& proof) {
   const auto& all = proof.outcome.properties;
   const auto witness = std::ranges::find(all, premise_of_sweep, &CheckedProperty::name);
   if (witness != all.end()) return witness->verdict == PropertyVerdict::holds;
-  // A view without a role or a term shows no election, unless the user says what to look at.
-  const Check& check = proof.check;
-  if (check.protocol->is_program() && !check.properties.companions_stop) return false;
-  return kit::max_term_of(check.settings) != 1;
+  return kit::max_term_of(proof.check.settings) != 1;
 }
 
 bool is_earned(const Climb& climb) { return has_large_proof(climb) && open_doubts(climb).empty(); }
 
-bool may_earn(const Climb& climb, const Rung& rung) {
-  const Ladder& ladder = climb.ladder;
-  for (std::size_t a = 1; a < rung.size(); ++a) {
-    const Axis& axis = ladder.axes[a];
-    if (axis.keys[0] == "max_term" && rung[a] == 0 && axis.values.size() > 1) return false;
-    if (axis.keys[0] == "max_crashes" && rung[a] > 0) return false;
+std::vector<const RungResult*> earning_rungs(const Climb& climb) {
+  constexpr std::size_t few = 3;
+  std::vector<const RungResult*> all;
+  for (const RungResult& one : climb.rungs) {
+    if (all.size() < few && may_earn(climb, one)) all.push_back(&one);
   }
-  return ladder.servers_of(rung) == servers_min || ladder.axes[0].values.size() == 1;
+  return all;
 }
 
 bool would_help_verdict(const Climb& climb, const RungResult& result) {

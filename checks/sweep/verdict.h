@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "checks/sweep/sweep.h"
 
@@ -13,8 +14,8 @@ namespace scrutineer::sweep {
 
 /// Whether the judged proofs of the climb are enough.
 [[nodiscard]] bool is_earned(const Climb& climb);
-/// Whether the rung is one of the smallest on which a proof may be enough.
-[[nodiscard]] bool may_earn(const Climb& climb, const Rung& rung);
+/// The first few rungs on which a proof may be enough.
+[[nodiscard]] std::vector<const RungResult*> earning_rungs(const Climb& climb);
 /// Whether the verdict is waiting for this proof, which is not judged yet.
 [[nodiscard]] bool would_help_verdict(const Climb& climb, const RungResult& result);
 

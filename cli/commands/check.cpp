@@ -103,7 +103,12 @@ Check check_of_arguments(const CheckArguments& arguments, const Streams& streams
   check.allowed.merge(allowed_words(arguments.allowed));
   take_properties(arguments.properties, check);
   require_heeded(arguments.target, check, true);
-  if (arguments.search == name_of(Method::cover)) take_cover(arguments, check, *streams.ranks);
+  if (arguments.search == name_of(Method::cover)) {
+    take_cover(arguments, check, *streams.ranks);
+  } else if (!arguments.search.empty() && arguments.search != "check") {
+    throw UsageError(
+        fmt::format("--search takes check or cover, not '{}'", printable(arguments.search)));
+  }
   check.shown = shown_expressions(arguments.view.shown, check);
   return check;
 }

@@ -7,6 +7,7 @@
 
 #include "checks/report/hunt.h"
 #include "checks/report/json.h"
+#include "checks/report/simulation.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"

@@ -37,7 +37,8 @@ proofs, then longer hunts. A bound that you set stays fixed.)",
   {0} sweep --time-limit 10s --write-suite proved.toml)",
     .ending = R"(
 Exit status:
-  0 at least 3 servers with two elections are proved, and each property was put to the test
+  0 at least 3 servers are proved, with two elections if the nodes show any, and each property
+    was put to the test
   1 a property is violated   2 the time was too short   3 the bounds cannot ask the question
   others: {0} help)"};
 
@@ -99,7 +100,9 @@ class SweepCommand final : public Command {
   [[nodiscard]] Check check_with(const sweep::Assignments& more, const Streams& streams) const try {
     return usual_check(more, streams);
   } catch (const ConfigurationError& error) {
-    throw kit::RuleFault(error.what());
+    throw sweep::Unfit(error.what());
+  } catch (const kit::ProgramFault& error) {
+    throw sweep::Unfit(error.what());
   }
 
   [[nodiscard]] std::set<std::string> fixed_keys() const {
@@ -124,7 +127,9 @@ class SweepCommand final : public Command {
           return std::ranges::find(check.protocol->properties, name, &PropertyText::name)->kind ==
                  PropertyKind::reachable;
         })) {
-      throw UsageError("a sweep needs an invariant to refute or to prove; accepted: check");
+      throw UsageError(
+          "a sweep needs an invariant, and none is asked; accepted: --property or --holds with "
+          "one, or the command check");
     }
     require_heeded(target_, check, true);
     for (const auto& [key, value] : target_.settings()) {
@@ -254,7 +259,7 @@ class SweepCommand final : public Command {
 
   // A gate must not be green for code with a known bug, nor for want of runs.
   void write_suite(const sweep::SweepResult& result, const Streams& streams) const {
-    const std::vector<const sweep::Attempt*> proofs = largest_proofs(result);
+    const std::vector<sweep::ProvedRun> proofs = proved_runs(result);
     if (proofs.empty() || !result.findings.empty()) {
       streams.err << fmt::format(
           "scrutineer: {} was not written: {}\n", printable(suite_file_),
@@ -262,6 +267,9 @@ class SweepCommand final : public Command {
       return;
     }
     write_text(suite_file_, suite_text(proofs, properties_.names(), suite_file_), streams);
+    if (!was_typed(option::node_timeout)) return;
+    streams.err
+        << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";
   }
 
   const sweep::Clock::time_point begun_ = sweep::Clock::now();

@@ -143,7 +143,7 @@ inline constexpr Option dry_run{"--dry-run", "", checked,
     "try the functions of a protocol without a full search, and say what was tried"};
 inline constexpr Option search{"--search", "KIND", checked,
     "check (the default) visits every state; cover proves the same with far fewer",
-    [] { return Choices{"check", "cover"}; }, {.takes_only_choices = true}};
+    [] { return Choices{"check", "cover"}; }};
 inline constexpr Option vary{"--vary", "NAME", checked,
     "also try the other values of this setting; repeatable"};
 inline constexpr Option keep_going{"--continue", "", checked,

@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
-#include "checks/sweep/report.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
@@ -71,9 +70,8 @@ std::string subject_line(const Subject& subject, const fs::path& folder) {
   return "protocol = " + toml_text(is_protocol_file(name) ? seen_from(folder, name) : name);
 }
 
-std::string run_text(const sweep::Attempt& proof) {
+std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
   constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
-  const SuiteRun run = sweep::run_of(proof);
   std::string text = fmt::format("\n[[run]]\nname = {}\nsearch = {}\n", toml_text(run.name),
                                  toml_text(name_of(run.method)));
   const Settings& usual = run.protocol->variants.front().settings;
@@ -98,9 +96,9 @@ std::string run_text(const sweep::Attempt& proof) {
 
 }  // namespace
 
-std::string suite_text(const std::vector<const sweep::Attempt*>& proofs,
+std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
                        std::vector<std::string> properties, const std::string& path) {
-  const Check& check = proofs.front()->check;
+  const Check& check = proofs.front().proof->check;
   const fs::path folder = path == "-" ? place_of(".") : place_of(fs::absolute(path).parent_path());
   std::string text = fmt::format("title = {}\n\n[defaults]\n{}\n",
                                  toml_text("the proved bounds of " + check.variant),
@@ -108,7 +106,7 @@ std::string suite_text(const std::vector<const sweep::Attempt*>& proofs,
   properties = properties.empty() ? check.properties_in_file
                                   : with_questions(std::move(properties), check.questions);
   if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));
-  for (const sweep::Attempt* proof : proofs) text += run_text(*proof);
+  for (const auto& [run, proof] : proofs) text += run_text(run, *proof);
   return text;
 }
 

@@ -87,17 +87,18 @@ struct Seen {
 
   std::set<kit::Value> locals;
   std::vector<const Answer*> answers;
-  std::map<std::string, std::size_t> inputs;  // how many of the local states each one has brought
+  std::map<unsigned, std::size_t> inputs;  // how many of the local states each one has brought
   std::size_t states_max = usual_states_max;
 };
 
 // The inputs that have brought a large share of the local states.
-std::vector<std::string> frequent_inputs(const Seen& seen) {
+std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
   std::size_t most = 0;
-  for (const auto& [name, count] : seen.inputs) most = std::max(most, count);
+  for (const auto& [input, count] : seen.inputs) most = std::max(most, count);
   std::vector<std::string> names;
-  for (const auto& [name, count] : seen.inputs) {
-    if (4 * count >= most && 16 * count >= seen.answers.size()) names.push_back(name);
+  for (const auto& [input, count] : seen.inputs) {
+    if (4 * count >= most && 16 * count >= seen.answers.size())
+      names.push_back(rules.name_of_input(input));
   }
   return names;
 }
@@ -110,7 +111,7 @@ Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Va
   const Answer* const answer = seen.answers.emplace_back(rules.answer_in(node));
   const kit::ActionKinds& kinds = machine.kinds();
   const bool is_input = kinds.is_input(action.kind) && !kinds.is_crash[action.kind];
-  if (is_input) ++seen.inputs[rules.name_of_input(kinds.input_of(action.kind))];
+  if (is_input) ++seen.inputs[kinds.input_of(action.kind)];
   const std::uint64_t first = rules.log_length(*seen.answers.front());
   if (!is_log_bounded && rules.log_length(*answer) >= first + endless_log(machine.bounds())) {
     return {"the log; bound it with max_entries", true};
@@ -120,14 +121,15 @@ Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Va
     return {fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
                         printable(term))};
   }
-  // A counter may have an end, and then the walk has to go on for longer.
-  if (seen.answers.size() == Seen::usual_states_max && is_input) {
-    const std::size_t more =
-        rules.repetitions(node, kinds.input_of(action.kind), Seen::repetitions_max);
-    if (more < Seen::repetitions_max && answer->state) seen.states_max += more + 2;
+  // A counter may have an end, and then the walk has to go on: a timer runs again in each term.
+  if (seen.answers.size() == Seen::usual_states_max && !seen.inputs.empty() && answer->state) {
+    const auto most =
+        std::ranges::max_element(seen.inputs, {}, [](auto& one) { return one.second; });
+    const std::size_t more = rules.repetitions(node, most->first, Seen::repetitions_max);
+    if (more < Seen::repetitions_max) seen.states_max += 2 + 4 * more;
   }
   if (seen.answers.size() < seen.states_max) return {};
-  return {fastest_member(seen.answers, dialect), false, frequent_inputs(seen)};
+  return {fastest_member(seen.answers, dialect), false, frequent_inputs(seen, rules)};
 }
 
 }  // namespace

@@ -189,7 +189,8 @@ const History* Program::insert(const History& row) {
   return rows_.add(row, [&](const History& first) { require_same_view(first, row); });
 }
 
-std::size_t Program::repetitions(const History& from, const Request& input, std::size_t most) {
+std::size_t Program::repetitions(const History& from, const Request& input, std::size_t most,
+                                 FunctionRef<bool(const Answer&)> is_within) {
   std::unique_ptr<Process> process = copies_->take(hello);
   std::string text;
   for (const Request& one : requests_of(&from)) text += answers_.line_of(one, true) + '\n';
@@ -205,7 +206,9 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
         converse(*process, std::exchange(text, {}) + input.line() + '\n', count + 1);
     if (!heard.end.empty()) return seen.size() - 1;
     last = read_answer(std::move(heard.lines.back()), dialect);
-    if (!last.state || !seen.insert(row_after(&from, input, &last).local).second) break;
+    if (!last.state || !is_within(last) ||
+        !seen.insert(row_after(&from, input, &last).local).second)
+      break;
   }
   copies_->give_back(std::move(process));
   return seen.size() - 1;

@@ -114,10 +114,10 @@ class Program {
   };
   /// Asks for the rows that are not known yet. It may leave some to `row`. `poll` may throw.
   void ask(std::vector<Call> calls, FunctionRef<void()> poll);
-  /// Returns how often in a row this input leads from there to another local state, up to `most`.
-  /// It keeps no row.
-  [[nodiscard]] std::size_t repetitions(const History& from, const Request& input,
-                                        std::size_t most);
+  /// Returns how often in a row this input leads from there to another local state, up to `most`
+  /// and while the answers are within the bounds. It keeps no row.
+  [[nodiscard]] std::size_t repetitions(const History& from, const Request& input, std::size_t most,
+                                        FunctionRef<bool(const Answer&)> is_within);
   /// Takes in an answer that a trace file has recorded.
   const History* add(const History* from, const Request& request, std::string line);
   /// Counts hangs, and deaths by the dozen: both cost much time.

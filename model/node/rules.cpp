@@ -438,8 +438,12 @@ void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> 
 }
 
 std::size_t Rules::repetitions(kit::Value node, unsigned input, std::size_t most) const {
+  const auto is_within = [&](const Answer& one) {
+    return !is_beyond_terms(one) && !is_beyond_entries(one);
+  };
   return program_->repetitions(*program_->history_of(hidden().number_in(node)),
-                               {Request::Kind::input, no_server, meanings_[input].datum}, most);
+                               {Request::Kind::input, no_server, meanings_[input].datum}, most,
+                               is_within);
 }
 
 kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,

@@ -27,6 +27,7 @@ constexpr std::uint64_t usual_length = 8;  // real lengths depend on which threa
 constexpr int walk_moves_max = 24;
 constexpr std::size_t repetitions = 40;
 constexpr std::size_t repetitions_of_input = 300;
+constexpr std::size_t states_per_idle_input = 4;
 
 struct Local {
   const History* first = nullptr;
@@ -187,16 +188,20 @@ class SpotChecks {
   }
 
   // Repeats each input, and a message of each type, in each role. A counter may show only in a
-  // later step, so the idle rows and a walk follow.
+  // later step, so the idle rows and a walk follow. An input that seems to do nothing is repeated
+  // in several local states, since a timer that runs out may have nothing to change in the first.
   void add_repetitions(std::vector<Trial>& trials) {
-    std::set<std::tuple<ServerId, std::string, std::string>> done;  // node, role, input or type
+    using Key = std::tuple<ServerId, std::string, std::string>;  // node, role, input or type
+    std::map<Key, std::set<std::uint64_t>> done;                 // in which local states
     for (std::size_t walk = 0, walks = trials.size(); walk < walks; ++walk) {
       const Rows way = trials[walk].rows;
       for (auto row = way.begin() + 1; row != way.end(); ++row) {
         const Request& request = (*row)->request;
         const bool is_input = request.kind == Request::Kind::input;
-        const auto key = std::tuple((*row)->server, row[-1]->answer->role, name_of(request));
-        if (done.contains(key)) continue;
+        auto& locals = done[{(*row)->server, row[-1]->answer->role, name_of(request)}];
+        const bool seems_idle = is_input && (*row)->local == row[-1]->local;
+        if (locals.size() >= (seems_idle ? states_per_idle_input : 1)) continue;
+        if (locals.contains(row[-1]->local)) continue;
         Rows rows(way.begin(), row);
         const std::size_t before = rows.size();
         for (const History* next = *row; next != nullptr && append(rows, next);) {
@@ -205,8 +210,9 @@ class SpotChecks {
           next = is_enough ? nullptr : row_after(*next, request);
         }
         if (rows.size() - before < repetitions) continue;
-        done.insert(key);
-        if (const auto here = locals_.find(rows.back()->local); here != locals_.end()) {
+        locals.insert(row[-1]->local);
+        const auto here = locals_.find(rows.back()->local);
+        if (here != locals_.end() && locals.size() == 1) {
           add_rows_after(rows, here->second, 0, here->second.changing.size() / 4 + 1, trials);
           for (const History* idle : here->second.idle) (void)append(rows, idle);
         }

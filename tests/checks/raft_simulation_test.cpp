@@ -1,6 +1,7 @@
 // Walks through the election against its exhaustive check.
 #include <doctest/doctest.h>
 
+#include "checks/report/simulation.h"
 #include "checks/report/text.h"
 #include "tests/checks/raft_subjects.h"
 #include "tests/configurations.h"

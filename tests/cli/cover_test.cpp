@@ -50,7 +50,7 @@ TEST_CASE("cover: a limit proves nothing, and the exact search suggests the cove
   CHECK(has(cut.out, "not finished"));
   CHECK(!has(cut.out, "--search cover often"));
   CHECK(has(run_line("check raft --max-term 3 --max-states 100").out, "--search cover"));
-  CHECK(!has(run_line("check raft --max-states 9 --holds m.term<3").out, "--search cover"));
+  CHECK(!has(run_line("check raft --max-states 9 --holds m.term<=a.term").out, "--search cover"));
 }
 
 TEST_CASE("cover: a short counterexample is a shortest one, and replays") {
@@ -69,8 +69,8 @@ TEST_CASE("cover: what it cannot decide is refused with the reason") {
     CHECK_MESSAGE(result.exit_status == status, options);
     CHECK_MESSAGE(has(result.err, part), result.err);
   };
-  expect("cover --holds m.term<3", 65, "speaks of messages in flight");
-  expect("cover --within a.term<2", 65, "a constraint leaves states out");
+  expect("cover --holds m.term<=a.term", 65, "speaks of messages in flight");
+  expect("cover --within a.up", 65, "a constraint leaves states out");
   expect("cover --set terms=relative", 65, "terms is relative");
   expect("cover --checkpoint nowhere", 64, "--search cover and --checkpoint cannot go together");
   expect("cover --estimate", 64, "--estimate");
@@ -95,7 +95,7 @@ expect = { election_safety = { verdict = "violated", length = 6 } }
   const ProgramResult refused = run_line("suite " + folder.write("messages.toml", R"(
 [[run]]
 search = "cover"
-properties = ["holds: m.term < 3"]
+properties = ["holds: m.term <= a.term"]
 )"));
   CHECK(refused.exit_status == 65);
   CHECK(has(refused.err, "messages.toml:2"));

@@ -215,7 +215,7 @@ TEST_CASE("large protocols: limits end the making of tables" * doctest::test_sui
        {std::pair(" --max-memory 1M", "memory"), {" --time-limit 1ms", "time"}}) {
     const auto result = check_json(logs + limit);
     CHECK(result["stop"] == stop);
-    CHECK(result["distinct"] == 0);
+    CHECK(result["distinct"] > 0);
     CHECK(result["seconds"] > 0);
   }
 }

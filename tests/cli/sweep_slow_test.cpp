@@ -90,7 +90,7 @@ TEST_CASE("sweep: it writes the proved rungs as a gate, which works from its own
   CHECK(has(result.out, "HOLDS within the proved bounds: no_panic, election_safety"));
   CHECK(has(read_file(junit), R"(failures="0")"));
   CHECK(has(read_file(gate), R"(node = ["python3", "code/raft.py"])"));
-  CHECK(run_scrutineer("suite " + gate).exit_status == 0);
+  CHECK(run_scrutineer("suite --strict " + gate).exit_status == 0);
   std::string code = read_file(program);
   code.replace(code.find("size // 2 + 1"), 13, "1");
   (void)folder.write("code/raft.py", code);
@@ -115,6 +115,26 @@ TEST_CASE("sweep: it is not green without 3 servers, two elections, its premises
   CHECK(blind.exit_status == 3);
 }
 
+TEST_CASE("sweep: a gate is strict, and fails for what no rung has tested") {
+  const TemporaryFolder folder;
+  const std::string gate = folder.path() + "/gate.toml";
+  const auto gate_after = [&](const std::string& options, int status) {
+    CHECK(run_scrutineer(fmt::format("sweep {} --write-suite {}", options, gate)).exit_status ==
+          status);
+    return run_scrutineer("suite --strict --no-cache " + gate).exit_status;
+  };
+  CHECK(gate_after("raft " + few_rungs, 0) == 0);
+  CHECK(gate_after(node_option("log_raft.py") + " " + few_rungs + "--set max_inputs.write=0", 3) ==
+        3);
+}
+
+TEST_CASE("sweep: queues get more room, and the report names what is fixed") {
+  const ProgramResult result = sweep_node("searched.py queue 3", "--servers 2 --set network=fifo");
+  CHECK(result.exit_status == 1);
+  CHECK(has(result.out, "--set max_queue=4"));
+  CHECK(has(result.out, "fixed        max_cuts 0, network fifo"));
+}
+
 TEST_CASE("sweep: it fits its rungs to the program") {
   const auto endless = sweep_json("changed_raft.py endless", few_rungs + "--set max_crashes=0");
   CHECK(endless.at("verdict") == "holds");
@@ -134,6 +154,11 @@ TEST_CASE("sweep: it fits its rungs to the program") {
       sweep_json("changed_raft.py three-servers",
                  "--max-term 2 --set max_crashes=0 --set max_inputs.timeout=2 --time-limit 10m");
   CHECK(has(three.at("notes").dump(), "2 servers cannot be checked"));
+  for (const std::string change : {"asserts-three", "greets-three"}) {
+    const auto picky = sweep_json("changed_raft.py " + change, "--max-term 2 --time-limit 10m");
+    CHECK(picky.at("verdict") == "holds");
+    CHECK(has(picky.at("notes").dump(), "5 servers cannot be checked"));
+  }
 }
 
 TEST_CASE("sweep: it varies a setting only if it is asked to, and continues only then") {

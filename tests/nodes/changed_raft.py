@@ -1,6 +1,7 @@
 """The election of raft.py with one change that a sweep has to cope with.
 
-    changed_raft.py endless | late-terms | no-disk | three-servers | misnamed
+    changed_raft.py endless | late-terms | no-disk | misnamed
+    changed_raft.py three-servers | asserts-three | greets-three
 """
 import sys
 
@@ -14,6 +15,7 @@ class Node(raft.Node):
     def __init__(self, name, nodes, rules, disk):
         super().__init__(name, ["n1", "n2", "n3"] if CHANGE == "three-servers" else nodes, rules,
                          disk)
+        assert CHANGE != "asserts-three" or len(nodes) == 3
         self.beats = 0
         if CHANGE == "late-terms" and not disk:
             self.term = 3
@@ -32,5 +34,14 @@ class Node(raft.Node):
         return answer
 
 
+def lines_for_three(lines):
+    for line in lines:
+        if '"n4"' in line or '["n1","n2"]' in line:
+            sys.exit("only three servers")
+        yield line
+
+
+if CHANGE == "greets-three":
+    sys.stdin = lines_for_three(sys.stdin)
 raft.Node = Node
 raft.main()

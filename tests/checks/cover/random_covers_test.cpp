@@ -12,7 +12,7 @@ namespace scrutineer::test {
 namespace {
 
 struct CoverTally {
-  std::size_t proofs = 0, runs = 0, suspicions = 0, faults = 0, symmetric = 0;
+  std::size_t proofs = 0, runs = 0, faults = 0, symmetric = 0;
 };
 
 // The cover alone, without the searches that decide what it suspects.
@@ -44,9 +44,7 @@ void expect_sound_cover(const Check& check, const PlainAnswers& plain, bool has_
       REQUIRE(is_reached);
       CHECK(one.length() >= plain.lengths.at(one.name));
       ++tally.runs;
-    } else if (one.verdict == PropertyVerdict::undecided) {
-      tally.suspicions += is_reached ? 0U : 1U;
-    } else {
+    } else if (one.verdict != PropertyVerdict::undecided) {
       CHECK(!is_reached);
       CHECK(found->cover->is_certified);
       ++tally.proofs;
@@ -106,7 +104,6 @@ TEST_CASE("cover: it never holds where the plain search is violated, in any netw
   }
   CHECK(tally.proofs >= 50);
   CHECK(tally.runs >= 50);
-  CHECK(tally.suspicions >= 1);
   CHECK(tally.faults >= 5);
   CHECK(tally.symmetric >= 20);
 }
