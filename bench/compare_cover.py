@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Times the covering search on etcd's raft, beside the plain check of another build.
 
-    bench/compare_cover.py OLD NEW [--quick]
+    bench/compare_cover.py OLD NEW [--adapter PROGRAM] [--quick]
 
 Both programs run in turn, each as a whole process. bench/README.md has the method. With --quick
 the bounds are small: that tests this script, and its times mean nothing.
 """
+import argparse
 import json
 import os
 import subprocess
@@ -24,9 +25,10 @@ CASES = {
 QUICK_CASES = {"2 servers": ["servers=2"]}
 
 
-def measure(program: str, settings: list[str], *options: str) -> tuple[float, bool, str]:
+def measure(program: str, adapter: str, settings: list[str],
+            *options: str) -> tuple[float, bool, str]:
     """Returns the seconds, whether the check holds, and its cells of the table."""
-    command = [program, "check", "--node", str(NODES / "etcd" / "node"), "--threads", "2",
+    command = [program, "check", "--node", adapter, "--threads", "2",
                "--time-limit", LIMIT, "--quiet", "--json", "-", *options]
     command += [word for setting in settings for word in ("--set", setting)]
     begin = time.monotonic()
@@ -44,14 +46,20 @@ def measure(program: str, settings: list[str], *options: str) -> tuple[float, bo
 
 
 def main() -> None:
-    if len(sys.argv) < 3 or sys.argv[3:] not in ([], ["--quick"]):
-        sys.exit(f"usage: {sys.argv[0]} OLD NEW [--quick]")
-    subprocess.run([NODES / "run", "--build", "etcd"], check=True)
+    parser = argparse.ArgumentParser()
+    parser.add_argument("old")
+    parser.add_argument("new")
+    parser.add_argument("--adapter", help="another build of etcd's node program")
+    parser.add_argument("--quick", action="store_true")
+    arguments = parser.parse_args()
+    adapter = arguments.adapter or str(NODES / "etcd" / "node")
+    if not arguments.adapter:
+        subprocess.run([NODES / "run", "--build", "etcd"], check=True)
     print("| etcd | check: calls | seconds | peak | cover: calls | seconds | peak | ratio |")
     print("|---" * 8 + "|")
-    for name, settings in (QUICK_CASES if sys.argv[3:] else CASES).items():
-        old_seconds, has_ended, old = measure(sys.argv[1], settings)
-        new_seconds, holds, new = measure(sys.argv[2], settings, "--search", "cover")
+    for name, settings in (QUICK_CASES if arguments.quick else CASES).items():
+        old_seconds, has_ended, old = measure(arguments.old, adapter, settings)
+        new_seconds, holds, new = measure(arguments.new, adapter, settings, "--search", "cover")
         ratio = f"{'' if has_ended else 'over '}{old_seconds / new_seconds:.1f}" if holds else ""
         print(f"| {name} | {old} | {new} | {ratio} |", flush=True)
 

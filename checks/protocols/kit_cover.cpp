@@ -13,7 +13,7 @@
 namespace scrutineer::served {
 namespace {
 
-// Those of the chosen properties and premises that have these names.
+// Keeps the chosen properties and premises that have these names.
 PropertyChoice narrowed(PropertyChoice choice, const std::vector<std::string>& names) {
   const auto is_other = [&](std::string_view one) { return std::ranges::count(names, one) == 0; };
   std::erase_if(choice.names, is_other);

@@ -34,7 +34,7 @@ inline constexpr std::size_t symmetry_samples = 64;
 
 /// Before large tables, which take seconds.
 inline constexpr std::uint64_t states_before_tables = 250'000;
-/// The same if a short hunt has seen a violation, so that the search has an end.
+/// Before large tables, if a short hunt has seen a violation, so that the search has an end.
 inline constexpr std::uint64_t states_before_violation = 4'000'000;
 inline constexpr int short_hunt_width = 1;
 inline constexpr std::uint64_t short_hunt_states = 12'000;

@@ -65,7 +65,7 @@ Attempt Searches::run(const Assignments& settings, Method method, Seconds time_m
     if (name == only) return false;
     return closed.contains(std::string(name)) || (!only.empty() && name != node::no_panic);
   });
-  // These are no longer the defaults, so nobody should miss one of them.
+  // The properties are no longer the defaults, so nobody should miss one of them.
   check.properties.companions_stop |= !only.empty() || !closed.empty();
   check.method = method == Method::cover && !is_for_cover(check) ? Method::check : method;
   CheckOptions options = options_for(time_max).left_since(begin);

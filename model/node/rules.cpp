@@ -418,7 +418,7 @@ const History* Rules::row_of(const Exchange& asked, kit::Value node) const {
   return from == nullptr ? nullptr : program_->row(from, asked.request);
 }
 
-// It asks only for rows that `run` would ask for.
+// Asks only for rows that `run` would ask for.
 void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {
   std::vector<Program::Call> calls;
   const History* from = nullptr;
