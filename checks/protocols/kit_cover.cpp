@@ -48,6 +48,9 @@ std::string KitSubject::obstacle_to_cover(const Values& values,
   }
   if (kit::has_relative_terms(values)) return "terms is relative";
   if (leaves_states_out) return "a constraint leaves states out";
+  if (is_program() && !rulebook_.described.program->rules(values)->program().has_state()) {
+    return "the program gives no state, so each copy of a message leads to a new local state";
+  }
   PropertyChoice asked = choice;
   asked.witnesses.clear();
   for (const auto& one : rulebook_.chosen(asked, rulebook_.configured(values, choice.names))) {

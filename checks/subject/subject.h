@@ -119,7 +119,8 @@ class Subject : public Catalogue {
                                                       const PropertyChoice& /*choice*/) const {
     return "this model is not made of nodes and messages";
   }
-  /// Does the work of `check` with a cover (`checks/cover/cover.h`). REQUIRES: there is no obstacle.
+  /// Does the work of `check` with a cover (`checks/cover/cover.h`). REQUIRES: there is no
+  /// obstacle.
   [[nodiscard]] virtual CheckOutcome cover(const Settings& values, const PropertyChoice& choice,
                                            const CheckOptions& options,
                                            const ReductionNames& in_force) const {

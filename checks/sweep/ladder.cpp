@@ -71,6 +71,7 @@ class LadderMaker {
     }
     ladder_.is_blind =
         program != nullptr && !check.properties.companions_stop && !shows_elections(check);
+    ladder_.has_covers = is_for_cover(check);
     list_fixed(check);
     list_rungs();
     return std::move(ladder_);

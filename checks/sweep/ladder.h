@@ -51,6 +51,7 @@ struct Ladder {
   std::vector<Rung> rungs = {};
   Assignments fixed = {};               // the other settings around the nodes that matter
   bool is_blind = false;                // nobody could tell whether it elects
+  bool has_covers = true;               // else its proofs are plain checks
   std::vector<std::string> notes = {};  // what it has decided for the user
 
   /// The varied settings and the bounds, without the keys that the user has set.

@@ -19,14 +19,14 @@ const served::Rulebook& rulebook_of(const Check& check) {
   return static_cast<const served::KitSubject&>(*check.protocol).rulebook();
 }
 
+}  // namespace
+
 bool is_for_cover(const Check& check) {
   if (!check.protocol->obstacle_to_cover(check.settings, check.properties).empty()) return false;
   const served::Settings here =
       rulebook_of(check).configured(check.settings, check.properties.names);
   return cover::is_promising(*here.machine, rulebook_of(check).chosen(check.properties, here));
 }
-
-}  // namespace
 
 bool shows_elections(const Check& check) {
   const std::vector<std::string_view> members = ready_members_in(

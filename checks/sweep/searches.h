@@ -53,6 +53,9 @@ class Searches {
   Show show_;
 };
 
+/// Whether a cover can decide the check, and may have fewer states.
+[[nodiscard]] bool is_for_cover(const Check& check);
+
 /// Whether the nodes have a role and a term, from which a run's elections follow.
 [[nodiscard]] bool shows_elections(const Check& check);
 

@@ -217,10 +217,11 @@ class Sweep {
   // Returns whether the proof has come to its end.
   bool prove_one(Climb& climb, RungResult& result, Seconds time_max) {
     // Where the exact search has had to prove a smaller rung, a larger cover will fail too.
-    const bool is_in_vain = std::ranges::any_of(climb.rungs, [&](const RungResult& one) {
-      return one.proof && one.proof->check.method == Method::check &&
-             includes(result.rung, one.rung);
-    });
+    const bool is_in_vain =
+        !climb.ladder.has_covers || std::ranges::any_of(climb.rungs, [&](const RungResult& one) {
+          return one.proof && one.proof->check.method == Method::check &&
+                 includes(result.rung, one.rung);
+        });
     const auto has_ended = [](const std::optional<Attempt>& one) {
       return one && one->outcome.stop == StopReason::exhausted;
     };

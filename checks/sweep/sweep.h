@@ -1,8 +1,9 @@
 // A sweep: searches on a ladder of bounds (`ladder.h`), for a user who does not know where a bug
 // is.
 //
-// A sweep has three phases: short hunts on all rungs, then proofs, then longer hunts. The proofs get
-// most of the time, since a cover that does not finish still finds deep bugs sooner than a hunt.
+// A sweep has three phases: short hunts on all rungs, then proofs, then longer hunts. The proofs
+// get most of the time, since a cover that does not finish still finds deep bugs sooner than a
+// hunt.
 //
 // The clock decides how far a sweep comes. Each result that it shows is one of a search that
 // anybody can repeat, with the same answer for any number of threads.

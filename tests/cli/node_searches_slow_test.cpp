@@ -65,6 +65,12 @@ TEST_CASE("node cover: a suspicion is no violation") {
   CHECK(check_node("searched.py in_order", "--servers 2 --search cover").exit_status == 1);
 }
 
+TEST_CASE("node cover: a program without state is refused") {
+  const ProgramResult result = check_node("odd.py no-state", "--search cover");
+  CHECK(result.exit_status == 65);
+  CHECK_MESSAGE(has(result.err, "the program gives no state"), result.err);
+}
+
 TEST_CASE("node cover: a late difference between servers ends the symmetry") {
   const ProgramResult result = check_node("searched.py late_asymmetry", "--search cover");
   CHECK(result.exit_status == 1);
