@@ -173,10 +173,9 @@ class Refiner {
       are_servers_needed_ = result == Result::absent;
       if (result != Result::found) break;
     }
-    for (std::size_t a = 0; a < rung_.size(); ++a) {
+    if (const auto crashes = ladder_.place_of("max_crashes"); crashes && rung_[*crashes] > 0) {
       Rung calm = rung_;
-      calm[a] = 0;
-      if (ladder_.axes[a].keys[0] != "max_crashes" || rung_[a] == 0) continue;
+      calm[*crashes] = 0;
       needed_.crash = seek(calm, Method::cover, patience_) == Result::absent;
     }
     const auto is_network = [](const auto& one) { return one.first == "network"; };

@@ -208,6 +208,13 @@ Assignments Ladder::settings_of(const Rung& rung, const Target& target) const {
   return all;
 }
 
+std::optional<std::size_t> Ladder::place_of(std::string_view key) const {
+  for (std::size_t a = 0; a < axes.size(); ++a) {
+    if (axes[a].keys[0] == key) return a;
+  }
+  return std::nullopt;
+}
+
 Ladder ladder_for(const Target& target, Assignments varied) {
   return LadderMaker(target, std::move(varied)).make();
 }

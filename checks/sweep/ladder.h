@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -56,6 +57,8 @@ struct Ladder {
 
   /// The varied settings and the bounds, without the keys that the user has set.
   [[nodiscard]] Assignments settings_of(const Rung& rung, const Target& target) const;
+  /// The place of this bound's axis, if the sweep raises it.
+  [[nodiscard]] std::optional<std::size_t> place_of(std::string_view key) const;
   [[nodiscard]] int servers_of(const Rung& rung) const { return axes[0].values[rung[0]]; }
 };
 

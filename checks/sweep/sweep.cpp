@@ -15,12 +15,15 @@ namespace {
 // Shares of the whole time. A phase ends at its share, and leaves what it does not need to the
 // next.
 constexpr double end_of_short_hunts = 0.15;
-constexpr double end_of_proofs = 0.88;
+constexpr double end_of_proofs = 0.8;
 constexpr double end_of_hunts = 0.99;
 constexpr double slice_of_need = 0.03;  // for one search that refines a finding
 // Shares of the phase for one proof, while others are waiting; and for one that the verdict needs.
+// Deep bugs need terms and entries. Hunts find the bugs that need more servers or a crash, so the
+// proofs of such side rungs get less.
 constexpr double first_slice = 0.3;
-constexpr double urgent_slice = 0.7;
+constexpr double side_slice = 0.1;
+constexpr double urgent_slice = 0.8;
 constexpr std::uint64_t states_of_short_hunt = 3000;
 
 struct Ended {};  // by a finding
@@ -178,9 +181,17 @@ class Sweep {
 
   // ---- proofs
 
+  // A cover has no limit on messages, so it stands for every length of the queues.
+  [[nodiscard]] static bool proves(const Climb& climb, const RungResult& result, Rung rung) {
+    if (!result.proof) return false;
+    const auto queue = climb.ladder.place_of("max_queue");
+    if (queue && result.proof->check.method == Method::cover) rung[*queue] = 0;
+    return includes(result.rung, rung);
+  }
+
   [[nodiscard]] static bool has_proof(const Climb& climb, const Rung& rung) {
-    return std::ranges::any_of(
-        climb.rungs, [&](const RungResult& one) { return one.proof && includes(one.rung, rung); });
+    return std::ranges::any_of(climb.rungs,
+                               [&](const RungResult& one) { return proves(climb, one, rung); });
   }
 
   // The spot checks of a program take as long as a small proof, and a larger proof will make most
@@ -209,9 +220,10 @@ class Sweep {
     if (proof.outcome.stop != StopReason::exhausted) return result.proof.reset();
     result.is_judged = true;
     for (RungResult& one : climb.rungs) {
-      if (includes(result.rung, one.rung)) one.status = std::max(one.status, Status::proved);
+      if (!proves(climb, result, one.rung)) continue;
+      one.status = std::max(one.status, Status::proved);
+      if (includes(one.rung, result.rung)) one.states = proof.outcome.distinct;
     }
-    result.states = proof.outcome.distinct;
   }
 
   // Returns whether the proof has come to its end.
@@ -230,10 +242,12 @@ class Sweep {
     const bool may_be_smaller =
         !is_in_vain && std::ranges::count(fixed, std::pair<std::string, std::string>(
                                                      "network", "duplicating")) == 0;
-    const Seconds share = may_be_smaller ? time_max / 2 : time_max;
-    auto attempt = search(climb, result, is_in_vain ? Method::check : Method::cover, share);
-    if (attempt && !has_ended(attempt) && may_be_smaller)
-      attempt = search(climb, result, Method::check, share);
+    const Seconds for_check = may_be_smaller ? time_max / 3 : Seconds();
+    const Method method = is_in_vain ? Method::check : Method::cover;
+    auto attempt = search(climb, result, method, time_max - for_check);
+    if (attempt && !has_ended(attempt) && may_be_smaller) {
+      attempt = search(climb, result, Method::check, for_check);
+    }
     if (!has_ended(attempt)) return false;
     const auto& cover = attempt->outcome.cover;
     if (cover && !cover->suspected.empty()) attempt->check.method = Method::check;
@@ -249,6 +263,13 @@ class Sweep {
     return std::ranges::count(first, rung, &RungResult::rung) > 0;
   }
 
+  [[nodiscard]] double share_of(const Climb& climb, const Rung& rung) const {
+    if (is_urgent(climb, rung)) return urgent_slice;
+    const auto crashes = climb.ladder.place_of("max_crashes");
+    const bool is_side = rung[0] > climb.rungs[0].rung[0] || (crashes && rung[*crashes] > 0);
+    return is_side ? side_slice : first_slice;
+  }
+
   // A proof that outlasts its slice gets a longer one when all others have had theirs.
   void prove(Climb& climb, Clock::time_point end) {
     const Seconds phase = left_until(end);
@@ -261,7 +282,7 @@ class Sweep {
       if (one.status == Status::refused || has_proof(climb, one.rung)) return false;
       if (std::ranges::any_of(too_large, is_inside)) return false;
       const Seconds before = failed[one.rung];
-      const Seconds usual = phase * (is_urgent(climb, one.rung) ? urgent_slice : first_slice);
+      const Seconds usual = phase * share_of(climb, one.rung);
       const Seconds slice = std::min(std::max(usual, 3 * before), time_to_prove());
       const bool is_worth_it = slice > 1.5 * before && slice > Seconds();
       if (is_worth_it && prove_one(climb, one, slice)) return true;

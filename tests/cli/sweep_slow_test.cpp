@@ -133,6 +133,10 @@ TEST_CASE("sweep: queues get more room, and the report names what is fixed") {
   CHECK(result.exit_status == 1);
   CHECK(has(result.out, "--set max_queue=4"));
   CHECK(has(result.out, "fixed        max_cuts 0, network fifo"));
+  const ProgramResult covered = run_line("sweep raft " + few_rungs +
+                                         "--set max_crashes=0 --set network=fifo --write-suite -");
+  CHECK(has(covered.out, "max_queue = 2"));
+  CHECK(has(covered.err, "proved             3          4"));
 }
 
 TEST_CASE("sweep: it fits its rungs to the program") {
