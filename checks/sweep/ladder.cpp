@@ -56,8 +56,9 @@ class LadderMaker {
       ladder_.axes.push_back({{"servers"}, {check.settings["servers"]}, of_servers});
       firsts_.push_back(0);
     }
+    Assignments room;
     if (program != nullptr) {
-      add_axes_of_program(check, *program);
+      room = add_axes_of_program(check, *program);
     } else {
       (void)add(check, "max_term", of_terms);
       const Setting* const entries = find_setting(check.settings.table(), "max_entries");
@@ -69,9 +70,10 @@ class LadderMaker {
     if (kit::bounds_of(check.settings).has_queues()) {
       (void)add(check, "max_queue", of_queue, check.settings["max_queue"]);
     }
+    const Check roomy = check_with(room);
     ladder_.is_blind =
-        program != nullptr && !check.properties.companions_stop && !shows_elections(check);
-    ladder_.has_covers = is_for_cover(check);
+        program != nullptr && !check.properties.companions_stop && !shows_elections(roomy);
+    ladder_.has_covers = is_for_cover(roomy);
     list_fixed(check);
     list_rungs();
     return std::move(ladder_);
@@ -93,7 +95,8 @@ class LadderMaker {
     return true;
   }
 
-  void add_axes_of_program(const Check& usual, node::CheckedProgram& program) {
+  // Returns bounds that have room for the first state, which may lie beyond the usual bounds.
+  Assignments add_axes_of_program(const Check& usual, node::CheckedProgram& program) {
     const auto first = program.first_state(usual.settings);
     Assignments probe;
     if (program.rules(usual.settings)->words().has("term")) {
@@ -112,6 +115,7 @@ class LadderMaker {
       probe.emplace_back("max_crashes", "0");
     }
     add_budgets(probe);
+    return probe;
   }
 
   // Once an input has a budget, another one may show that it has no end either.
