@@ -63,7 +63,7 @@ TEST_CASE("estimate: a bound is lowered only as far as the properties still say 
         "check raft --set max_entries=2 --max-term 1 --set max_crashes=2 --no-reduction --estimate "
         "--json - --time-limit " +
         std::to_string(milliseconds) + "ms");
-    return parse_json(result.out).at("smaller_searches") > 0;
+    return result.exit_status == 0 && parse_json(result.out).at("smaller_searches") > 0;
   });
   CHECK(result.exit_status == 0);
   CHECK(parse_json(result.out).at("smaller_searches") > 0);
