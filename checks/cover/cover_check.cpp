@@ -164,19 +164,14 @@ class CoverCheck {
     if (found_.search_bytes > options_.limits.memory_bytes_max.value_or(UINT64_MAX)) {
       throw WorkStopped{StopReason::memory_limit};
     }
-    if (!options_.on_progress) return;
-    Progress progress;
-    progress.is_requested =
-        options_.progress_requested != nullptr && options_.progress_requested->exchange(false);
-    if (!progress.is_requested && Clock::now() - told_ < options_.progress_interval) return;
-    told_ = Clock::now();
-    progress.is_of_cover = true;
-    progress.distinct = counts.kept;
-    progress.expanded = counts.expanded;
-    progress.frontier = counts.waiting;
-    progress.memory_bytes = found_.search_bytes;
-    progress.elapsed = told_ - begin_ + options_.elapsed_before;
-    options_.on_progress(progress);
+    std::optional<Progress> progress = due_progress(options_, begin_, told_);
+    if (!progress) return;
+    progress->is_of_cover = true;
+    progress->distinct = counts.kept;
+    progress->expanded = counts.expanded;
+    progress->frontier = counts.waiting;
+    progress->memory_bytes = found_.search_bytes;
+    options_.on_progress(*progress);
   }
 
   const kit::Machine& real_;

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include <fmt/format.h>
+#include <boost/range/iterator_range_core.hpp>
 
 #include "model/kit/texts.h"
 
@@ -92,7 +93,7 @@ class Renamings {
       for (std::size_t i = 1; i <= servers(); ++i) {
         for (const auto& [node, images] : cover_.nodes[i]) require_likeness(node, images, g);
       }
-      for (std::uint8_t i = 1; i < servers(); ++i) require_product(g, i);
+      for (std::size_t i = 1; i < servers(); ++i) require_product(g, i);
     }
   }
 
@@ -144,7 +145,7 @@ class Renamings {
   }
 
   // The renaming g, and then the exchange of servers i and i + 1.
-  void require_product(std::size_t g, std::uint8_t i) const {
+  void require_product(std::size_t g, std::size_t i) const {
     const auto place_after_exchange = [&](kit::NewNames to) {
       std::iter_swap(std::ranges::find(to, i), std::ranges::find(to, i + 1));
       const auto found = std::ranges::find(cover_.names, to);
@@ -186,7 +187,7 @@ class Index {
   };
   [[nodiscard]] auto near(std::span<const std::uint64_t> hashes) const {
     const auto [first, end] = entries_.equal_range(std::ranges::min(hashes));
-    return std::ranges::subrange(first, end);
+    return boost::make_iterator_range(first, end);
   }
 
  private:

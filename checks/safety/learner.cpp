@@ -53,6 +53,20 @@ void require_time(const SearchOptions& options, std::chrono::steady_clock::time_
   }
 }
 
+std::optional<Progress> due_progress(const SearchOptions& options,
+                                     std::chrono::steady_clock::time_point begin,
+                                     std::chrono::steady_clock::time_point& told) {
+  if (!options.on_progress) return std::nullopt;
+  Progress progress;
+  progress.is_requested =
+      options.progress_requested != nullptr && options.progress_requested->exchange(false);
+  const auto now = std::chrono::steady_clock::now();
+  if (!progress.is_requested && now - told < options.progress_interval) return std::nullopt;
+  told = now;
+  progress.elapsed = now - begin + options.elapsed_before;
+  return progress;
+}
+
 // Small tables are finished whatever the limit, unless their handlers are very slow.
 void Learner::heed_limits() const {
   constexpr std::chrono::milliseconds grace(500);
@@ -72,16 +86,11 @@ void Learner::poll(std::uint64_t rows, std::uint64_t bytes) {
   if (search.limits.memory_bytes_max && bytes > *search.limits.memory_bytes_max) {
     throw WorkStopped{StopReason::memory_limit};
   }
-  if (!search.on_progress) return;
-  Progress progress;
-  progress.is_requested =
-      search.progress_requested != nullptr && search.progress_requested->exchange(false);
-  if (!progress.is_requested && Clock::now() - told_ < search.progress_interval) return;
-  told_ = Clock::now();
-  progress.table_rows = rows;
-  progress.memory_bytes = bytes;
-  progress.elapsed = told_ - begin_ + search.elapsed_before;
-  search.on_progress(progress);
+  std::optional<Progress> progress = due_progress(search, begin_, told_);
+  if (!progress) return;
+  progress->table_rows = rows;
+  progress->memory_bytes = bytes;
+  search.on_progress(*progress);
 }
 
 CheckOptions Learner::options() {

@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/report/hunt.h"
