@@ -55,7 +55,7 @@ struct CoveredRaft {
 
   // By the definition, with the renaming of the model.
   [[nodiscard]] bool covers(const cover::Cover& cover, const kit::World& state) const {
-    std::vector<kit::Cluster> images = {state};
+    std::vector<kit::Cluster> images = {static_cast<const kit::Cluster&>(state)};
     for (const kit::NewNames& to : cover.names) {
       images.push_back(kit::renamed(machine->protocol(), state, to));
     }
