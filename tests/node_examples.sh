@@ -126,6 +126,7 @@ case $3 in
       grep '^| 2 servers | .* MiB | [0-9.]* |$'
     ;;
 esac
-if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && [ -f "examples/nodes/$3/long.toml" ]; then
-  examples/nodes/run "$3" long
+if [ -f "examples/nodes/$3/long.toml" ]; then
+  examples/nodes/run "$3" long --list
+  [ -z "${SCRUTINEER_TEST_ALL:-}" ] || examples/nodes/run "$3" long
 fi
