@@ -128,4 +128,20 @@ struct SearchOptions {
   std::function<void(std::span<const std::uint64_t>)> on_restored;
 };
 
+/// If it is time to tell, or somebody asks, returns a report that has only its time, and sets
+/// `told` to now.
+[[nodiscard]] inline std::optional<Progress> due_progress(
+    const SearchOptions& options, std::chrono::steady_clock::time_point begin,
+    std::chrono::steady_clock::time_point& told) {
+  if (!options.on_progress) return std::nullopt;
+  std::atomic<bool>* const request = options.progress_requested;
+  Progress progress;
+  progress.is_requested = request != nullptr && request->load() && request->exchange(false);
+  const auto now = std::chrono::steady_clock::now();
+  if (!progress.is_requested && now - told < options.progress_interval) return std::nullopt;
+  told = now;
+  progress.elapsed = now - begin + options.elapsed_before;
+  return progress;
+}
+
 }  // namespace scrutineer

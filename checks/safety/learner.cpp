@@ -53,20 +53,6 @@ void require_time(const SearchOptions& options, std::chrono::steady_clock::time_
   }
 }
 
-std::optional<Progress> due_progress(const SearchOptions& options,
-                                     std::chrono::steady_clock::time_point begin,
-                                     std::chrono::steady_clock::time_point& told) {
-  if (!options.on_progress) return std::nullopt;
-  Progress progress;
-  progress.is_requested =
-      options.progress_requested != nullptr && options.progress_requested->exchange(false);
-  const auto now = std::chrono::steady_clock::now();
-  if (!progress.is_requested && now - told < options.progress_interval) return std::nullopt;
-  told = now;
-  progress.elapsed = now - begin + options.elapsed_before;
-  return progress;
-}
-
 // Small tables are finished whatever the limit, unless their handlers are very slow.
 void Learner::heed_limits() const {
   constexpr std::chrono::milliseconds grace(500);

@@ -38,11 +38,6 @@ struct WorkStopped {
 /// Throws WorkStopped after a signal, or if a search that began then has used up its time.
 void require_time(const SearchOptions& options, std::chrono::steady_clock::time_point begin);
 
-/// Returns a report with only its time if one is due, and then sets `told`, the time of the last.
-[[nodiscard]] std::optional<Progress> due_progress(const SearchOptions& options,
-                                                   std::chrono::steady_clock::time_point begin,
-                                                   std::chrono::steady_clock::time_point& told);
-
 /// A run has reached a handler that fails, and it is the handler of a crash.
 class CrashFault : public kit::RuleFault {
  public:

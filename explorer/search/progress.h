@@ -1,7 +1,6 @@
 // When a search tells how far it is, and what it tells.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -57,17 +56,9 @@ class SearchProgress {
   }
 
  private:
-  // If it is time to tell, or somebody asks.
   [[nodiscard]] std::optional<Progress> due() {
-    if (!options_.on_progress) return std::nullopt;
-    std::atomic<bool>* const request = options_.progress_requested;
-    Progress progress;
-    progress.is_requested = request != nullptr && request->load() && request->exchange(false);
-    const auto now = Clock::now();
-    if (!progress.is_requested && now - last_ < options_.progress_interval) return std::nullopt;
-    last_ = now;
-    progress.restored = restored_;
-    progress.elapsed = now - begin_ + options_.elapsed_before;
+    std::optional<Progress> progress = due_progress(options_, begin_, last_);
+    if (progress) progress->restored = restored_;
     return progress;
   }
 
