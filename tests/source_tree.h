@@ -98,7 +98,8 @@ inline bool is_ours(const std::string& path) {
 // Returns whether the path is a C++ file, or a template of one, in a folder under house style.
 inline bool is_cpp(const std::string& path) {
   const std::string name = ends_with(path, ".in") ? path.substr(0, path.size() - 3) : path;
-  if (path.starts_with("examples/nodes/")) return false;  // its header is C
+  // Their headers are C.
+  if (path.starts_with("examples/nodes/") || path.starts_with("model/adapters/")) return false;
   return is_ours(path) && (ends_with(name, ".h") || ends_with(name, ".hpp") ||
                            ends_with(name, ".cpp") || ends_with(name, ".inl"));
 }

@@ -1,0 +1,169 @@
+// Scrutineer's wire for C: the loop of requests, on jansson. A program includes this file before
+// any other, defines the four functions that are declared below, and calls wire_serve().
+//
+// A node must not read a clock, random numbers or anything else outside itself. It may print:
+// that goes to standard error. A failed assert() ends the program, which counts as a panic.
+#ifndef _POSIX_C_SOURCE
+#define _POSIX_C_SOURCE 200809L
+#endif
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <jansson.h>
+
+// Nodes are numbered from 1 to wire_node_count(), and 0 is nobody. The functions only borrow their
+// arguments. jansson's integers are signed, so write a number of 64 unsigned bits as a string.
+
+// Throws away the node, if there is one, and starts node `id`. `disk` is NULL at a first start.
+static void node_start(int id, json_t* disk);
+// One of the inputs of the last report happens.
+static void node_input(const char* name);
+// A message arrives.
+static void node_deliver(int src, json_t* body);
+// Returns a new object with `state`, `view`, `inputs` and `disk`. Must change nothing: replays skip
+// it.
+static json_t* node_report(void);
+
+static struct {
+  json_t* hello;     // the program's answer to hello
+  json_t* greeting;  // the last request hello
+  json_t* sent;      // the messages of this step
+  json_t* torn;      // its crash points
+  json_t* bound;     // what the adapter has cut in it, or NULL
+  json_t* panic;     // why this step has failed, or NULL
+} wire;
+
+static inline int wire_node_count(void) {
+  return (int)json_array_size(json_object_get(wire.greeting, "nodes"));
+}
+
+// Returns a new reference to the name of a node, or JSON's null for nobody.
+static inline json_t* wire_name(int id) {
+  if (id == 0) return json_null();
+  return json_incref(json_array_get(json_object_get(wire.greeting, "nodes"), (size_t)id - 1));
+}
+
+static inline int wire_id(json_t* name) {
+  json_t* nodes = json_object_get(wire.greeting, "nodes");
+  for (size_t i = 0; i < json_array_size(nodes); i++) {
+    if (json_equal(name, json_array_get(nodes, i))) return (int)i + 1;
+  }
+  return 0;
+}
+
+// Returns 0 if the member is absent.
+static inline json_int_t wire_number(json_t* object, const char* name) {
+  return json_integer_value(json_object_get(object, name));
+}
+
+static inline bool wire_has_type(json_t* object, const char* type) {
+  const char* text = json_string_value(json_object_get(object, "type"));
+  return text != NULL && strcmp(text, type) == 0;
+}
+
+// Returns the value of a setting that the program's hello declares. The reference is borrowed.
+static inline json_t* wire_setting(const char* name) {
+  json_t* given = json_object_get(json_object_get(wire.greeting, "settings"), name);
+  json_t* declared = json_object_get(json_object_get(wire.hello, "settings"), name);
+  return given != NULL ? given : json_object_get(declared, "default");
+}
+
+static inline void wire_require(bool is_true, const char* complaint) {
+  if (is_true) return;
+  fprintf(stderr, "%s\n", complaint);
+  exit(EXIT_FAILURE);
+}
+
+// Makes this step a failure. The program goes on, and the checker starts a new node next.
+static inline void wire_panic(const char* text) {
+  if (wire.panic == NULL) wire.panic = json_string(text);
+}
+
+// Takes over the reference to `body`.
+static inline void wire_send(int dest, json_t* body) {
+  json_t* message = json_pack("{s:o, s:o}", "dest", wire_name(dest), "body", body);
+  wire_require(message != NULL, "wire_send: the receiver is unknown, or the body is NULL");
+  json_array_append_new(wire.sent, message);
+}
+
+// Lets a crash come here, inside a step, with what has been sent so far. Takes over the reference
+// to `disk`, which is what would survive.
+static inline void wire_crash_point(json_t* disk) {
+  const int sent = (int)json_array_size(wire.sent);
+  json_array_append_new(wire.torn, json_pack("{s:i, s:o?}", "sent", sent, "disk", disk));
+}
+
+// Says that the adapter has cut something in this step. The report quotes it as a remark.
+static inline void wire_bound(const char* text) {
+  const char* known = json_string_value(wire.bound);
+  if (known != NULL && strstr(known, text) != NULL) return;
+  json_t* all = known == NULL ? json_string(text) : json_sprintf("%s; %s", known, text);
+  json_decref(wire.bound);
+  wire.bound = all;
+}
+
+static inline json_t* wire_answer(json_t* request) {
+  if (wire_has_type(request, "hello")) {
+    json_decref(wire.greeting);
+    wire.greeting = json_incref(request);
+    return json_incref(wire.hello);
+  }
+  json_array_clear(wire.sent);
+  json_array_clear(wire.torn);
+  json_decref(wire.bound);
+  wire.bound = NULL;
+  if (wire_has_type(request, "start")) {
+    json_t* disk = json_object_get(request, "disk");
+    node_start(wire_id(json_object_get(request, "node")), json_is_null(disk) ? NULL : disk);
+  } else if (wire_has_type(request, "input")) {
+    const char* name = json_string_value(json_object_get(request, "name"));
+    wire_require(name != NULL, "an input has no name");
+    node_input(name);
+  } else {
+    wire_require(wire_has_type(request, "deliver"), "a line of the input is not a request");
+    node_deliver(wire_id(json_object_get(request, "src")), json_object_get(request, "body"));
+  }
+  if (wire.panic != NULL) {
+    json_t* answer = json_pack("{s:o}", "panic", wire.panic);
+    wire.panic = NULL;
+    return answer;
+  }
+  if (json_is_true(json_object_get(request, "replay"))) return json_object();
+  json_t* answer = node_report();
+  wire_require(json_is_object(answer), "node_report() did not return an object");
+  json_object_set(answer, "send", wire.sent);
+  if (json_array_size(wire.torn) > 0) json_object_set(answer, "crash_points", wire.torn);
+  if (wire.bound != NULL) json_object_set(answer, "bound", wire.bound);
+  return answer;
+}
+
+// Answers requests until the input ends, and returns the exit status. `hello` is JSON text with the
+// program's name; it may declare `settings` and `usual` bounds, and list under `assumes` what the
+// adapter leaves out: ["no send fails"].
+static inline int wire_serve(const char* hello) {
+  FILE* answers = fdopen(dup(STDOUT_FILENO), "w");
+  dup2(STDERR_FILENO, STDOUT_FILENO);
+  wire.sent = json_array();
+  wire.torn = json_array();
+  wire.hello = json_loads(hello, 0, NULL);
+  wire_require(json_is_object(wire.hello), "wire_serve: hello is not a JSON object");
+  json_object_set_new(wire.hello, "version", json_integer(1));
+  char* line = NULL;
+  size_t capacity = 0;
+  while (getline(&line, &capacity, stdin) > 0) {
+    json_t* request = json_loads(line, JSON_ALLOW_NUL, NULL);
+    json_t* answer = wire_answer(request);
+    fflush(stdout);  // the log of a step must come before its answer
+    json_dumpf(answer, answers, JSON_COMPACT);
+    fputc('\n', answers);
+    fflush(answers);
+    json_decref(answer);
+    json_decref(request);
+  }
+  free(line);
+  return EXIT_SUCCESS;
+}
