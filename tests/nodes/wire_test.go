@@ -1,4 +1,4 @@
-// Tests of examples/nodes/wire/wire.go. node_examples.sh runs them beside a copy of that file.
+// Tests of model/adapters/go/wire.go. node_examples.sh runs them beside a copy of that file.
 
 package main
 
@@ -150,6 +150,9 @@ func (n *testNode) Input(name string) {
 	case "cut":
 		n.host.Bound("the queue is full")
 		n.host.Bound("the queue is full")
+	case "write late":
+		n.host.Send("n1", Object{})
+		n.host.Store(1)
 	case "arm":
 		n.timers = append(n.timers, timer{func() { n.raw = nil }})
 	case "hide":
@@ -165,6 +168,8 @@ type testAnswer struct {
 	Version      int
 	Assumes      []string
 	Bound, Panic string
+	Points       []any `json:"crash_points"`
+	Disk         json.Number
 }
 
 // talk says hello, starts n1, and gives it the inputs. It returns the first and the last answer.
@@ -207,6 +212,12 @@ func TestABoundBelongsToOneStep(t *testing.T) {
 		t.Errorf("%+v", last)
 	}
 	if _, last := talk(startTestNode, "cut", "nothing"); last.Bound != "" {
+		t.Errorf("%+v", last)
+	}
+}
+
+func TestStoreMakesNoCrashPointUnlessTheProgramAsks(t *testing.T) {
+	if _, last := talk(startTestNode, "write late"); last.Disk != "1" || last.Points != nil {
 		t.Errorf("%+v", last)
 	}
 }

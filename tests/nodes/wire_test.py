@@ -1,4 +1,4 @@
-"""Tests of examples/nodes/wire/wire.py. node_examples.sh runs them beside a copy of that file."""
+"""Tests of model/adapters/python/wire.py. node_examples.sh runs them beside a copy of it."""
 import collections
 import enum
 import functools
@@ -16,7 +16,7 @@ import weakref
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from wire import Json, Send, bound, dump, serve
+from wire import Host, Json, Send, bound, dump, serve
 
 
 class Plain:
@@ -174,6 +174,10 @@ class Dump(unittest.TestCase):
         for maker in makers:
             self.assertEqual(text_of([maker(0)], "value"), text_of([maker(1)], "value"))
 
+    def test_it_skips_the_host(self) -> None:
+        hosts = [Host("n1", ["n1"], {}, disk) for disk in (0, 1)]
+        self.assertEqual(*(text_of([host, host.send]) for host in hosts))
+
     def test_it_ends_cycles(self) -> None:
         node = Plain(None)
         node.value = [node.method, closure(node), functools.partial(max, node)]
@@ -185,12 +189,15 @@ class Node:
         if settings.get("is_broken"):
             raise OSError("no disk")
         self.send, self.clock = send, 0
+        self.reported: Json = {}
         self.inbox: queue.SimpleQueue[int] = queue.SimpleQueue()
 
     def on_input(self, name: str) -> None:
         if name == "cut":
             bound("the queue is full")
             bound("the queue is full")
+        if name == "write":
+            self.reported = {"disk": 7}
         if name == "hide":
             self.surplus = threading.local()
         if name == "send":
@@ -200,7 +207,7 @@ class Node:
         pass
 
     def report(self) -> Json:
-        return {"state": dump(self, leave_out={"clock"})}
+        return {"state": dump(self, leave_out={"clock"}), **self.reported}
 
 
 def talk(*inputs: str, **settings: bool) -> tuple[Json, Json]:
@@ -226,6 +233,9 @@ class Serve(unittest.TestCase):
     def test_a_bound_belongs_to_one_step(self) -> None:
         self.assertEqual(talk("cut")[1]["bound"], "the queue is full")
         self.assertNotIn("bound", talk("cut", "nothing")[1])
+
+    def test_without_a_host_the_report_has_the_disk(self) -> None:
+        self.assertEqual(talk("write")[1]["disk"], 7)
 
     def test_what_was_sent_is_not_state(self) -> None:
         sending = talk("send")[1]

@@ -18,6 +18,11 @@ static void send_to(int dest, const char* type) {
   wire_send(dest, json_pack("{s:s, s:i}", "type", type, "term", node.term));
 }
 
+// Writes what survives a crash. Store 0 for the vote, and the check finds two leaders.
+static void save(void) {
+  wire_store(json_pack("{s:i, s:i}", "term", node.term, "voted_for", node.voted_for));
+}
+
 static void count_vote(int voter) {
   node.votes |= 1 << voter;
   if (__builtin_popcount((unsigned)node.votes) > wire_node_count() / 2) {
@@ -34,6 +39,7 @@ static void node_start(int id, json_t* disk) {
 static void node_input(const char* name) {
   (void)name;  // the only input is the election's timeout
   node = (struct node){node.id, candidate, .term = node.term + 1, .voted_for = node.id};
+  save();
   for (int other = 1; other <= wire_node_count(); other++) {
     if (other != node.id) send_to(other, "RequestVote");
   }
@@ -42,10 +48,14 @@ static void node_input(const char* name) {
 
 static void node_deliver(int src, json_t* body) {
   const int term = (int)wire_number(body, "term");
-  if (term > node.term) node = (struct node){.id = node.id, .role = follower, .term = term};
+  if (term > node.term) {
+    node = (struct node){.id = node.id, .role = follower, .term = term};
+    save();
+  }
   if (term < node.term) return;
   if (wire_has_type(body, "RequestVote") && (node.voted_for == 0 || node.voted_for == src)) {
     node.voted_for = src;
+    save();
     send_to(src, "Vote");
   } else if (wire_has_type(body, "Vote") && node.role == candidate) {
     count_vote(src);
@@ -62,10 +72,7 @@ static json_t* node_report(void) {
                            "voted_for", wire_name(node.voted_for));
   // What can happen now without a message.
   json_t* inputs = node.role == leader ? json_array() : json_pack("[s]", "timeout");
-  // What survives a crash. Store 0 for the vote, and the check finds two leaders.
-  json_t* disk = json_pack("{s:i, s:i}", "term", node.term, "voted_for", node.voted_for);
-  return json_pack("{s:o, s:o, s:o, s:o}", "state", state, "view", view, "inputs", inputs, "disk",
-                   disk);
+  return json_pack("{s:o, s:o, s:o}", "state", state, "view", view, "inputs", inputs);
 }
 
 int main(void) { return wire_serve("{\"name\": \"my-election\"}"); }

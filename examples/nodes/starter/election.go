@@ -1,6 +1,6 @@
 // A node program for Scrutineer: a small election, behind an adapter.
 //
-//	go build -o node node.go
+//	go build -o node node.go  # add wire.go, if that is a file of its own
 //	scrutineer check --node ./node --set max_crashes=1
 //
 // Replace the type election, at the end of this file, with your own code.
@@ -10,7 +10,7 @@ package main
 // Your part begins here.
 
 func main() {
-	Serve(Program{Name: "my-election", Start: startElection})
+	Serve(Program{Name: "my-election", Start: startElection, CrashAtWrites: true})
 }
 
 // stored is what survives a crash.

@@ -7,6 +7,7 @@
 #define _POSIX_C_SOURCE 200809L
 #endif
 
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,18 +25,25 @@ static void node_start(int id, json_t* disk);
 static void node_input(const char* name);
 // A message arrives.
 static void node_deliver(int src, json_t* body);
-// Returns a new object with `state`, `view`, `inputs` and `disk`. Must change nothing: replays skip
-// it.
+// Returns a new object with `state`, `view` and `inputs`. Must change nothing: replays skip it.
+// A node that never calls wire_store may add `disk` instead, and then adds it to every report.
 static json_t* node_report(void);
 
 static struct {
   json_t* hello;     // the program's answer to hello
   json_t* greeting;  // the last request hello
+  json_t* disk;      // what would survive a crash, or NULL
   json_t* sent;      // the messages of this step
   json_t* torn;      // its crash points
   json_t* bound;     // what the adapter has cut in it, or NULL
   json_t* panic;     // why this step has failed, or NULL
+  json_t* note;      // what a trace shows at this step, or NULL
+  bool is_replay;
+  bool has_stored;  // in this step
+  bool uses_store;  // since the start
 } wire;
+
+enum { wire_crash_points_max = 15 };
 
 static inline int wire_node_count(void) {
   return (int)json_array_size(json_object_get(wire.greeting, "nodes"));
@@ -91,19 +99,60 @@ static inline void wire_send(int dest, json_t* body) {
 }
 
 // Lets a crash come here, inside a step, with what has been sent so far. Takes over the reference
-// to `disk`, which is what would survive.
+// to `disk`, which is what would survive: wire_crash_point(wire_load()).
 static inline void wire_crash_point(json_t* disk) {
   const int sent = (int)json_array_size(wire.sent);
   json_array_append_new(wire.torn, json_pack("{s:i, s:o?}", "sent", sent, "disk", disk));
 }
 
+static inline void wire_join(json_t** joined, const char* text) {
+  const char* known = json_string_value(*joined);
+  json_t* all = known == NULL ? json_string(text) : json_sprintf("%s; %s", known, text);
+  json_decref(*joined);
+  *joined = all;
+}
+
 // Says that the adapter has cut something in this step. The report quotes it as a remark.
 static inline void wire_bound(const char* text) {
   const char* known = json_string_value(wire.bound);
-  if (known != NULL && strstr(known, text) != NULL) return;
-  json_t* all = known == NULL ? json_string(text) : json_sprintf("%s; %s", known, text);
-  json_decref(wire.bound);
-  wire.bound = all;
+  if (known == NULL || strstr(known, text) == NULL) wire_join(&wire.bound, text);
+}
+
+// Gives a trace a text to show at this step, such as the timer that fired.
+static inline void wire_note(const char* text) { wire_join(&wire.note, text); }
+
+// Writes a line to standard error, which traces show. It saves the time in a replay.
+__attribute__((format(printf, 1, 2))) static inline void wire_log(const char* format, ...) {
+  if (wire.is_replay) return;
+  va_list values;
+  va_start(values, format);
+  vfprintf(stderr, format, values);
+  va_end(values);
+  fputc('\n', stderr);
+}
+
+// Returns a new copy of what wire_store wrote, or NULL if the disk is empty.
+static inline json_t* wire_load(void) { return json_deep_copy(wire.disk); }
+
+static inline void wire_set_disk(json_t* value) {
+  json_decref(wire.disk);
+  wire.disk = json_is_null(value) ? NULL : json_deep_copy(value);  // the node may change its own
+}
+
+// Replaces the disk, and takes over the reference to `value`. If the step has already sent or
+// stored something, a crash may come just before this write.
+static inline void wire_store(json_t* value) {
+  wire_require(value != NULL, "wire_store: the value is NULL; json_null() empties the disk");
+  if (wire.has_stored || json_array_size(wire.sent) > 0) {
+    if (json_array_size(wire.torn) < wire_crash_points_max) {
+      wire_crash_point(wire_load());
+    } else {
+      wire_bound("a step has only its first 15 crash points");
+    }
+  }
+  wire_set_disk(value);
+  wire.has_stored = wire.uses_store = true;
+  json_decref(value);
 }
 
 static inline json_t* wire_answer(json_t* request) {
@@ -115,9 +164,14 @@ static inline json_t* wire_answer(json_t* request) {
   json_array_clear(wire.sent);
   json_array_clear(wire.torn);
   json_decref(wire.bound);
-  wire.bound = NULL;
+  json_decref(wire.note);
+  wire.bound = wire.note = NULL;
+  wire.has_stored = false;
+  wire.is_replay = json_is_true(json_object_get(request, "replay"));
   if (wire_has_type(request, "start")) {
     json_t* disk = json_object_get(request, "disk");
+    wire_set_disk(disk);
+    wire.uses_store = false;
     node_start(wire_id(json_object_get(request, "node")), json_is_null(disk) ? NULL : disk);
   } else if (wire_has_type(request, "input")) {
     const char* name = json_string_value(json_object_get(request, "name"));
@@ -132,18 +186,22 @@ static inline json_t* wire_answer(json_t* request) {
     wire.panic = NULL;
     return answer;
   }
-  if (json_is_true(json_object_get(request, "replay"))) return json_object();
+  if (wire.is_replay) return json_object();
   json_t* answer = node_report();
   wire_require(json_is_object(answer), "node_report() did not return an object");
+  const bool has_disk = json_object_get(answer, "disk") != NULL;
+  wire_require(!has_disk || !wire.uses_store, "node_report() returns a disk; wire_store has one");
+  if (!has_disk && wire.disk != NULL) json_object_set(answer, "disk", wire.disk);
   json_object_set(answer, "send", wire.sent);
   if (json_array_size(wire.torn) > 0) json_object_set(answer, "crash_points", wire.torn);
   if (wire.bound != NULL) json_object_set(answer, "bound", wire.bound);
+  if (wire.note != NULL) json_object_set(answer, "note", wire.note);
   return answer;
 }
 
 // Answers requests until the input ends, and returns the exit status. `hello` is JSON text with the
-// program's name; it may declare `settings` and `usual` bounds, and list under `assumes` what the
-// adapter leaves out: ["no send fails"].
+// program's name; it may declare `settings` and `usual` bounds. `assumes` lists what the adapter
+// leaves out: ["no send fails"]. `hides` lists the members of bodies that traces do not show.
 static inline int wire_serve(const char* hello) {
   FILE* answers = fdopen(dup(STDOUT_FILENO), "w");
   dup2(STDERR_FILENO, STDOUT_FILENO);

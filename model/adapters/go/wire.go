@@ -1,5 +1,6 @@
 // The wire between Scrutineer and a node program: one JSON object a line, each way.
 // Call Serve from main. Nothing in this part needs to change for another election.
+// The loop of requests and Dump share this file, because a program copies it as one piece.
 
 package main
 
@@ -31,7 +32,12 @@ type Program struct {
 	Settings map[string]Setting  `json:"settings,omitempty"` // for --set NAME=VALUE
 	Usual    Object              `json:"usual,omitempty"`    // defaults for Scrutineer's settings
 	Assumes  []string            `json:"assumes,omitempty"`  // what is left out: "no send fails"
+	Hides    []string            `json:"hides,omitempty"`    // body members that traces omit
 	Start    func(*Host) Adapter `json:"-"`                  // makes a node from the host's disk
+
+	// CrashAtWrites lets a crash come just before each Store that follows a Send or another Store
+	// in its step. Set it unless the adapter calls Store later than the real code writes.
+	CrashAtWrites bool `json:"-"`
 }
 
 // Setting is a flag, a whole number or a word, as its default is.
@@ -74,13 +80,21 @@ type Host struct {
 	Name  string   // this node: "n2"
 	Nodes []string // all nodes, this one included
 
-	settings    Object
-	disk        json.RawMessage
-	sent        []wireMessage
-	crashPoints []wireCrashPoint
-	bounds      []string
-	isReplay    bool
+	settings      Object
+	disk          json.RawMessage
+	crashAtWrites bool
+	wireStep
 }
+
+// wireStep is what the current request has brought about.
+type wireStep struct {
+	sent                []wireMessage
+	crashPoints         []wireCrashPoint
+	bounds, notes       []string
+	isReplay, hasStored bool
+}
+
+const wireCrashPointsMax = 15
 
 type wireMessage struct {
 	Dest string          `json:"dest"`
@@ -122,7 +136,17 @@ func (h *Host) Send(dest string, body any) {
 }
 
 // Store replaces the disk with the JSON of value, so only exported fields survive a crash.
-func (h *Host) Store(value any) { h.disk = wireJSON(value) }
+// With Program.CrashAtWrites, a crash may come just before this write.
+func (h *Host) Store(value any) {
+	if h.crashAtWrites && (h.hasStored || len(h.sent) > 0) {
+		if len(h.crashPoints) < wireCrashPointsMax {
+			h.CrashPoint()
+		} else {
+			h.Bound(fmt.Sprintf("a step has only its first %d crash points", wireCrashPointsMax))
+		}
+	}
+	h.disk, h.hasStored = wireJSON(value), true
+}
 
 // Load reads what Store wrote. It returns false if the disk is empty.
 func (h *Host) Load(into any) bool {
@@ -147,6 +171,9 @@ func (h *Host) Bound(text string) {
 	}
 	h.bounds = append(h.bounds, text)
 }
+
+// Note gives a trace a text to show at this step, such as the timer that fired.
+func (h *Host) Note(text string) { h.notes = append(h.notes, text) }
 
 // NameOrNull is for a view's "voted_for", where no vote is null.
 func NameOrNull(name string) any {
@@ -249,7 +276,9 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 		Disk        json.RawMessage  `json:"disk"`
 		CrashPoints []wireCrashPoint `json:"crash_points,omitempty"`
 		Bound       string           `json:"bound,omitempty"`
-	}{report, s.host.sent, s.host.disk, s.host.crashPoints, strings.Join(s.host.bounds, "; ")})
+		Note        string           `json:"note,omitempty"`
+	}{report, s.host.sent, s.host.disk, s.host.crashPoints, strings.Join(s.host.bounds, "; "),
+		strings.Join(s.host.notes, "; ")})
 	if dump == nil {
 		return answer
 	}
@@ -297,14 +326,14 @@ func (s *wireServer) step(request *wireRequest) {
 		}
 		nodes := append([]string(nil), s.nodes...)
 		s.host = &Host{Name: request.Node, Nodes: nodes, settings: s.settings, disk: request.Disk}
-		s.host.isReplay = request.Replay
+		s.host.isReplay, s.host.crashAtWrites = request.Replay, s.program.CrashAtWrites
 		s.node = s.program.Start(s.host)
 		return
 	}
 	if s.node == nil {
 		panic("no node has started")
 	}
-	s.host.sent, s.host.crashPoints, s.host.bounds, s.host.isReplay = nil, nil, nil, request.Replay
+	s.host.wireStep = wireStep{isReplay: request.Replay}
 	switch request.Type {
 	case "input":
 		s.node.Input(request.Name)

@@ -1,5 +1,6 @@
 # Scrutineer's wire for Python: the loop of requests, and a dump of objects.
 import collections
+import dataclasses
 import enum
 import functools
 import gc
@@ -13,11 +14,12 @@ import traceback
 import types
 import weakref
 import zlib
-from collections.abc import Callable, Collection, Mapping, Set
+from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from typing import Any, Protocol
 
 Json = dict[str, Any]
 Send = Callable[[str, Json], None]
+WIRE_CRASH_POINTS_MAX = 15
 
 
 class Node(Protocol):
@@ -30,16 +32,24 @@ class Node(Protocol):
         """A message arrives."""
 
     def report(self) -> Json:
-        """Returns `state`, `view`, `inputs` and `disk`. Must change nothing: replays skip it."""
+        """Returns `state`, `view` and `inputs`. Must change nothing: replays skip it."""
 
 
 class WireStep:
     """What the current request has brought about."""
 
     is_replay = False
+    has_stored = False
     sent: list[Json] = []
+    crash_points: list[Json] = []
     bounds: list[str] = []
+    notes: list[str] = []
     gaps: set[tuple[str, str]] = set()  # what dump has missed: an assumption, and a name or ""
+
+    @classmethod
+    def begin(cls, is_replay: bool) -> None:
+        cls.is_replay, cls.has_stored = is_replay, False
+        cls.sent, cls.crash_points, cls.bounds, cls.notes, cls.gaps = [], [], [], [], set()
 
 
 def wire_send(dest: str, body: Json) -> None:
@@ -52,6 +62,68 @@ def bound(text: str) -> None:
     WireStep.bounds.append(text)
 
 
+class Host:
+    """A node's network and disk."""
+
+    def __init__(self, name: str, nodes: list[str], settings: Json, disk: Any) -> None:
+        self.name = name  # this node: "n2"
+        self.nodes = list(nodes)  # all nodes, this one included
+        self.peers = [other for other in nodes if other != name]
+        self.settings = settings  # the values of the program's settings
+        self._disk = json.dumps(disk)
+
+    def send(self, dest: str, body: Json) -> None:
+        """Puts a copy of the body on the network."""
+        wire_send(dest, body)
+
+    def store(self, value: Any) -> None:
+        """Replaces the disk with a copy of the value.
+
+        If the step has already sent or stored something, a crash may come just before this write.
+        """
+        if WireStep.has_stored or WireStep.sent:
+            if len(WireStep.crash_points) < WIRE_CRASH_POINTS_MAX:
+                self.crash_point()
+            else:
+                self.bound(f"a step has only its first {WIRE_CRASH_POINTS_MAX} crash points")
+        self._disk, WireStep.has_stored = json.dumps(value), True
+
+    def load(self) -> Any:
+        """Returns a copy of what store wrote, or None if the disk is empty."""
+        return json.loads(self._disk)
+
+    def crash_point(self) -> None:
+        """Lets a crash come here, inside a step, with what has been sent and stored so far."""
+        if not WireStep.is_replay:
+            WireStep.crash_points.append({"sent": len(WireStep.sent), "disk": self.load()})
+
+    def bound(self, text: str) -> None:
+        """Says that the adapter has cut something in this step. The report quotes it."""
+        WireStep.bounds.append(text)
+
+    def note(self, text: str) -> None:
+        """Gives a trace a text to show at this step, such as the timer that fired."""
+        WireStep.notes.append(text)
+
+    def log(self, *values: object) -> None:
+        """Writes a line to standard error, which traces show. It saves the time in a replay."""
+        if not WireStep.is_replay:
+            print(*values, file=sys.stderr)
+
+
+@dataclasses.dataclass
+class Program:
+    """Describes a node program. It needs only `name` and `start`."""
+
+    name: str
+    start: Callable[[Host], Node]  # makes a node from the host's disk
+    sentence: str = ""  # what is checked
+    settings: Json | None = None  # for --set NAME=VALUE: {"pre_vote": {"default": False}}
+    usual: Json | None = None  # defaults for Scrutineer's settings
+    assumes: Sequence[str] = ()  # what the adapter leaves out: ["no send fails"]
+    hides: Sequence[str] = ()  # members of bodies that traces do not show
+
+
 def wire_assumptions(gaps: set[tuple[str, str]]) -> list[str]:
     names = collections.defaultdict(list)
     for assumption, name in sorted(gaps):
@@ -59,64 +131,87 @@ def wire_assumptions(gaps: set[tuple[str, str]]) -> list[str]:
     return [text + (f" ({', '.join(some)})" if any(some) else "") for text, some in names.items()]
 
 
-def serve(hello: Json, start: Callable[[str, list[str], Json, Any, Send], Node]) -> None:
-    """Answers requests until the input ends.
+class WireServer:
+    """Answers one request at a time. With `has_host`, the disk is the host's, not the report's."""
 
-    `hello` has the program's name. It may declare `settings` and `usual` bounds, and list under
-    `assumes` what the adapter leaves out: ["no send fails"].
-    `start(name, nodes, settings, disk, send)` makes a node; `disk` is None at a first start.
+    def __init__(self, hello: Json, start: Callable[[Host], Node], has_host: bool) -> None:
+        self.hello, self.start, self.has_host = hello, start, has_host
+        self.nodes: list[str] = []
+        self.settings: Json = {}
+        self.named: set[tuple[str, str]] = set()  # the gaps in the answer to hello
+        self.running: tuple[Host, Node] | None = None
+
+    def answer(self, request: Json) -> Json:
+        WireStep.begin(request.get("replay", False))
+        if request["type"] == "hello":
+            return self.greet(request)
+        if request["type"] == "start":
+            host = Host(request["node"], self.nodes, self.settings, request.get("disk"))
+            self.running = host, self.start(host)
+        elif self.running is None:
+            raise ValueError("no node has been started")
+        elif request["type"] == "input":
+            self.running[1].on_input(request["name"])
+        else:
+            self.running[1].on_message(request["src"], request["body"])
+        return {} if WireStep.is_replay else self.report(*self.running)
+
+    def greet(self, request: Json) -> Json:
+        self.nodes = request["nodes"]
+        defaults = {name: one["default"] for name, one in self.hello.get("settings", {}).items()}
+        self.settings = {**defaults, **request.get("settings", {})}
+        try:  # only a report shows what dump will miss, so hello starts a node on trial
+            self.start(Host(self.nodes[0], self.nodes, self.settings, None)).report()
+        except Exception:
+            pass  # the real start will report it
+        self.named = set(WireStep.gaps)
+        assumes = [*self.hello.get("assumes", ()), *wire_assumptions(self.named)]
+        return {"version": 1, **self.hello, "assumes": assumes}
+
+    def report(self, host: Host, node: Node) -> Json:
+        report: Json = {"send": WireStep.sent, **node.report()}
+        if self.has_host:
+            if "disk" in report:
+                raise ValueError("report() returns a disk; call host.store instead")
+            report["disk"] = host.load()
+        for assumption in wire_assumptions(WireStep.gaps - self.named):
+            host.bound(f"the state is complete only if {assumption}")
+        if "bound" in report:
+            host.bound(report["bound"])
+        if WireStep.bounds:
+            report["bound"] = "; ".join(dict.fromkeys(WireStep.bounds))
+        if WireStep.notes:
+            report["note"] = "; ".join(WireStep.notes)
+        if WireStep.crash_points:
+            report["crash_points"] = WireStep.crash_points
+        return report
+
+
+def serve(hello: Program | Json,
+          start: Callable[[str, list[str], Json, Any, Send], Node] | None = None) -> None:
+    """Answers requests until the input ends. Call it as `serve(Program(...))`.
+
+    `serve(hello, start)` serves a node without a Host, whose report returns its `disk`. `hello` is
+    then a dict with the members of a Program, and `start(name, nodes, settings, disk, send)` makes
+    the node; `disk` is None at a first start.
     """
+    if isinstance(hello, Program) and start is None:
+        members = {name: one for name, one in vars(hello).items() if one and name != "start"}
+        server = WireServer(members, hello.start, has_host=True)
+    elif not isinstance(hello, Program) and start is not None:
+        make = start
+        server = WireServer(
+            hello, lambda host: make(host.name, host.nodes, host.settings, host.load(), wire_send),
+            has_host=False)
+    else:
+        raise TypeError("serve takes a Program, or a dict and a function that starts a node")
     # From here on, whatever the node or its libraries print goes to standard error.
     answers = os.fdopen(os.dup(1), "w")
     os.dup2(2, 1)
     sys.stdout = sys.stderr
-    nodes: list[str] = []
-    settings: Json = {}
-    named: set[tuple[str, str]] = set()  # the gaps in the answer to hello
-    node: Node | None = None
-
-    def greet(request: Json) -> Json:
-        nonlocal nodes, settings, named
-        nodes = request["nodes"]
-        defaults = {name: one["default"] for name, one in hello.get("settings", {}).items()}
-        settings = {**defaults, **request.get("settings", {})}
-        try:  # only a report shows what dump will miss, so hello starts a node on trial
-            start(nodes[0], list(nodes), settings, None, wire_send).report()
-        except Exception:
-            pass  # the real start will report it
-        named = set(WireStep.gaps)
-        assumes = [*hello.get("assumes", ()), *wire_assumptions(named)]
-        return {"version": 1, **hello, "assumes": assumes}
-
-    def report_of(node: Node) -> Json:
-        report: Json = {"send": WireStep.sent, **node.report()}
-        for assumption in wire_assumptions(WireStep.gaps - named):
-            bound(f"the state is complete only if {assumption}")
-        if "bound" in report:
-            bound(report["bound"])
-        if WireStep.bounds:
-            report["bound"] = "; ".join(dict.fromkeys(WireStep.bounds))
-        return report
-
-    def answer_to(request: Json) -> Json:
-        nonlocal node
-        WireStep.is_replay = request.get("replay", False)
-        WireStep.sent, WireStep.bounds, WireStep.gaps = [], [], set()
-        if request["type"] == "hello":
-            return greet(request)
-        if request["type"] == "start":
-            node = start(request["node"], list(nodes), settings, request.get("disk"), wire_send)
-        elif node is None:
-            raise ValueError("no node has been started")
-        elif request["type"] == "input":
-            node.on_input(request["name"])
-        else:
-            node.on_message(request["src"], request["body"])
-        return {} if WireStep.is_replay else report_of(node)
-
     for line in sys.stdin.buffer:
         try:
-            result = answer_to(json.loads(line.decode()))
+            result = server.answer(json.loads(line.decode()))
             answer = json.dumps(result) if result else "{}"
         except Exception as error:
             traceback.print_exc()
@@ -146,10 +241,10 @@ def members_of(value: object) -> Json:
 def dump(value: Any, leave_out: Collection[str] = (), path: tuple[int, ...] = ()) -> Any:
     """Returns a value as JSON, private members included, for use as `state`.
 
-    Attributes and captured variables whose names are in `leave_out` are skipped at any depth: name
-    the clocks and statistics. Scrutineer's report lists them, and every object that cannot be
-    read. Sets and dicts are sorted, so use an OrderedDict where order matters. `path` has the
-    objects that contain this one; a cycle becomes the number of levels up.
+    It skips the Host, and at any depth the attributes and captured variables that `leave_out`
+    names: name the clocks and statistics. Scrutineer's report lists them, and every object that
+    cannot be read. Sets and dicts are sorted, so use an OrderedDict where order matters. `path` has
+    the objects that contain this one; a cycle becomes the number of levels up.
     """
     WireStep.gaps.add(("globals, class attributes, loggers, the identity of objects and the order "
                        "of dicts decide nothing", ""))
@@ -193,6 +288,8 @@ class WireDumper:
         # Scrutineer would round a number of more than 64 bits.
         if value is None or kind in (str, bool) or kind is int and value.bit_length() < 64:
             return value
+        if kind is Host:
+            return None
         if id(value) in self.path:
             return {"class": None, "cycle": len(self.path) - self.path.index(id(value))}
         self.path.append(id(value))

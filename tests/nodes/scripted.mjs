@@ -1,0 +1,28 @@
+// The JavaScript node of same_words_test.py. Each word of an input names a function of the library.
+
+import { serve } from "./wire.mjs";
+
+/** @param {import("./wire.mjs").Host} host */
+function start(host) {
+  /** @type {{[word: string]: () => void}} */
+  const words = {
+    send: () => host.send("n2", { type: "Ping" }),
+    store: () => host.store(host.load() + 1),
+    crash_point: () => host.crashPoint(),
+    bound: () => host.bound("cut"),
+    log: () => host.log("logged", 1),
+    print: () => console.log("printed"),
+  };
+  return {
+    input(script) {
+      for (const word of script.split(" ")) (words[word] || (() => host.note(word)))();
+    },
+    deliver(src, body) {
+      host.send(src, body);
+      host.store(body);
+    },
+    report: () => ({}),
+  };
+}
+
+serve({ name: "scripted", assumes: ["no send fails"], hides: ["id"], start });
