@@ -106,20 +106,28 @@ foreach(text ${texts})
     string(APPEND log_formats "    {\"${CMAKE_MATCH_1}\", R\"~~~(${${variable}})~~~\"},\n")
   endif()
 endforeach()
-# A starter is one file: its election, with the loop of requests in the place of one line.
-function(add_starter language election wire line)
-  foreach(part election wire)
-    set(path ${PROJECT_SOURCE_DIR}/examples/nodes/${${part}})
+# A starter is an election and its library. As one file, it has the library in the place of `line`.
+function(add_starter language extension library_name line)
+  set(page examples/nodes/starter/election.${extension})
+  set(library model/adapters/${language}/${library_name})
+  foreach(part page library)
+    set(path ${PROJECT_SOURCE_DIR}/${${part}})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
     file(READ ${path} ${part})
   endforeach()
-  string(REGEX MATCH "${line}[^\n]*\n" found "${election}")
-  string(REPLACE "${found}" "${wire}" text "${election}")
-  set(node_programs "${node_programs}    {\"${language}\", R\"~~~(${text})~~~\"},\n" PARENT_SCOPE)
+  string(REGEX MATCH "${line}[^\n]*\n" found "${page}")
+  string(REPLACE "${found}" "${library}" whole "${page}")
+  # JavaScript's one file neither imports nor exports, so it runs as node.js and as node.mjs.
+  string(REGEX REPLACE "\nexport {[^\n]*\n" "" whole "${whole}")
+  string(REPLACE "import(\"./wire.mjs\")." "" whole "${whole}")
+  set(node_programs "${node_programs}    {\"${language}\", R\"~~~(${whole})~~~\",
+     {\"node.${extension}\", R\"~~~(${page})~~~\"},
+     {\"${library_name}\", R\"~~~(${library})~~~\"}},\n" PARENT_SCOPE)
 endfunction()
-add_starter(go starter/election.go wire/wire.go "package main")
-add_starter(python starter/election.py wire/wire.py "from wire import")
-add_starter(c starter/election.c wire/wire.h "#include \"wire.h")
+add_starter(go go wire.go "package main")
+add_starter(python py wire.py "from wire import")
+add_starter(c c wire.h "#include \"wire.h")
+add_starter(js mjs wire.mjs "import {")
 configure_file(audit/reading/format_texts.cpp.in format_texts.cpp @ONLY)
 configure_file(traces/formats/embedded_texts.cpp.in embedded_texts.cpp @ONLY)
 configure_file(model/lua/functions.cpp.in functions.cpp @ONLY)
@@ -291,7 +299,7 @@ install(TARGETS scrutineer_program RUNTIME)
 install(TARGETS scrutineer_library scrutineer_cli EXPORT scrutineer_targets ARCHIVE)
 foreach(layer ${layers})
   install(DIRECTORY ${layer} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/scrutineer
-          FILES_MATCHING PATTERN "*.h" PATTERN "*.inl")
+          FILES_MATCHING PATTERN "*.h" PATTERN "*.inl" PATTERN adapters EXCLUDE)
 endforeach()
 install(FILES cli/scrutineer.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/scrutineer/cli)
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/scrutineer)
@@ -335,7 +343,12 @@ install(FILES ${shared_dir}/scrutineer.fish
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 # They lie as in the tree, so the links of the manual and the paths in suites and commands work.
 install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR} USE_SOURCE_PERMISSIONS
+        PATTERN __pycache__ EXCLUDE REGEX "examples/nodes/wire$" EXCLUDE)
+install(DIRECTORY model/adapters DESTINATION ${CMAKE_INSTALL_DOCDIR}/model
         PATTERN __pycache__ EXCLUDE)
+# In the tree these are links, which would lead nowhere in a user's copy of the examples.
+install(FILES model/adapters/go/wire.go model/adapters/python/wire.py model/adapters/c/wire.h
+        DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/nodes/wire)
 install(FILES bench/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/bench)
 install(FILES CHANGELOG.md LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 

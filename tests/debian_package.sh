@@ -35,7 +35,8 @@ for file in bin/scrutineer share/man/man1/scrutineer.1 \
   share/bash-completion/completions/scrutineer share/zsh/vendor-completions/_scrutineer \
   share/fish/vendor_completions.d/scrutineer.fish include/scrutineer/scrutineer.h \
   include/scrutineer/explorer/search.h share/doc/scrutineer/docs/tutorial.md \
-  share/doc/scrutineer/examples/suites/raft.toml; do
+  share/doc/scrutineer/examples/suites/raft.toml share/doc/scrutineer/examples/nodes/wire/wire.go \
+  share/doc/scrutineer/model/adapters/js/wire.mjs; do
   grep -q " ./usr/$file\$" "$scratch/output" || fail "no $file in the package"
 done
 dpkg-deb --info "$package" >"$scratch/output"

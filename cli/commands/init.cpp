@@ -1,4 +1,8 @@
-// `scrutineer init`: prints a protocol file or a node program to start from.
+// `scrutineer init`: prints a protocol file or a node program to start from, or writes the node
+// program into a folder.
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -8,6 +12,7 @@
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/templates.h"
+#include "cli/files/output.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
 
@@ -20,7 +25,119 @@ constexpr CommandHelp init_help = {
     .examples = R"(
   {0} init > my-election.lua
   {0} check my-election.lua
-  {0} init node --language python > node.py)"};
+  {0} init node --language python > node.py
+  {0} init node --language go --into my-node)"};
+
+struct StarterFile {
+  std::string name;
+  std::string text;
+};
+
+// What `--into` writes, and how the user goes on.
+struct StarterFolder {
+  std::vector<StarterFile> files;
+  std::string build;        // makes the program `node` inside the folder; empty for a script
+  std::string interpreter;  // of a script
+};
+
+// Quotes a word for the shell. `--node` splits its words by the same rules.
+std::string starter_word(const std::string& text) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view("/._-+").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  if (std::ranges::all_of(text, is_plain)) return text;
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return word + "'";
+}
+
+// A link that leads nowhere counts too.
+bool is_name_taken(const std::filesystem::path& path) {
+  std::error_code unknown;  // then the write says why
+  return std::filesystem::exists(std::filesystem::symlink_status(path, unknown));
+}
+
+bool is_in_go_module(const std::filesystem::path& folder) {
+  for (auto at = place_of(folder.string());; at = at.parent_path()) {
+    if (is_name_taken(at / "go.mod")) return true;
+    if (at == at.parent_path()) return false;
+  }
+}
+
+bool has_go_files(const std::filesystem::path& folder) {
+  std::error_code absent;
+  return std::ranges::any_of(std::filesystem::directory_iterator(folder, absent),
+                             [](const auto& entry) { return entry.path().extension() == ".go"; });
+}
+
+StarterFolder starter_for(const NodeTemplate& node, const std::filesystem::path& folder) {
+  StarterFolder starter;
+  for (const Template& one : {node.page, node.library}) {
+    starter.files.push_back({std::string(one.name), std::string(one.text)});
+  }
+  if (node.language == "go") {
+    // The folder's own package must still build. A command that names a file ignores this line.
+    if (has_go_files(folder)) {
+      for (StarterFile& file : starter.files) file.text.insert(0, "//go:build ignore\n\n");
+    }
+    // A module of its own would cut the page off from the packages that it is to check.
+    if (!is_in_go_module(folder)) starter.files.push_back({"go.mod", "module node\n\ngo 1.19\n"});
+    starter.build = "go build -o node node.go wire.go";
+  } else if (node.language == "c") {
+    starter.build = "cc -O2 -o node node.c -ljansson";
+  } else {
+    starter.interpreter = node.language == "python" ? "python3" : "node";
+  }
+  return starter;
+}
+
+// Writes all files or none.
+void write_starter(const StarterFolder& starter, const std::filesystem::path& folder) {
+  const auto require_free = [&](const std::string& name, std::string_view writer) {
+    if (!is_name_taken(folder / name)) return;
+    throw OutputError(fmt::format("{} exists, and {} would overwrite it; nothing was written",
+                                  (folder / name).string(), writer));
+  };
+  for (const StarterFile& file : starter.files) require_free(file.name, "init");
+  if (!starter.build.empty()) require_free("node", "the build");
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error) {
+    throw OutputError(
+        fmt::format("the folder {} cannot be made: {}", folder.string(), error.message()));
+  }
+  try {
+    for (const StarterFile& file : starter.files)
+      write_file((folder / file.name).string(), file.text);
+  } catch (const OutputError&) {
+    for (const StarterFile& file : starter.files)
+      std::filesystem::remove(folder / file.name, error);
+    throw;
+  }
+}
+
+void print_next_commands(const StarterFolder& starter, const std::filesystem::path& folder,
+                         std::ostream& out) {
+  const std::string page = (folder / starter.files[0].name).string();
+  out << fmt::format("wrote {}: put your own code here\n", page);
+  for (std::size_t k = 1; k < starter.files.size(); ++k) {
+    out << fmt::format("wrote {}\n", (folder / starter.files[k].name).string());
+  }
+  // With the dot, no command takes the folder for an option or looks for it along a path.
+  const bool is_anchored =
+      folder.is_absolute() || *folder.begin() == "." || *folder.begin() == "..";
+  const std::filesystem::path place = is_anchored ? folder : "." / folder;
+  std::string command = starter_word((place / "node").string());
+  if (starter.build.empty()) {
+    command = starter.interpreter + " " + starter_word((place / starter.files[0].name).string());
+    out << "\nCheck it:\n";
+  } else {
+    out << fmt::format("\nBuild it, then check it:\n  (cd {} && {})\n",
+                       starter_word(place.string()), starter.build);
+  }
+  out << fmt::format("  scrutineer sweep --node {}\n", starter_word(command));
+}
 
 class InitCommand final : public Command {
  public:
@@ -28,14 +145,22 @@ class InitCommand final : public Command {
     add(option::template_name, &name_,
         fmt::format("{}; {}", fmt::join(names(), ", "), option::template_name.help));
     add(option::language, &language_);
+    add(option::into, &folder_);
   }
 
   int run(const Streams& streams) override {
-    if ((name_ == "node") == language_.empty()) {
-      throw UsageError("'init node' and --language go together; accepted: go, python, c");
+    if (name_ != "node" && !folder_.empty()) {
+      throw UsageError(
+          "--into is for node programs; accepted: init node --language NAME --into FOLDER");
     }
-    for (const Template& one : language_.empty() ? templates() : node_templates()) {
-      if (one.name != (language_.empty() ? name_ : language_)) continue;
+    if ((name_ == "node") == language_.empty()) {
+      throw UsageError("'init node' and --language go together; accepted: go, python, c, js");
+    }
+    for (const NodeTemplate& one : node_templates()) {
+      if (one.language == language_) return start_node(one, streams.out);
+    }
+    for (const Template& one : templates()) {
+      if (one.name != name_) continue;
       streams.out << one.text;
       return exit_holds;
     }
@@ -44,6 +169,18 @@ class InitCommand final : public Command {
   }
 
  private:
+  int start_node(const NodeTemplate& node, std::ostream& out) const {
+    if (folder_.empty()) {
+      out << node.whole;
+      return exit_holds;
+    }
+    refuse_option_as_file(option::into.name, folder_);
+    const StarterFolder starter = starter_for(node, folder_);
+    write_starter(starter, folder_);
+    print_next_commands(starter, folder_, out);
+    return exit_holds;
+  }
+
   static std::vector<std::string_view> names() {
     std::vector<std::string_view> all;
     for (const Template& one : templates()) all.push_back(one.name);
@@ -53,6 +190,7 @@ class InitCommand final : public Command {
 
   std::string name_ = "new";
   std::string language_;
+  std::string folder_;
 };
 
 }  // namespace

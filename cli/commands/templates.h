@@ -1,4 +1,4 @@
-// The protocol files that `scrutineer init` writes. They are files of `examples/protocols/`; the
+// The texts that `scrutineer init` writes. They are files of `examples/` and `model/adapters/`; the
 // build writes them into a source, so that the program needs no file beside it.
 #pragma once
 
@@ -12,7 +12,14 @@ struct Template {
   std::string_view text;
 };
 [[nodiscard]] std::span<const Template> templates();
-/// Node programs, by their language.
-[[nodiscard]] std::span<const Template> node_templates();
+
+/// A node program to start from, as one file and as two.
+struct NodeTemplate {
+  std::string_view language;
+  std::string_view whole;
+  Template page;  // the part that the user changes
+  Template library;
+};
+[[nodiscard]] std::span<const NodeTemplate> node_templates();
 
 }  // namespace scrutineer::cli

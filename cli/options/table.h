@@ -119,8 +119,10 @@ inline constexpr Option node{"--node", "COMMAND", checked,
 inline constexpr Duration node_timeout{parse_duration, {"--node-timeout", "DURATION", checked,
     "how long a node program may take for one step; default: 2s"}};
 inline constexpr Option language{"--language", "NAME", checked,
-    "of 'init node': go, python or c", [] { return Choices{"go", "python", "c"}; },
+    "of 'init node': go, python, c or js", [] { return Choices{"go", "python", "c", "js"}; },
     {.takes_only_choices = true}};
+inline constexpr Option into{"--into", "FOLDER", checked,
+    "of 'init node': write your page and the library as separate files into this folder"};
 inline constexpr Option start{"--start", "FILE", checked,
     "start from the end of this trace file, with its settings; new traces include its steps",
     nullptr, {.excludes = "TARGET"}};
