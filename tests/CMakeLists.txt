@@ -181,7 +181,7 @@ if(NOT SCRUTINEER_SANITIZE)
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_package.sh ${PROJECT_BINARY_DIR}
                    ${CMAKE_CPACK_COMMAND})
   # The linters on node programs, and the suites of real code.
-  foreach(name linters wire starters incident etcd c-raft pysyncobj hashicorp)
+  foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp)
     add_test(NAME nodes/${name}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_examples.sh
                      ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})

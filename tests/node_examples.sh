@@ -1,11 +1,11 @@
 #!/bin/sh
-# Tests one example of a node program, the starters or the wire's libraries, or lints them all.
+# Tests one example of a node program, the starters or the adapters' libraries, or lints them all.
 #
-#   node_examples.sh SOURCE_DIR PROGRAM NAME|starters|wire|linters
+#   node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|linters
 set -eu
 
 if [ $# -ne 3 ]; then
-  echo "usage: node_examples.sh SOURCE_DIR PROGRAM NAME|starters|wire|linters" >&2
+  echo "usage: node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|linters" >&2
   exit 64
 fi
 # shellcheck source=tests/skipping.sh
@@ -15,8 +15,9 @@ export SCRUTINEER="$2"
 # A build writes beside its source, so it gets a copy.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-mkdir "$work/examples"
+mkdir "$work/examples" "$work/model"
 cp -R "$1/examples/nodes" "$work/examples"
+cp -R "$1/model/adapters" "$work/model"
 cd "$work"
 export GOCACHE="$work/go-cache"
 
@@ -53,14 +54,59 @@ break_etcd_ready() {
     grep 'VIOLATED: election_safety in 8 steps'
 }
 
+# run_printed WORD...: runs the commands that `init` has printed, with these words after the last.
+run_printed() {
+  sed -n -e "s/^  \(scrutineer .*\)/\1 $*/p" -e 's/^  //p' printed | sh -eux
+}
+
+# try_into LANGUAGE PAGE: the starter holds, and fails if it replies before it stores its vote.
+try_into() {
+  folder="$1's own/node"
+  scrutineer init node --language "$1" --into "$folder" >printed
+  [ "$(wc -l <"$folder/$2")" -le 100 ]
+  run_printed --servers 3 --max-term 2 --set max_crashes=0
+  sed -i 's/scrutineer sweep/scrutineer check/' printed
+  run_printed --max-term 1 --set max_crashes=1
+  # The line that sends the vote changes places with the line before it.
+  line=$(grep -n -i 'send.*"Vote"' "$folder/$2" | cut -d: -f1)
+  sed -i "$((line - 1)){h;d};${line}G" "$folder/$2"
+  status=0
+  run_printed --max-term 1 --set max_crashes=1 --property election_safety >report || status=$?
+  cat report
+  [ $status -eq 1 ]
+  grep 'VIOLATED: election_safety' report
+}
+
+lint_c() {
+  set -- examples/nodes/starter/election.c "$1"/tests/nodes/*.c
+  cc -std=c11 -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror -fsyntax-only \
+    -Imodel/adapters/c "$@"
+  cppcheck --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
+    --library=posix -Imodel/adapters/c "$@"
+}
+
+lint_js() {
+  cp examples/nodes/starter/election.mjs model/adapters/js
+  cp "$1"/tests/nodes/*.mjs . # eslint reads nothing above its working folder
+  # A Node.js that is not Debian's does not look for Debian's modules.
+  NODE_PATH=/usr/share/nodejs eslint --format unix --ext .mjs --no-eslintrc \
+    --config model/adapters/js/.eslintrc.json model/adapters/js ./*.mjs
+  tsc --project model/adapters/js
+}
+
 case $3 in
   linters)
-    need_tools flake8 mypy go gofmt
-    flake8 --config examples/nodes/setup.cfg examples/nodes "$1/tests/nodes" "$1"/bench/*.py
+    need_tools flake8 mypy go gofmt cc cppcheck eslint tsc && need_package libjansson-dev
+    lint_c "$1"
+    lint_js "$1"
+    flake8 --config examples/nodes/setup.cfg examples/nodes model/adapters "$1/tests/nodes" \
+      "$1"/bench/*.py
     mypy --config-file examples/nodes/setup.cfg examples/nodes "$1/tests/nodes/wire_test.py" \
       "$1"/bench/*.py
     "$SCRUTINEER" init node --language go >node.go
-    if gofmt -l node.go examples/nodes "$1/tests/nodes" | grep .; then exit 1; fi
+    if gofmt -l node.go examples/nodes model/adapters "$1/tests/nodes" | grep .; then exit 1; fi
+    cp "$1"/tests/nodes/*.go model/adapters/go
+    (cd model/adapters/go && go vet ./...)
     go vet node.go
     go vet examples/nodes/incident/*.go
     need_package golang-etcd-server-dev
@@ -68,9 +114,11 @@ case $3 in
     exit
     ;;
   wire)
-    need_tools go cc python3 && need_package libjansson-dev
-    cp examples/nodes/wire/wire.* "$1"/tests/nodes/wire_test.* .
+    need_tools go cc cmake python3 node && need_package libjansson-dev
+    cp examples/nodes/wire/wire.* model/adapters/js/wire.mjs "$1"/tests/nodes/wire_test.* \
+      "$1"/tests/nodes/scripted* .
     python3 wire_test.py
+    node wire_test.mjs
     # The insides of sync.Map and of channels differ between versions of Go.
     for go in go ${NEW_GO:+"$NEW_GO"}; do
       "$go" vet wire.go wire_test.go
@@ -80,10 +128,19 @@ case $3 in
     assumptions_of ./node
     answer_of ./node cut | grep -F '"bound":"a full queue; a long log"'
     answer_of ./node cut nothing | grep -Fx '{"send":[]}'
+    answer_of ./node report | grep -F '"disk":"reported"'
+    go build -o scripted-go scripted.go wire.go
+    printf '%s\n' 'cmake_minimum_required(VERSION 3.22)' 'project(scripted C)' \
+      'add_subdirectory(model/adapters/c)' 'add_executable(scripted-c c/scripted.c)' \
+      'target_link_libraries(scripted-c scrutineer::wire)' >CMakeLists.txt
+    mkdir c && mv scripted.c c # away from the copy of wire.h
+    cmake -S . -B c && cmake --build c
+    python3 "$1/tests/nodes/same_words_test.py" ./scripted-go c/scripted-c 'python3 scripted.py' \
+      'node scripted.mjs'
     exit
     ;;
   starters)
-    need_tools go cc && need_package libjansson-dev
+    need_tools go cc node && need_package libjansson-dev
     PATH=$(dirname "$SCRUTINEER"):$PATH
     # The manual's walk-through is its one block of `sh`.
     # shellcheck disable=SC2016 # the marks of Markdown, and the status in the inner shell
@@ -93,6 +150,29 @@ case $3 in
     scrutineer init node --language c >node.c
     cc -Wall -Wextra -Werror -o node node.c -ljansson
     scrutineer check --node ./node --set max_crashes=1
+    for file in node.cjs node.mjs; do
+      scrutineer init node --language js >$file
+      scrutineer check --node "node $file" --max-term 1 --set max_crashes=1
+    done
+    exit
+    ;;
+  into)
+    need_tools go cc python3 node && need_package libjansson-dev
+    PATH=$(dirname "$SCRUTINEER"):$PATH
+    try_into go node.go
+    try_into python node.py
+    try_into c node.c
+    try_into js node.mjs
+    # Inside a project, the printed commands work, and the project still builds.
+    mkdir project
+    printf 'module example/project\n\ngo 1.16\n' >project/go.mod
+    echo 'package project' >project/project.go
+    echo '{"type": "commonjs"}' >project/package.json
+    for language in go js; do
+      scrutineer init node --language $language --into project | sed 's/ sweep / check /' >printed
+      run_printed --max-term 1
+    done
+    (cd project && go build ./...)
     exit
     ;;
   hashicorp)

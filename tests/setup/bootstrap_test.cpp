@@ -84,6 +84,7 @@ TEST_CASE("bootstrap: every test run installs what the starters need, and a buil
   CHECK(tested.out.ends_with("ran ctest\n"));
   CHECK(mentions(tested.out, " golang-go "));
   CHECK(mentions(tested.out, " libjansson-dev "));
+  CHECK(mentions(tested.out, " nodejs "));
   CHECK_FALSE(mentions(system.bootstrap("", "build").out, " golang-go "));
 }
 
