@@ -73,7 +73,7 @@ bool has_go_files(const std::filesystem::path& folder) {
 
 StarterFolder starter_for(const NodeTemplate& node, const std::filesystem::path& folder) {
   StarterFolder starter;
-  for (const Template& one : {node.page, node.library}) {
+  for (const Template& one : {node.page, node.wire}) {
     starter.files.push_back({std::string(one.name), std::string(one.text)});
   }
   if (node.language == "go") {

@@ -18,7 +18,7 @@ struct NodeTemplate {
   std::string_view language;
   std::string_view whole;
   Template page;  // the part that the user changes
-  Template library;
+  Template wire;  // the library
 };
 [[nodiscard]] std::span<const NodeTemplate> node_templates();
 
