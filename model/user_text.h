@@ -48,4 +48,7 @@ namespace scrutineer {
   return result;
 }
 
+/// The word as a shell reads it back: in quotes, unless it is plain.
+[[nodiscard]] std::string shell_word(std::string_view word);
+
 }  // namespace scrutineer

@@ -145,6 +145,12 @@ std::size_t Catalogue::line_of(std::string_view declared) const {
   return line == lines.end() ? 0 : line->second;
 }
 
+std::string Catalogue::without_promise(std::string description) const {
+  const std::string promise = fmt::format("{}; ", sentence);
+  if ((description + "; ").starts_with(promise)) description.erase(0, promise.size());
+  return description;
+}
+
 std::string Catalogue::place_of_step(std::string_view kind) const {
   const std::size_t line = line_of(fmt::format("step {}", kind));
   return line == 0 ? "" : fmt::format("{}:{}", reference, line);

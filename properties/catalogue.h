@@ -63,6 +63,9 @@ struct Catalogue {
   [[nodiscard]] std::size_t line_of(std::string_view declared) const;
   /// Returns "my-raft.lua:88" for the function that takes steps of this kind, or "".
   [[nodiscard]] std::string place_of_step(std::string_view kind) const;
+  /// A description without the protocol's own sentence. That says what the protocol promises, and
+  /// above a counterexample a reader would take it for the verdict.
+  [[nodiscard]] std::string without_promise(std::string description) const;
   [[nodiscard]] std::vector<std::string_view> variant_names() const;
   [[nodiscard]] std::vector<std::string_view> property_names() const;
 

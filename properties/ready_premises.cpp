@@ -30,9 +30,9 @@ class Achievements {
     (void)kit::fault_in([&] {
       for (ServerId i = 1; i <= rules_->servers(); ++i) {
         const kit::Value node = rules_->initial(i);
-        if (leads(node)) first_term_ = std::max(first_term_, count(term_, node));
-        start_term_ = std::max(start_term_, count(term_, node));
-        first_commit_ = std::max(first_commit_, count(commit_, node));
+        if (leads(node)) first_term_ = std::max(first_term_, count_in(term_, node));
+        start_term_ = std::max(start_term_, count_in(term_, node));
+        first_commit_ = std::max(first_commit_, count_in(commit_, node));
         first_logs_.insert(log_.of(node));
       }
     });
@@ -40,14 +40,14 @@ class Achievements {
 
   [[nodiscard]] bool has_election(const kit::Cluster& state) const {
     return count_nodes(state, [&](kit::Value one) {
-             return leads(one) && count(term_, one) > first_term_;
+             return leads(one) && count_in(term_, one) > first_term_;
            }) > 0;
   }
   // Without a history of elections, a leader two terms after the first has to stand for both.
   [[nodiscard]] bool has_two_elections(const kit::Cluster& state) const {
     if (rules_->record_name() != "elected" || rules_->records() == 0) {
       return count_nodes(state, [&](kit::Value one) {
-               return leads(one) && count(term_, one) >= start_term_ + 2;
+               return leads(one) && count_in(term_, one) >= start_term_ + 2;
              }) > 0;
     }
     int terms = 0;
@@ -70,8 +70,8 @@ class Achievements {
   [[nodiscard]] bool has_leader_after_commit(const kit::Cluster& state) const {
     return std::ranges::any_of(commits(state), [&](const Commit& one) {
       return 0 < count_nodes(state, [&](kit::Value node) {
-               const std::int64_t term = count(term_, node);
-               const bool lacks_it = by_ == nullptr && count(commit_, node) < one.index;
+               const std::int64_t term = count_in(term_, node);
+               const bool lacks_it = by_ == nullptr && count_in(commit_, node) < one.index;
                return leads(node) && (one.term < term || (one.term == term && lacks_it));
              });
     });
@@ -86,23 +86,14 @@ class Achievements {
   [[nodiscard]] std::vector<Commit> commits(const kit::Cluster& state) const {
     std::vector<Commit> all;
     for (const kit::Value mark : state.marks)
-      all.push_back({count(index_, mark), count(by_, mark)});
+      all.push_back({count_in(index_, mark), count_in(by_, mark)});
     for (ServerId i = 1; by_ == nullptr && i <= rules_->servers(); ++i) {
-      all.push_back({count(commit_, state.node[at(i)]), count(term_, state.node[at(i)])});
+      all.push_back({count_in(commit_, state.node[at(i)]), count_in(term_, state.node[at(i)])});
     }
     std::erase_if(all, [&](const Commit& one) { return one.index <= first_commit_; });
     return all;
   }
 
-  [[nodiscard]] static std::int64_t count(const kit::FieldPlace* field, kit::Value value) {
-    if (field == nullptr) return 0;
-    const std::uint64_t number = field->number_in(value);
-    if (field->kind != kit::FieldKind::datum) return static_cast<std::int64_t>(number);
-    const std::string& text = kit::datum_of(number).json;
-    std::int64_t read = 0;
-    std::from_chars(text.data(), text.data() + text.size(), read);
-    return read;
-  }
   [[nodiscard]] bool leads(kit::Value node) const {
     return role_ != nullptr && role_->kind == kit::FieldKind::choice &&
            is_leader_word(role_->words[role_->number_in(node)]);
@@ -185,6 +176,16 @@ Property<kit::Cluster> witness_for(const ReadyPremise& premise, std::string_view
 }
 
 }  // namespace
+
+std::int64_t count_in(const kit::FieldPlace* field, kit::Value value) {
+  if (field == nullptr) return 0;
+  const std::uint64_t number = field->number_in(value);
+  if (field->kind != kit::FieldKind::datum) return static_cast<std::int64_t>(number);
+  const std::string& text = kit::datum_of(number).json;
+  std::int64_t read = 0;
+  std::from_chars(text.data(), text.data() + text.size(), read);
+  return read;
+}
 
 std::vector<std::string_view> ready_members_in(const kit::Protocol& rules) {
   std::vector<std::string_view> members;

@@ -22,6 +22,9 @@ inline constexpr std::string_view premise_of_election = "(election)";
 /// What a sweep needs before it says *holds*: two elections. It belongs to no property.
 inline constexpr std::string_view premise_of_sweep = "(two elections)";
 
+/// Returns a member that is a count, also where it is a node program's JSON; 0 for null.
+[[nodiscard]] std::int64_t count_in(const kit::FieldPlace* field, kit::Value value);
+
 /// Returns the names of `all_ready_members` that these nodes have, with their usual kinds.
 [[nodiscard]] std::vector<std::string_view> ready_members_in(const kit::Protocol& rules);
 

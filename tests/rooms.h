@@ -14,15 +14,15 @@ namespace scrutineer::tidy {
 
 // A room is a top-level folder's own files, or one of its folders with all that lies below. A file
 // may include its own room and the rooms before it.
-inline constexpr std::array<std::string_view, 58> rooms = {
+inline constexpr std::array<std::string_view, 59> rooms = {
     // clang-format off
     "model", "model/kit", "model/packed", "model/reduction", "model/raft", "model/bully",
         "model/lua", "model/node",
     "properties", "properties/raft", "properties/bully", "properties/lua", "properties/node",
     "explorer/base", "explorer/ranks", "explorer", "explorer/store", "explorer/checkpoint",
         "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks", "explorer/hunt",
-    "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/formats",
-        "traces/replay", "traces/kit", "traces/raft", "traces/node",
+    "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/proofs",
+        "traces/formats", "traces/replay", "traces/kit", "traces/raft", "traces/node",
     "checks/subject", "checks/safety", "checks/cover", "checks/progress", "checks/vacuity",
         "checks/protocols", "checks/report", "checks", "checks/suite", "checks/forecast",
         "checks/sweep",

@@ -54,4 +54,29 @@ std::string TemporaryFolder::write(const std::string& name, const std::string& t
   return file;
 }
 
+std::string unbroken(const std::string& report) {
+  std::string text;
+  std::istringstream lines(report);
+  for (std::string line; std::getline(lines, line); text += '\n') {
+    const std::size_t indent = line.find_first_not_of(' ');
+    const bool goes_on = !text.empty() && indent >= 4 && indent != std::string::npos;
+    if (goes_on) text.back() = ' ';
+    text += line.substr(goes_on ? indent : 0);
+  }
+  return text;
+}
+
+std::string without_next(const std::string& report) {
+  const std::size_t next = report.rfind("\nnext   ");
+  return next == std::string::npos ? report : report.substr(0, next + 1);
+}
+
+std::string steady_part(const std::string& report) {
+  std::string text = without_next(report);
+  for (std::size_t at = 0; (at = text.find("\ncost  ", at)) != std::string::npos;) {
+    text.erase(at, text.find('\n', at + 1) - at);
+  }
+  return text;
+}
+
 }  // namespace scrutineer::test

@@ -52,4 +52,11 @@ class TemporaryFolder {
   return names;
 }
 
+/// A report whose lines are whole again, as they were before they were broken at 100 columns.
+[[nodiscard]] std::string unbroken(const std::string& report);
+/// A report without the command that it ends with, which repeats what was typed.
+[[nodiscard]] std::string without_next(const std::string& report);
+/// The same, and without its line of costs: what is the same in every run.
+[[nodiscard]] std::string steady_part(const std::string& report);
+
 }  // namespace scrutineer::test

@@ -139,9 +139,9 @@ inline Findings check_shape(const SourceFile& file) {
 // Whether the file serves every protocol: the search, the kit, suites and reports, the commands.
 // (An audit reads the logs of clusters that run Raft, and speaks of their elections.)
 inline bool serves_every_protocol(const std::string& path) {
-  // The last two give a proof about votes to each protocol that has Raft's members.
-  for (const char* own : {"cli/files/protocols.", "traces/raft/", "checks/protocols/raft/",
-                          "traces/explain/voting.", "traces/kit/quorums."}) {
+  // The last gives a proof about votes and logs to each protocol that has Raft's members.
+  for (const char* own :
+       {"cli/files/protocols.", "traces/raft/", "checks/protocols/raft/", "traces/proofs/"}) {
     if (path.starts_with(own)) return false;
   }
   return is_one_of(folder_of(path), {"explorer", "traces", "checks", "cli"}) ||

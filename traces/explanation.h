@@ -27,6 +27,7 @@ struct Sentence {
   std::vector<std::size_t> steps;
   bool operator==(const Sentence&) const = default;
 };
+using Sentences = std::vector<Sentence>;
 
 /// The same schedule under other rules (those that the broken guard leaves out): that of the needed
 /// steps, with their numbers in the trace.

@@ -1,6 +1,8 @@
 // Why a trace ends in a trap, or in a loop, in words: what can follow, who waits for whom, what
 // would end it, and which guard is off.
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,11 +13,15 @@
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 #include "model/kit/texts.h"
+#include "model/node/plain_text.h"
+#include "properties/node/checked_program.h"
 #include "traces/kit/phrases.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::served {
 namespace {
+
+constexpr std::size_t attempt_steps_max = 40;
 
 class SequelProof {
  public:
@@ -87,6 +93,12 @@ class SequelProof {
         {last_ + sequel_.losses()});
     // What keeps everybody from acting now may pass; what does so in the end does not.
     if (question_.steps_max > 0) return;
+    (void)kit::fault_in([&] {
+      Path<Model> path{{machine_.with_faults_spent(trap), {}}};
+      while (path.steps.size() < attempt_steps_max && takes_new_step(machine_, path, is_any)) {
+      }
+      of_ignored(machine_, path);
+    });
     const bool goes_on = future.end && future.states > 1;
     of_refusals(future.end.value_or(trap), goes_on ? ", in the end" : "", ServerSet::all());
   }
@@ -99,6 +111,17 @@ class SequelProof {
     }
   }
 
+  static bool is_any(const Action&, const State&) { return true; }
+
+  // Adds a step that may help and fits, unless the path has its action already.
+  bool takes_new_step(const kit::Machine& machine, Path<Model>& path, const auto& fits) const {
+    return extend(machine, path, [&](const Action& action, const State& next) {
+      const auto is_same = [&](const auto& step) { return step.first == action; };
+      return may_help(machine.kinds(), action.kind, question_) &&
+             std::ranges::none_of(path.steps, is_same) && fits(action, next);
+    });
+  }
+
   // One attempt, after every repair and with every delivery, shows what all later ones lack.
   void of_attempt(const State& trap) {
     constexpr std::size_t steps_max = 16;
@@ -108,10 +131,7 @@ class SequelProof {
     const kit::Orderly terms(machine, kit::terms_max);
     Path<Model> path{{machine.with_faults_spent(moved(machine_, trap, machine)), {}}};
     const auto take = [&](const auto& fits) {
-      return path.steps.size() < steps_max &&
-             extend(machine, path, [&](const Action& action, const State& next) {
-               return may_help(kinds, action.kind, question_) && fits(action, next);
-             });
+      return path.steps.size() < steps_max && takes_new_step(machine, path, fits);
     };
     while (take([&](const Action& action, const State&) { return kinds.is_fault(action.kind); })) {
     }
@@ -121,38 +141,92 @@ class SequelProof {
       return terms.latest_term(next, own) > terms.latest_term(end_of(path), own);
     });
     if (!begins_term) return;
-    while (take([&](const Action& action, const State&) {
-      const auto is_same = [&](const auto& step) { return step.first == action; };
-      return kinds.is_delivery(action.kind) && std::ranges::none_of(path.steps, is_same);
-    })) {
+    while (
+        take([&](const Action& action, const State&) { return kinds.is_delivery(action.kind); })) {
     }
     std::vector<std::string> texts;
     ServerSet changed;
     for (std::size_t k = 0; k < path.steps.size(); ++k) {
       const auto& [action, after] = path.steps[k];
-      const State& before = state_after(path, k);
-      const bool is_idle = kinds.is_delivery(action.kind) && before.node == after.node &&
-                           std::ranges::includes(before.messages, after.messages);
-      texts.push_back(describe(action, wide) + (is_idle ? ", which changes nothing" : ""));
+      texts.push_back(describe(action, wide));
       for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-        if (before.node[at(i)] != after.node[at(i)]) changed.insert(i);
+        if (state_after(path, k).node[at(i)] != after.node[at(i)]) changed.insert(i);
       }
     }
     say(fmt::format("One attempt goes like this: {}.", fmt::join(texts, "; ")));
+    of_ignored(machine, path);
     for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
       if (!changed.contains(i)) continue;
       say(fmt::format("After it: {}.", describe(*wide.rules, i, end_of(path).node[at(i)])));
     }
   }
 
-  // For everything that a node might do by itself and cannot: "Timeout(n1): it hears n2".
-  void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
-    for (const Action& input : machine_.helpful_inputs()) {
-      if (input.server != no_server && !nodes.contains(input.server)) continue;
-      const kit::ActionConditions conditions = conditions_of(settings_, here, input);
-      if (conditions.is_enabled()) continue;
-      say(fmt::format("{}{}: {}", describe(input, settings_), when, conditions.refusal()));
+  // A node program's long message is shortened as in the table, so that it keeps its reply.
+  [[nodiscard]] std::string message_text(const kit::Protocol& rules, kit::Value message) const {
+    std::string text = kit::describe(rules, message);
+    if (!rules.is_opaque()) return text;
+    const kit::FieldPlace& field = rules.message_fields().back();
+    const std::uint64_t body = field.number_in(message);
+    std::set<std::uint64_t> bodies = {body};
+    for (const auto& [action, after] : trace_.path.steps) {
+      for (const kit::Value one : after.messages) {
+        bodies.insert(machine_.protocol().message_fields().back().number_in(one));
+      }
     }
+    text.resize(text.size() - rules.body_text(body).size());
+    text += node::body_texts(bodies, settings_.rulebook->described.program->hidden()).at(body);
+    return text.erase(text.find_last_not_of(' ') + 1);
+  }
+
+  // Names the first messages of an attempt that leave their receivers as they are. A copy of a
+  // message that has changed its receiver in the trace is no news.
+  void of_ignored(const kit::Machine& machine, const Path<Model>& attempt) {
+    constexpr std::size_t named_max = 3;
+    std::set<std::string> told;
+    for (std::size_t k = 1; k <= last_; ++k) {
+      if (state(k).node != state(k - 1).node) told.insert(describe(action(k), settings_));
+    }
+    std::set<std::pair<unsigned, ServerId>> named;  // one of each type for a receiver
+    for (std::size_t k = 0; k < attempt.steps.size() && named.size() < named_max; ++k) {
+      const auto& [step, after] = attempt.steps[k];
+      const State& before = state_after(attempt, k);
+      const ServerId i = machine.actor_of(step);
+      if (!machine.kinds().is_delivery(step.kind) || i == no_server || before.node != after.node ||
+          before.service != after.service || told.contains(kit::describe(machine, step))) {
+        continue;
+      }
+      const kit::Protocol& rules = machine.protocol();
+      const kit::Value node = before.node[at(i)];
+      const auto sent = rules.turn(i, node, machine.events_of(before, step)[0].event).sent;
+      if (!named.emplace(step.kind, i).second) continue;
+      const std::string message = message_text(rules, step.message);
+      const std::string view = kit::describe("", rules.node_fields(), node);
+      say(sent.empty() ? fmt::format("n{} ignores {}, in the state{}.", i, message, view)
+                       : fmt::format("n{} answers {} with {}, and stays in the state{}.", i,
+                                     message, message_text(rules, sent[0]), view));
+    }
+  }
+
+  // What nodes might do by themselves and cannot, with one example of each kind: "Timeout(n1) and 2
+  // more of its kind: it hears n2". A node program gives no reason for an input that it lacks.
+  void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
+    std::map<unsigned, std::vector<Action>> refused;  // by kind
+    for (const Action& input : machine_.helpful_inputs()) {
+      const bool is_asked = input.server == no_server || nodes.contains(input.server);
+      const bool is_down =
+          input.server != no_server && !machine_.protocol().is_up(here.node[at(input.server)]);
+      if (!is_asked || is_down || conditions_of(settings_, here, input).is_enabled()) continue;
+      refused[input.kind].push_back(input);
+    }
+    std::vector<std::string> texts;
+    for (const auto& [kind, inputs] : refused) {
+      const std::string more =
+          inputs.size() > 1 ? fmt::format(" and {} more of its kind", inputs.size() - 1) : "";
+      texts.push_back(fmt::format("{}{}, as {}", describe(inputs[0], settings_), more,
+                                  conditions_of(settings_, here, inputs[0]).refusal()));
+    }
+    if (texts.empty() || machine_.protocol().is_opaque()) return;
+    say(fmt::format("Not possible{}: {}.", when, fmt::join(texts, "; ")));
   }
 
   void of_calm() {

@@ -49,6 +49,14 @@ void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutc
 /// Returns the first exchanges with the program as text, and tests them. Throws kit::ProgramFault.
 [[nodiscard]] std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values);
 
+struct Departure {
+  std::size_t step;
+  std::string text;  // "n2 now answers otherwise: view.role is ..."
+};
+/// Gives the requests of a recorded run to new processes of a program. Returns where a node first
+/// shows, sends or offers something else. Its `state` and `disk` are its own business.
+[[nodiscard]] std::optional<Departure> departure_from(const Run& run, Program& program);
+
 /// The settings of a trace with its rules. REQUIRES: it is a trace of the kit.
 [[nodiscard]] served::Settings settings_of(const TraceFile& trace);
 

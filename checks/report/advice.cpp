@@ -30,7 +30,7 @@ std::string smaller_loops_text(const LivenessResult& future) {
     changes.emplace_back("--set failing_links=n1-n2 (a known topology)");
   }
   if (bounds.servers > 3 || changes.empty()) changes.emplace_back("fewer servers");
-  return fmt::format("next        a smaller search may show a loop: {}\n",
+  return fmt::format("hint        a smaller search may show a loop: {}\n",
                      fmt::join(changes, "\n            or "));
 }
 
@@ -57,7 +57,7 @@ std::string advice_text(const CheckOutcome& outcome, bool may_cover) {
         "servers\n",
         printable(outcome.tables->widest));
   }
-  text += "next        the command hunt looks for violations in bounds that are too large\n";
+  text += "hint        the command hunt looks for violations in bounds that are too large\n";
   if (outcome.cover || !outcome.tables->endless.empty() || !may_cover) return text;
   return text + "            --search cover often proves them, with far fewer states\n";
 }
@@ -73,7 +73,7 @@ std::string masked_text(const Check& check, const CheckOutcome& outcome) {
       outcome.stop != StopReason::violation) {
     return "";
   }
-  return fmt::format("next        a panic came first; with --continue the search goes on for {}\n",
+  return fmt::format("hint        a panic came first; with --continue the search goes on for {}\n",
                      printable(fmt::format("{}", fmt::join(open, ", "))));
 }
 
@@ -84,7 +84,7 @@ std::string unasked_text(const Check& check) {
     const std::string_view about = variant.violated.empty() ? variant.kept : variant.violated;
     if (!check.variant.ends_with(fmt::format(":{}", variant.name))) continue;
     if (!named_question(check.protocol->questions, about)) continue;
-    return fmt::format("next        this variant is about a question; add --property {}\n",
+    return fmt::format("hint        this variant is about a question; add --property {}\n",
                        printable(about));
   }
   return "";

@@ -11,7 +11,7 @@
 namespace scrutineer {
 
 std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
-  std::string text = outcome.properties.empty() ? "" : "properties\n";
+  PropertyResults results;
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
     const CheckedProperty& one = outcome.properties[p];
     const bool is_witness = one.kind == PropertyKind::reachable;
@@ -20,8 +20,9 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
                                 is_witness ? "witnessed after" : "violated in",
                                 steps_text(one.length()), outcome.found_at[p])
                   : fmt::format("undecided: no {} was found", is_witness ? "witness" : "violation");
-    text += fmt::format("  {:<18} {}\n", printable(one.name), result);
+    results.emplace_back(one.name, result);
   }
+  std::string text = properties_text(results);
   for (std::size_t k = 0; k < outcome.widths.size(); ++k) {
     const auto [states, is_over] = outcome.widths[k];
     if (states == 0) continue;

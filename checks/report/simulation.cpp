@@ -16,7 +16,7 @@ std::string walks_text(std::uint64_t walks) {
   return fmt::format("{} random {}", count_text(walks), walks == 1 ? "walk" : "walks");
 }
 
-std::string property_line(const One& one, const std::optional<WalkEvidence>& evidence) {
+std::string walk_result_text(const One& one, const std::optional<WalkEvidence>& evidence) {
   std::string text = "undecided: no walk met a violation";
   if (one.kind == PropertyKind::reachable) text = "undecided: no walk met a witness";
   if (evidence) {
@@ -26,7 +26,7 @@ std::string property_line(const One& one, const std::optional<WalkEvidence>& evi
         steps_text(one.length()), count_text(evidence->found.walk + 1),
         count_text(evidence->found.step));
   }
-  return fmt::format("  {:<18} {}\n", one.name, text);
+  return text;
 }
 
 // What the settings forbid is not worth a word.
@@ -125,11 +125,12 @@ std::string simulation_verdict(const Check& check, const SimulationOptions& opti
 std::string simulation_text(const Check& check, const SimulationOptions& options,
                             const WalkOutcome& outcome, const std::vector<Story>& stories,
                             const RenderOptions& view) {
-  std::string text = report_head(check, stories, view);
-  if (!outcome.properties.empty()) text += "properties\n";
+  PropertyResults results;
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
-    text += property_line(outcome.properties[p], outcome.evidence[p]);
+    const One& one = outcome.properties[p];
+    results.emplace_back(one.name, walk_result_text(one, outcome.evidence[p]));
   }
+  const std::string text = report_head(check, stories, view) + properties_text(results);
   const auto [remarks, is_expected] =
       check.protocol->remark_on_walks(check.settings, outcome, options.stop_requested);
   return text + remarks_text(remarks) + statistics_text(options, outcome) +

@@ -1,6 +1,7 @@
 #include "checks/report/text.h"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -79,8 +80,8 @@ std::string others_text(const One& one, std::size_t asked) {
                      one.others.size() == 1 ? " is" : "s are");
 }
 
-std::string property_line(const One& one, const CheckOutcome& outcome, std::size_t others_max) {
-  if (one.liveness) return fmt::format("  {}\n    {}\n", printable(one.name), future_text(one));
+std::string result_text(const One& one, const CheckOutcome& outcome, std::size_t others_max) {
+  if (one.liveness) return "\n    " + future_text(one);
   std::string text;
   switch (one.verdict) {
     case PropertyVerdict::holds:
@@ -106,7 +107,7 @@ std::string property_line(const One& one, const CheckOutcome& outcome, std::size
       text = "vacuous: the situation that it describes never happens";
       break;
   }
-  return fmt::format("  {:<18} {}\n", printable(one.name), printable(text));
+  return printable(text);
 }
 
 // Nothing is said of a closure: it is the usual case, and it takes no time to speak of.
@@ -120,7 +121,7 @@ std::string tables_text(const CheckOutcome& outcome) {
                      tables.rounds, tables.rounds == 1 ? "" : "s");
 }
 
-std::string code_text(const CheckOutcome& outcome) {
+std::string code_text(const CheckOutcome& outcome, bool is_brief = false) {
   if (!outcome.code) return "";
   const CodeSummary& code = *outcome.code;
   const std::string of_state =
@@ -128,11 +129,16 @@ std::string code_text(const CheckOutcome& outcome) {
       : code.state_tests == 0
           ? "the completeness of its state was not tested"
           : fmt::format("{} spot checks that its state is complete", count_text(code.state_tests));
-  std::string text = fmt::format(
-      "code        was asked {} times, in {} local states\n"
+  std::string text = fmt::format("code        was asked {} times, in {} local states\n",
+                                 count_text(code.calls), count_text(code.local_states));
+  if (is_brief && code.assumptions.empty()) return text;
+  if (is_brief) {
+    return text + fmt::format("rests on    {} of the adapter, which --full lists\n",
+                              count_text(code.assumptions.size(), "assumption", "assumptions"));
+  }
+  text += fmt::format(
       "rests on    these bounds; steps that are atomic{}; {} spot checks that it is deterministic; "
       "{}\n",
-      count_text(code.calls), count_text(code.local_states),
       code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
   for (const std::string& one : code.assumptions) {
     text += fmt::format("            the adapter assumes: {}\n", printable(one));
@@ -153,12 +159,12 @@ std::string cover_text(const CheckOutcome& outcome) {
       cover.is_certified ? "a judge has confirmed it" : "not finished");
 }
 
-std::string counts_text(const Check& check, const CheckOutcome& outcome) {
+std::string counts_text(const Check& check, const CheckOutcome& outcome, bool is_brief) {
   if (outcome.cover && outcome.cover->suspected.empty()) {
     return cover_text(outcome) +
            fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
                        size_text(check.peak_memory_bytes)) +
-           code_text(outcome) + advice_text(outcome);
+           code_text(outcome, is_brief) + advice_text(outcome);
   }
   const bool may_cover =
       is_limit(outcome.stop) && check.protocol != nullptr &&
@@ -188,8 +194,8 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome) {
       text += fmt::format("levels      up to depth {} are exact\n", outcome.exact_depth());
     }
   }
-  text += tables_text(outcome) + code_text(outcome);
-  text += fmt::format("actions     {}\n", fmt::join(actions, ", "));
+  text += tables_text(outcome) + code_text(outcome, is_brief);
+  if (!is_brief) text += fmt::format("actions     {}\n", fmt::join(actions, ", "));
   if (outcome.graph) {
     const GraphAnalysis analysis = analyse(*outcome.graph);
     text += fmt::format(
@@ -282,7 +288,7 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
   const TraceFile file = trace_file_of(check, one, trace);
   Story story = file.model->story(file);
   story.explanation.shortest = shortest;
-  add_shown_values(story, *file.model, check.shown);
+  add_shown_values(story, file, check.shown);
   return story;
 }
 
@@ -384,6 +390,29 @@ std::string tried_text(const CheckOutcome& outcome) {
                      steps_text(outcome.exact_depth()));
 }
 
+std::string properties_text(const PropertyResults& results) {
+  constexpr std::size_t names_size_max = 55;
+  std::string text = results.empty() ? "" : "properties\n";
+  std::map<std::string, std::vector<std::string>> undecided;  // by reason
+  const auto add = [&](const std::string& name, const std::string& result) {
+    text += result.starts_with('\n') ? fmt::format("  {}{}\n", printable(name), result)
+                                     : fmt::format("  {:<18} {}\n", printable(name), result);
+  };
+  for (const auto& [name, result] : results) {
+    if (result.starts_with("undecided")) {
+      undecided[result].push_back(name);
+    } else {
+      add(name, result);
+    }
+  }
+  for (const auto& [reason, names] : undecided) {
+    const std::string all = fmt::format("{}", fmt::join(names, ", "));
+    const bool fits = names.size() == 1 || all.size() <= names_size_max;
+    add(fits ? all : fmt::format("{} properties", names.size()), reason);
+  }
+  return text;
+}
+
 std::string remarks_text(const std::vector<Remark>& remarks) {
   std::string text = remarks.empty() ? "" : "remarks\n";
   for (const Remark& remark : remarks) {
@@ -441,7 +470,8 @@ std::vector<Story> counterexample_stories(const Check& check, const std::vector<
 
 std::string report_head(const Check& check, const std::vector<Story>& stories,
                         const RenderOptions& view) {
-  std::string text = text_of_head(check.variant, check.description, view);
+  std::string text = text_of_head(
+      check.variant, stories.empty() ? check.description : stories[0].description, view);
   for (const Story& story : stories) text += "\n" + text_of_trace(story, view);
   text += "\n";
   return text;
@@ -450,23 +480,28 @@ std::string report_head(const Check& check, const std::vector<Story>& stories,
 std::string report_text(const Check& check, const CheckOutcome& outcome,
                         const std::vector<Story>& stories, const RenderOptions& view) {
   std::string text = report_head(check, stories, view);
-  if (!outcome.properties.empty()) text += "properties\n";
-  for (const One& one : outcome.properties) text += property_line(one, outcome, check.others_max);
-  text += remarks_text(outcome.remarks);
-  text +=
-      has_search(outcome) ? counts_text(check, outcome) : code_text(outcome) + advice_text(outcome);
+  PropertyResults results;
+  for (const One& one : outcome.properties) {
+    results.emplace_back(one.name, result_text(one, outcome, check.others_max));
+  }
+  text += properties_text(results) + remarks_text(outcome.remarks);
+  // What a search has covered, and what that rests on, matters where something is said to hold.
+  const bool is_brief = outcome.verdict == Verdict::violated && !view.is_full && outcome.code &&
+                        std::ranges::none_of(outcome.properties, [](const One& one) {
+                          return one.verdict == PropertyVerdict::holds && !one.trace;
+                        });
+  text += has_search(outcome) ? counts_text(check, outcome, is_brief)
+                              : code_text(outcome, is_brief) + advice_text(outcome);
   return text + masked_text(check, outcome) + unasked_text(check) + verdict_line(check, outcome);
 }
 
 // Idea: a value that is repeated at each step hides the step that matters, as the columns of the
 // servers would. As remarks, the values get into every format. Rejected: a column of its own, which
 // leaves less room for the servers, and is empty almost everywhere.
-void add_shown_values(Story& story, const TraceModel& model,
+void add_shown_values(Story& story, const TraceFile& trace,
                       const std::vector<std::string>& expressions) {
   if (expressions.empty()) return;
-  std::vector<std::string> actions;
-  for (std::size_t k = 1; k <= story.length(); ++k) actions.push_back(story.moments[k].action);
-  const auto readings = model.evaluate(expressions, actions);
+  const auto readings = trace.model->evaluate(expressions, actions_of(trace.path));
   for (std::size_t k = 0; k < readings.size(); ++k) {
     for (std::size_t e = 0; e < expressions.size(); ++e) {
       if (k > 0 && readings[k][e] == readings[k - 1][e]) continue;

@@ -49,6 +49,11 @@ namespace scrutineer {
 /// The verdict line alone. Ends with a newline.
 [[nodiscard]] std::string verdict_line(const Check& check, const CheckOutcome& outcome);
 
+/// A line for each property and its result, under a heading; empty for none. The undecided
+/// properties that have one reason share a line.
+using PropertyResults = std::vector<std::pair<std::string, std::string>>;
+[[nodiscard]] std::string properties_text(const PropertyResults& results);
+
 /// The remarks on a result, under a heading; empty for none.
 [[nodiscard]] std::string remarks_text(const std::vector<Remark>& remarks);
 
@@ -60,8 +65,8 @@ namespace scrutineer {
 // A trace with what a reader wants to follow in it: expressions over the state.
 
 /// Adds to the remarks of a story what these expressions are: in the beginning, and where that
-/// changes. REQUIRES: the story is one of this model. Throws kit::RuleFault.
-void add_shown_values(Story& story, const TraceModel& model,
+/// changes. REQUIRES: the story tells this trace. Throws kit::RuleFault.
+void add_shown_values(Story& story, const TraceFile& trace,
                       const std::vector<std::string>& expressions);
 
 /// Says in a line what the search of a dry run has tried; empty for a model without tables.

@@ -49,7 +49,7 @@ std::vector<Bug> bugs_of(const SuiteRun& run, const CheckOutcome& outcome,
     bug.outcome = p;
     const TraceFile trace = trace_file_of(run.check(), one, *one.trace);
     bug.story = trace.model->story(trace);
-    add_shown_values(bug.story, *trace.model, run.shown);
+    add_shown_values(bug.story, trace, run.shown);
     bug.slice = trace.model->canonical_slice(trace.path, bug.story.explanation.is_needed);
     bug.fingerprint = fingerprint(one.name, bug.slice);
     if (is_expected_violation(run.expectation, one)) {

@@ -25,15 +25,6 @@ std::string_view name_of(Status status) {
   return names.at(static_cast<std::size_t>(status));
 }
 
-std::string for_shell(const std::string& word) {
-  constexpr std::string_view plain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=./:,@";
-  if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
-  std::string text = "'";
-  for (const char c : word) text += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
-  return text + "'";
-}
-
 // A larger rung says more of what was done, and a smaller one of what was left or has failed.
 bool is_worth_a_row(const Climb& climb, const RungResult& result) {
   if (result.status == Status::refused) return false;
@@ -129,7 +120,7 @@ Json object_of(const Assignments& settings) {
 
 }  // namespace
 
-std::string command_for(const Finding& finding, const Invocation& invocation) {
+std::vector<std::string> command_for(const Finding& finding, const Invocation& invocation) {
   const Check& check = finding.attempt.check;
   std::vector<std::string> words = {invocation.program,
                                     check.method == Method::hunt ? "hunt" : "check"};
@@ -141,19 +132,17 @@ std::string command_for(const Finding& finding, const Invocation& invocation) {
                {"--property", asked_as(check.protocol->properties, finding.property().name)});
   if (check.method == Method::cover) words.insert(words.end(), {"--search", "cover"});
   if (finding.follows_panic) words.emplace_back("--continue");
-  for (std::string& word : words) word = for_shell(word);
-  return fmt::format("{}", fmt::join(words, " "));
+  return words;
 }
 
-std::string finding_text(const Finding& finding, const Invocation& invocation) {
+std::string needs_text(const Finding& finding) {
   std::vector<std::string> parts;
   for (const std::string& one : finding.needs) {
     parts.push_back((std::ranges::count(finding.unsure, one) > 0 ? "perhaps " : "") + one);
   }
   const std::string needs =
       parts.empty() ? "nothing unusual" : fmt::format("{}", fmt::join(parts, ", "));
-  return fmt::format("needs        {}\nrepeat       {}\n", needs,
-                     printable(command_for(finding, invocation)));
+  return fmt::format("needs        {}\n", needs);
 }
 
 std::string table_text(const SweepResult& result, const Invocation& invocation) {
@@ -222,13 +211,15 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
   }
   for (const Finding& one : result.findings) {
     const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;
+    std::vector<std::string> command = command_for(one, invocation);
+    for (std::string& word : command) word = shell_word(word);
     json["findings"].push_back(
         {{"property", one.property().name},
          {"length", one.property().length()},
          {"shortest", one.is_shortest},
          {"needs", one.needs},
          {"unsure", one.unsure},
-         {"command", command_for(one, invocation)},
+         {"command", fmt::format("{}", fmt::join(command, " "))},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
   }
   json["not_varied"] = object_of(invocation.not_varied);

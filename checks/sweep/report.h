@@ -17,10 +17,11 @@ struct Invocation {
   std::vector<std::string> assumptions;
 };
 
-/// The command that finds it again, for a shell.
-[[nodiscard]] std::string command_for(const Finding& finding, const Invocation& invocation);
-/// What follows the trace of a finding: what it needs, and its command.
-[[nodiscard]] std::string finding_text(const Finding& finding, const Invocation& invocation);
+/// The words of the command that finds it again.
+[[nodiscard]] std::vector<std::string> command_for(const Finding& finding,
+                                                   const Invocation& invocation);
+/// The line that says what the finding needs.
+[[nodiscard]] std::string needs_text(const Finding& finding);
 /// The table of rungs, and what the sweep has left out.
 [[nodiscard]] std::string table_text(const SweepResult& result, const Invocation& invocation);
 [[nodiscard]] std::string verdict_text(const SweepResult& result);

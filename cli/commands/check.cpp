@@ -20,6 +20,7 @@
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/next_command.h"
 #include "cli/files/checkpoint_folder.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/output.h"
@@ -244,8 +245,9 @@ int finish_dry_run(const Check& check, const CheckOptions& options, const Stream
   } catch (const kit::RuleFault& fault) {
     throw ConfigurationError(fault.what());
   }
-  streams.out << fmt::format("{} can be checked\n  within {}\n{}", check.variant,
-                             check.protocol->bounds_text(check.settings), tried);
+  streams.out << fitted(fmt::format("{} can be checked\n  within {}\n{}", check.variant,
+                                    check.protocol->bounds_text(check.settings), tried),
+                        streams.out_terminal.columns, false, streams.out_terminal.is_terminal);
   if (!check.chosen_bound.empty()) streams.out << unasked_text(check);
   return exit_holds;
 }
@@ -315,21 +317,25 @@ void finish_graph(const std::string& path, const CheckOutcome& outcome, const Si
 }
 
 std::string report(const CheckArguments& arguments, const Check& check, const CheckOutcome& outcome,
-                   const Terminal& terminal) {
+                   const CheckpointFolder* folder, const Terminal& terminal) {
   const RenderOptions view =
       render_options(arguments.view, terminal, check.protocol->lanes(check.settings));
-  const std::size_t columns = terminal.is_terminal ? view.columns : 0;
-  if (arguments.is_quiet) {
-    return fitted(verdict_line(check, outcome), columns, view.use_color);
-  }
-  if (is_view_printed(arguments.view)) {
-    return fitted(report_text(check, outcome, {}, view), columns, view.use_color);
-  }
+  const auto fit = [&](const std::string& text) {
+    const bool is_for_scripts = arguments.is_quiet && !terminal.is_terminal;
+    return fitted(text, is_for_scripts ? 0 : view.columns, view.use_color, terminal.is_terminal);
+  };
+  const std::string checkpoint =
+      folder ? folder->report(arguments.is_quiet, arguments.level_folder) : "";
+  if (arguments.is_quiet) return fit(verdict_line(check, outcome)) + checkpoint;
   std::vector<std::string> sought;  // who asks for a state wants the way there
   for (const std::string& text : arguments.properties.names()) {
     if (is_sought(text)) sought.push_back(read_question(text).name);
   }
-  return fitted(render_report(check, outcome, view, sought), columns, view.use_color);
+  return fit(is_view_printed(arguments.view) ? report_text(check, outcome, {}, view)
+                                             : render_report(check, outcome, view, sought)) +
+         checkpoint +
+         command_text("next        ", next_after_search(arguments, check, outcome.verdict),
+                      view.columns);
 }
 
 void write_results(const CheckArguments& arguments, const Check& check, const CheckOutcome& outcome,
@@ -338,9 +344,9 @@ void write_results(const CheckArguments& arguments, const Check& check, const Ch
   const bool is_beside =
       arguments.json == "-" || arguments.trace == "-" || is_view_printed(arguments.view);
   (is_beside ? streams.err : streams.out)
-      << report(arguments, check, outcome,
+      << report(arguments, check, outcome, folder,
                 is_beside ? file_beside(streams.out_terminal) : streams.out_terminal)
-      << (folder ? folder->report(arguments.is_quiet, arguments.level_folder) : "") << std::flush;
+      << std::flush;
   if (!arguments.json.empty()) {
     write_text(arguments.json, report_json(check, outcome), streams);
   }
@@ -399,6 +405,7 @@ std::unique_ptr<Command> make_check_command() { return std::make_unique<SafetyCo
 
 void CheckCommand::prepare() {
   take_search_options(*this, arguments);
+  arguments.typed = command_line;
   if (arguments.target.name.empty()) throw UsageError("the name of the variant is empty");
 }
 

@@ -4,7 +4,8 @@ namespace scrutineer::cli {
 
 Commands all_commands() {
   Commands commands;
-#define SCRUTINEER_ADD_COMMAND(name) commands.push_back(make_##name##_command());
+#define SCRUTINEER_ADD_COMMAND(name, heading) \
+  commands.emplace_back(make_##name##_command())->group = heading;
   SCRUTINEER_COMMANDS(SCRUTINEER_ADD_COMMAND)
 #undef SCRUTINEER_ADD_COMMAND
   return commands;

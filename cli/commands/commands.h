@@ -6,33 +6,33 @@
 
 #include "cli/options/command.h"
 
-// In the order of --help.
+// In the order of --help, each with its heading there.
 // clang-format off
 #define SCRUTINEER_COMMANDS(COMMAND) \
-  COMMAND(check) \
-  COMMAND(sweep) \
-  COMMAND(list) \
-  COMMAND(show) \
-  COMMAND(replay) \
-  COMMAND(why_not) \
-  COMMAND(explore) \
-  COMMAND(possible) \
-  COMMAND(settle) \
-  COMMAND(resume) \
-  COMMAND(hunt) \
-  COMMAND(simulate) \
-  COMMAND(grow) \
-  COMMAND(suite) \
-  COMMAND(audit) \
-  COMMAND(init) \
-  COMMAND(completion) \
-  COMMAND(manual) \
-  COMMAND(help)
+  COMMAND(check, "Check code or a model") \
+  COMMAND(sweep, "Check code or a model") \
+  COMMAND(init, "Check code or a model") \
+  COMMAND(list, "Check code or a model") \
+  COMMAND(show, "Read a trace") \
+  COMMAND(replay, "Read a trace") \
+  COMMAND(why_not, "Read a trace") \
+  COMMAND(explore, "Read a trace") \
+  COMMAND(possible, "Ask about progress") \
+  COMMAND(settle, "Ask about progress") \
+  COMMAND(resume, "Large searches") \
+  COMMAND(hunt, "Large searches") \
+  COMMAND(simulate, "Large searches") \
+  COMMAND(grow, "Large searches") \
+  COMMAND(suite, "In CI and in production") \
+  COMMAND(audit, "In CI and in production") \
+  COMMAND(completion, "About this program") \
+  COMMAND(manual, "About this program") \
+  COMMAND(help, "About this program")
 // clang-format on
 
 namespace scrutineer::cli {
 
-#define SCRUTINEER_DECLARE_COMMAND(name) std::unique_ptr<Command> make_##name##_command();
+#define SCRUTINEER_DECLARE_COMMAND(name, heading) std::unique_ptr<Command> make_##name##_command();
 SCRUTINEER_COMMANDS(SCRUTINEER_DECLARE_COMMAND)
 #undef SCRUTINEER_DECLARE_COMMAND
 

@@ -7,12 +7,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/protocols/kit_subject.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
+#include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/lua/prelude.h"
 #include "model/user_text.h"
+#include "properties/node/checked_program.h"
+#include "properties/node/view_properties.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::cli {
@@ -92,14 +97,26 @@ void add_source(std::string& text, std::string_view source) {
   if (!source.empty()) text += fmt::format("  {:<20} source: {}\n", "", printable(source));
 }
 
+// Whether a property is a default, and why it cannot be asked. A node program's view decides both.
+std::pair<bool, std::string> standing_of(const Subject& protocol, const PropertyText& property) {
+  if (!protocol.is_program()) return {property.is_default, ""};
+  const Settings& usual = protocol.variants.front().settings;
+  const auto& program =
+      static_cast<const served::KitSubject&>(protocol).rulebook().described.program;
+  program->require_unrefused(usual);
+  return {protocol.is_default(usual, property.name),
+          node::obstacle_to(program->rules(usual)->words(), property.name)};
+}
+
 std::string list_properties() {
   return of_each(
       "properties", " (* marks the defaults of --property)", [](const Subject& protocol) {
         std::string text;
         for (const PropertyText& property : protocol.properties) {
-          text +=
-              fmt::format("{} {:<18} {}: {}\n", property.is_default ? " *" : "  ", property.name,
-                          property_kind_name(property.kind), printable(property.sentence));
+          const auto [is_default, obstacle] = standing_of(protocol, property);
+          text += fmt::format("{} {:<18} {}: {}\n", is_default ? " *" : "  ", property.name,
+                              property_kind_name(property.kind), printable(property.sentence));
+          if (!obstacle.empty()) text += fmt::format("  {:<20} off: {}\n", "", obstacle);
           add_source(text, property.source);
         }
         for (const NamedQuestion& one : protocol.questions) {
@@ -138,6 +155,7 @@ constexpr CommandHelp list_help = {
   {0} list variants
   {0} list settings      what --set and a settings file take
   {0} list settings my-election.lua
+  {0} list properties --node ./my-node
   {0} list functions     what a protocol file may use)"};
 
 class ListCommand final : public Command {
@@ -145,6 +163,7 @@ class ListCommand final : public Command {
   ListCommand() : Command(list_help) {
     add(option::topic, &what_);
     add(option::protocol, &protocol_);
+    add_node_options(*this);
   }
 
   [[nodiscard]] bool is_for_ranks() const override { return true; }
@@ -165,7 +184,10 @@ std::unique_ptr<Command> make_list_command() { return std::make_unique<ListComma
 
 std::string list_text(const std::string& what, const std::string& file) {
   if (what == "functions") return std::string(script::functions());
-  if (file.empty()) {
+  if (!node_options().command.empty()) {
+    if (!file.empty()) throw UsageError(fmt::format("--node and {} cannot go together", file));
+    listed = {&typed_program({})};
+  } else if (file.empty()) {
     listed = protocols();
   } else if (const Subject* const one = find_protocol(file)) {
     listed = {one};

@@ -53,7 +53,7 @@ class ShowCommand : public Command {
       return exit_holds;
     }
     Story story = trace.model->story(trace);
-    add_shown_values(story, *trace.model,
+    add_shown_values(story, trace,
                      shown_expressions(view_.shown, protocol_of(trace), trace.model->settings));
     if (wants_outlook_) add_outlook(story, trace);
     const Terminal& terminal = streams.out_terminal;

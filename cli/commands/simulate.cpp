@@ -12,6 +12,7 @@
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/next_command.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/options/quantities.h"
@@ -110,6 +111,7 @@ class PartialSearchCommand : public Command {
     std::string verdict_line;
     std::function<std::string(const std::vector<Story>&, const RenderOptions&)> report;
     std::function<std::string()> json = {};
+    std::string seed = {};  // that repeats it
   };
   virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;
 
@@ -162,7 +164,16 @@ class PartialSearchCommand : public Command {
     const RenderOptions view =
         render_options(view_, terminal, check.protocol->lanes(check.settings));
     const std::string text = outcome.report(stories, view);
-    out << fitted(text, terminal.is_terminal ? view.columns : 0, view.use_color) << std::flush;
+    CheckArguments asked;
+    asked.typed =
+        outcome.seed.empty() ? command_line : with_option(command_line, "--seed", outcome.seed);
+    asked.target = target_;
+    asked.properties = properties_;
+    asked.trace = trace_;
+    out << fitted(text, view.columns, view.use_color, terminal.is_terminal)
+        << command_text("next        ", next_after_search(asked, check, outcome.verdict),
+                        view.columns)
+        << std::flush;
   }
 
   const char* called_;
@@ -256,8 +267,12 @@ class SimulateCommand final : public PartialSearchCommand {
                                                 const RenderOptions& view) {
       return simulation_text(check, options_, outcome, stories, view);
     };
-    return {outcome.verdict, outcome.properties, simulation_verdict(check, options_, outcome),
-            report};
+    return {outcome.verdict,
+            outcome.properties,
+            simulation_verdict(check, options_, outcome),
+            report,
+            nullptr,
+            std::to_string(options_.seed)};
   }
 
   SimulationOptions options_;

@@ -86,7 +86,7 @@ class SuiteCommand : public Command {
 
     const Terminal& terminal = streams.out_terminal;
     streams.out << fitted(suite_summary_text(report), terminal.is_terminal ? terminal.columns : 0,
-                          terminal.may_color)
+                          terminal.may_color, terminal.is_terminal)
                 << std::flush;
     write_outputs(outputs_, report, baseline, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();

@@ -12,6 +12,7 @@
 #include "checks/subject/exit_status.h"
 #include "checks/sweep/report.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/next_command.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/settings_file.h"
 #include "cli/options/target.h"
@@ -154,17 +155,7 @@ class SweepCommand final : public Command {
   [[nodiscard]] sweep::Invocation invocation_of(const Check& check) const {
     sweep::Invocation all;
     all.program = program_name();
-    std::vector<std::string>& words = all.target;
-    if (target_.name != default_target()) words.push_back(target_.name);
-    if (!node_options().command.empty())
-      words.insert(words.end(), {"--node", node_options().command});
-    if (was_typed(option::node_timeout)) {
-      words.insert(words.end(),
-                   {"--node-timeout", fmt::format("{}ms", node_options().timeout.count())});
-    }
-    for (const auto& [key, value] : target_.settings()) {
-      words.insert(words.end(), {"--set", fmt::format("{}={}", key, value)});
-    }
+    all.target = target_words(target_);
     if (!check.protocol->is_program()) return all;
     const auto& program =
         *static_cast<const served::KitSubject&>(*check.protocol).rulebook().described.program;
@@ -172,7 +163,7 @@ class SweepCommand final : public Command {
       if (std::ranges::count(varied_, row.key) > 0) continue;
       all.not_varied.emplace_back(row.key, value_text(row, check.settings[row.key]));
     }
-    all.assumptions = node::assumptions_in(node::object_in(program.greeting()));
+    all.assumptions = node::texts_in(node::object_in(program.greeting()), "assumes");
     return all;
   }
 
@@ -183,25 +174,50 @@ class SweepCommand final : public Command {
     return json_ == "-" || trace_ == "-" || suite_file_ == "-" || is_view_printed(view_);
   }
 
+  [[nodiscard]] Terminal terminal(const Streams& streams) const {
+    return is_beside() ? file_beside(streams.out_terminal) : streams.out_terminal;
+  }
+  [[nodiscard]] RenderOptions view_of(const Check& check, const Streams& streams) const {
+    return render_options(view_, terminal(streams), check.protocol->lanes(check.settings));
+  }
+  [[nodiscard]] std::ostream& out(const Streams& streams) const {
+    return is_beside() ? streams.err : streams.out;
+  }
+
   void tell(const std::string& text, const Check& check, const Streams& streams) const {
-    const Terminal terminal =
-        is_beside() ? file_beside(streams.out_terminal) : streams.out_terminal;
-    const RenderOptions view =
-        render_options(view_, terminal, check.protocol->lanes(check.settings));
-    (is_beside() ? streams.err : streams.out)
-        << fitted(text, terminal.is_terminal ? view.columns : 0, view.use_color) << std::flush;
+    const RenderOptions view = view_of(check, streams);
+    out(streams) << fitted(text, view.columns, view.use_color, terminal(streams).is_terminal)
+                 << std::flush;
   }
 
   void tell(const sweep::Finding& finding, const Streams& streams) const {
     const Check& check = finding.attempt.check;
-    const Terminal terminal =
-        is_beside() ? file_beside(streams.out_terminal) : streams.out_terminal;
-    const RenderOptions view =
-        render_options(view_, terminal, check.protocol->lanes(check.settings));
-    std::ostream& out = is_beside() ? streams.err : streams.out;
+    const RenderOptions view = view_of(check, streams);
     if (!is_view_printed(view_))
-      out << "\n" << text_of_trace(story_of(check, finding.property()), view);
-    out << "\n" << finding_text(finding, invocation_) << std::endl;  // a command stays on one line
+      out(streams) << "\n" << text_of_trace(story_of(check, finding.property()), view);
+    tell("\n" + needs_text(finding), check, streams);
+    out(streams) << command_text("repeat       ", command_for(finding, invocation_), view.columns)
+                 << std::endl;
+  }
+
+  // After a proof comes a gate for CI; after a limit, more time.
+  [[nodiscard]] Words next_after(const sweep::SweepResult& result) const {
+    if (!result.findings.empty()) {
+      return next_after_violation(command_for(result.findings.front(), invocation_), trace_);
+    }
+    if (result.verdict == Verdict::incomplete) {
+      const auto minutes = std::chrono::ceil<std::chrono::minutes>(*limits_.time_max * 5);
+      return with_option(command_line, "--time-limit", fmt::format("{}m", minutes.count()));
+    }
+    if (result.verdict != Verdict::holds) {
+      Words words = {program_name(), "check", "--dry-run"};
+      words.insert(words.begin() + 2, invocation_.target.begin(), invocation_.target.end());
+      return words;
+    }
+    if (suite_file_.empty() || suite_file_ == "-") {
+      return with_option(command_line, "--write-suite", unused_name("suite", ".toml"));
+    }
+    return {program_name(), "suite", suite_file_};
   }
 
   sweep::SweepResult sweep_all(const sweep::Target& target, const Check& check,
@@ -232,8 +248,10 @@ class SweepCommand final : public Command {
       if (!is_quiet_) tell(one, streams);
     };
     const auto variations = sweep::variations(check.settings, varied_);
-    if (!is_quiet_)
-      tell(printable(check.variant + ": " + check.description) + "\n\n", check, streams);
+    const std::string about = check.protocol->without_promise(check.description);
+    if (!is_quiet_) {
+      tell(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n", check, streams);
+    }
     return run_sweep(target, variations, options_);
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
@@ -245,6 +263,10 @@ class SweepCommand final : public Command {
 
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
     tell((is_quiet_ ? "" : table_text(result, invocation_)) + verdict_text(result), check, streams);
+    if (!is_quiet_) {
+      out(streams) << command_text("next         ", next_after(result),
+                                   view_of(check, streams).columns);
+    }
     if (!json_.empty()) write_text(json_, json_text(result, invocation_), streams);
     const sweep::Finding* const first =
         result.findings.empty() ? nullptr : &result.findings.front();

@@ -9,6 +9,7 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/learner.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
@@ -22,16 +23,6 @@
 namespace scrutineer::cli {
 namespace {
 
-// A word as a shell takes it.
-std::string shell_word(const std::string& text) {
-  constexpr std::string_view plain =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/._-+=:,@%";
-  if (!text.empty() && text.find_first_not_of(plain) == std::string::npos) return text;
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return printable(word + "'");
-}
-
 std::string states_text(const Checkpoint& checkpoint) {
   if (!checkpoint.position()) return "no states yet";
   const std::uint64_t states = checkpoint.position()->states_found();
@@ -40,7 +31,9 @@ std::string states_text(const Checkpoint& checkpoint) {
 }
 
 std::string resume_text(const std::string& folder) {
-  return fmt::format("{} resume {}", program_name(), shell_word(folder));
+  const std::string& node = node_options().command;
+  return printable(fmt::format("{} resume {}{}", program_name(), shell_word(folder),
+                               node.empty() ? "" : " --node " + shell_word(node)));
 }
 
 [[noreturn]] void refuse(const std::string& folder, const SavedCheck& saved) {
@@ -95,9 +88,10 @@ std::string CheckpointFolder::report(bool is_quiet, const std::string& spill_fol
                        printable(folder));
   }
   if (!checkpoint_.is_complete()) {
-    text = fmt::format("checkpoint  {} has {}; to go on: {}{}\n", printable(folder),
-                       states_text(checkpoint_), resume_text(folder),
-                       spill_folder.empty() ? "" : " --spill " + shell_word(spill_folder));
+    text =
+        fmt::format("checkpoint  {} has {}; to go on: {}{}\n", printable(folder),
+                    states_text(checkpoint_), resume_text(folder),
+                    spill_folder.empty() ? "" : " --spill " + printable(shell_word(spill_folder)));
   } else if (!is_quiet) {
     text = fmt::format("checkpoint  {} holds a complete search; it may be removed\n",
                        printable(folder));

@@ -19,8 +19,8 @@ namespace {
 constexpr CommandHelp program_help = {
     .name = "",
     .summary =
-        "Scrutineer watches every possible election: it checks a model of the rules exhaustively,\n"
-        "over all interleavings of messages, timeouts, crashes and partitions.",
+        "Scrutineer checks an election, in your own code or in a model, over all orders of\n"
+        "messages, timeouts, crashes and partitions.",
     .examples = R"(
   {0} check --trace found.json
   {0} list variants
@@ -86,6 +86,7 @@ void declare_commands(CLI::App& app, const Commands& commands) {
   app.require_subcommand(1);
   for (const auto& command : commands) {
     CLI::App* const declared = app.add_subcommand(command->help().name, command->help().summary);
+    declared->group(command->group);
     for (const BoundOption& bound : command->bound_options()) declare_option(*declared, bound);
   }
 }
@@ -237,6 +238,8 @@ std::unique_ptr<Command> parse_arguments(const std::vector<std::string>& words) 
   // Declaring all commands would take a tenth of the time of a small check.
   std::unique_ptr<Command> command = words.empty() ? nullptr : parse_words(words, true);
   if (!command) command = parse_words(words, false);
+  command->command_line = {program_name()};
+  command->command_line.insert(command->command_line.end(), words.begin(), words.end());
   command->prepare();
   return command;
 }

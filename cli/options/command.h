@@ -107,6 +107,11 @@ class Command {
   /// Does the work and returns the exit status. `run.cpp` turns exceptions into exit statuses.
   virtual int run(const Streams& streams) = 0;
 
+  /// The command line that has made it, with the name of the program first.
+  std::vector<std::string> command_line;
+  /// Its heading in --help.
+  const char* group = "";
+
  private:
   const CommandHelp& help_;
   std::deque<BoundOption> bound_;  // a deque, because `variable` may point into its own element

@@ -16,6 +16,7 @@ namespace scrutineer::cli {
 
 /// An empty name of a file or folder means none.
 struct CheckArguments {
+  std::vector<std::string> typed;  // the command line; empty for a check that is resumed
   Target target;
   PropertyWords properties;
   std::string search;        // the name of a Method; empty for a check

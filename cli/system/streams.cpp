@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "traces/formats/notes.h"
 #include "traces/formats/text/line.h"
 
 namespace scrutineer::cli {
@@ -71,9 +72,23 @@ std::size_t hanging_of(std::string_view line, std::size_t indent, std::size_t co
   return has_value && value <= columns / 3 ? value : indent + 2;
 }
 
+// A short item of a list, such as "max_term 2", stays on one line.
+std::string with_items_unbroken(const std::string& line, std::size_t size_max) {
+  std::string text;
+  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
+    end = std::min({line.find(", ", begin), line.find("; ", begin), line.size() - 1}) + 1;
+    const std::string_view item = std::string_view(line).substr(begin, end - begin);
+    for (const char c : item) {
+      text += c == ' ' && item.size() <= size_max ? no_break_space : std::string_view(&c, 1);
+    }
+    if (end < line.size()) text += ' ';
+  }
+  return text;
+}
+
 }  // namespace
 
-std::string fitted(const std::string& text, std::size_t columns, bool use_color) {
+std::string fitted(const std::string& text, std::size_t columns, bool use_color, bool is_terminal) {
   if (columns == 0) columns = std::numeric_limits<std::size_t>::max();
   std::string result;
   std::istringstream lines(text);
@@ -86,9 +101,10 @@ std::string fitted(const std::string& text, std::size_t columns, bool use_color)
       result += line + "\n";
       continue;
     }
-    const std::string_view words = std::string_view(line).substr(indent);
-    for (const TextLine& one :
-         wrapped(words, indent, hanging_of(line, indent, columns), columns, ink)) {
+    const std::string words = with_items_unbroken(line.substr(indent), columns / 3);
+    const bool is_verdict = !is_terminal && ink_of(line) != Ink::plain;
+    for (const TextLine& one : wrapped(words, indent, hanging_of(line, indent, columns),
+                                       is_verdict ? SIZE_MAX : columns, ink)) {
       result += one.rendered(use_color);
     }
   }

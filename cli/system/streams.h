@@ -88,6 +88,8 @@ class InertStream : private std::streambuf, public std::ostream {
 
 /// Breaks the lines of more than `columns` (0: none) at spaces, under the text that they begin
 /// with, and colors the verdict if `use_color`. Lines that have colors already stay as they are.
-[[nodiscard]] std::string fitted(const std::string& text, std::size_t columns, bool use_color);
+/// Scripts read the verdict as one line, so only a terminal gets it broken.
+[[nodiscard]] std::string fitted(const std::string& text, std::size_t columns, bool use_color,
+                                 bool is_terminal);
 
 }  // namespace scrutineer::cli

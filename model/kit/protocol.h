@@ -263,6 +263,10 @@ class Protocol {
     return false;
   }
   [[nodiscard]] virtual std::set<Value> sent_messages() const { return {}; }
+  /// What texts say of a message's body, which is a datum, beside its type and term.
+  [[nodiscard]] virtual std::string body_text(std::uint64_t body) const {
+    return datum_of(body).as_body;
+  }
   /// Makes these turns quick, if many together cost less than each alone. It changes no outcome.
   /// `poll` is called every few hundredths of a second, and may throw.
   virtual void prepare(std::span<const ComingTurn> /*turns*/, FunctionRef<void()> /*poll*/) const {}

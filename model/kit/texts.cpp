@@ -79,7 +79,7 @@ std::string parameters(const Protocol& protocol, Value message) {
     }
     if (field.is_quiet && number == field.made) continue;
     if (field.kind == FieldKind::datum) {
-      if (!datum_of(number).as_body.empty()) text += " " + datum_of(number).as_body;
+      if (const std::string body = protocol.body_text(number); !body.empty()) text += " " + body;
     } else if (field.name == "from") {
       text += " " + way_of(protocol, message);
     } else if (field.kind == FieldKind::term) {
@@ -102,6 +102,11 @@ std::string text_of(Fields fields, std::size_t k, Value value) {
   const std::string text =
       parts_text(parts_of_first(fields.subspan(k), member), member.size(), value);
   return text.empty() ? "empty" : text;
+}
+
+std::string text_of_part(Fields fields, std::string_view name, Value value) {
+  while (!fields.front().name.starts_with(name)) fields = fields.subspan(1);
+  return parts_text(parts_of_first(fields, name), name.size(), value);
 }
 
 std::string way_of(const Protocol& protocol, Value message) {
@@ -174,7 +179,7 @@ std::string describe(const Machine& machine, const Action& action) {
   if (kinds.is_delivery(action.kind)) {
     const Protocol& protocol = machine.protocol();
     std::string text = parameters(protocol, action.message);
-    if (action.kind >= kinds.torn && tears_several_types(protocol)) {
+    if (action.kind >= kinds.torn && (protocol.is_opaque() || tears_several_types(protocol))) {
       text +=
           fmt::format("{}{}", type_mark, protocol.types()[protocol.envelope(action.message).type]);
     }

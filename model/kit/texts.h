@@ -14,7 +14,7 @@ namespace scrutineer::kit {
 
 /// "Timeout(n1)", "ReceiveAnswer(n2>n1)", "Partition({n1} {n2 n3})".
 [[nodiscard]] std::string describe(const Machine& machine, const Action& action);
-/// Where a crash can tear deliveries of several types, the action names the type last:
+/// Where a crash can tear deliveries of several types, or a node program's, the type comes last:
 /// "CrashInReceive(t1 n1>n2, type Vote)". Stored traces, fingerprints and users may leave it out.
 [[nodiscard]] std::string without_type(std::string action);
 [[nodiscard]] bool is_same_action(const std::string& one, const std::string& other);
@@ -32,6 +32,10 @@ namespace scrutineer::kit {
 /// The value of the member that begins with the k-th of these fields: "leader"; of one with several
 /// parts "n1 n3", "{node n1, term 2}" or "{n1:2, n3:1}", where what is as it is made is left out.
 [[nodiscard]] std::string text_of(std::span<const FieldPlace> fields, std::size_t k, Value value);
+
+/// The same of a part of a member, by its name: "log[2]". REQUIRES: there is such a part.
+[[nodiscard]] std::string text_of_part(std::span<const FieldPlace> fields, std::string_view name,
+                                       Value value);
 
 /// Whether the only words of a flag are its name and "not" with its name. They suit the text of a
 /// state, but a sentence that names the flag would repeat the name.

@@ -85,7 +85,7 @@ std::string Copies::greet(Process& process, const std::string& hello, Deadline l
   process.greeting = hello;
   (void)process.take_log();  // what it printed so far belongs to no step
   const std::lock_guard lock(mutex_);
-  assumptions_[hello] = assumptions_in(answer);
+  assumptions_[hello] = texts_in(answer, "assumes");
   return heard.lines[0];
 }
 

@@ -12,6 +12,7 @@
 
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
+#include "model/node/plain_text.h"
 
 namespace scrutineer::node {
 namespace {
@@ -479,6 +480,15 @@ void Program::confirm(std::span<Exchange> run) {
   };
   play(
       run, [](Exchange&) {}, is_as_known);
+  // A crash inside a step keeps nothing of its answer; the start after it shows what is left.
+  std::array<nlohmann::json, servers_max + 1> before;
+  for (Exchange& one : run) {
+    if (!one.is_preview) one.note = note_in(*one.answer);
+    if (one.crash_point > 0 || !one.answer->goes_on()) continue;
+    nlohmann::json now = defined_part(*one.answer, dialect);
+    if (one.step > 0) one.changes = change_texts(before[at(one.server)], now);
+    before[at(one.server)] = std::move(now);
+  }
 }
 
 }  // namespace scrutineer::node

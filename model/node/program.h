@@ -51,6 +51,8 @@ struct Exchange {
   const Answer* answer = nullptr;
   std::string log = {};   // the program's standard error
   std::string line = {};  // the request, if its text differs from `request.line()`
+  std::string note = {};
+  std::vector<std::string> changes = {};  // of `state` and `disk`, since the node's last answer
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };
@@ -127,7 +129,8 @@ class Program {
   /// logs. `prepare` may change a request just before; `goes_on` hears each answer.
   void play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare,
             FunctionRef<bool(const Exchange&)> goes_on);
-  /// Plays a run, and refuses the program unless all answers are as in the rows.
+  /// Plays a run, and refuses the program unless all answers are as in the rows. Sets the notes
+  /// and the changes.
   void confirm(std::span<Exchange> run);
 
   /// All rows, by local state and request; so their order is the same in every run.

@@ -110,9 +110,17 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
   list_members();
 }
 
-std::shared_ptr<const Rules> Rules::with(std::shared_ptr<Program> program) const {
-  return std::make_shared<const Rules>(std::move(program), bounds_, std::make_shared<NeededWords>(),
-                                       words_, settings_);
+std::shared_ptr<const Rules> Rules::with(std::shared_ptr<Program> program,
+                                         std::map<std::uint64_t, std::string> body_texts) const {
+  auto made = std::make_shared<Rules>(std::move(program), bounds_, std::make_shared<NeededWords>(),
+                                      words_, settings_);
+  made->body_texts_ = std::move(body_texts);
+  return made;
+}
+
+std::string Rules::body_text(std::uint64_t body) const {
+  const auto found = body_texts_.find(body);
+  return found == body_texts_.end() ? Protocol::body_text(body) : found->second;
 }
 
 // A crash inside an input or a restart is an input of its own, which counts as a crash.

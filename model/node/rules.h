@@ -67,8 +67,10 @@ class Rules final : public kit::Protocol {
 
   [[nodiscard]] Program& program() const { return *program_; }
   [[nodiscard]] const Vocabulary& words() const { return words_; }
-  /// The same rules with another source of answers.
-  [[nodiscard]] std::shared_ptr<const Rules> with(std::shared_ptr<Program> program) const;
+  /// The same rules for one story: with another source of answers, and other texts of bodies.
+  [[nodiscard]] std::shared_ptr<const Rules> with(
+      std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
+  [[nodiscard]] std::string body_text(std::uint64_t body) const override;
   /// Returns the member of nodes with this name in the view; null if there is none.
   [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
   /// The requests behind the first starts, and behind one step.
@@ -179,6 +181,7 @@ class Rules final : public kit::Protocol {
   std::size_t delivery_points_ = 0;
   std::vector<std::string> members_;  // by member of a node: its name in the view
   std::vector<kit::FieldPlace> node_, message_, mark_;
+  std::map<std::uint64_t, std::string> body_texts_;
 
   std::shared_ptr<kit::Remembered> remembered_;  // its header has oneTBB
   mutable std::mutex sending_;

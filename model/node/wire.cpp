@@ -13,6 +13,7 @@
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "model/node/json_text.h"
+#include "model/node/plain_text.h"
 #include "model/user_text.h"
 
 namespace scrutineer::node {
@@ -20,72 +21,11 @@ namespace {
 
 using nlohmann::json;
 
-bool is_word(std::string_view text) {
-  return !text.empty() && identifier_of(text) == text && text != "true" && text != "false" &&
-         text != "null";
-}
-
-// Whole characters only.
-std::string beginning_of(std::string_view text, std::size_t size) {
-  if (text.size() <= size) return std::string(text);
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) --size;
-  return std::string(text.substr(0, size)) + "...";
-}
-
-std::string plain_text(const json& value);
-
-// "granted last=2"
-std::string members_text(const json& object) {
-  std::vector<std::string> parts;
-  for (const auto& [name, value] : object.items()) {
-    parts.push_back(plain_text(name) + (value == true ? "" : "=" + plain_text(value)));
-  }
-  return fmt::format("{}", fmt::join(parts, " "));
-}
-
-// JSON without its punctuation. Different values have different texts, since an action is known
-// by its text. An entry of a log is "TERM:VALUE".
-std::string plain_text(const json& value) {
-  if (value.is_string()) {
-    const auto& text = value.get_ref<const std::string&>();
-    if (is_word(text)) return text;
-    const bool is_wide = text.starts_with(wide_prefix) &&
-                         !with_wide_numbers_quoted(text.substr(wide_prefix.size())).empty();
-    if (is_wide) return printable(text.substr(wide_prefix.size()));
-  }
-  if (value.is_array()) {
-    std::vector<std::string> parts;
-    for (const json& one : value) parts.push_back(plain_text(one));
-    return fmt::format("[{}]", fmt::join(parts, " "));
-  }
-  if (!value.is_object()) return printable(text_of_json(value));
-  const bool is_entry = value.size() == 2 && value.contains("term") && value.contains("value") &&
-                        value["term"].is_number();
-  return is_entry ? plain_text(value["term"]) + ":" + plain_text(value["value"])
-                  : fmt::format("{{{}}}", members_text(value));
-}
-
-// A text that is cut keeps a part of the hash, so that it still differs from all others.
-std::string shortened(const std::string& text, std::uint64_t number) {
-  constexpr std::size_t size_max = 90;
-  return text.size() <= size_max
-             ? text
-             : fmt::format("{}#{:08x}", beginning_of(text, size_max - 12), number & 0xffffffffU);
-}
-
 Sent sent_of(ServerId to, const json& body) {
   Sent sent{to, 0, type_of_body(body)};
   const auto term = body.find("term");
   if (term != body.end() && term->is_number_unsigned() && *term <= term_limit) sent.term = *term;
   return sent;
-}
-
-// What an action says of a body beside its type and term.
-std::string rest_text(json body) {
-  const Sent sent = sent_of(no_server, body);
-  if (sent.term > 0) body.erase("term");
-  if (sent.type != "Message" && body["type"] == sent.type) body.erase("type");
-  return members_text(body);
 }
 
 [[noreturn]] void reject(std::string_view where, const json& value, std::string_view accepted) {
@@ -116,14 +56,6 @@ std::uint64_t count_in(const json& value, std::string_view where) {
   if (value.is_null()) return 0;
   if (!value.is_number_unsigned()) reject(where, value, "a whole number from 0 on");
   return std::min(value.get<std::uint64_t>(), term_limit);
-}
-
-void leave_out(json& value, const std::set<std::string>& names) {
-  if (names.empty() || !value.is_structured()) return;
-  for (auto name = names.begin(); value.is_object() && name != names.end(); ++name) {
-    value.erase(*name);
-  }
-  for (json& one : value) leave_out(one, names);
 }
 
 void read_view(const json& view, int servers, bool is_recorded, Answer& answer) {
@@ -216,8 +148,9 @@ std::uint64_t number_of_json(const json& value) {
   std::string text = text_of_json(value);
   const std::uint64_t number = kit::hash_of_text(text);
   if (kit::is_kept(number)) return number;
-  kit::keep_datum(number, {std::move(text), shortened(plain_text(value), number),
-                           value.is_object() ? shortened(rest_text(value), number) : ""});
+  kit::keep_datum(number,
+                  {std::move(text), shortened(plain_text(value), number),
+                   value.is_object() ? shortened(members_text(rest_of_body(value)), number) : ""});
   return number;
 }
 
@@ -237,6 +170,21 @@ std::string type_of_body(const json& body) {
   const json& type = member_of(body, "type");
   if (type.is_null()) return "Message";
   return identifier_of(type.is_string() ? type.get<std::string>() : text_of_json(type));
+}
+
+json rest_of_body(json body) {
+  const Sent sent = sent_of(no_server, body);
+  if (sent.term > 0) body.erase("term");
+  if (sent.type != "Message" && body["type"] == sent.type) body.erase("type");
+  return body;
+}
+
+void leave_out(json& value, const std::set<std::string>& names) {
+  if (names.empty() || !value.is_structured()) return;
+  for (auto name = names.begin(); value.is_object() && name != names.end(); ++name) {
+    value.erase(*name);
+  }
+  for (json& one : value) leave_out(one, names);
 }
 
 std::string quoted_line(std::string_view line) {
@@ -303,12 +251,12 @@ std::uint64_t number_of_text(std::string_view text) {
   return number_of_json(json::parse(quoted.empty() ? text : quoted));
 }
 
-std::vector<std::string> assumptions_in(const json& greeting) {
-  const json& all = member_of(greeting, "assumes");
+std::vector<std::string> texts_in(const json& greeting, const char* name) {
+  const json& all = member_of(greeting, name);
   const auto is_text = [](const json& one) { return one.is_string(); };
   if (!all.is_null() && !(all.is_array() && std::ranges::all_of(all, is_text))) {
     throw kit::ProgramFault(fmt::format(
-        R"(the node program's answer to hello is wrong: assumes is {}; accepted: ["TEXT", ...])",
+        R"(the node program's answer to hello is wrong: {} is {}; accepted: ["TEXT", ...])", name,
         printable(beginning_of(text_of_json(all), 80))));
   }
   return all.is_null() ? std::vector<std::string>() : all.get<std::vector<std::string>>();
@@ -360,10 +308,34 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
   return part;
 }
 
+std::string note_in(const Answer& answer) {
+  return printable(beginning_of(text_in(object_in(answer.line()), "note").value_or(""), 500));
+}
+
 json recorded(const Answer& answer, const Dialect& dialect) {
   json part = defined_part(answer, dialect);
   if (answer.state) part["state"] = fmt::format("{:016x}", *answer.state);
   return part;
+}
+
+std::string visible_difference(const Answer& now, const Answer& old, bool only_view) {
+  const auto visible = [&](const Answer& one, const Answer& other) {
+    json all = defined_part(one, {});
+    if (one.panic) return all;
+    json part = {{"view", json::object()}, {"send", json::array()}};
+    for (const auto& [name, value] : one.view) {
+      if (other.view.contains(name)) part["view"][name] = all["view"][name];
+    }
+    if (only_view) return part;
+    std::vector<Sent> sent = one.sent;
+    std::ranges::stable_sort(sent, {}, &Sent::to);
+    for (const Sent& message : sent) {
+      part["send"].push_back({{"dest", fmt::format("n{}", message.to)},
+                              {"body", json::parse(kit::datum_of(message.body).json)}});
+    }
+    return part;
+  };
+  return first_difference(visible(now, old), "now", visible(old, now), "in the trace");
 }
 
 std::string first_difference(const json& one, std::string_view then, const json& other,

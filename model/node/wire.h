@@ -30,6 +30,10 @@ namespace scrutineer::node {
 [[nodiscard]] std::string identifier_of(std::string_view name);
 /// What a message with this body is called: an identifier.
 [[nodiscard]] std::string type_of_body(const nlohmann::json& body);
+/// The body without the type and the term that a message shows by itself.
+[[nodiscard]] nlohmann::json rest_of_body(nlohmann::json body);
+/// Removes the members with these names, at any depth.
+void leave_out(nlohmann::json& value, const std::set<std::string>& names);
 /// The beginning of a line, in quotes, and safe to print.
 [[nodiscard]] std::string quoted_line(std::string_view line);
 
@@ -121,16 +125,21 @@ struct Dialect {
 [[nodiscard]] nlohmann::json object_in(std::string_view line);
 /// The number of the datum in this text. REQUIRES: it is a value of a line that `object_in` takes.
 [[nodiscard]] std::uint64_t number_of_text(std::string_view text);
-/// The `assumes` of an answer to hello. Throws kit::ProgramFault.
-[[nodiscard]] std::vector<std::string> assumptions_in(const nlohmann::json& greeting);
+/// The `assumes` or the `hides` of an answer to hello. Throws kit::ProgramFault.
+[[nodiscard]] std::vector<std::string> texts_in(const nlohmann::json& greeting, const char* name);
 /// Throws as `object_in`. If the state is `known`, the line may have any value in its place.
 [[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect,
                                  const StateText* known = nullptr);
+/// The answer's `note`, safe to print. Only traces read it, so it is no part of the effect.
+[[nodiscard]] std::string note_in(const Answer& answer);
 /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
 [[nodiscard]] nlohmann::json recorded(const Answer& answer, const Dialect& dialect);
 /// Returns the members of the answer that the wire defines.
 [[nodiscard]] nlohmann::json defined_part(const Answer& answer, const Dialect& dialect);
 
+/// The first difference between a repaired program's answer and a recorded one, in a panic, in the
+/// messages, or in a member that both views have; empty if there is none.
+[[nodiscard]] std::string visible_difference(const Answer& now, const Answer& old, bool only_view);
 /// Returns `view.term is 1 THEN, and 2 NOW` of the first difference; empty if there is none.
 [[nodiscard]] std::string first_difference(const nlohmann::json& one, std::string_view then,
                                            const nlohmann::json& other, std::string_view now);

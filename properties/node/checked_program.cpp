@@ -53,6 +53,10 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   };
   described_.name = text_in("name", "node");
   described_.sentence = text_in("sentence", "a node program");
+  // Traces of release de478f2 may have any value under this name.
+  if (is_live() || hello.value("hides", json()).is_array()) {
+    for (std::string& name : texts_in(hello, "hides")) hidden_.insert(std::move(name));
+  }
   std::set<std::string> all = keys;
   try {
     read_settings(hello);

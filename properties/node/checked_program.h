@@ -39,6 +39,8 @@ class CheckedProgram {
   /// REQUIRES: is_live().
   [[nodiscard]] const Command& command() const { return copies_->command; }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
+  /// The members of bodies that traces do not show.
+  [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
   /// What is returned keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
 
@@ -96,6 +98,7 @@ class CheckedProgram {
 
   std::shared_ptr<Copies> copies_;
   std::string greeting_;
+  std::set<std::string> hidden_;
   std::deque<std::string> texts_;
   ServedProtocol described_;
   std::map<std::string_view, std::string> choices_;  // by their printable forms

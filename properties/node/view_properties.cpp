@@ -1,7 +1,6 @@
 #include "properties/node/view_properties.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
 #include <fmt/format.h>
@@ -10,6 +9,7 @@
 #include "model/raft/world_view.h"
 #include "model/user_text.h"
 #include "properties/raft/property_list.h"
+#include "properties/ready_premises.h"
 
 namespace scrutineer::node {
 namespace {
@@ -63,10 +63,8 @@ class Logs {
 
  private:
   [[nodiscard]] std::uint64_t count_in(ServerId i, std::string_view member) const {
-    const std::string& text = kit::datum_of(number(i, member)).json;
-    std::uint64_t count = 0;
-    std::from_chars(text.data(), text.data() + text.size(), count);
-    return count;
+    return static_cast<std::uint64_t>(
+        scrutineer::count_in(rules_.member(member), state_.node[at(i)]));
   }
 
   const Rules& rules_;

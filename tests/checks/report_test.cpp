@@ -42,7 +42,7 @@ TEST_CASE("report: a limit never reads like a proof") {
   CHECK(text.find("INCOMPLETE: the limit of 10 states was reached; nothing is proved") !=
         std::string::npos);
   CHECK(text.find("HOLDS") == std::string::npos);
-  CHECK(text.find("election_safety    undecided") != std::string::npos);
+  CHECK(text.find(" properties       undecided: the search ended early") != std::string::npos);
 }
 
 TEST_CASE("report: a search of no property says that it proves nothing about any") {

@@ -12,14 +12,6 @@ namespace {
 
 const std::string endless_hunt = "hunt raft --servers 5 --max-term 4 --set max_entries=2";
 
-std::string without_cost(const ProgramResult& result) {
-  std::string text;
-  for (const std::string& line : lines_of(result.out)) {
-    if (!line.starts_with("cost ")) text += line + "\n";
-  }
-  return text;
-}
-
 ProgramResult suite_of_hunt(const std::string& keys, const std::string& more = "--no-cache") {
   const TemporaryFolder folder;
   const std::string file = folder.write("gate.toml", "[[run]]\nsearch = 'hunt'\n" + keys);
@@ -84,7 +76,7 @@ TEST_CASE("hunt: a bound on states gives one report for any number of threads") 
   CHECK(has(one.out, "term_monotonic     violated in "));
   CHECK(has(one.out, "\nwidth 2 "));
   CHECK(has(one.out, " states was reached\n"));
-  CHECK(without_cost(run_line(line + "3")) == without_cost(one));
+  CHECK(steady_part(run_line(line + "3").out) == steady_part(one.out));
 }
 
 TEST_CASE("hunt: limits and signals end it with a report") {

@@ -75,7 +75,7 @@ void expect_inert_markdown(const std::string& text) {
       fence = ticks;
     } else {
       const std::string rest =
-          ticks.empty() ? line : line.substr(line.find(ticks + ": ") + ticks.size());
+          ticks.empty() ? line : line.substr(line.find(ticks, ticks.size()) + ticks.size());
       const bool is_summary = line.starts_with("<details><summary>");  // HTML, not Markdown
       CHECK_FALSE(has(rest, "<b>"));
       CHECK((is_summary || !(has(rest, "[link](") || has(rest, "```"))));

@@ -36,8 +36,9 @@ inline std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
+/// Also where a report has broken the line.
 inline bool has(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
+  return text.find(part) != std::string::npos || unbroken(text).find(part) != std::string::npos;
 }
 
 /// Fails the test if the text is no JSON.

@@ -31,7 +31,7 @@ TEST_CASE("protocol trace: a step has the line of the rule that took it") {
     CAPTURE(format);
     auto words = check;
     words.insert(words.end(), {"--format", format});
-    CHECK(has(run_inside(words).out, timeout + ")"));
+    CHECK(has(run_inside(words).out, request + ")"));
   }
 
   auto words = check;
@@ -60,14 +60,15 @@ TEST_CASE("protocol trace: of a property about steps it says what the last step 
     return text;
   };
   const std::string vote = why("vote_once_per_term", "vote_once");
-  CHECK_MESSAGE(has(vote, "n2 voted twice in term 1: at step 2 for itself, at step 3 for n1"),
-                vote);
+  CHECK_MESSAGE(
+      has(vote, "n2 voted for itself in term 1 at step 2.\nIt gave its vote to n1 at step 3 ("),
+      vote);
   const std::string lost = why("persist_vote", "vote_once");
   CHECK_MESSAGE(has(lost, "n1 voted for itself in term 1 at step 1."), lost);
-  CHECK_MESSAGE(has(lost, "Its crash at step 2 erased its vote"), lost);
+  CHECK_MESSAGE(has(lost, " erased its vote, so it can vote again in term 1."), lost);
   const std::string term = why("persist_term", "term_monotonic");
-  CHECK_MESSAGE(has(term, "The term of n1 had been "), term);
-  CHECK_MESSAGE(has(term, " at step 2, Crash(n1)"), term);
+  CHECK_MESSAGE(has(term, "n1 entered term 1 at step 1.\nIts crash at step 2"), term);
+  CHECK_MESSAGE(has(term, " took it back to term 0."), term);
 }
 
 // The node that becomes the primary is "normal" again, as in the beginning.

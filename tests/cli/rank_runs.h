@@ -34,10 +34,7 @@ inline std::string all_output(const std::string& line,
   const TemporaryFolder folder;
   const ProgramResult result =
       run(fmt::format("{0} --json {1}/json --trace {1}/trace", line, folder.path()));
-  std::string all = fmt::format("exit {}\n", result.exit_status);
-  for (const std::string& one : lines_of(result.out)) {
-    if (!one.starts_with("cost  ")) all += one + "\n";
-  }
+  std::string all = fmt::format("exit {}\n", result.exit_status) + steady_part(result.out);
   for (const std::string& name : names_in(folder.path())) {
     const std::string text = read_file(folder.path() + "/" + name);
     all += name == "json" ? without_costs(text) : text;

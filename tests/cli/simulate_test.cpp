@@ -10,14 +10,7 @@
 namespace scrutineer::test {
 namespace {
 
-// The report without its line of costs.
-std::string report_of(const ProgramResult& result) {
-  std::string text;
-  for (const std::string& line : lines_of(result.out)) {
-    if (!line.starts_with("cost ")) text += line + "\n";
-  }
-  return text;
-}
+std::string report_of(const ProgramResult& result) { return steady_part(result.out); }
 
 const std::string broken = sized("simulate write-up-fix --servers 4 --max-term 3",
                                  "simulate write-up-fix --servers 5 --max-term 4");
@@ -38,7 +31,7 @@ TEST_CASE("simulate: what it does not find is incomplete, whatever it walked, an
   CHECK(has(result.out, "\nINCOMPLETE: 3,000 random walks met no violation; nothing is proved\n"));
   CHECK(has(result.out, "  within servers 2, max_term 1,"));
   CHECK(!has(result.out, "HOLDS"));
-  CHECK(has(result.out, "  election_safety    undecided: no walk met a violation\n"));
+  CHECK(has(result.out, "  4 properties       undecided: no walk met a violation\n"));
   CHECK(has(result.out, "  leader_elected     holds: witness after 3 steps; met by walk "));
 }
 

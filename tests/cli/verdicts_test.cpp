@@ -15,8 +15,8 @@ std::vector<int> rows_of(const std::string& report) {
     std::string number = line.substr(0, line.find(' ', line.find_first_not_of(' ')));
     const std::size_t mark = number.find_first_not_of(" 0123456789");
     if (mark == 4) number.resize(4);  // of the row that decides
-    const bool is_row =
-        number.size() == 4 && number.find_first_not_of(" 0123456789") == number.npos;
+    const bool is_row = number.size() == 4 && number.back() != ' ' &&
+                        number.find_first_not_of(" 0123456789") == number.npos;
     if (is_row) rows.push_back(std::stoi(number));
   }
   return rows;
@@ -28,9 +28,9 @@ std::vector<int> rows_up_to(int last) {
   return rows;
 }
 
-// The first line of the verdict and the line of its bounds, the last two of a report.
+// The first line of the verdict and the line of its bounds, before the next command.
 std::string verdict_of(const std::string& report) {
-  const auto lines = lines_of(report);
+  const auto lines = lines_of(unbroken(without_next(report)));
   REQUIRE(lines.size() >= 2);
   return lines[lines.size() - 2] + "\n" + lines.back() + "\n";
 }

@@ -27,12 +27,23 @@ TEST_CASE("voting proof: a decision and a later election have quorums that do no
                                    "/tests/cli/protocols/one-change.lua --servers 4 --max-term 3 "
                                    "--set guards.own_entry_first=false --ascii --columns 100")
                               .out;
-  CHECK_MESSAGE(
-      has(unwrapped(out), "n2 had heard from n3, and n1 from n4: the two quorums do not meet"),
-      out);
+  CHECK_MESSAGE(has(unwrapped(out),
+                    "n2 had only n2 and n3 behind it at step 18, and none of them voted for n1"),
+                out);
   CHECK(std::regex_search(out, std::regex("\n   7  Vote t1 +leader t1 <")));
   CHECK(has(out, "of_term t1, without n2, heard {n1}"));
-  CHECK_FALSE(std::regex_search(out, std::regex("\n {20}.*\n {20}")));  // a cell's third line
+  CHECK_FALSE(std::regex_search(out.substr(0, out.find("\n  18!")),
+                                std::regex("\n {20}.*\n {20}")));  // a cell's third line
+}
+
+TEST_CASE("voting proof: a log may be a list of records, and a first state may break a property") {
+  const std::string out =
+      run_line("check " SCRUTINEER_SOURCE_DIR "/examples/protocols/raft-members.lua:early-change")
+          .out;
+  CHECK_MESSAGE(has(out, "n2 committed the entry {term 2, voters {n1 n2 n3}} at index 2"), out);
+  CHECK(has(out, "None of its voters had the entry: the two quorums do not meet."));
+  CHECK(has(node_report("changed_raft.py born-leading", "--property election_safety"),
+            "1. n1 led term 1 from the start.\n  2. n2 led term 1 from the start."));
 }
 
 TEST_CASE("voting proof: it says what each leader had heard") {
@@ -42,9 +53,9 @@ TEST_CASE("voting proof: it says what each leader had heard") {
                               guard + "=false")
                          .out);
   };
-  CHECK(has(why("wait_for_quorum"), "Timeout(n1), without having heard from anybody."));
-  CHECK(has(why("count_only_grants"), "Neither n1 nor n2 had a vote of term 1 from another"));
-  CHECK(has(why("check_vote_term"), "the two quorums do not meet"));
+  CHECK(has(why("wait_for_quorum"), "by its timeout at step 2 with its own vote alone."));
+  CHECK(has(why("count_only_grants"), "n2 sent n1 its Vote at step 3 without voting for it"));
+  CHECK(has(why("check_vote_term"), "acted on the vote that n2 had given it in term 1"));
 }
 
 TEST_CASE("voting proof: a node program's second vote has its cause") {

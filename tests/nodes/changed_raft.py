@@ -1,7 +1,8 @@
-"""The election of raft.py with one change that a sweep has to cope with.
+"""The election of raft.py with one change that a command has to cope with.
 
     changed_raft.py endless | late-terms | no-disk | misnamed
     changed_raft.py three-servers | asserts-three | greets-three
+    changed_raft.py only-role-and-term | refactored | born-leading
 """
 import sys
 
@@ -19,6 +20,8 @@ class Node(raft.Node):
         self.beats = 0
         if CHANGE == "late-terms" and not disk:
             self.term = 3
+        if CHANGE == "born-leading":
+            self.term, self.role = 1, "leader"
 
     def on_heartbeat(self):
         self.beats += CHANGE == "endless"
@@ -31,6 +34,11 @@ class Node(raft.Node):
             del answer["disk"]
         if CHANGE == "misnamed":
             answer["view"]["current_term"] = answer["view"].pop("term")
+        if CHANGE in ("only-role-and-term", "refactored"):
+            answer["view"] = {name: answer["view"][name] for name in ("role", "term")}
+        if CHANGE == "refactored":
+            answer["state"] = {"inner": answer["state"]}
+            answer["view"]["beats"] = self.beats
         return answer
 
 

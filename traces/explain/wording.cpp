@@ -12,7 +12,9 @@ std::size_t Citations::cite(std::size_t k) {
   return cited_.back();
 }
 
-std::string Citations::step(std::size_t k) { return fmt::format("step {}", cite(k)); }
+std::string Citations::step(std::size_t k) {
+  return k == 0 ? "the start" : fmt::format("step {}", cite(k));
+}
 
 std::string Citations::steps(const std::vector<std::size_t>& list) {
   std::vector<std::string> numbers;
@@ -26,6 +28,17 @@ Sentence Citations::sentence(std::string text) {
   Sentence sentence{std::move(text), std::move(cited_)};
   cited_.clear();
   return sentence;
+}
+
+bool Citations::add_to(Sentences& sentences, std::vector<std::string> clauses) {
+  std::erase(clauses, "");
+  if (clauses.empty()) return false;
+  std::string text = fmt::format("{}.", fmt::join(clauses, "; "));
+  // The name of a server or of an action keeps its spelling.
+  const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
+  if (end > 0 && text[end] == ' ') text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  sentences.push_back(sentence(std::move(text)));
+  return true;
 }
 
 std::string listed(const std::vector<std::string>& parts, std::string_view last) {

@@ -20,12 +20,14 @@ class Citations {
   /// outlive the citations.
   explicit Citations(const std::vector<std::size_t>* names = nullptr) : names_(names) {}
 
-  /// "step 3".
+  /// "step 3"; "the start" for 0.
   std::string step(std::size_t k);
   /// "steps 3, 5 and 8"; "step 3" for one. REQUIRES: not empty.
   std::string steps(const std::vector<std::size_t>& list);
   /// The sentence with the steps cited so far, which are then forgotten.
   [[nodiscard]] Sentence sentence(std::string text);
+  /// Adds one sentence made of the clauses that are not empty. Returns whether there are any.
+  bool add_to(Sentences& sentences, std::vector<std::string> clauses);
 
  private:
   std::size_t cite(std::size_t k);

@@ -2,6 +2,7 @@
 // line in the list.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <set>
@@ -31,6 +32,11 @@ struct RenderOptions {
   std::size_t from = 0;         // moments shown, first and last; at most those that there are
   std::optional<std::size_t> to;
   std::optional<ParentPage> parent;  // html: linked from the head of the page
+
+  [[nodiscard]] std::size_t first(const Story& story) const { return std::min(from, last(story)); }
+  [[nodiscard]] std::size_t last(const Story& story) const {
+    return std::min(to.value_or(story.length()), story.length());
+  }
 };
 
 struct TraceFormat {

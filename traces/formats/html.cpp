@@ -58,15 +58,18 @@ std::string parent_text(const std::optional<ParentPage>& parent) {
   return text + "</p>\n";
 }
 
+// A description ends with the settings that were changed, and the bounds have them all.
 std::string page_head(const Story& story, const std::string& title,
                       const std::optional<ParentPage>& parent) {
+  static const RE2 changed_settings(R"((^|;? )with [\w.]+=.*$)");
+  std::string own = story.description;
+  RE2::Replace(&own, changed_settings, "");
   return fmt::format(
       "<header class=\"page-head\">\n{}<h1>{}</h1>\n<p class=\"claim\">{}</p>\n<p>{}</p>\n"
       "</header>\n",
       parent_text(parent), markup_text(title), markup_text(claim_of(story)),
-      markup_text(story.description.empty()
-                      ? "within " + story.bounds
-                      : fmt::format("{}; within {}", story.description, story.bounds)));
+      markup_text(own.empty() ? "within " + story.bounds
+                              : fmt::format("{}; within {}", own, story.bounds)));
 }
 
 std::string filter(const Story& story) {
@@ -106,18 +109,13 @@ std::string stepper() {
 }
 
 std::string below(const Story& story) {
-  std::string settings;
-  for (const NamedValue& setting : story.settings) {
-    settings += fmt::format("<li>{}</li>\n", markup_text(html::setting_text(setting)));
-  }
   return fmt::format(
       "<section class=\"below\"><h2>All changes</h2>\n<div class=\"changes\">\n{}</div>\n"
       "<p class=\"aside\">{}</p></section>\n"
-      "<section class=\"below\"><h2>Settings</h2>\n<ul class=\"settings\">\n{}</ul></section>\n"
       "<section class=\"below\"><h2>The trace file</h2>\n<p class=\"aside\">Saved as FILE, it is "
       "what the command <code>replay</code> reads.</p>\n<details><summary>Show it</summary>"
       "<pre>{}</pre></details></section>\n",
-      html::changes_table(story), markup_text(cells_key(story, false, true)), settings,
+      html::changes_table(story), markup_text(cells_key(story, false, true)),
       markup_text(story.document()));
 }
 
@@ -127,14 +125,13 @@ std::string render_html(const Story& story, const RenderOptions& options) {
   const diagram::Diagram drawn = diagram::lay_out(story, options);
   const std::string title = fmt::format("{}: {}", story.variant, verdict_words(story));
   const bool is_good = story.kind == PropertyKind::reachable;
-  const std::size_t last = std::min(options.to.value_or(story.length()), story.length());
   std::string page = page_start(story, title);
   page += fmt::format("<body{}>\n{}", is_good ? " class=\"good\"" : "",
                       page_head(story, title, options.parent));
   page += fmt::format("<main>\n<div class=\"board\" id=\"board\" style=\"--natural: {}px\">\n{}",
                       drawn.width, picture(story, drawn));
   page += "<div class=\"panel\">\n" + stepper() + html::why(story);
-  for (std::size_t k = std::min(options.from, last); k <= last; ++k) {
+  for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
     page += html::step_card(story, k);
   }
   page += "</div>\n</div>\n" + below(story) + "</main>\n";
@@ -179,18 +176,9 @@ std::string sentence_text(const Sentence& sentence, const std::string& page) {
   return result;
 }
 
-// Whether the story's own property is decided here for the first time.
-bool is_decisive(const Story& story, std::size_t moment) {
-  const auto is_decided = [&](std::size_t k) {
-    const Standing standing = story.moments[k].properties.at(0);
-    return standing == Standing::violated || standing == Standing::witnessed;
-  };
-  return is_decided(moment) && (moment == 0 || !is_decided(moment - 1));
-}
-
 std::string classes_of(const Story& story, std::size_t moment, std::string_view base) {
   std::string classes(base);
-  if (is_decisive(story, moment)) classes += " decisive";
+  if (decisive_moment(story) == moment) classes += " decisive";
   if (!is_needed(story, moment)) classes += " spare";
   return classes;
 }
@@ -265,10 +253,10 @@ std::string notes_list(const Story& story, std::size_t moment) {
   return text.empty() ? "" : "<ul>\n" + text + "</ul>\n";
 }
 
-std::string log_text(const Moment& moment) {
-  if (moment.log.empty()) return "";
-  return fmt::format("<pre aria-label=\"the program's log\">{}</pre>\n",
-                     markup_text(fmt::format("{}", fmt::join(moment.log, "\n"))));
+std::string lines_block(std::string_view label, const std::vector<std::string>& lines) {
+  if (lines.empty()) return "";
+  return fmt::format("<pre aria-label=\"{}\">{}</pre>\n", label,
+                     markup_text(fmt::format("{}", fmt::join(lines, "\n"))));
 }
 
 // What fails, what was reached, what is still to come; the rest is only counted.
@@ -343,7 +331,9 @@ std::string step_card(const Story& story, std::size_t moment) {
       "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
       markup_text(m.action), moment, moment, markup_text(m.action), tags, notes_list(story, moment),
-      lanes_table(story, moment), log_text(m), standings(story, moment));
+      lanes_table(story, moment),
+      lines_block("what the step changed", m.changes) + lines_block("the program's log", m.log),
+      standings(story, moment));
 }
 
 std::string changes_table(const Story& story) {
@@ -360,7 +350,7 @@ std::string changes_table(const Story& story) {
         "<td class=\"mono\">{}</td>",
         classes_of(story, k, "change"), k, k, k, markup_text(m.action));
     for (std::size_t lane = 0; lane < m.lanes.size(); ++lane) {
-      const bool is_shown = k == 0 || m.lanes[lane].is_changed;
+      const bool is_shown = k == 0 || m.lanes[lane].is_changed || !m.lanes[lane].is_read.empty();
       const bool is_whole = k == 0 || !story.lanes[lane].leading;
       const std::string brief = with_lost(
           markup_text(is_whole ? m.lanes[lane].brief : m.lanes[lane].change), m.lanes[lane].lost,
@@ -374,18 +364,6 @@ std::string changes_table(const Story& story) {
     text += "</td></tr>\n";
   }
   return text + "</tbody>\n</table>\n";
-}
-
-std::string setting_text(const NamedValue& setting) {
-  std::string value;
-  if (const auto* number = std::get_if<std::int64_t>(&setting.second.form)) {
-    value = fmt::format("{}", *number);
-  } else if (const auto* truth = std::get_if<bool>(&setting.second.form)) {
-    value = *truth ? "true" : "false";
-  } else if (const auto* text = std::get_if<std::string>(&setting.second.form)) {
-    value = *text;
-  }
-  return fmt::format("{} = {}", setting.first, value);
 }
 
 }  // namespace scrutineer::html

@@ -21,7 +21,4 @@ namespace scrutineer::html {
 /// A row a moment: action, what changed by lane, and what else happened.
 [[nodiscard]] std::string changes_table(const Story& story);
 
-/// "max_term = 2".
-[[nodiscard]] std::string setting_text(const NamedValue& setting);
-
 }  // namespace scrutineer::html

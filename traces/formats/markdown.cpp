@@ -22,7 +22,8 @@ std::string action_text(const Story& story, const TableRow& row) {
   std::vector<std::string> messages;
   for (const std::size_t t : delivered)
     messages.push_back(markdown_text(message_text(story, t, "→")));
-  return fmt::format("▶ {}", fmt::join(messages, ", "));
+  return fmt::format("▶ {}{}", fmt::join(messages, ", "),
+                     story.moments[row.moment].is_fault ? " (crash)" : "");
 }
 
 std::string notes_text(const TableRow& row) {

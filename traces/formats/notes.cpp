@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "traces/explain/wording.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {
@@ -19,12 +20,9 @@ std::string joined(const Parts& parts, std::string_view between = ", ") {
 
 // "2", "2 and 5", "2, 5 and 7".
 std::string enumerated(const Indices& moments) {
-  std::string text;
-  for (std::size_t k = 0; k < moments.size(); ++k) {
-    if (k > 0) text += k + 1 < moments.size() ? ", " : " and ";
-    text += fmt::format("{}", moments[k]);
-  }
-  return text;
+  Parts numbers;
+  for (const std::size_t k : moments) numbers.push_back(std::to_string(k));
+  return listed(numbers);
 }
 
 // "a->n2"
@@ -84,6 +82,7 @@ class Notes {
     add_links();
     for (const std::string& remark : moment_.remarks) add(Note::Kind::remark, remark);
     if (options_.is_full) {
+      for (const std::string& change : moment_.changes) add(Note::Kind::log, change);
       for (const std::string& line : moment_.log) add(Note::Kind::log, "log: " + line);
       add_in_flight();
     }
@@ -233,7 +232,9 @@ std::string letter_of(std::size_t transit) {
 std::string message_text(const Story& story, std::size_t transit, std::string_view arrow) {
   const Transit& t = story.transits[transit];
   std::string label = t.label;
-  for (std::size_t at = 0; (at = label.find(' ', at)) != std::string::npos;) {
+  constexpr std::size_t unbroken_max = 50;
+  for (std::size_t at = 0;
+       t.label.size() <= unbroken_max && (at = label.find(' ', at)) != std::string::npos;) {
     label.replace(at, 1, no_break_space);
   }
   return fmt::format("{1}{0}{2}{0}{3}{4}{5}", no_break_space, letter_of(transit), label,
@@ -250,14 +251,21 @@ std::vector<Note> notes_on(const Story& story, std::size_t moment, const NoteOpt
   return Notes(story, moment, options).all();
 }
 
+std::optional<std::size_t> decisive_moment(const Story& story) {
+  for (std::size_t k = 0; k < story.moments.size(); ++k) {
+    const auto& standings = story.moments[k].properties;
+    if (standings.empty()) continue;
+    if (standings[0] == Standing::violated || standings[0] == Standing::witnessed) return k;
+  }
+  return std::nullopt;
+}
+
 std::string heading_of(const Story& story) {
-  const std::string says =
-      fmt::format("it says that {}{}.",
-                  story.kind == PropertyKind::reachable ? "this can happen: " : "", story.sentence);
+  const std::string says = "it" + claim_of(story).substr(story.property.size());
   const std::size_t last = story.length();
-  for (std::size_t k = 0; k <= last; ++k) {
-    const Standing standing = story.moments[k].properties.at(0);
-    if (standing != Standing::violated && standing != Standing::witnessed) continue;
+  if (const auto decisive = decisive_moment(story)) {
+    const std::size_t k = *decisive;
+    const Standing standing = story.moments[k].properties[0];
     const std::string what = fmt::format("{} is {}", story.property, standing_name(standing));
     if (k < last) {
       return fmt::format("A behaviour of {}; {} at {}: {}", steps_text(last), what, k, says);

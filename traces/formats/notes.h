@@ -21,8 +21,8 @@ struct Note {
 
 struct NoteOptions {
   std::string_view arrow = "->";  // between the lanes of a message
-  bool is_full = false;           // also the log, everything in flight, and every property
-  std::size_t from = 0;           // the first moment shown: letters of earlier ones are explained
+  bool is_full = false;  // also changes of state, the log, what is in flight, all properties
+  std::size_t from = 0;  // the first moment shown: letters of earlier ones are explained
 };
 
 /// "a", "b", ..., "z", "aa", "ab", ...: the letter of Story::transits[transit].
@@ -42,6 +42,9 @@ inline constexpr std::string_view no_break_space = "\xc2\xa0";
 /// properties whose standing changed.
 [[nodiscard]] std::vector<Note> notes_on(const Story& story, std::size_t moment,
                                          const NoteOptions& options);
+
+/// The first moment at which the property of the trace is violated or witnessed.
+[[nodiscard]] std::optional<std::size_t> decisive_moment(const Story& story);
 
 /// The heading: "election_safety is violated in 6 steps: it says that ...".
 [[nodiscard]] std::string heading_of(const Story& story);

@@ -9,20 +9,12 @@
 namespace scrutineer {
 namespace {
 
-std::size_t last_moment(const Story& story, const RenderOptions& options) {
-  return std::min(options.to.value_or(story.length()), story.length());
-}
-
-std::size_t first_moment(const Story& story, const RenderOptions& options) {
-  return std::min(options.from, last_moment(story, options));
-}
-
 class Rows {
  public:
   Rows(const Story& story, const RenderOptions& options, std::string_view message_arrow)
       : story_(story),
         options_(options),
-        first_(first_moment(story, options)),
+        first_(options.first(story)),
         note_options_{message_arrow, options.is_full, first_},
         lanes_(shown_lanes(story, options)) {}
 
@@ -59,18 +51,20 @@ class Rows {
     const auto to = place_of(transit.to);
     if (!from || !to || *from == *to) return;
     row.arrow = TableArrow{*from, *to, letter_of(moment.delivered[0])};
-    row.action = transit.label;
+    row.action = transit.label + (moment.is_fault ? " (crash)" : "");
     row.is_wide = false;
   }
 
   [[nodiscard]] std::optional<TableCell> cell(std::size_t k, std::size_t lane) const {
     const Moment& moment = story_.moments[k];
     const LaneState& state = moment.lanes[lane];
-    if (k == first_ || options_.is_full || state.is_changed) {
+    if (k == first_ || options_.is_full || state.is_changed || !state.is_read.empty()) {
       TableCell cell{state.text, state.brief, state.rank, state.is_up, false, state.lost};
       cell.is_long = story_.lanes[lane].leading.has_value();
       cell.is_cut = cell.is_long && !options_.is_full;
       if (cell.is_cut && k != first_) cell.text = cell.brief = state.change;
+      cell.is_reminder = cell.is_cut && !state.is_changed && moment.actor != lane;
+      cell.is_cut = cell.is_cut && state.is_read.empty();
       return cell;
     }
     if (moment.actor == lane) return TableCell{"(same)", "(same)", -1, true, true};
@@ -92,8 +86,11 @@ std::string cells_key(const Story& story, bool is_full, bool is_brief) {
   const auto& names = story.lanes[0].fields;
   const std::span leading(names.data(), *story.lanes[0].leading);
   const std::size_t more = std::min(key.find(';'), key.size());  // on lost entries
-  return fmt::format("a cell shows {}{}what the step changed{}", fmt::join(leading, ", "),
-                     leading.empty() ? "" : " and ", key.substr(more));
+  const bool has_read = !story.moments.back().lanes[0].is_read.empty();
+  return fmt::format("a cell shows {}{}what the step changed{}{}", fmt::join(leading, ", "),
+                     leading.empty() ? "" : " and ",
+                     has_read ? "; the last row adds what the property reads" : "",
+                     key.substr(more));
 }
 
 std::vector<std::size_t> shown_lanes(const Story& story, const RenderOptions& options) {
@@ -108,7 +105,7 @@ std::vector<TableRow> table_rows(const Story& story, const RenderOptions& option
                                  std::string_view message_arrow) {
   const Rows rows(story, options, message_arrow);
   std::vector<TableRow> all;
-  for (std::size_t k = first_moment(story, options); k <= last_moment(story, options); ++k) {
+  for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
     all.push_back(rows.row(k));
   }
   return all;
@@ -116,8 +113,8 @@ std::vector<TableRow> table_rows(const Story& story, const RenderOptions& option
 
 std::string left_out_text(const Story& story, const RenderOptions& options) {
   std::vector<std::string> parts;
-  const std::size_t first = first_moment(story, options);
-  const std::size_t last = last_moment(story, options);
+  const std::size_t first = options.first(story);
+  const std::size_t last = options.last(story);
   if (first > 0 || last < story.length()) {
     parts.push_back(fmt::format("steps {} to {} of {}", first, last, story.length()));
   }

@@ -22,6 +22,7 @@ struct TableCell {
   std::vector<std::string> lost = {};  // as in LaneState; the two texts do not have them
   bool is_long = false;                // of a lane with no short text: see Lane::leading
   bool is_cut = false;                 // a format with little room may cut it to two lines
+  bool is_reminder = false;            // the step has not changed it, but the property reads it
 };
 
 /// A delivery between two lanes that are shown.

@@ -40,6 +40,8 @@ void add_key(Text& text, const Story& story, const RenderOptions& options, const
   const Glyphs& marks = glyphs(options.use_unicode);
   std::string key = cells_key(story, options.is_full, table.is_brief);
   if (table.is_cut) key += "; ... more, which --full shows";
+  if (table.text.find("(same view)") != std::string::npos)
+    key += "; --full shows what changed behind a same view";
   if (!story.transits.empty()) {
     const std::string& to = story.lanes[story.transits[0].to].name;
     key += fmt::format("; {0}{1}{2} message {0}, to {2}", letter_of(0), marks.arrow, to);
@@ -83,13 +85,6 @@ void add_contrast(Text& text, const Story& story, const RenderOptions& options) 
   }
 }
 
-void add_closing(Text& text, const Story& story) {
-  for (const std::string& closing : closing_texts(story)) {
-    text.blank();
-    text.line(closing);
-  }
-}
-
 void add_outlook(Text& text, const Story& story) {
   const std::vector<Outlook>& outlook = story.explanation.outlook;
   if (outlook.empty()) return;
@@ -124,7 +119,10 @@ std::string text_of_trace(const Story& story, const RenderOptions& options) {
   add_key(text, story, options, table);
   add_proof(text, story.explanation);
   add_contrast(text, story, options);
-  add_closing(text, story);
+  for (const std::string& closing : closing_texts(story)) {
+    text.blank();
+    text.line(closing);
+  }
   add_outlook(text, story);
   return text.text();
 }

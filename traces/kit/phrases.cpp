@@ -9,6 +9,7 @@
 
 #include "model/kit/texts.h"
 #include "traces/kit/rulebook.h"
+#include "traces/proofs/ready.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::served {
@@ -50,17 +51,21 @@ ShownFields::ShownFields(std::span<const kit::FieldPlace> all) {
   lead_with(kit::FieldKind::term, "term");
 }
 
-std::string ShownFields::change_text(kit::Value before, kit::Value after) const {
+std::string ShownFields::change_text(kit::Value before, kit::Value after,
+                                     const std::set<std::string_view>* also) const {
   const std::span<const kit::FieldPlace> all = fields;
   std::vector<std::string> parts;
-  bool is_changed = false;
+  bool is_changed = also != nullptr && leading > 0;
   for (std::size_t k = 0, end = 0; k < all.size(); k = end) {
     const kit::FieldPlace& first = all[k];
     const bool is_whole = first.member.empty();
     end = k + 1;
     while (!is_whole && end < all.size() && all[end].member == first.member) ++end;
     const auto member = all.subspan(k, end - k);
-    if (kit::numbers_in(member, before) == kit::numbers_in(member, after)) continue;
+    const bool is_named = also != nullptr && std::ranges::any_of(member, [&](const auto& part) {
+                            return also->contains(part.name);
+                          });
+    if (!is_named && kit::numbers_in(member, before) == kit::numbers_in(member, after)) continue;
     is_changed = true;
     if (k < leading) continue;
     // describe() leaves out a member that is back at its initial value.
@@ -164,6 +169,12 @@ State Phrases::comparable(const Settings&, const Settings& there, State state) c
   return state;
 }
 
+Sentences Phrases::proof(const Settings& settings, const Trial& trial, const WorldPath& path,
+                         const std::vector<std::size_t>& numbers) const {
+  return proofs::ready_proof({settings.rulebook->catalogue, trial.machine(), path, numbers},
+                             trial.property().name);
+}
+
 bool Phrases::falls_away(const Settings&, const State&, const Action&) const { return false; }
 
 std::vector<Sentence> Phrases::allowance(std::string_view, bool) const { return {}; }
@@ -183,11 +194,10 @@ std::string Phrases::difference(const Fork& fork, Citations& cite) const {
 std::string Phrases::consequence(const Fork& fork, Citations& cite) const {
   const std::vector<std::size_t> missing = steps_left_out(fork);
   const std::string then =
-      missing.empty() ? "Then it is true that"
-                      : fmt::format("Then {} {} not possible, and it is true that",
-                                    cite.steps(missing), missing.size() == 1 ? "is" : "are");
-  return fmt::format("{} {}.", then,
-                     fork.there.rulebook->property(fork.there, fork.property).sentence);
+      missing.empty() ? "In the end"
+                      : fmt::format("Then {} {} not possible, and in the end", cite.steps(missing),
+                                    missing.size() == 1 ? "is" : "are");
+  return fmt::format("{} {} holds.", then, fork.property);
 }
 
 std::string Phrases::bounds_text(const scrutineer::Settings& values,

@@ -6,6 +6,7 @@
 // are the same for all.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -97,14 +98,11 @@ class Phrases {
 
   // ---- counterexamples
 
-  /// Why the end of a behaviour decides the trial's property. `numbers`: what the steps are called.
-  [[nodiscard]] virtual std::vector<Sentence> proof(const Settings& settings, const Trial& trial,
-                                                    const WorldPath& path,
-                                                    const std::vector<std::size_t>& numbers) const;
-
-  /// Whether its proofs are complete as they are. Else the needed steps that they leave out are
-  /// told before their last sentence (`traces/explain/slice.h`).
-  [[nodiscard]] virtual bool tells_causes() const { return false; }
+  /// Why the end of a behaviour decides the trial's property, if that is a ready one; else nothing,
+  /// and the proof goes by causes. `numbers`: what the steps are called.
+  [[nodiscard]] virtual Sentences proof(const Settings& settings, const Trial& trial,
+                                        const WorldPath& path,
+                                        const std::vector<std::size_t>& numbers) const;
 
   /// The settings with every rule as it should be.
   [[nodiscard]] virtual scrutineer::Settings right(const scrutineer::Settings& values) const;
@@ -133,8 +131,10 @@ class Phrases {
 struct ShownFields {
   explicit ShownFields(std::span<const kit::FieldPlace> all);
 
-  /// "leader t1, heard {}": the leading members, then the others that differ.
-  [[nodiscard]] std::string change_text(kit::Value before, kit::Value after) const;
+  /// "leader t1, heard {}": the leading members, then the others that differ or are named in
+  /// `also`.
+  [[nodiscard]] std::string change_text(kit::Value before, kit::Value after,
+                                        const std::set<std::string_view>* also = nullptr) const;
 
   std::vector<kit::FieldPlace> fields;
   std::size_t leading = 0;

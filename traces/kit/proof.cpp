@@ -10,12 +10,10 @@
 
 #include "model/kit/texts.h"
 #include "model/kit/why.h"
-#include "traces/explain/slice.h"
 #include "traces/explain/trial.h"
 #include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
-#include "traces/kit/quorums.h"
-#include "traces/kit/rulebook.h"
+#include "traces/proofs/elections.h"
 
 namespace scrutineer::served {
 namespace {
@@ -183,36 +181,19 @@ std::vector<Record> deciding_records(const Trial& trial, const WorldPath& path) 
 class Teller {
  public:
   Teller(const Catalogue& protocol, const Trial& trial, const WorldPath& path,
-         const std::vector<std::size_t>& numbers, bool tells_quorums)
+         const std::vector<std::size_t>& numbers)
       : protocol_(protocol),
         trial_(trial),
         path_(path),
         numbers_(numbers),
-        timeline_(trial.machine(), path, numbers),
-        quorums_(timeline_, tells_quorums) {}
+        timeline_(protocol, trial.machine(), path, numbers) {}
 
-  // Adds the sentence on one thing that decides the property, unless Raft's kind of proof has it.
-  void add(const auto& part, std::vector<Sentence>& proof) {
-    if (!is_left_to_quorums(part)) proof.push_back(sentence_on(part));
+  // Adds the sentence on one thing that decides the property, unless an election says it all.
+  void add(const auto& part, Sentences& proof) {
+    if (!is_left_to_election(part)) proof.push_back(sentence_on(part));
   }
-
-  bool is_left_to_quorums(const Turn& turn) {
-    return quorums_.takes_last_change(turn.server, turn.member.fields.data());
-  }
-
-  // Adds Raft's kind of proof for all that was added before, and the lines of the rules it cites.
-  void add_quorums(std::vector<Sentence>& proof) {
-    const std::vector<Sentence> sentences = quorums_.sentences();
-    std::vector<std::string> rules;
-    for (std::size_t k = 1; k <= path_.steps.size(); ++k) {
-      const auto cites = [&](const Sentence& one) {
-        return std::ranges::count(one.steps, numbers_[k]) > 0;
-      };
-      const std::string place = std::ranges::any_of(sentences, cites) ? new_place_of(k) : "";
-      if (!place.empty()) rules.push_back(kind_name(k) + place);
-    }
-    proof.insert(proof.end(), sentences.begin(), sentences.end());
-    if (!rules.empty()) proof.push_back({fmt::format("These steps ran {}.", listed(rules)), {}});
+  [[nodiscard]] Sentences of_quorums() const {
+    return proofs::quorum_sentences(timeline_, elected_, decisions_);
   }
 
   // "decided entry 1:n1 at 1 in t3: at step 19, ReceiveAppendReply(...), which n3 sent at step 16."
@@ -250,8 +231,7 @@ class Teller {
     std::string text = fmt::format("{} since {}, {}", lasting_text(standing, fields, since),
                                    cite.step(since), cause_text(since, false, cite));
     std::vector<std::string> earlier;
-    const bool has_quorum = quorums_.has_one_of(i);
-    for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max && !has_quorum; --k) {
+    for (std::size_t k = since - 1; k > 0 && earlier.size() < earlier_max; --k) {
       const bool is_changed =
           state_after(path_, k).node[at(i)] != state_after(path_, k - 1).node[at(i)];
       if (is_changed && timeline_.sent_at(k) != 0) earlier.push_back(cause_text(k, true, cite));
@@ -338,17 +318,23 @@ class Teller {
     return k;
   }
 
-  bool is_left_to_quorums(kit::Value mark) {
-    quorums_.note_decision(step_of(mark));
-    return false;
+  bool notes_election(ServerId i, std::size_t k) {
+    if (timeline_.leads(k, i)) elected_.emplace(timeline_.election_of(i, k).step, i);
+    return timeline_.leads(k, i);
   }
-  bool is_left_to_quorums(const Record& record) {
-    return quorums_.takes_record(record.server, step_of(record));
+  bool is_left_to_election(const Record& record) {
+    return trial_.machine().protocol().record_name() == "elected" &&
+           notes_election(record.server, step_of(record));
   }
-  bool is_left_to_quorums(const Lasting& standing) {
-    std::vector<const kit::FieldPlace*> members;
-    for (const Member& one : standing.members) members.push_back(one.fields.data());
-    return quorums_.takes_members(standing.server, members, step_of(standing));
+  bool is_left_to_election(const Lasting& standing) {
+    const auto count = [&](std::string_view name) {
+      return std::ranges::count(standing.members, name,
+                                [](const Member& one) { return one.fields[0].name; });
+    };
+    const std::size_t k = step_of(standing);
+    if (timeline_.sender_to(standing.server, k) != no_server) decisions_.push_back(k);
+    return count("role") > 0 && notes_election(standing.server, path_.steps.size()) &&
+           count("role") + count("term") == std::ssize(standing.members);
   }
 
   // "n1 has been leader", "The flag leads of n1 has been true", or "n1: t1 voted_for n2".
@@ -367,20 +353,10 @@ class Teller {
                        kit::describe("", fields, state.node[at(i)]));
   }
 
-  [[nodiscard]] const std::string& kind_name(std::size_t k) const {
-    return trial_.machine().kinds().names.at(timeline_.action(k).kind);
-  }
-  // " (my-raft.lua:97)". A proof gives the line of a rule once.
-  [[nodiscard]] std::string new_place_of(std::size_t k) {
-    const std::string place = protocol_.place_of_step(kind_name(k));
-    const bool is_new = !place.empty() && placed_.insert(timeline_.action(k).kind).second;
-    return is_new ? fmt::format(" ({})", place) : "";
-  }
-
   // "ReceiveVote(n3>n1) (my-raft.lua:97) at step 6, which n3 sent at step 5".
   [[nodiscard]] std::string cause_text(std::size_t k, bool says_when, Citations& cite) {
     const kit::Action& action = timeline_.action(k);
-    std::string text = timeline_.text(k) + new_place_of(k);
+    std::string text = timeline_.text(k) + timeline_.new_line_of(k);
     if (says_when) text += " at " + cite.step(k);
     if (timeline_.sent_at(k) == 0) return text;
     const ServerId from = trial_.machine().protocol().envelope(action.message).from;
@@ -391,18 +367,15 @@ class Teller {
   const Trial& trial_;
   const WorldPath& path_;
   const std::vector<std::size_t>& numbers_;
-  voting::Timeline timeline_;
-  QuorumProof quorums_;
-  std::set<unsigned> placed_;  // kinds of steps whose line is said
+  proofs::Timeline timeline_;
+  std::set<std::pair<std::size_t, ServerId>> elected_;
+  std::vector<std::size_t> decisions_;  // the deliveries that gave members their values
 };
 
-}  // namespace
-
-std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& trial,
-                                     const WorldPath& path,
-                                     const std::vector<std::size_t>& numbers) const {
-  Teller teller(settings.rulebook->catalogue, trial, path, numbers, !tells_causes());
-  std::vector<Sentence> proof;
+Sentences proof_by_causes(const Catalogue& protocol, const Trial& trial, const WorldPath& path,
+                          const std::vector<std::size_t>& numbers) {
+  Teller teller(protocol, trial, path, numbers);
+  Sentences proof;
   const std::vector<Record> records = deciding_records(trial, path);
   for (const Record& one : records) teller.add(one, proof);
   std::vector<Turn> turns = deciding_turns(trial, path);
@@ -413,33 +386,39 @@ std::vector<Sentence> Phrases::proof(const Settings& settings, const Trial& tria
   } else {
     turns = beside(std::move(turns), standings);
   }
-  std::erase_if(turns, [&](const Turn& one) { return teller.is_left_to_quorums(one); });
   for (const Lasting& one : standings) teller.add(one, proof);
   for (const Turn& one : turns) proof.push_back(teller.sentence_on(one));
-  for (const kit::Value mark : deciding_marks(trial, path)) teller.add(mark, proof);
-  teller.add_quorums(proof);
+  for (const kit::Value mark : deciding_marks(trial, path))
+    proof.push_back(teller.sentence_on(mark));
+  for (Sentence& one : teller.of_quorums()) proof.push_back(std::move(one));
   if (auto reason = teller.sentence_on_last_input()) proof.push_back(*std::move(reason));
-  const bool is_witness = trial.property().kind == PropertyKind::reachable;
-  proof.push_back({(is_witness ? "So this is reached: " : "So it is not true that ") +
-                       trial.property().sentence + ".",
-                   {}});
   return proof;
 }
 
+}  // namespace
+
 Explained explain(const Settings& settings, std::string_view property, const Path<Model>& path) {
   Explained explained;
-  if (path.steps.empty()) return explained;
   Explanation& explanation = explained.explanation;
   const Trial trial = trial_of(settings, property);
   const Phrases& phrases = settings.rulebook->phrases;
+  if (path.steps.empty()) {
+    if (trial.decides(path.initial, path.initial))
+      explanation.proof = phrases.proof(settings, trial, path, {0});
+    return explained;
+  }
+  bool is_ready = false;
   Slice slice =
       slice_of(trial, path, [&](const WorldPath& part, const std::vector<std::size_t>& numbers) {
-        return phrases.proof(settings, trial, part, numbers);
+        const Sentences ready = phrases.proof(settings, trial, part, numbers);
+        is_ready |= !ready.empty() && part.steps.size() == path.steps.size();
+        return is_ready ? ready
+                        : proof_by_causes(settings.rulebook->catalogue, trial, part, numbers);
       });
   explanation.proof = slice.proof;
-  if (!phrases.tells_causes()) {
-    const std::vector<Sentence> more = uncited_causes(trial.machine(), path, slice);
-    explanation.proof.insert(explanation.proof.end() - 1, more.begin(), more.end());
+  if (!is_ready) {
+    const Sentences more = uncited_causes(trial.machine(), path, slice);
+    explanation.proof.insert(explanation.proof.end(), more.begin(), more.end());
   }
   explanation.is_needed = std::move(slice.is_needed);
   explanation.causes = std::move(slice.causes);

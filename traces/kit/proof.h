@@ -1,10 +1,9 @@
 // Why a behaviour of a served protocol breaks a property, or reaches it.
 //
-// Idea: without words of the protocol there still is a proof by causes. For each server whose state
-// decides the property: since when it is so, by which message, sent when; and the messages that
-// changed it before. Where nodes have Raft's members, it speaks of quorums and votes (`quorums.h`).
-// The needed steps, the rule to blame and the contrast are those of `traces/explain/`, and the
-// texts come from the lists of members.
+// Idea: a ready property has a proof in `traces/proofs/`. Any other has a proof by causes. For each
+// server whose state decides the property: since when it is so, by which message, sent when; the
+// messages that changed it before; and how it was elected, if it leads. The needed steps, the rule
+// to blame and the contrast come from `traces/explain/`, and the texts from the lists of members.
 #pragma once
 
 #include <optional>
@@ -27,7 +26,7 @@ struct Explained {
   std::optional<PassingRun> passing;  // beside a contrast
 };
 
-/// Of `path`, whose end decides `property`; empty if it has no steps.
+/// Of `path`, whose end decides `property`. Without steps, only a ready property has a proof.
 [[nodiscard]] Explained explain(const Settings& settings, std::string_view property,
                                 const Path<Model>& path);
 

@@ -18,8 +18,11 @@ namespace {
 using kit::FieldKind;
 using kit::FieldPlace;
 
-// Whether a lane says it by itself: `up` is its tone.
-bool is_shown(const FieldPlace& field) { return field.name != "up"; }
+// A lane has `up` as its tone, and a node program's panic has a remark.
+bool is_shown(const FieldPlace& field) {
+  return field.name != "up" &&
+         (field.name != "panic" || std::ranges::count(field.words, "panicked") == 0);
+}
 
 LaneState lane_state(const Settings& settings, std::span<const FieldPlace> fields, kit::Value value,
                      Phrases::Signs signs, bool is_up = true) {
@@ -268,6 +271,26 @@ Moment moment_of(const State* before, const Action* action, const State& state,
   return moment;
 }
 
+// In the end a reader has to see the clash, also at the servers that the last step has not changed.
+void show_read_members(Story& story, const KitTrace& trace, std::vector<std::string_view> reads) {
+  const std::size_t last = story.length();
+  if (last == 0 || !story.lanes[0].leading || trace.property == no_property) return;
+  const kit::Protocol& protocol = *trace.settings.rules;
+  if (std::ranges::count(reads, protocol.mark_name()) > 0) reads.emplace_back("commit");
+  const ShownFields shown(protocol.node_fields());
+  for (ServerId i = 1; i <= protocol.servers(); ++i) {
+    LaneState& lane = story.moments.back().lanes[at(i) - 1];
+    std::set<std::string_view> read = {lane.is_up ? "" : "up"};
+    for (const FieldPlace& field : shown.fields) {
+      if (!is_shown(field)) continue;
+      lane.is_read.push_back(reads.empty() || std::ranges::count(reads, field.name) > 0);
+      if (lane.is_read.back()) read.insert(field.name);
+    }
+    lane.change = shown.change_text(state_after(trace.path, last - 1).node[at(i)],
+                                    state_after(trace.path, last).node[at(i)], &read);
+  }
+}
+
 void explain_losses(Story& story) {
   for (const Moment& moment : story.moments) {
     for (const LaneState& lane : moment.lanes) {
@@ -367,8 +390,8 @@ Story tell(const KitTrace& trace) {
   const Settings& settings = trace.settings;
   const Rulebook& rulebook = *settings.rulebook;
   const auto properties = on_worlds(shown_properties(settings, trace.property));
-  Story story =
-      begin_story(rulebook.catalogue.name, trace.variant, trace.description, settings.values);
+  Story story = begin_story(rulebook.catalogue.name, trace.variant,
+                            rulebook.catalogue.without_promise(trace.description), settings.values);
   story.bounds = rulebook.phrases.bounds_text(settings.values, std::nullopt);
   story.lanes = lanes_of(settings);  // also of what is there for this property only
   tell_properties(story, properties);
@@ -377,8 +400,8 @@ Story tell(const KitTrace& trace) {
   story.brief_key = std::move(key.brief);
   story.variables = variables_of(settings);
 
-  MessageTracing messages(*settings.machine);
   story.moments.push_back(moment_of(nullptr, nullptr, trace.path.initial, settings));
+  MessageTracing messages(*settings.machine, story, trace.path.initial);
   tell_standings<State>(story.moments.back(), nullptr, properties, nullptr, trace.path.initial);
   const State* before = &trace.path.initial;
   for (const auto& [action, state] : trace.path.steps) {
@@ -400,10 +423,9 @@ Story tell(const KitTrace& trace) {
     before = &state;
   }
   if (trace.sequel) tell_sequel(story, trace);
+  if (!trace.sequel && !properties.empty()) show_read_members(story, trace, properties[0].reads);
   explain_losses(story);
-  MessageFates fates = std::move(messages).finished();
-  close_ranks(settings, fates.transits);
-  tell_messages(story, std::move(fates));
+  close_ranks(settings, story.transits);
   return story;
 }
 

@@ -8,8 +8,10 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "model/node/plain_text.h"
 #include "model/user_text.h"
 #include "traces/json/place.h"
+#include "traces/text/amounts.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::node {
@@ -76,7 +78,8 @@ void tell_panic(const Exchange& one, Story& story) {
   if (proof.empty() || one.step != story.length()) return;
   std::string quoted =
       fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
-  if (!log.empty()) {
+  if (!log.empty() &&
+      text[0].starts_with("the program ")) {  // it has ended without a text of its own
     quoted += fmt::format(" Its standard error ends with \"{}\".", fmt::join(log, "\", \""));
   }
   proof.insert(proof.begin(), {std::move(quoted), {one.step}});
@@ -110,6 +113,8 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
     if (one.crash_point > 0) told["crash_point"] = one.crash_point;
     if (!one.log.empty()) told["log"] = one.log;
     if (!one.line.empty()) told["line"] = one.line;
+    if (!one.note.empty()) told["note"] = one.note;
+    if (!one.changes.empty()) told["changes"] = one.changes;
   }
   const json all = {{"wire", 1},
                     {"hello", json::parse(settings.rulebook->described.program->greeting())},
@@ -150,7 +155,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
         run.push_back({one.at("step"), JsonPlace(one).member("server").integer(1, servers),
                        Request::of(one.at("request")), one.value("is_preview", false),
                        one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
-                       one.value("line", "")});
+                       one.value("line", ""), one.value("note", ""),
+                       one.value("changes", std::vector<std::string>())});
         answers.push_back(text_of_json(one.at("answer")));
       }
       teach(*program, run, answers);
@@ -172,25 +178,36 @@ Story story_of(served::KitTrace trace) {
   const Dialect& dialect = rules.program().dialect;
   const auto program = std::make_shared<Program>(nullptr, "", Dialect{dialect.servers, {}, true});
   std::vector<std::string> answers;
-  for (const Exchange& one : run) answers.push_back(text_of_json(recorded(*one.answer, dialect)));
+  std::set<std::uint64_t> bodies;
+  for (const Exchange& one : run) {
+    answers.push_back(text_of_json(recorded(*one.answer, dialect)));
+    for (const Sent& sent : one.answer->sent) bodies.insert(sent.body);
+  }
   Run taught = run;
   teach(*program, taught, answers);
-  trace.settings.rules = rules.with(program);
+  trace.settings.rules =
+      rules.with(program, body_texts(bodies, trace.settings.rulebook->described.program->hidden()));
   trace.settings.machine =
       std::make_shared<const kit::Machine>(trace.settings.rules, trace.settings.machine->bounds());
   Story story = tell_explained(trace);
+  for (std::string* key : {&story.key, &story.brief_key}) {
+    if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
+  }
   for (const Exchange& one : run) {
-    if (one.is_preview) continue;
     Moment& moment = story.moments.at(one.step);
-    for (const std::string& line : lines_in(one.log)) {
-      moment.log.push_back(one.step == 0 ? fmt::format("n{}: {}", one.server, line) : line);
-    }
+    for (const std::string& change : one.changes) moment.changes.push_back(printable(change));
+    if (one.is_preview) continue;
+    const std::string who = one.step == 0 ? fmt::format("n{}: ", one.server) : "";
+    for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
+    const auto place = one.step == 0 ? moment.remarks.end() : moment.remarks.begin();
+    if (!one.note.empty()) moment.remarks.insert(place, who + printable(one.note));
     if (one.answer->panic) tell_panic(one, story);
     if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) continue;
     const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
-    moment.remarks.push_back(fmt::format(
-        "n{} crashes inside this step: {} of its {} messages have left, and its disk has {}",
-        one.server, point.sent, one.answer->sent.size(), kit::datum_of(point.disk).text));
+    moment.remarks.push_back(
+        fmt::format("n{} crashes inside this step, after {} of its {}; its disk {}", one.server,
+                    point.sent, count_text(one.answer->sent.size(), "message", "messages"),
+                    point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
   }
   return story;
 }
@@ -201,57 +218,6 @@ std::string requests_text(const std::string& hello, const Run& run, ServerId ser
     if (one.server == server && !one.is_preview) text += one.text() + "\n";
   }
   return text;
-}
-
-std::optional<Departure> departure_from(const Run& run, Program& program) {
-  Run again = run;
-  std::array<std::uint64_t, servers_max + 1> disks{};
-  std::array<const Answer*, servers_max + 1> last{};
-  std::optional<Departure> found;
-  const auto depart = [&](const Exchange& one, const std::string& text) {
-    if (!found && !text.empty()) found = {one.step, fmt::format("n{} {}", one.server, text)};
-  };
-  const auto prepare = [&](Exchange& one) {
-    if (one.request.kind == Request::Kind::start) one.request.what = disks[at(one.server)];
-    if (one.request.kind != Request::Kind::input) return;
-    const json name = json::parse(kit::datum_of(one.request.what).json);
-    if (!last[at(one.server)]->inputs.contains(name)) depart(one, "no longer offers this input");
-  };
-  const auto compare = [&](const Exchange& one) {
-    const Answer& now = *(last[at(one.server)] = one.answer);
-    if (!now.fault.empty())
-      throw kit::ProgramFault("the node program's answer is wrong: " + now.fault);
-    json old_part = defined_part(*run[static_cast<std::size_t>(&one - again.data())].answer, {});
-    json new_part = defined_part(now, {});
-    for (json* part : {&old_part, &new_part}) {
-      for (const char* name : {"state", "disk", "crash_points", "inputs", "bound"})
-        part->erase(name);
-      if (one.is_preview) part->erase("send");
-      if (!part->contains("panic")) part->emplace("view", json::object());
-    }
-    if (old_part.contains("view") && new_part.contains("view")) {  // a view may show more now
-      const json view = std::exchange(new_part["view"], json::object());
-      for (const auto& [name, value] : old_part["view"].items()) {
-        new_part["view"][name] = view.value(name, json());
-      }
-    }
-    const std::string difference = first_difference(new_part, "now", old_part, "in the trace");
-    if (!difference.empty()) depart(one, "now does otherwise: " + difference);
-    if (one.crash_point > now.crash_points.size()) depart(one, "no longer has this crash point");
-    if (found) return false;
-    if (one.is_preview) return true;
-    disks[at(one.server)] =
-        one.crash_point == 0 ? now.disk : now.crash_points[one.crash_point - 1].disk;
-    if (one.crash_point == 0) return true;
-    const Answer& old = *run[static_cast<std::size_t>(&one - again.data())].answer;
-    if (old.crash_points.at(one.crash_point - 1).sent !=
-        now.crash_points[one.crash_point - 1].sent) {
-      depart(one, "has now sent other messages by this crash point");
-    }
-    return !found;
-  };
-  program.play(again, prepare, compare);
-  return found;
 }
 
 }  // namespace scrutineer::node

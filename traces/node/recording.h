@@ -6,7 +6,6 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,13 +30,5 @@ namespace scrutineer::node {
 
 /// The lines that take one node through the run, `hello` first.
 [[nodiscard]] std::string requests_text(const std::string& hello, const Run& run, ServerId server);
-
-struct Departure {
-  std::size_t step;
-  std::string text;  // "n2 now answers otherwise: view.role is ..."
-};
-/// Gives the requests of a recorded run to new processes of a program. Returns where a node first
-/// shows, sends or offers something else. Its `state` and `disk` are its own business.
-[[nodiscard]] std::optional<Departure> departure_from(const Run& run, Program& program);
 
 }  // namespace scrutineer::node

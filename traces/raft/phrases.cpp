@@ -11,9 +11,10 @@
 
 #include "model/raft/setting_table.h"
 #include "properties/raft/property_list.h"
+#include "traces/proofs/elections.h"
+#include "traces/proofs/ready.h"
 #include "traces/raft/first_format.h"
 #include "traces/raft/history.h"
-#include "traces/raft/proof.h"
 #include "traces/raft/surroundings.h"
 #include "traces/raft/words.h"
 #include "traces/text/amounts.h"
@@ -152,15 +153,13 @@ class Phrases final : public served::Phrases {
              })}};
   }
 
-  [[nodiscard]] std::vector<Sentence> proof(
-      const served::Settings& settings, const Trial& trial, const WorldPath& path,
-      const std::vector<std::size_t>& numbers) const override {
-    std::vector<Sentence> sentences =
-        proof_of(History(settings, path, numbers), trial.property().name);
-    if (!sentences.empty()) return sentences;
-    return served::Phrases::proof(settings, trial, path, numbers);
+  [[nodiscard]] Sentences proof(const served::Settings& settings, const Trial& trial,
+                                const WorldPath& path,
+                                const std::vector<std::size_t>& numbers) const override {
+    const History history(settings, path, numbers);
+    const Sentences own = surroundings_proof(history, trial.property().name);
+    return own.empty() ? proofs::ready_proof(history, trial.property().name) : own;
   }
-  [[nodiscard]] bool tells_causes() const override { return true; }
 
   // Also with what stands around the election as it should be: clocks that do not lag, leases
   // counted from the request, tokens that only grow, nobody removed, the newest leader kept.
@@ -400,32 +399,24 @@ std::string text_at(const served::Fork& fork, const History& h, const std::strin
   }
 }
 
-std::vector<std::string> names_of(const std::vector<ServerId>& servers) {
-  std::vector<std::string> names;
-  for (const ServerId i : servers) names.push_back(name_of(i));
-  return names;
-}
-
 std::string elected_text(const History& there, int term) {
-  std::vector<ServerId> elected;
-  for (ServerId i = 1; i <= there.settings().servers; ++i) {
-    if (there.was_elected(there.length(), i, term)) elected.push_back(i);
+  for (const Election& one : there.elections()) {
+    if (one.term == term) return fmt::format("n{} alone is elected in term {}", one.leader, term);
   }
-  if (elected.empty()) return fmt::format("nobody is elected in term {}", term);
-  return fmt::format("{} alone is elected in term {}", listed(names_of(elected)), term);
+  return fmt::format("nobody is elected in term {}", term);
 }
 
 // How the schedule ends under the other rules, as far as the property is about it; empty where
 // there are no words for it.
 std::string ending_text(const History& h, std::string_view property, const History& there) {
-  if (property == "election_safety") return elected_text(there, disputed_term(h, h.length()));
+  if (property == "election_safety") return elected_text(there, proofs::rivals(h).at(0).term);
   if (property == "term_monotonic") return "no term falls";
   if (property == "vote_once") return "no vote changes within its term";
   if (const std::string text = surroundings_ending(property, there); !text.empty()) return text;
-  const auto leaders = leaders_at(there, there.length());
+  const auto leaders = there.leaders(there.length());
   if (property == "leader_has_quorum" || property == "single_leader") {
     if (leaders.empty()) return "nobody leads";
-    const std::string who = listed(names_of(leaders));
+    const std::string who = names_of(leaders);
     return property == "single_leader"
                ? fmt::format("{} alone leads", who)
                : fmt::format("{} leads, with a majority that voted for it or left its term", who);

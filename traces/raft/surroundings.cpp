@@ -7,10 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/raft/protocols.h"
 #include "model/raft/setting_table.h"
-#include "traces/explain/wording.h"
-#include "traces/raft/history.h"
+#include "traces/proofs/elections.h"
 
 namespace scrutineer::raft {
 namespace {
@@ -174,9 +172,6 @@ void add_surroundings_remarks(const served::Settings& settings, const served::St
 
 namespace {
 
-using mitigations::Fencing;
-using Sentences = std::vector<Sentence>;
-
 // The last step up to `k` whose action is such; 0 if none is.
 template <class IsWanted>
 std::size_t last_step(std::size_t k, const IsWanted& is_wanted) {
@@ -196,7 +191,7 @@ ServerId kept_by(const kit::Action& repair) {
 // The servers that lead and believe that they hold the lease, ascending.
 std::vector<ServerId> believers_at(const History& h, std::size_t k) {
   std::vector<ServerId> believers;
-  for (const ServerId i : leaders_at(h, k)) {
+  for (const ServerId i : h.leaders(k)) {
     if (h.server(k, i).up && h.member(k, i).lease.left > 0) believers.push_back(i);
   }
   return believers;
@@ -205,7 +200,7 @@ std::vector<ServerId> believers_at(const History& h, std::size_t k) {
 // A leader, and a live server that is more than one term ahead of it; `no_server` twice if none is.
 std::pair<ServerId, ServerId> leader_and_server_ahead(const History& h) {
   const std::size_t last = h.length();
-  for (const ServerId leader : leaders_at(h, last)) {
+  for (const ServerId leader : h.leaders(last)) {
     for (ServerId i = 1; i <= h.settings().servers; ++i) {
       const Server& other = h.server(last, i);
       if (other.up && other.term > h.server(last, leader).term + 1) return {leader, i};
@@ -338,15 +333,12 @@ Sentences no_stale_write(const History& h) {
 Sentences repair_keeps_newest(const History& h) {
   const std::size_t last = h.length();
   const ServerId kept = kept_by(h.action(last));
-  Sentences sentences;
+  Sentences sentences = {election_sentence(h, h.election_of(kept, last - 1))};
   Citations cite = h.citations();
-  const Election* e = h.last_election(kept);
-  if (e != nullptr) sentences.push_back(election_sentence(h, *e));
   std::vector<std::string> stopped;
   for (ServerId i = 1; i <= h.settings().servers; ++i) {
     if (!h.server(last - 1, i).up || h.server(last, i).up) continue;
-    const Election* other = h.last_election(i);
-    if (other != nullptr) sentences.push_back(election_sentence(h, *other));
+    sentences.push_back(election_sentence(h, h.election_of(i, last - 1)));
     stopped.push_back(fmt::format("{} of term {}", name_of(i), h.server(last - 1, i).term));
   }
   sentences.push_back(
@@ -364,20 +356,8 @@ Sentence nothing_wrong_sentence(const History& h) {
       cite.step(h.length())));
 }
 
-Sentences leading_sentences(const History& h, const std::vector<ServerId>& leaders) {
-  std::vector<const Election*> elections;
-  for (const ServerId i : leaders) {
-    if (const Election* e = h.last_election(i)) elections.push_back(e);
-  }
-  std::sort(elections.begin(), elections.end(),
-            [](const Election* a, const Election* b) { return a->step < b->step; });
-  Sentences sentences;
-  for (const Election* e : elections) sentences.push_back(election_sentence(h, *e));
-  return sentences;
-}
-
 Sentences no_false_alarm(const History& h) {
-  Sentences sentences = leading_sentences(h, leaders_at(h, h.length()));
+  Sentences sentences = election_sentences(h, last_elections(h, h.leaders(h.length())));
   sentences.push_back(nothing_wrong_sentence(h));
   return sentences;
 }
@@ -386,7 +366,7 @@ Sentences no_false_term_alarm(const History& h) {
   const std::size_t last = h.length();
   const auto [leader, ahead] = leader_and_server_ahead(h);
   if (leader == no_server) return {};
-  Sentences sentences = leading_sentences(h, {leader});
+  Sentences sentences = {election_sentence(h, h.election_of(leader, last))};
   Citations cite = h.citations();
   sentences.push_back(cite.sentence(
       fmt::format("{} entered term {} at {}, more than one ahead of term {}.", name_of(ahead),
@@ -396,20 +376,11 @@ Sentences no_false_term_alarm(const History& h) {
   return sentences;
 }
 
-Sentences two_leaders_at_most(const History& h) {
-  Sentences sentences = leading_sentences(h, leaders_at(h, h.length()));
-  Citations cite = h.citations();
-  sentences.push_back(cite.sentence(
-      fmt::format("All of them lead after {}: none has heard of another.", cite.step(h.length()))));
-  return sentences;
-}
-
 // Why nobody noticed: the leaders of the disputed term led one after the other.
 Sentences silence_sentences(const History& h) {
-  const int term = disputed_term(h, h.length());
-  Sentences sentences;
-  for (const Election& e : h.elections()) {
-    if (e.term != term) continue;
+  const std::vector<Election> rivals = proofs::rivals(h);
+  Sentences sentences = proofs::elections_proof(h, rivals);
+  for (const Election& e : rivals) {
     const auto is_over = [&](std::size_t k) { return h.server(k, e.leader).role != Role::leader; };
     std::size_t over = e.step;
     while (over <= h.length() && !is_over(over)) ++over;
@@ -424,46 +395,19 @@ Sentences silence_sentences(const History& h) {
   return sentences;
 }
 
-}  // namespace
-
-Sentences removal_sentences(const History& h, const std::vector<const Election*>& elected) {
-  Sentences sentences;
-  for (const Election* e : elected) {
-    std::vector<std::string> gone;
-    std::vector<std::size_t> told;
-    for (std::size_t k = 1; k <= e->step; ++k) {
-      if (!h.is(k, "RemovePeer", e->leader)) continue;
-      gone.push_back(name_of(h.action(k).peer));
-      told.push_back(k);
-    }
-    if (gone.empty()) continue;
-    Citations cite = h.citations();
-    sentences.push_back(
-        cite.sentence(fmt::format("{} counted its quorum without {}: the operator had announced "
-                                  "the removal only to this server, at {}.",
-                                  name_of(e->leader), listed(gone), cite.steps(told))));
+std::string tick_difference(const served::Fork& fork, const std::string& at) {
+  if (!fork.is_possible()) {
+    return fmt::format("no lease is left that the tick at {} could count down", at);
   }
-  return sentences;
+  std::vector<ServerId> late;
+  for (ServerId i = 1; i <= servers_max; ++i) {
+    if (fork.action().chosen.contains(i)) late.push_back(i);
+  }
+  if (late.empty()) return fmt::format("the answer on its way loses the tick at {}", at);
+  return fmt::format("the clock of {} does not miss the tick at {}", names_of(late), at);
 }
 
-bool is_misled(const History& h, const Election& e) {
-  const Settings& settings = h.settings();
-  const int removed = h.server(e.step - 1, e.leader).removed.size();
-  return removed > 0 &&
-         e.voters().size() >= quorum_size(settings.guards.quorum, settings.servers - removed);
-}
-
-Sentence misled_sentence(const History& h, const std::vector<const Election*>& elections) {
-  const bool is_pair = elections.size() == 2;
-  const bool is_apart =
-      is_pair && (elections[0]->voters().mask() & elections[1]->voters().mask()) == 0;
-  Citations cite = h.citations();
-  return cite.sentence(
-      fmt::format("{} a quorum of the members that {} of, but {}{}.",
-                  is_pair ? std::string("Both had") : name_of(elections[0]->leader) + " had",
-                  is_pair ? "each knew" : "it knew", majority_text(h.settings().servers),
-                  is_apart ? ", and their voters have no server in common" : ""));
-}
+}  // namespace
 
 Sentences surroundings_proof(const History& h, std::string_view property) {
   if (property == "lease_exclusive") return lease_exclusive(h);
@@ -471,7 +415,6 @@ Sentences surroundings_proof(const History& h, std::string_view property) {
   if (property == "repair_keeps_newest") return repair_keeps_newest(h);
   if (property == "no_false_alarm") return no_false_alarm(h);
   if (property == "no_false_term_alarm") return no_false_term_alarm(h);
-  if (property == "two_leaders_at_most") return two_leaders_at_most(h);
   if (property == "alarm_catches") return silence_sentences(h);
   return {};
 }
@@ -491,22 +434,6 @@ std::string surroundings_ending(std::string_view property, const History& there)
   if (property == "alarm_catches") return "no term has two leaders that the alert missed";
   return "";
 }
-
-namespace {
-
-std::string tick_difference(const served::Fork& fork, const std::string& at) {
-  if (!fork.is_possible()) {
-    return fmt::format("no lease is left that the tick at {} could count down", at);
-  }
-  std::vector<std::string> late;
-  for (ServerId i = 1; i <= servers_max; ++i) {
-    if (fork.action().chosen.contains(i)) late.push_back(name_of(i));
-  }
-  if (late.empty()) return fmt::format("the answer on its way loses the tick at {}", at);
-  return fmt::format("the clock of {} does not miss the tick at {}", listed(late), at);
-}
-
-}  // namespace
 
 std::string surroundings_difference(const served::Fork& fork, const History& here,
                                     const std::string& at) {

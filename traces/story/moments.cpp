@@ -1,7 +1,6 @@
 #include "traces/story/moments.h"
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 
@@ -47,35 +46,27 @@ std::size_t count_in(const kit::World& world, kit::Value message) {
 
 }  // namespace
 
-std::size_t MessageTracing::open(Transit transit) {
-  transit.sent = moment();
-  fates_.moments.back().sent.push_back(fates_.transits.size());
-  others_.push_back(fates_.transits.size());
-  fates_.transits.push_back(std::move(transit));
-  return others_.back();
-}
-
-void MessageTracing::deliver(std::size_t transit) {
-  fates_.transits[transit].delivered.push_back(moment());
-  fates_.moments.back().delivered.push_back(transit);
-  std::erase(others_, transit);
+MessageTracing::MessageTracing(const kit::Machine& machine, Story& story, const kit::World& initial)
+    : machine_(machine), story_(story) {
+  for (const kit::Value message : initial.messages) send(message, initial);
+  settle(initial);
 }
 
 void MessageTracing::lose(std::size_t transit) {
-  fates_.transits[transit].lost = moment();
-  fates_.moments.back().lost.push_back(transit);
-  std::erase(others_, transit);
+  story_.transits[transit].lost = story_.length();
+  story_.moments.back().lost.push_back(transit);
 }
 
 void MessageTracing::send(kit::Value message, const kit::World& after) {
   std::deque<std::size_t>& same = messages_[message];
   if (!same.empty() && !machine_.bounds().has_queues()) {
-    fates_.transits[same.front()].resent.push_back(moment());
-    fates_.moments.back().sent.push_back(same.front());
+    story_.transits[same.front()].resent.push_back(story_.length());
+    story_.moments.back().sent.push_back(same.front());
     return;
   }
-  const std::size_t transit = open(transit_of(machine_.protocol(), message));
-  std::erase(others_, transit);
+  const std::size_t transit = story_.transits.size();
+  story_.transits.emplace_back(transit_of(machine_.protocol(), message)).sent = story_.length();
+  story_.moments.back().sent.push_back(transit);
   if (count_in(after, message) > same.size()) {
     same.push_back(transit);
   } else {
@@ -83,62 +74,41 @@ void MessageTracing::send(kit::Value message, const kit::World& after) {
   }
 }
 
+// A message has arrived even if its receiver crashes inside the step.
 void MessageTracing::add_step(const kit::World& before, const kit::Action* action,
                               const kit::World& after) {
-  settle();
-  fates_.moments.emplace_back();
   if (action != nullptr) {
+    if (machine_.kinds().is_delivery(action->kind)) deliver(action->message);
     for (const auto& [node, event] : machine_.events_of(before, *action)) {
-      const bool is_delivery = event.kind == kit::Event::Kind::delivery;
-      if (is_delivery && !messages_[event.message].empty()) deliver_message(event.message);
-      const kit::Value before_it = before.node[static_cast<std::size_t>(node)];
-      for (const kit::Value message : machine_.protocol().turn(node, before_it, event).sent) {
-        send(message, after);
-      }
+      const kit::Outcome outcome = machine_.protocol().turn(node, before.node[at(node)], event);
+      for (const kit::Value message : outcome.sent) send(message, after);
     }
   }
-  for (auto& [message, transits] : messages_) {
-    for (std::size_t count = count_in(after, message); transits.size() > count;) {
-      lose(transits.back());
-      transits.pop_back();
-    }
-  }
+  settle(after);
 }
 
 // The one that was sent first; a network that duplicates keeps it, a service does not.
-void MessageTracing::deliver_message(kit::Value message) {
-  std::deque<std::size_t>& same = messages_[message];
-  deliver(same.front());
+void MessageTracing::deliver(kit::Value message) {
+  std::deque<std::size_t>& same = messages_.at(message);
+  story_.transits[same.at(0)].delivered.push_back(story_.length());
+  story_.moments.back().delivered.push_back(same.front());
   const bool is_post =
       machine_.protocol().service_of(machine_.protocol().envelope(message).type) >= 0;
   if (is_post || machine_.bounds().network != kit::Network::duplicating) same.pop_front();
 }
 
-void MessageTracing::settle() {
-  MessagesAt& at = fates_.moments.back();
-  for (const auto& [message, transits] : messages_) {
-    at.in_flight.insert(at.in_flight.end(), transits.begin(), transits.end());
+void MessageTracing::settle(const kit::World& after) {
+  Moment& now = story_.moments.back();
+  for (Transit& transit : story_.transits) transit.is_in_flight_at_end = false;
+  for (auto& [message, transits] : messages_) {
+    for (std::size_t count = count_in(after, message); transits.size() > count;) {
+      lose(transits.back());
+      transits.pop_back();
+    }
+    now.in_flight.insert(now.in_flight.end(), transits.begin(), transits.end());
   }
-  at.in_flight.insert(at.in_flight.end(), others_.begin(), others_.end());
-  for (auto* list : {&at.in_flight, &at.sent, &at.lost}) std::sort(list->begin(), list->end());
-}
-
-MessageFates MessageTracing::finished() && {
-  settle();
-  for (const std::size_t transit : fates_.moments.back().in_flight) {
-    fates_.transits[transit].is_in_flight_at_end = true;
-  }
-  return std::move(fates_);
-}
-
-void tell_messages(Story& story, MessageFates fates) {
-  story.transits = std::move(fates.transits);
-  for (std::size_t k = 0; k < story.moments.size(); ++k) {
-    story.moments[k].in_flight = std::move(fates.moments[k].in_flight);
-    story.moments[k].sent = std::move(fates.moments[k].sent);
-    story.moments[k].delivered = std::move(fates.moments[k].delivered);
-    story.moments[k].lost = std::move(fates.moments[k].lost);
-  }
+  for (const std::size_t t : now.in_flight) story_.transits[t].is_in_flight_at_end = true;
+  for (auto* list : {&now.in_flight, &now.sent, &now.lost}) std::ranges::sort(*list);
 }
 
 }  // namespace scrutineer

@@ -73,55 +73,27 @@ void tell_standings(Moment& moment, const Moment* earlier,
 // A state only says what is in flight. A message that is sent over a failed link, or while it is in
 // flight, leaves no mark there; so the handlers are asked once more what each step sent.
 
-/// Indices into MessageFates::transits, ascending; see Moment.
-struct MessagesAt {
-  std::vector<std::size_t> in_flight;
-  std::vector<std::size_t> sent;  // also those lost at once and those in flight already
-  std::vector<std::size_t> delivered;
-  std::vector<std::size_t> lost;
-};
-
-struct MessageFates {
-  std::vector<Transit> transits;    // in the order of sending
-  std::vector<MessagesAt> moments;  // one for the initial state and one a step
-};
-
 /// Follows a behaviour step by step. A message that is sent while it is in flight is the same
-/// transit; one sent after it was lost, or after a delivery that consumed it, is a new one. What is
-/// no message of the protocol is for others to add: they open and close transits of their own.
+/// transit; one sent after it was lost, or after a delivery that consumed it, is a new one.
 class MessageTracing {
  public:
-  /// `machine` must outlive it.
-  explicit MessageTracing(const kit::Machine& machine) : machine_(machine) {
-    fates_.moments.emplace_back();
-  }
+  /// Both must outlive it. REQUIRES: the story has its first moment, whose state is `initial`.
+  MessageTracing(const kit::Machine& machine, Story& story, const kit::World& initial);
 
-  /// `action`: null for a step that is none of the machine.
+  /// Fills in the story's last moment. `action`: null for a step that is not the machine's.
   void add_step(const kit::World& before, const kit::Action* action, const kit::World& after);
-
-  [[nodiscard]] std::size_t moment() const { return fates_.moments.size() - 1; }
-  /// A transit from this moment on, and its end by delivery or loss. Returns its place.
-  std::size_t open(Transit transit);
-  void deliver(std::size_t transit);
-  void lose(std::size_t transit);
-
-  /// After the last step.
-  [[nodiscard]] MessageFates finished() &&;
 
  private:
   void send(kit::Value message, const kit::World& after);
-  void deliver_message(kit::Value message);
-  /// Nothing more will happen at this moment.
-  void settle();
+  void deliver(kit::Value message);
+  void lose(std::size_t transit);
+  /// Loses what the state no longer has, and notes what is in flight.
+  void settle(const kit::World& after);
 
   const kit::Machine& machine_;
-  MessageFates fates_;
+  Story& story_;
   // In flight, and which transits they are: several equal ones only where links are queues.
   std::map<kit::Value, std::deque<std::size_t>> messages_;
-  std::vector<std::size_t> others_;  // open transits of others
 };
-
-/// Puts the fates into the story. REQUIRES: as many moments.
-void tell_messages(Story& story, MessageFates fates);
 
 }  // namespace scrutineer

@@ -39,6 +39,8 @@ struct LaneState {
   std::string text;                    // as `brief`, a little longer: "candidate t1 >n1 {n1 n2}"
   std::vector<std::string> lost = {};  // entries of its log, since the moment before: "1:n1"
   std::string change = {};             // see Lane::leading: "leader t1, heard {}"
+  /// By field, at the last moment only: whether the property reads it. `change` then has it too.
+  std::vector<bool> is_read = {};
 };
 
 /// A lost entry in a format that cannot strike it through: "~1:n1~".
@@ -85,6 +87,7 @@ struct Moment {
   std::vector<Standing> properties;   // one for each of Story::properties
   std::vector<NamedValue> variables;  // every variable of the model
   std::vector<std::string> log;       // the lines that a node program has logged in this step
+  std::vector<std::string> changes;   // of its state and disk: "state.votes: [] -> [n1]"
 };
 
 /// A variable of the model and its type in Apalache's notation, "Int -> Set(Int)".

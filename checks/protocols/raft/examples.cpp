@@ -10,6 +10,7 @@ struct Examples {
 
 constexpr Examples all_examples[] = {
     {"", R"(
+  scrutineer sweep --node ./my-node                 find a bug in your own code; see help init
   scrutineer check                                  correct Raft, 3 servers, 2 terms
   scrutineer check split-brain                      the incident: two leaders in 2 steps
   scrutineer check write-up-fix --trace fix.json
@@ -20,6 +21,7 @@ constexpr Examples all_examples[] = {
   scrutineer list variants
   scrutineer help check                             the options of a command)"},
     {"check", R"(
+  scrutineer check --node ./my-node --set max_crashes=1    your own code
   scrutineer check write-up-fix --max-term 3        the proposed fix, with one more term
   scrutineer check raft --property single_leader    what correct Raft does not promise
   scrutineer check raft --holds 'a.role ~= "leader" or b.role ~= "leader"'
@@ -53,6 +55,7 @@ constexpr Examples all_examples[] = {
   scrutineer grow raft --by servers,max_term,max_crashes --time-limit 10m
   scrutineer grow raft --set max_entries=1 --plot growth.svg)"},
     {"init", R"(
+  scrutineer init node --language go --into my-node    an adapter for your own code
   scrutineer init > my-election.lua            a short file to start from
   scrutineer init raft > my-raft.lua           then edit it to match your code
   scrutineer check my-election.lua)"},

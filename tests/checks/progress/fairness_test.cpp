@@ -141,7 +141,7 @@ reachable("both", "both lamps are lit", function(a, b) return a.lit and b.lit en
   };
   const ProgramResult lucky = asked({});
   CHECK_MESSAGE(lucky.exit_status == 0, lucky.out << lucky.err);
-  CHECK(lucky.out.find("; chance decides whose timer fires next; ") != std::string::npos);
+  CHECK(unbroken(lucky.out).find("; chance decides whose timer fires next; ") != std::string::npos);
   const ProgramResult unlucky = asked({"--fairness", "fast,timers", "--json", "-"});
   CHECK_MESSAGE(unlucky.exit_status == 1, unlucky.out << unlucky.err);
   const auto json = nlohmann::json::parse(unlucky.out).at("properties").at(0);

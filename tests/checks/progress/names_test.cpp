@@ -58,7 +58,8 @@ TEST_CASE("progress: a name may have a bound on the way, typed in two ways") {
   CHECK(far.exit_status == 1);
   CHECK_MESSAGE(far.out.find("VIOLATED: leader_possible within 2 steps") != std::string::npos,
                 far.out << far.err);
-  CHECK(run({"check", "raft", "--property", "leader_possible within 2 steps"}).out == far.out);
+  CHECK(without_next(run({"check", "raft", "--property", "leader_possible within 2 steps"}).out) ==
+        without_next(far.out));
   CHECK(run({"check", "raft", "--property", "leader_possible within 9 steps"}).exit_status == 0);
   CHECK(run({"check", "raft", "--property", "leader_stays within 9 steps"}).exit_status == 64);
 }

@@ -211,7 +211,7 @@ TEST_CASE("possible: a check that is cut off goes on from its checkpoint, to the
     REQUIRE(run_inside(words).exit_status == 2);
     const ProgramResult resumed = run_inside({"resume", saved, "--max-states", "none"});
     CHECK(resumed.exit_status == 1);
-    CHECK_MESSAGE(resumed.out.starts_with(whole.out), resumed.out);
+    CHECK_MESSAGE(resumed.out.starts_with(without_next(whole.out)), resumed.out);
   }
 }
 
@@ -301,13 +301,25 @@ TEST_CASE("possible: a former leader is refused for ever only where no timer for
   CHECK(nearest_trap(file, "guards.leader_may_ask=false guards.timer_forgets_leader=false") == 7);
 }
 
+TEST_CASE("possible: a trap names the message that is ignored") {
+  const std::string report =
+      run_inside({"possible", protocol_files + "known-leader.lua", "--set",
+                  "guards.leader_may_ask=false", "--set", "guards.timer_forgets_leader=false"})
+          .out;
+  CHECK_MESSAGE(report.find("n2 ignores Ask t2 n1>n2, in the state t1 follower leader n1.") !=
+                    std::string::npos,
+                report);
+  CHECK(report.find("Timeout(n3)", report.find("\nWhy\n")) == std::string::npos);
+}
+
 TEST_CASE("possible: the report says what keeps each server from anything, and the exit status") {
   const std::string file = protocol_files + "pre-vote.lua";
   CHECK(run_inside({"possible", file}).exit_status == 0);
   const ProgramResult trap = run_inside({"possible", file, "--set", "guards.ask_again=false"});
   CHECK(trap.exit_status == 1);
-  for (const char* part : {"VIOLATED: always possible: leader in ", "and in 1 of 175 situations",
-                           "no other state can follow", "Timeout(n1): not (me.role"}) {
+  for (const char* part :
+       {"VIOLATED: always possible: leader in ", "and in 1 of 175 situations",
+        "no other state can follow", "Timeout(n1) and 2 more of its kind, as not"}) {
     CHECK_MESSAGE(trap.out.find(part) != std::string::npos, part);
   }
 

@@ -271,9 +271,9 @@ TEST_CASE("settle: the command tells the loop or the standstill, and what it res
   const ProgramResult deaf = run_inside({"settle", "raft", "--set", "sticky_votes=true", "--set",
                                          "cut=links", "--set", "max_cuts=1"});
   CHECK(deaf.exit_status == 0);  // whoever hears nobody goes ahead for ever, and nobody minds
-  CHECK(
-      deaf.out.find("while no server or message is more than max_lag behind until failures stop") !=
-      std::string::npos);
+  CHECK(unbroken(deaf.out).find(
+            "while no server or message is more than max_lag behind until failures stop") !=
+        std::string::npos);
   const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/ring.lua";
   CHECK(run_inside({"settle", file}).exit_status == 65);
 }

@@ -133,7 +133,7 @@ TEST_CASE("settle: a check that is cut off again and again goes on to the same r
                          "--checkpoint-every", "1ms"});
     }
     CHECK(limit >= 16);
-    CHECK_MESSAGE(part.out.starts_with(whole.out), part.out << part.err);
+    CHECK_MESSAGE(part.out.starts_with(without_next(whole.out)), part.out << part.err);
     CHECK(run_inside({"resume", saved, "--max-states", "none"}).out ==
           part.out);  // a complete one ends again
   }

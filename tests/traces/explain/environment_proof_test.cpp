@@ -63,8 +63,8 @@ constexpr Row rows[] = {
     {"servers=3 mitigations.max_repairs=1", "repair_keeps_newest",
      "the operator kept n1 of term 1 and stopped n2 of term 2", "repair_rule"},
     {"servers=3 max_term=1 mitigations.max_removals=2", "election_safety",
-     "n3 counted its quorum without n1 and n2: the operator had announced the removal only to this "
-     "server, at steps 4 and 5.",
+     "without n1 and n2: the operator had announced the removal only to this server, at steps 4 "
+     "and 5.",
      "max_removals"},
     {"servers=3", "no_false_alarm", "So the alert rings, and nothing is wrong", ""},
     {"servers=3 max_term=3", "no_false_term_alarm", "more than one ahead of term 1.", ""},
@@ -101,13 +101,12 @@ TEST_CASE("environment: each counterexample has a proof, a verified slice and th
 TEST_CASE("environment: a server that was misled did wait for a quorum, of those it knew") {
   const Told alone = told("servers=3 max_term=1 mitigations.max_removals=2", "election_safety");
   CHECK(has_text(proof_text(alone.explanation),
-                 "n3 had a quorum of the members that it knew of, but a majority of 3 servers is "
-                 "2."));
+                 "So n3 led with 1 valid vote, but a majority of 3 servers is 2"));
   const Told both = told("servers=4 max_term=1 mitigations.max_removals=2", "election_safety");
   CHECK(has_text(proof_text(both.explanation),
-                 "Both had a quorum of the members that each knew of, but a majority of 4 servers "
-                 "is 3, and their voters have no server in common."));
+                 "but a majority of 4 servers is 3; the two leaders have no voter in common."));
   for (const Told* one : {&alone, &both}) {
+    CHECK(has_text(proof_text(one->explanation), "had a quorum of the members that it knew of"));
     CHECK_FALSE(has_text(proof_text(one->explanation), "wait for"));
     CHECK_FALSE(has_text(proof_text(one->explanation), "waited for"));
   }

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <numeric>
 #include <regex>
 #include <sstream>
 
@@ -14,6 +15,8 @@
 #include "tests/traces/explain/walks.h"
 #include "traces/explain/trial.h"
 #include "traces/judge.h"
+#include "traces/proofs/ready.h"
+#include "traces/raft/history.h"
 #include "traces/raft/words.h"
 
 namespace scrutineer::test {
@@ -200,7 +203,7 @@ TEST_CASE("explain: every sentence cites steps of the trace, and what it says of
     CAPTURE(settings);
     CHECK(explanation.is_slice_verified);
     CHECK(explanation.proof.size() >= 2);
-    CHECK(explanation.proof.size() <= 10);
+    CHECK(explanation.proof.size() <= proofs::sentences_max + (explanation.contrast ? 0 : 1));
     for (const Sentence& sentence : explanation.proof) {
       check_sentence(subject.path, sentence);
       claims += check_claims(subject.path, sentence.text);
@@ -211,6 +214,52 @@ TEST_CASE("explain: every sentence cites steps of the trace, and what it says of
     if (explanation.broken_rule) check_sentence(subject.path, *explanation.broken_rule);
   }
   CHECK(claims > sized(150U, 1000U));
+}
+
+// Any other protocol has only the plain timeline, so it is held against what Raft knows of itself.
+TEST_CASE("explain: each ready property has a proof, also without Raft's own words" *
+          doctest::test_suite("unsanitized")) {
+  std::set<std::string> proved;
+  for (unsigned seed = 1; seed <= sized(150U, 1500U); ++seed) {
+    raft::Settings settings = seed % 3 == 0 ? broken_settings(seed) : random_full_settings(seed);
+    std::vector<std::string> names = all_properties();
+    if (seed % 3 != 0) {
+      settings.servers = 3;
+      settings.max_term = settings.max_entries = 2;
+      settings.max_crashes = 1;
+      names = {"log_matching",    "leader_completeness", "state_machine_safety", "entry_decided",
+               "committed_stays", "leader_append_only",  "election_safety"};
+    }
+    for (const std::string& property : names) {
+      const raft::ElectionTrial trial(settings, property);
+      const auto path = walk_to_decision(trial, seed, 150);
+      if (!path) continue;
+      CAPTURE(seed);
+      CAPTURE(property);
+      std::vector<std::size_t> numbers(path->steps.size() + 1);
+      std::iota(numbers.begin(), numbers.end(), std::size_t{0});
+      const served::Settings told = raft::settings_to_tell(settings, property);
+      const raft::History own(told, *path, numbers);
+      const proofs::Timeline plain(told.rulebook->catalogue, *told.machine, *path, numbers);
+      for (const proofs::Timeline* timeline :
+           {static_cast<const proofs::Timeline*>(&own), &plain}) {
+        const Sentences proof = proofs::ready_proof(*timeline, property);
+        CHECK_FALSE(proof.empty());
+        CHECK(proof.size() <= proofs::sentences_max);
+        for (const Sentence& one : proof) {
+          CHECK_MESSAGE(steps_named(one.text) == one.steps, one.text);
+        }
+      }
+      for (const proofs::Election& election : own.elections()) {
+        const ServerSet guessed = plain.election_of(election.leader, election.step).voters();
+        if (own.is_majority(election.voters().size()) && !election.has_led_on) {
+          CHECK(plain.is_majority(guessed.size()));
+        }
+      }
+      proved.insert(property);
+    }
+  }
+  CHECK(proved.size() >= 9);
 }
 
 TEST_CASE("explain: a guard that is named is off, and the trace fails with it put right" *

@@ -11,6 +11,8 @@
 namespace scrutineer::test {
 namespace {
 
+using Kind = raft::Ballot::Kind;
+
 // A random walk and what is read off it.
 class Walked {
  public:
@@ -38,8 +40,7 @@ class Walked {
 // The ballot was cast at the step that it names: that step sent it, or is the voter's own timeout.
 void check_cast(const raft::History& h, const ServerId leader, const raft::Ballot& ballot) {
   REQUIRE(ballot.cast <= ballot.counted);
-  CHECK(h.server(ballot.counted - 1, leader).role == ballot.counted_as);
-  CHECK(ballot.is_vote);
+  CHECK(ballot.kind != Kind::pre_vote);
   if (ballot.voter == leader) {
     CHECK(h.is(ballot.cast, "Timeout", leader));
     CHECK(h.server(ballot.cast, leader).term == ballot.term);
@@ -51,7 +52,7 @@ void check_cast(const raft::History& h, const ServerId leader, const raft::Ballo
   CHECK(request.to == ballot.voter);
   const raft::Server& voter = h.server(ballot.cast, ballot.voter);
   CHECK(voter.term == ballot.term);
-  CHECK(ballot.is_granted == (voter.voted_for == leader && request.term == ballot.term));
+  CHECK((ballot.kind == Kind::vote) == (voter.voted_for == leader && request.term == ballot.term));
 }
 
 }  // namespace
@@ -68,8 +69,8 @@ TEST_CASE(
         const raft::Server& server = h.server(length, i);
         CAPTURE(seed);
         CAPTURE(length);
-        REQUIRE(static_cast<int>(h.ballots(i).size()) == server.votes.size());
-        for (const raft::Ballot& ballot : h.ballots(i)) {
+        REQUIRE(static_cast<int>(h.counted_by(i).size()) == server.votes.size());
+        for (const raft::Ballot& ballot : h.counted_by(i)) {
           if (settings.guards.count_voters_once) REQUIRE(server.votes.contains(ballot.voter));
           check_cast(h, i, ballot);
           ++counted;
@@ -100,7 +101,6 @@ TEST_CASE("history: every election is one of the states, with enough ballots for
       CAPTURE(seed);
       CAPTURE(e.step);
       CHECK(h.server(e.step, e.leader).term == e.term);
-      CHECK(e.is_by_timeout == h.is(e.step, "Timeout"));
       if (settings.guards.wait_for_quorum) {
         CHECK(static_cast<int>(e.ballots.size()) >= raft::quorum_size(settings));
       }
@@ -123,8 +123,9 @@ TEST_CASE("history: with all of Raft too, the votes followed are as many as thos
     const raft::History h = walk.history(walk.length());
     for (ServerId i = 1; i <= settings.servers; ++i) {
       CAPTURE(seed);
-      CHECK(static_cast<int>(h.ballots(i).size()) == h.server(h.length(), i).votes.size());
-      for (const raft::Ballot& ballot : h.ballots(i)) pre_votes += ballot.is_vote ? 0U : 1U;
+      CHECK(static_cast<int>(h.counted_by(i).size()) == h.server(h.length(), i).votes.size());
+      for (const raft::Ballot& ballot : h.counted_by(i))
+        pre_votes += ballot.kind == Kind::pre_vote ? 1U : 0U;
     }
   }
   CHECK(pre_votes > 20);

@@ -1,15 +1,9 @@
 // The prose of every variant, and of a handful of counterexamples with settings of their own, word
 // by word: tests/golden/prose/NAME.txt.
-//
-// After a change that is meant, run the tests with SCRUTINEER_UPDATE_GOLDEN=1: they then write the
-// texts anew (and fail once, so that no run passes on texts that nobody has read).
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <set>
 #include <sstream>
@@ -19,7 +13,7 @@
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
-#include "tests/run_program.h"
+#include "tests/golden.h"
 #include "tests/sizes.h"
 #include "tests/traces/explain/counterexamples.h"
 #include "tests/traces/variant_stories.h"
@@ -124,19 +118,8 @@ std::string with_each_rule_once(const std::string& prose) {
   return text;
 }
 
-void expect_golden(const std::string& name, const std::string& whole) {
-  const std::string prose = with_each_rule_once(whole);
-  const std::filesystem::path folder =
-      std::filesystem::path(SCRUTINEER_SOURCE_DIR) / "tests" / "golden" / "prose";
-  const bool updates = std::getenv("SCRUTINEER_UPDATE_GOLDEN") != nullptr;
-  CAPTURE(name);
-  const std::filesystem::path file = folder / (name + ".txt");
-  const std::string golden = std::filesystem::exists(file) ? read_file(file.string()) : "";
-  if (updates && golden != prose) {
-    std::filesystem::create_directories(folder);
-    std::ofstream(file) << prose;
-  }
-  CHECK(prose == golden);
+void expect_prose(const std::string& name, const std::string& whole) {
+  expect_golden("prose/" + name + ".txt", with_each_rule_once(whole));
 }
 
 }  // namespace
@@ -144,20 +127,20 @@ void expect_golden(const std::string& name, const std::string& whole) {
 TEST_CASE("prose: every variant is explained in the words of its golden text") {
   std::map<std::string, std::string_view> variants_by_text;
   for (const raft::Variant& variant : raft::variants()) {
-    expect_golden(std::string(variant.name), prose_of(variant, variants_by_text));
+    expect_prose(std::string(variant.name), prose_of(variant, variants_by_text));
   }
 }
 
 TEST_CASE("prose: every variant of all of Raft is explained in the words of its golden text") {
   for (const raft::Variant& variant : raft::full_variants()) {
     if (is_large(raft::values_of(variant.settings)) && !runs_all()) continue;
-    expect_golden(std::string(variant.name), prose_of_full(variant));
+    expect_prose(std::string(variant.name), prose_of_full(variant));
   }
 }
 
 TEST_CASE("prose: every other story is explained in the words of its golden text") {
   for (const ChosenStory& story : chosen_stories) {
-    expect_golden(story.name, prose_of(story));
+    expect_prose(story.name, prose_of(story));
   }
 }
 

@@ -18,8 +18,8 @@
 #include "tests/traces/explain/walks.h"
 #include "traces/explain/causes.h"
 #include "traces/judge.h"
+#include "traces/proofs/ready.h"
 #include "traces/raft/history.h"
-#include "traces/raft/proof.h"
 
 namespace scrutineer::test {
 namespace {
@@ -207,7 +207,7 @@ TEST_CASE("slice: the proof holds of the needed steps alone, word for word") {
       CAPTURE(property);
       const served::Settings told = raft::settings_to_tell(settings, property);
       const ProofOf proof_of = [&](const WorldPath& part, const std::vector<std::size_t>& numbers) {
-        return raft::proof_of(raft::History(told, part, numbers), property);
+        return proofs::ready_proof(raft::History(told, part, numbers), property);
       };
       const Slice slice = slice_of(trial, *path, proof_of);
       CHECK_FALSE(slice.proof.empty());

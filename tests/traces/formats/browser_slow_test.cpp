@@ -16,6 +16,7 @@ namespace {
 constexpr int arrow_right = 39;
 constexpr int arrow_left = 37;
 constexpr int end_key = 35;
+constexpr int home_key = 36;
 
 // A browser with the page of a variant open in it. Without a browser the case is skipped.
 struct OpenPage {
@@ -125,6 +126,8 @@ TEST_CASE("browser: the arrow keys move the marked step, and the address follows
   OpenPage page("write-up-fix");
   if (!page.browser) return;
   const int last = static_cast<int>(variant_story("write-up-fix").length());
+  CHECK(page.marked_step() == static_cast<int>(named_story("write-up-fix").length()));
+  page.browser->press("Home", home_key);
   CHECK(page.marked_step() == 0);
   CHECK(page.shown(".step") == 1);
   for (int k = 1; k <= last; ++k) {
@@ -144,7 +147,7 @@ TEST_CASE("browser: the arrow keys move the marked step, and the address follows
   CHECK(page.browser->complaints().empty());
 }
 
-TEST_CASE("browser: why, and the rule, stand beside the picture without any scrolling") {
+TEST_CASE("browser: the page opens at the violation, with why and the rule beside it") {
   Sample sample(9);
   for (const std::string& name : story_names()) {
     if (sample.skips()) continue;
@@ -159,10 +162,10 @@ TEST_CASE("browser: why, and the rule, stand beside the picture without any scro
                           selector))
           .get<int>();
     };
-    CHECK(bottom_of(".why ol") > 0);
-    CHECK(bottom_of(".why ol") <= 800);
+    CHECK(page.is_in_window("#board .row.current"));
+    CHECK(page.marked_step() == static_cast<int>(named_story(name).length()));
+    CHECK(page.is_in_window(".why ol"));
     CHECK(bottom_of(".why .rule") <= 800);
-    CHECK(bottom_of("#board .row[data-moment='1']") <= 800);
     std::ofstream(artefact(name + ".png"), std::ios::binary) << page.browser->screenshot();
   }
 }

@@ -1,11 +1,6 @@
 // Traces compared with files that a person has looked at: every story as text, and three small ones
 // in every format.
-//
-// SCRUTINEER_UPDATE_GOLDEN=1 in the environment rewrites the files of tests/golden; look at what
-// `git diff` says of them.
-#include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <set>
 #include <string>
 #include <vector>
@@ -13,7 +8,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "tests/run_program.h"
+#include "tests/golden.h"
 #include "tests/traces/random_path.h"
 #include "tests/traces/variant_stories.h"
 #include "traces/formats/format_list.h"
@@ -23,13 +18,6 @@ namespace scrutineer::test {
 namespace {
 
 namespace fs = std::filesystem;
-
-const fs::path golden = fs::path(SCRUTINEER_SOURCE_DIR) / "tests" / "golden";
-
-bool is_update_wanted() {
-  const char* const value = std::getenv("SCRUTINEER_UPDATE_GOLDEN");
-  return value != nullptr && std::string(value) == "1";
-}
 
 // A leader takes the lease and writes once. Every counterexample with a lock and a store is longer.
 const char* const leased_write = "leased-write";
@@ -82,21 +70,7 @@ std::string rendered(const TraceFormat& format, const std::string& name_of_story
 }
 
 fs::path golden_file(const TraceFormat& format, const std::string& name) {
-  return golden / format.name / (name + std::string(format.extension));
-}
-
-// The first line at which they differ: a whole trace in a message helps nobody.
-std::string difference(const std::string& expected, const std::string& actual) {
-  const auto before = text_lines(expected);
-  const auto after = text_lines(actual);
-  for (std::size_t k = 0; k < std::max(before.size(), after.size()); ++k) {
-    const std::string old_line = k < before.size() ? before[k] : "(no line)";
-    const std::string new_line = k < after.size() ? after[k] : "(no line)";
-    if (old_line == new_line) continue;
-    return "line " + std::to_string(k + 1) + "\n- " + old_line.substr(0, 300) + "\n+ " +
-           new_line.substr(0, 300);
-  }
-  return "";
+  return golden_folder / format.name / (name + std::string(format.extension));
 }
 
 }  // namespace
@@ -104,15 +78,7 @@ std::string difference(const std::string& expected, const std::string& actual) {
 TEST_CASE("golden: every story is as its files have it") {
   for (const TraceFormat& format : trace_formats()) {
     for (const std::string& name : stories_in(format)) {
-      const std::string text = rendered(format, name);
-      const fs::path file = golden_file(format, name);
-      if (is_update_wanted()) {
-        fs::create_directories(file.parent_path());
-        std::ofstream(file, std::ios::binary) << text;
-      }
-      REQUIRE_MESSAGE(fs::exists(file), file.string() << " is missing");
-      const std::string expected = read_file(file.string());
-      CHECK_MESSAGE(expected == text, file.string() << ": " << difference(expected, text));
+      expect_golden(golden_file(format, name), rendered(format, name));
     }
   }
 }
@@ -123,7 +89,7 @@ TEST_CASE("golden: no file is there for a story that is gone") {
     for (const std::string& name : stories_in(format)) expected.insert(golden_file(format, name));
   }
   for (const TraceFormat& format : trace_formats()) {
-    for (const auto& entry : fs::directory_iterator(golden / format.name)) {
+    for (const auto& entry : fs::directory_iterator(golden_folder / format.name)) {
       CHECK_MESSAGE(expected.contains(entry.path()), entry.path().string());
     }
   }

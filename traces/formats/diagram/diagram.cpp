@@ -4,20 +4,10 @@
 #include <fmt/ranges.h>
 
 #include "traces/formats/diagram/plan.h"
+#include "traces/formats/table_rows.h"
 
 namespace scrutineer::diagram {
 namespace {
-
-bool is_first_byte(char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }
-
-// The bytes of the first `characters` characters of `text`.
-std::size_t prefix_bytes(const std::string& text, std::size_t characters) {
-  std::size_t bytes = 0;
-  for (std::size_t count = 0; bytes < text.size(); ++bytes) {
-    if (is_first_byte(text[bytes]) && count++ == characters) break;
-  }
-  return bytes;
-}
 
 // Where a line that may have `bytes_max` bytes of `text` had best end.
 std::size_t break_of(const std::string& text, std::size_t bytes_max) {
@@ -28,16 +18,6 @@ std::size_t break_of(const std::string& text, std::size_t bytes_max) {
   }
   const std::size_t opening = text.find('(');
   return opening != std::string::npos && opening > 0 && opening <= bytes_max ? opening : bytes_max;
-}
-
-Plan plan_of(const Story& story, const RenderOptions& options) {
-  Plan plan{story, options, {}, 0, 0, {}, 0, 0};
-  for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
-    if (options.lanes.empty() || options.lanes.count(lane) != 0) plan.lanes.push_back(lane);
-  }
-  plan.last = std::min(options.to.value_or(story.length()), story.length());
-  plan.first = std::min(options.from, plan.last);
-  return plan;
 }
 
 std::string decisive_words(const Plan& plan, std::size_t moment) {
@@ -71,7 +51,7 @@ RowDraft row_draft(const Plan& plan, std::size_t moment) {
 
 std::size_t line_width(const std::vector<Word>& line) {
   std::size_t width = line.empty() ? 0 : 3 * (line.size() - 1);
-  for (const Word& word : line) width += character_count(word.text);
+  for (const Word& word : line) width += columns_of(word.text);
   return width;
 }
 
@@ -80,7 +60,7 @@ void measure(Plan& plan) {
   std::size_t box = 8;
   int label = 0;
   for (const std::size_t lane : plan.lanes) {
-    box = std::max(box, character_count(plan.story.lanes[lane].name));
+    box = std::max(box, columns_of(plan.story.lanes[lane].name));
   }
   for (const RowDraft& row : plan.rows) {
     for (const auto& lines : row.boxes) {
@@ -89,7 +69,7 @@ void measure(Plan& plan) {
     for (const LabelDraft& draft : row.labels) {
       for (const std::string& line : draft.lines) {
         const int stub = draft.has_stub ? stub_width + 7 : 8;
-        label = std::max(label, stub + text_width(character_count(line)));
+        label = std::max(label, stub + text_width(columns_of(line)));
       }
     }
   }
@@ -101,7 +81,7 @@ int gutter_width(const Plan& plan) {
   std::size_t widest = 12;
   for (const RowDraft& row : plan.rows) {
     for (const auto* lines : {&row.action, &row.remarks}) {
-      for (const std::string& line : *lines) widest = std::max(widest, character_count(line));
+      for (const std::string& line : *lines) widest = std::max(widest, columns_of(line));
     }
   }
   return gutter_margin + text_width(widest) + 16;
@@ -117,7 +97,7 @@ void place_columns(const Plan& plan, Diagram& diagram) {
     column.lane = plan.lanes[static_cast<std::size_t>(c)];
     column.x = diagram.gutter_width + c * plan.pitch + plan.pitch / 2;
     const std::string& name = plan.story.lanes[column.lane].name;
-    const int width = text_width(character_count(name));
+    const int width = text_width(columns_of(name));
     column.name = {{column.x - width / 2, 7, width, line_height}, {name}};
     diagram.columns.push_back(column);
   }
@@ -200,10 +180,6 @@ bool overlap(const Area& a, const Area& b) {
   return a.x < b.right() && b.x < a.right() && a.y < b.bottom() && b.y < a.bottom();
 }
 
-std::size_t character_count(const std::string& text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), is_first_byte));
-}
-
 int text_width(std::size_t characters) {
   return (static_cast<int>(characters) * glyph_width_tenths + 9) / 10;
 }
@@ -211,7 +187,7 @@ int text_width(std::size_t characters) {
 std::vector<std::string> wrapped(const std::string& text, std::size_t columns) {
   std::vector<std::string> lines;
   for (std::string rest = text; !rest.empty();) {
-    const std::size_t end = break_of(rest, prefix_bytes(rest, std::max<std::size_t>(columns, 1)));
+    const std::size_t end = break_of(rest, fitting_size(rest, std::max<std::size_t>(columns, 1)));
     lines.push_back(rest.substr(0, end));
     const std::size_t next = rest.find_first_not_of(' ', end);
     rest.erase(0, next == std::string::npos ? rest.size() : next);
@@ -220,7 +196,8 @@ std::vector<std::string> wrapped(const std::string& text, std::size_t columns) {
 }
 
 Diagram lay_out(const Story& story, const RenderOptions& options) {
-  Plan plan = plan_of(story, options);
+  Plan plan{story, options, shown_lanes(story, options), options.first(story), options.last(story),
+            {}};
   for (std::size_t moment = plan.first; moment <= plan.last; ++moment) {
     plan.rows.push_back(row_draft(plan, moment));
   }

@@ -155,9 +155,6 @@ struct Diagram {
 /// `text` in lines of at most `columns` characters, broken at spaces and before "(" where possible.
 [[nodiscard]] std::vector<std::string> wrapped(const std::string& text, std::size_t columns);
 
-/// The number of characters of a UTF-8 text.
-[[nodiscard]] std::size_t character_count(const std::string& text);
-
 /// The width of so many characters.
 [[nodiscard]] int text_width(std::size_t characters);
 

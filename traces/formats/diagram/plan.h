@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "traces/formats/diagram/diagram.h"
+#include "traces/formats/notes.h"
+#include "traces/formats/text/line.h"
 
 namespace scrutineer::diagram {
 
@@ -76,14 +78,7 @@ struct Plan {
   [[nodiscard]] bool is_shown(std::size_t moment) const {
     return moment >= first && moment <= last;
   }
-  [[nodiscard]] bool is_needed(std::size_t moment) const {
-    const auto& needed = story.explanation.is_needed;
-    return moment == 0 || moment > needed.size() || needed[moment - 1];
-  }
 };
-
-/// The first moment at which the property of the trace is violated or witnessed.
-[[nodiscard]] std::optional<std::size_t> decisive_moment(const Story& story);
 
 /// Lines of text with their upper left corner at (x, y).
 [[nodiscard]] TextBlock block_at(int x, int y, const std::vector<std::string>& lines);

@@ -32,7 +32,8 @@ std::vector<Word> words_of(const Story& story, std::size_t lane, std::size_t mom
     const std::string* earlier =
         before != nullptr && f < before->fields.size() ? &before->fields[f] : nullptr;
     const bool is_leading = f < story.lanes[lane].leading.value_or(state.fields.size());
-    if (!is_leading && earlier != nullptr && *earlier == state.fields[f]) continue;
+    const bool is_read = f < state.is_read.size() && state.is_read[f];
+    if (!is_leading && !is_read && earlier != nullptr && *earlier == state.fields[f]) continue;
     auto word = word_of(story.lanes[lane].fields[f], state.fields[f], earlier, state.tone);
     if (word) words.push_back(*word);
   }
@@ -47,7 +48,7 @@ std::vector<std::vector<Word>> set_in_lines(const std::vector<Word>& words, std:
   std::size_t used = 0;
   for (const Word& word : words) {
     for (const std::string& piece : wrapped(word.text, columns)) {
-      const std::size_t width = character_count(piece);
+      const std::size_t width = columns_of(piece);
       if (lines.empty() || used + 3 + width > columns) {
         lines.emplace_back();
         used = 0;
@@ -98,7 +99,7 @@ Row placed_row(const Plan& plan, const RowDraft& draft, int top, const Diagram& 
   const auto strip = static_cast<int>(strip_lines(plan, draft, diagram).size());
   Row row;
   row.moment = draft.moment;
-  row.is_needed = plan.is_needed(draft.moment);
+  row.is_needed = is_needed(plan.story, draft.moment);
   row.is_fault = moment.is_fault;
   row.is_decisive = decisive_moment(plan.story) == draft.moment;
   row.boxes_top = top + row_padding + (strip == 0 ? 0 : strip * line_height + 5);
@@ -171,18 +172,9 @@ void place_bands(const Plan& plan, Diagram& diagram) {
 
 }  // namespace
 
-std::optional<std::size_t> decisive_moment(const Story& story) {
-  for (std::size_t k = 0; k < story.moments.size(); ++k) {
-    const auto& standings = story.moments[k].properties;
-    if (standings.empty()) continue;
-    if (standings[0] == Standing::violated || standings[0] == Standing::witnessed) return k;
-  }
-  return std::nullopt;
-}
-
 TextBlock block_at(int x, int y, const std::vector<std::string>& lines) {
   std::size_t widest = 0;
-  for (const std::string& line : lines) widest = std::max(widest, character_count(line));
+  for (const std::string& line : lines) widest = std::max(widest, columns_of(line));
   const int height = static_cast<int>(lines.size()) * line_height;
   return {{x, y, text_width(widest), height}, lines};
 }
@@ -226,7 +218,7 @@ std::size_t longest_word(const std::string& text) {
   std::size_t begin = 0;
   while (begin < text.size()) {
     const std::size_t end = std::min(text.find(' ', begin), text.size());
-    longest = std::max(longest, character_count(text.substr(begin, end - begin)));
+    longest = std::max(longest, columns_of(text.substr(begin, end - begin)));
     begin = end + 1;
   }
   return longest;
@@ -294,7 +286,7 @@ class Messages {
       label.fate = one.fate;
       label.moment = draft.moment;
       label.transits = one.transits;
-      label.is_needed = plan_.is_needed(draft.moment);
+      label.is_needed = is_needed(plan_.story, draft.moment);
       if (one.has_stub) {
         const int middle = y + line_height / 2 + 1;
         const int side = one.is_left ? -1 : 1;
@@ -349,8 +341,8 @@ class Messages {
     } else {
       arrow.to = arrival(diagram_, *row, to, !is_leftward);
     }
-    arrow.is_needed =
-        plan_.is_needed(transit.sent) && (fate == Fate::lost || plan_.is_needed(moment));
+    arrow.is_needed = is_needed(plan_.story, transit.sent) &&
+                      (fate == Fate::lost || is_needed(plan_.story, moment));
     diagram_.arrows.push_back(arrow);
   }
 

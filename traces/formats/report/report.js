@@ -12,6 +12,7 @@
   const buttons = all(".stepper button");
   const isStill = matchMedia("(prefers-reduced-motion: reduce)");
   const goals = { first: () => first, back: () => current - 1, forth: () => current + 1, last: () => last };
+  const opening = Number((document.querySelector(".step.decisive") ?? steps[0]).dataset.moment);
   let current = first;
 
   const mark = (selector, name) => all(selector).forEach((element) => element.classList.add(name));
@@ -49,7 +50,7 @@
 
   function showLinked(isAsked) {
     const parts = /^#step-(\d+)$/.exec(location.hash);
-    show(parts ? Number(parts[1]) : first, isAsked);
+    show(parts ? Number(parts[1]) : opening, isAsked);
   }
 
   const keys = { ArrowLeft: "back", ArrowRight: "forth", Home: "first", End: "last" };
@@ -72,11 +73,10 @@
   document.body.classList.add("stepping");
   showLinked(false);
   // The browser goes to the card that the address names, and would leave the head of the page and
-  // the text above the card behind.
+  // the text above the card behind. Without such an address, the panel stays at "Why".
   addEventListener("load", () => requestAnimationFrame(() => {
-    if (!location.hash) return;
     panel.scrollTop = 0;
     scrollTo(0, 0);
-    reveal(steps[current - first], "auto");
+    reveal(location.hash ? steps[current - first] : document.querySelector(".stepper"), "auto");
   }));
 })();

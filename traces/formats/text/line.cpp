@@ -47,6 +47,12 @@ std::size_t columns_of(std::string_view text) {
   return columns;
 }
 
+std::size_t fitting_size(std::string_view text, std::size_t width) {
+  std::size_t size = std::min(text.size(), width);
+  while (size < text.size() && columns_of(text.substr(0, size + 1)) <= width) ++size;
+  return size;
+}
+
 void TextLine::put(std::size_t column, std::string_view raw, Ink ink) {
   const std::string shown = printable(raw);
   for (std::string_view text = shown; !text.empty(); ++column) {

@@ -23,6 +23,8 @@ struct Glyphs {
 
 /// Columns of a text in UTF-8.
 [[nodiscard]] std::size_t columns_of(std::string_view text);
+/// The bytes of the longest beginning of `text` that fits into `width` columns.
+[[nodiscard]] std::size_t fitting_size(std::string_view text, std::size_t width);
 
 class TextLine {
  public:

@@ -32,13 +32,6 @@ Ink ink_of(Note::Kind kind) {
 // A step that the proof does not need is faint as a whole.
 Ink ink_in(const TableRow& row, Ink usual) { return row.is_needed ? usual : Ink::faint; }
 
-// The bytes of the longest beginning of `text` that fits into `width` columns.
-std::size_t fitting_size(std::string_view text, std::size_t width) {
-  std::size_t size = std::min(text.size(), width);
-  while (size < text.size() && columns_of(text.substr(0, size + 1)) <= width) ++size;
-  return size;
-}
-
 // Takes one line from `text`. It ends at a comma if it can, else at a space, else within a word.
 std::string taken_line(std::string_view& text, std::size_t width) {
   std::size_t end = fitting_size(text, width);
@@ -78,12 +71,17 @@ class Drawing {
   }
 
   void draw(const TableRow& row) {
-    std::vector<std::vector<std::string>> cells;
+    std::vector<std::vector<std::string>> cells, on_arrow;
     std::size_t height = 1;
     for (std::size_t lane = 0; lane < row.cells.size(); ++lane) {
       cells.emplace_back();
       if (row.cells[lane]) cells[lane] = layout_.lines_of(*row.cells[lane], lane);
       if (cells[lane].size() > 1 && row.cells[lane]->is_cut) cells[lane] = two_lines(row, lane);
+      on_arrow.push_back(cells[lane]);
+      if (row.arrow && row.cells[lane] && row.cells[lane]->is_reminder) {  // goes below the arrow
+        cells[lane].insert(cells[lane].begin(), "");
+        on_arrow[lane].clear();
+      }
       height = std::max(height, cells[lane].size());
     }
     TextLine line;
@@ -95,7 +93,7 @@ class Drawing {
         if (y >= cells[lane].size()) continue;
         draw_cell(line, row, lane, cells[lane][y]);
       }
-      if (y == 0 && row.arrow) draw_arrow(line, row, cells);
+      if (y == 0 && row.arrow) draw_arrow(line, row, on_arrow);
       if (y == 0) draw_lanes(line, row);
       finish(line);
     }
@@ -147,7 +145,8 @@ class Drawing {
     }
   }
 
-  void draw_step(TextLine& line, const TableRow& row) const {
+  // An action that has its own line may need several.
+  void draw_step(TextLine& line, const TableRow& row) {
     line.put(0, fmt::format("{:>4}", row.moment),
              ink_in(row, row.is_alarm ? Ink::alarm : Ink::strong));
     if (row.is_alarm) {
@@ -155,8 +154,14 @@ class Drawing {
     } else if (!row.is_needed) {
       line.append(glyphs_.unneeded, Ink::faint);
     }
-    line.put(TextLayout::step_width, row.action,
-             ink_in(row, row.is_alarm ? Ink::alarm : Ink::plain));
+    const Ink ink = ink_in(row, row.is_alarm ? Ink::alarm : Ink::plain);
+    std::string_view rest = row.action;
+    while (layout_.is_action_above && TextLayout::step_width + columns_of(rest) > right_edge()) {
+      line.put(TextLayout::step_width, taken_line(rest, right_edge() - TextLayout::step_width),
+               ink);
+      finish(line);
+    }
+    line.put(TextLayout::step_width, rest, ink);
     if (row.is_wide) line.append("  ");
   }
 
@@ -280,7 +285,8 @@ std::vector<std::string> pieces_of(const std::string& text, std::size_t width) {
 std::size_t gap_for(const std::vector<TableRow>& rows) {
   std::size_t gap = 3;
   for (const TableRow& row : rows) {
-    if (!row.arrow || !row.cells[row.arrow->from]) continue;
+    if (!row.arrow || !row.cells[row.arrow->from] || row.cells[row.arrow->from]->is_reminder)
+      continue;
     gap = std::max(gap, 4 + columns_of(row.arrow->letter));
   }
   return gap;
