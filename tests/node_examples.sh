@@ -94,6 +94,17 @@ lint_js() {
   tsc --project model/adapters/js
 }
 
+# Runs a page's one block of `sh`. The output must have each line of its first block of `text`.
+follow_page() {
+  # shellcheck disable=SC2016 # the marks of Markdown, and the status in the inner shell
+  sed -n '/^```sh$/,/^```$/{/^```/d;s/ *# exit 1$/ \&\& exit 1 || [ $? -eq 1 ]/;p;}' "$1" |
+    PATH=$(dirname "$SCRUTINEER"):$PATH sh -eux >printed
+  # shellcheck disable=SC2016
+  sed -n '/^```text$/,/^```$/{/^```text/d;/^```$/q;/^[.][.][.]$/d;p;}' "$1" >shown
+  [ -s shown ]
+  if grep -Fxvf printed shown; then cat printed && exit 1; fi
+}
+
 case $3 in
   linters)
     need_tools flake8 mypy go gofmt cc cppcheck eslint tsc && need_package libjansson-dev
@@ -142,11 +153,10 @@ case $3 in
   starters)
     need_tools go cc node && need_package libjansson-dev
     PATH=$(dirname "$SCRUTINEER"):$PATH
-    # The manual's walk-through is its one block of `sh`.
-    # shellcheck disable=SC2016 # the marks of Markdown, and the status in the inner shell
-    sed -n '/^```sh$/,/^```$/{/^```/d;s/ *# exit 1$/ \&\& exit 1 || [ $? -eq 1 ]/;p;}' \
-      "$1/docs/check-your-code.md" | sh -eux
-    scrutineer show trace.json | grep 'voted twice in term 1'
+    follow_page "$1/docs/check-your-code.md"
+    "$SCRUTINEER" init node --language go >node.go
+    go build -o node node.go
+    scrutineer check --node ./node --max-term 1 --set max_crashes=1
     scrutineer init node --language c >node.c
     cc -Wall -Wextra -Werror -o node node.c -ljansson
     scrutineer check --node ./node --set max_crashes=1
@@ -190,8 +200,9 @@ esac
 examples/nodes/run "$3"
 node=examples/nodes/$3/node
 [ "$3" = incident ] || assumptions_of "$node"
-# A candidate stores its term and then its vote, and a crash may come between these writes.
 case $3 in
+  pysyncobj) follow_page "$1/README.md" ;;
+  # A candidate stores its term and then its vote, and a crash may come between these writes.
   c-raft)
     answer_of "$node" timeout | grep -F '"crash_points":[{"sent":0,"disk":{"term":2,"vote":0}}]'
     ;;
