@@ -8,6 +8,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
+#include "model/kit/bounds.h"
 #include "model/user_text.h"
 #include "traces/formats/text/line.h"
 
@@ -30,7 +31,7 @@ Words asked_of(std::string_view name, const Target& target, const PropertyWords&
   return words;
 }
 
-// Both take a protocol of the kit from its first state, and an invariant.
+// Both take a protocol of the kit from its first state, with bounded terms and an invariant.
 bool suits_sweep_and_hunt(const CheckArguments& arguments, const Check& check) {
   const auto is_invariant = [&](std::string_view name) {
     const auto& all = check.protocol->properties;
@@ -39,7 +40,7 @@ bool suits_sweep_and_hunt(const CheckArguments& arguments, const Check& check) {
   };
   return dynamic_cast<const served::KitSubject*>(check.protocol) != nullptr &&
          arguments.target.start.empty() && check.properties.liveness.empty() &&
-         !check.protocol->leaves_states_out &&
+         !check.protocol->leaves_states_out && !kit::has_relative_terms(check.settings) &&
          std::ranges::any_of(check.properties.names, is_invariant);
 }
 
@@ -124,10 +125,11 @@ Words next_after_search(const CheckArguments& arguments, const Check& check, Ver
     if (is_exhaustive) return {};
   }
   if (suits_sweep_and_hunt(arguments, check)) {
-    // A sweep leaves a typed bound as it is.
+    // A sweep leaves a typed bound as it is. Other bounds may switch on what the check is about.
     target.servers = target.max_term = "";
     std::erase_if(target.assignments, [](const std::string& one) {
-      return one.starts_with("max_") || one.starts_with("servers=");
+      const std::string key = one.substr(0, one.find('='));
+      return key == "servers" || key == "max_term" || key == "max_crashes";
     });
     return asked_of("sweep", target, arguments.properties);
   }

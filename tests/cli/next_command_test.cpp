@@ -55,6 +55,9 @@ TEST_CASE("next command: larger bounds follow a proof, and a hunt follows a limi
       next("check raft --max-term 1 --set max_crashes=1 --set network=fifo --property vote_once") ==
       "scrutineer sweep raft --set network=fifo --property vote_once\n");
   CHECK(next("check raft --servers 4 --max-states 10") == "scrutineer hunt raft --set servers=4\n");
+  CHECK(next("check raft --set max_entries=1 --max-term 1 --property log_matching") ==
+        "scrutineer sweep raft --set max_entries=1 --property log_matching\n");
+  CHECK(next("check raft --set terms=relative --servers 2").ends_with(" --servers 3\n"));
   CHECK(next("possible raft --servers=2") == "scrutineer possible raft --servers 3\n");
   CHECK(next("possible raft --set servers=2") == "scrutineer possible raft --set servers=3\n");
   CHECK(run_in(folder, next("check split-brain --checkpoint job")).exit_status == 1);

@@ -46,6 +46,18 @@ TEST_CASE("voting proof: a log may be a list of records, and a first state may b
             "1. n1 led term 1 from the start.\n  2. n2 led term 1 from the start."));
 }
 
+TEST_CASE("voting proof: a ready name with another meaning gets a proof by causes") {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("other.lua", R"lua(
+protocol("other", "a log that is no list")
+volatile { log = record_of { size = up_to(2), is_full = flag } }
+function input.Write(me) me.log = { size = 2, is_full = true } end
+invariant("log_matching", "no log is full", function(a) return not a.log.is_full end)
+)lua");
+  const ProgramResult result = run_line("check " + file);
+  CHECK_MESSAGE(has(result.out, "1. n1: log {size 2, is_full"), result.out << result.err);
+}
+
 TEST_CASE("voting proof: it says what each leader had heard") {
   const auto why = [](const std::string& guard) {
     return unwrapped(run_line("check " SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua "

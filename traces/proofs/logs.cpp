@@ -59,6 +59,7 @@ Log log_in(const Timeline& h, kit::Value node) {
   }
   for (std::uint64_t k = 1; !field->member.empty() && k <= number; ++k) {
     const std::string name = fmt::format("log[{}]", k);
+    if (h.member(name + ".term") == nullptr) break;  // it has another shape
     log.entries.push_back({static_cast<int>(count(name + ".term")),
                            kit::text_of_part(h.machine().protocol().node_fields(), name, node)});
   }
