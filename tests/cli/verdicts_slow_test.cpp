@@ -12,11 +12,13 @@ TEST_CASE("cli: correct Raft holds within its default bounds, which are named") 
   const ProgramResult result = run_line("check raft --no-reduction");
   CHECK(result.exit_status == 0);
   CHECK(has(result.out, "states      524,589 distinct, 8,819,775 generated, depth 22\n"));
-  CHECK(result.out.ends_with(
-      "HOLDS: election_safety, leader_has_quorum, term_monotonic, vote_once; witnessed: "
-      "leader_elected\n"
-      "  within servers 3, max_term 2, max_crashes 0, max_cuts 0; network duplicating; timeouts "
-      "any; all guards on; reductions none; storage exact\n"));
+  CHECK(unbroken(without_next(result.out))
+            .ends_with(
+                "HOLDS: election_safety, leader_has_quorum, term_monotonic, vote_once; witnessed: "
+                "leader_elected\n"
+                "  within servers 3, max_term 2, max_crashes 0, max_cuts 0; network duplicating; "
+                "timeouts "
+                "any; all guards on; reductions none; storage exact\n"));
   CHECK(
       run_line("check --no-reduction").out.ends_with(result.out.substr(result.out.find("HOLDS"))));
 }
