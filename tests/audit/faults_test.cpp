@@ -79,7 +79,7 @@ TEST_CASE("audit: each small log with a known fault gets its right answer") {
     const std::string report = unwrapped_report(audit);
     INFO(report);
     CHECK(audit.verdict == row.verdict);
-    CHECK_FALSE(has(report, "term 0"));
+    CHECK(report.find("term 0") == std::string::npos);
     CHECK(has(report, "not understood") == has(row.name, ".csv"));  // its header
     for (const char* part : row.parts) CHECK_MESSAGE(has(report, part), part);
   }
