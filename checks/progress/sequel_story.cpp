@@ -208,7 +208,7 @@ class SequelProof {
   }
 
   // What nodes might do by themselves and cannot, with one example of each kind: "Timeout(n1) and 2
-  // more of its kind: it hears n2". A node program gives no reason for an input that it lacks.
+  // more of its kind, as it hears n2". A node program gives no reason for an input that it lacks.
   void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
     std::map<unsigned, std::vector<Action>> refused;  // by kind
     for (const Action& input : machine_.helpful_inputs()) {

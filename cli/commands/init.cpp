@@ -1,7 +1,6 @@
 // `scrutineer init`: prints a protocol file or a node program to start from, or writes the node
 // program into a folder.
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -39,18 +38,6 @@ struct StarterFolder {
   std::string build;        // makes the program `node` inside the folder; empty for a script
   std::string interpreter;  // of a script
 };
-
-// Quotes a word for the shell. `--node` splits its words by the same rules.
-std::string starter_word(const std::string& text) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view("/._-+").find(static_cast<char>(c)) != std::string_view::npos;
-  };
-  if (std::ranges::all_of(text, is_plain)) return text;
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
-}
 
 // A link that leads nowhere counts too.
 bool is_name_taken(const std::filesystem::path& path) {
@@ -128,15 +115,16 @@ void print_next_commands(const StarterFolder& starter, const std::filesystem::pa
   const bool is_anchored =
       folder.is_absolute() || *folder.begin() == "." || *folder.begin() == "..";
   const std::filesystem::path place = is_anchored ? folder : "." / folder;
-  std::string command = starter_word((place / "node").string());
+  std::string command = shell_word((place / "node").string());
   if (starter.build.empty()) {
-    command = starter.interpreter + " " + starter_word((place / starter.files[0].name).string());
+    command = starter.interpreter + " " + shell_word((place / starter.files[0].name).string());
     out << "\nCheck it:\n";
   } else {
-    out << fmt::format("\nBuild it, then check it:\n  (cd {} && {})\n",
-                       starter_word(place.string()), starter.build);
+    out << fmt::format("\nBuild it, then check it:\n  (cd {} && {})\n", shell_word(place.string()),
+                       starter.build);
   }
-  out << fmt::format("  scrutineer sweep --node {}\n", starter_word(command));
+  // Quoted twice: the shell reads the command, and `--node` splits it by the same rules.
+  out << fmt::format("  scrutineer sweep --node {}\n", shell_word(command));
 }
 
 class InitCommand final : public Command {

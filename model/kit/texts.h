@@ -33,7 +33,7 @@ namespace scrutineer::kit {
 /// parts "n1 n3", "{node n1, term 2}" or "{n1:2, n3:1}", where what is as it is made is left out.
 [[nodiscard]] std::string text_of(std::span<const FieldPlace> fields, std::size_t k, Value value);
 
-/// The same of a part of a member, by its name: "log[2]". REQUIRES: there is such a part.
+/// The value of one part of a member, by its name: "log[2]". REQUIRES: there is such a part.
 [[nodiscard]] std::string text_of_part(std::span<const FieldPlace> fields, std::string_view name,
                                        Value value);
 
