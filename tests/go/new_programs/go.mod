@@ -1,0 +1,3 @@
+module new_programs
+
+go 1.23
