@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -11,6 +12,7 @@ type scripted struct{ host *Host }
 
 func (s scripted) Input(script string) {
 	for _, word := range strings.Fields(script) {
+		word, argument, _ := strings.Cut(word, "=")
 		switch word {
 		case "send":
 			s.host.Send("n2", Object{"type": "Ping"})
@@ -22,6 +24,11 @@ func (s scripted) Input(script string) {
 			s.host.CrashPoint()
 		case "bound":
 			s.host.Bound("cut")
+		case "choose":
+			n, _ := strconv.Atoi(argument)
+			digits := 0
+			s.host.Load(&digits)
+			s.host.Store(digits*10 + s.host.Choose(n))
 		case "log":
 			s.host.Logf("logged %d", 1)
 		case "print":

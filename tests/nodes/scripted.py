@@ -16,6 +16,8 @@ class Scripted:
                 self.host.crash_point()
             elif word == "bound":
                 self.host.bound("cut")
+            elif word.startswith("choose="):
+                self.host.store((self.host.load() or 0) * 10 + self.host.choose(int(word[7:])))
             elif word == "log":
                 self.host.log("logged", 1)
             elif word == "print":

@@ -38,6 +38,8 @@ static struct {
   json_t* bound;     // what the adapter has cut in it, or NULL
   json_t* panic;     // why this step has failed, or NULL
   json_t* note;      // what a trace shows at this step, or NULL
+  int choice;        // the other way that the request asks for, or 0
+  int choices;       // how many other ways this step has so far
   bool is_replay;
   bool has_stored;  // in this step
   bool uses_store;  // since the start
@@ -121,6 +123,18 @@ static inline void wire_bound(const char* text) {
 // Gives a trace a text to show at this step, such as the timer that fired.
 static inline void wire_note(const char* text) { wire_join(&wire.note, text); }
 
+// Returns a number from 0 to n-1, where 0 is the usual way. Scrutineer tries the other numbers too,
+// but for only one call in a step.
+static inline int wire_choose(int n) {
+  if (n < 1) {
+    wire_panic("wire_choose: n must be at least 1");
+    return 0;
+  }
+  const int way = wire.choice - wire.choices;
+  wire.choices += n - 1;
+  return way > 0 && way < n ? way : 0;
+}
+
 // Writes a line to standard error, which traces show. It saves the time in a replay.
 __attribute__((format(printf, 1, 2))) static inline void wire_log(const char* format, ...) {
   if (wire.is_replay) return;
@@ -167,6 +181,8 @@ static inline json_t* wire_answer(json_t* request) {
   json_decref(wire.note);
   wire.bound = wire.note = NULL;
   wire.has_stored = false;
+  wire.choice = (int)wire_number(request, "choice");
+  wire.choices = 0;
   wire.is_replay = json_is_true(json_object_get(request, "replay"));
   if (wire_has_type(request, "start")) {
     json_t* disk = json_object_get(request, "disk");
@@ -196,6 +212,7 @@ static inline json_t* wire_answer(json_t* request) {
   if (json_array_size(wire.torn) > 0) json_object_set(answer, "crash_points", wire.torn);
   if (wire.bound != NULL) json_object_set(answer, "bound", wire.bound);
   if (wire.note != NULL) json_object_set(answer, "note", wire.note);
+  if (wire.choices > 0) json_object_set_new(answer, "choices", json_integer(wire.choices));
   return answer;
 }
 

@@ -92,6 +92,7 @@ type wireStep struct {
 	crashPoints         []wireCrashPoint
 	bounds, notes       []string
 	isReplay, hasStored bool
+	choice, choices     int // the other way that the request asks for; how many there are so far
 }
 
 const wireCrashPointsMax = 15
@@ -175,6 +176,20 @@ func (h *Host) Bound(text string) {
 // Note gives a trace a text to show at this step, such as the timer that fired.
 func (h *Host) Note(text string) { h.notes = append(h.notes, text) }
 
+// Choose returns a number from 0 to n-1, where 0 is the usual way. Scrutineer tries the other
+// numbers too, but for only one call in a step.
+func (h *Host) Choose(n int) int {
+	if n < 1 {
+		panic(fmt.Sprintf("Choose: n must be at least 1, got %d", n))
+	}
+	way := h.choice - h.choices
+	h.choices += n - 1
+	if way < 1 || way >= n {
+		return 0
+	}
+	return way
+}
+
 // NameOrNull is for a view's "voted_for", where no vote is null.
 func NameOrNull(name string) any {
 	if name == "" {
@@ -226,6 +241,7 @@ type wireRequest struct {
 	Nodes                 []string
 	Settings, Disk, Body  json.RawMessage
 	Replay                bool
+	Choice                int
 }
 
 type wireServer struct {
@@ -277,8 +293,9 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 		CrashPoints []wireCrashPoint `json:"crash_points,omitempty"`
 		Bound       string           `json:"bound,omitempty"`
 		Note        string           `json:"note,omitempty"`
+		Choices     int              `json:"choices,omitempty"`
 	}{report, s.host.sent, s.host.disk, s.host.crashPoints, strings.Join(s.host.bounds, "; "),
-		strings.Join(s.host.notes, "; ")})
+		strings.Join(s.host.notes, "; "), s.host.choices})
 	if dump == nil {
 		return answer
 	}
@@ -333,7 +350,7 @@ func (s *wireServer) step(request *wireRequest) {
 	if s.node == nil {
 		panic("no node has started")
 	}
-	s.host.wireStep = wireStep{isReplay: request.Replay}
+	s.host.wireStep = wireStep{isReplay: request.Replay, choice: request.Choice}
 	switch request.Type {
 	case "input":
 		s.node.Input(request.Name)

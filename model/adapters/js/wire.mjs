@@ -39,10 +39,15 @@ const WIRE_CRASH_POINTS_MAX = 15;
 
 /** What the current request has brought about. */
 class WireStep {
-  /** @param {boolean} isReplay */
-  constructor(isReplay) {
+  /**
+   * @param {boolean} isReplay
+   * @param {number} choice The other way that the request asks for, or 0.
+   */
+  constructor(isReplay, choice) {
     this.isReplay = isReplay;
     this.hasStored = false;
+    this.choice = choice;
+    this.choices = 0; // how many other ways there are so far
     /** @type {string[]} Messages and crash points are JSON text: the node may change an object. */
     this.sent = [];
     /** @type {string[]} */
@@ -58,7 +63,7 @@ class WireStep {
   }
 }
 
-let wireStep = new WireStep(false);
+let wireStep = new WireStep(false, 0);
 
 /** A node's network and disk. */
 class Host {
@@ -124,6 +129,20 @@ class Host {
    */
   note(text) {
     wireStep.notes.push(text);
+  }
+
+  /**
+   * Returns a number from 0 to n-1, where 0 is the usual way. Scrutineer tries the other numbers
+   * too, but for only one call in a step.
+   * @param {number} n
+   */
+  choose(n) {
+    if (!Number.isInteger(n) || n < 1) {
+      throw new RangeError(`choose: n must be at least 1 and an integer, got ${n}`);
+    }
+    const way = wireStep.choice - wireStep.choices;
+    wireStep.choices += n - 1;
+    return way > 0 && way < n ? way : 0;
   }
 
   /**
@@ -233,7 +252,7 @@ class WireServer {
 
   /** @param {Json} request */
   async step(request) {
-    wireStep = new WireStep(Boolean(request.replay));
+    wireStep = new WireStep(Boolean(request.replay), request.choice || 0);
     try {
       this.call(request);
     } finally {
@@ -272,12 +291,13 @@ class WireServer {
     for (const assumption of wireAssumptions(unnamed)) {
       host.bound(`the state is complete only if ${assumption}`);
     }
-    const { sent, crashPoints, bounds, notes } = wireStep;
+    const { sent, crashPoints, bounds, notes, choices } = wireStep;
     const bound = [...bounds].join("; ") || undefined;
     const members = [
       wireEncode({ ...report, bound, note: notes.join("; ") || undefined }).slice(1, -1),
       `"send":[${sent.join()}],"disk":${host.diskText}`,
       crashPoints.length > 0 ? `"crash_points":[${crashPoints.join()}]` : "",
+      choices > 0 ? `"choices":${choices}` : "",
     ];
     return `{${members.filter(Boolean).join()}}`;
   }

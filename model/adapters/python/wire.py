@@ -40,6 +40,8 @@ class WireStep:
 
     is_replay = False
     has_stored = False
+    choice = 0  # the other way that the request asks for
+    choices = 0  # how many other ways there are so far
     sent: list[Json] = []
     crash_points: list[Json] = []
     bounds: list[str] = []
@@ -47,8 +49,8 @@ class WireStep:
     gaps: set[tuple[str, str]] = set()  # what dump has missed: an assumption, and a name or ""
 
     @classmethod
-    def begin(cls, is_replay: bool) -> None:
-        cls.is_replay, cls.has_stored = is_replay, False
+    def begin(cls, is_replay: bool, choice: int) -> None:
+        cls.is_replay, cls.has_stored, cls.choice, cls.choices = is_replay, False, choice, 0
         cls.sent, cls.crash_points, cls.bounds, cls.notes, cls.gaps = [], [], [], [], set()
 
 
@@ -105,6 +107,17 @@ class Host:
         """Gives a trace a text to show at this step, such as the timer that fired."""
         WireStep.notes.append(text)
 
+    def choose(self, n: int) -> int:
+        """Returns a number from 0 to n-1, where 0 is the usual way.
+
+        Scrutineer tries the other numbers too, but for only one call in a step.
+        """
+        if n < 1:
+            raise ValueError(f"choose: n must be at least 1, got {n}")
+        way = WireStep.choice - WireStep.choices
+        WireStep.choices += n - 1
+        return way if 0 < way < n else 0
+
     def log(self, *values: object) -> None:
         """Writes a line to standard error, which traces show. It saves the time in a replay."""
         if not WireStep.is_replay:
@@ -142,7 +155,7 @@ class WireServer:
         self.running: tuple[Host, Node] | None = None
 
     def answer(self, request: Json) -> Json:
-        WireStep.begin(request.get("replay", False))
+        WireStep.begin(request.get("replay", False), request.get("choice", 0))
         if request["type"] == "hello":
             return self.greet(request)
         if request["type"] == "start":
@@ -184,6 +197,8 @@ class WireServer:
             report["note"] = "; ".join(WireStep.notes)
         if WireStep.crash_points:
             report["crash_points"] = WireStep.crash_points
+        if WireStep.choices:
+            report["choices"] = WireStep.choices
         return report
 
 
