@@ -29,6 +29,7 @@ void choose_properties(Check& check, std::span<const std::string> names) {
   }
   check.chosen_bound = asked.add_needed_bound(check.settings);
   check.properties = asked.choose(check.settings, property_names_in(names));
+  if (!check.properties.liveness.empty()) asked.fit_to_progress(check.settings);
   asked.require_available(check.properties, check.settings);
 }
 

@@ -71,7 +71,7 @@ Id Rows::add_event(const kit::Action& action) {
   if (!is_one_part_) {
     event.part = static_cast<std::uint8_t>(machine_.actor_of(action) - 1);
     event.is_crash = machine_.kinds().is_crash[action.kind];
-    event.budget = machine_.budget_of(action.kind);
+    event.budgets = machine_.budgets_of(action.kind);
   }
   event_images_.resize(events_.size() * renamings(), no_id);
   return static_cast<Id>(events_.size() - 1);
@@ -154,7 +154,8 @@ Id Rows::message_id(kit::Value message) {
   const kit::ActionKinds& kinds = machine_.kinds();
   const unsigned type = rules_.envelope(message).type;
   const Id id = add_event({kinds.delivery_of(type), no_server, message});
-  const bool tears = machine_.bounds().max_crashes > 0 && rules_.tears(type) && !is_post(message);
+  const bool may_tear = machine_.bounds().max_crashes > 0 || machine_.bounds().has_delays();
+  const bool tears = may_tear && rules_.tears(type) && !is_post(message);
   for (unsigned kind = kinds.torn; tears && kind < kinds.count; ++kind) {
     add_event({kind, no_server, message});
     ++events_[id].torn_count;

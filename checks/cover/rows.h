@@ -42,14 +42,14 @@ struct Core {
   [[nodiscard]] std::uint64_t hash() const;
 };
 
-/// What may happen to a part. A message has the number of its delivery, and the deliveries that end
-/// in a crash have the next numbers.
+/// What may happen to a part. A message has the number of its delivery, and the deliveries that go
+/// other ways have the next numbers.
 struct Event {
   kit::Action action;
   std::uint8_t part = 0;
   std::uint8_t torn_count = 0;
   bool is_crash = false;
-  int budget = -1;
+  kit::Budgets budgets = {};
 };
 
 struct Row {

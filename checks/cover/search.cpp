@@ -168,13 +168,13 @@ class Search::Work {
   [[nodiscard]] bool is_allowed(const Core& core, const Event& event) const {
     const kit::Bounds& bounds = machine_.bounds();
     if (event.is_crash && core.crashes >= at(bounds.max_crashes)) return false;
-    return event.budget < 0 ||
-           core.spent[at(event.budget)] < bounds.max_inputs[at(event.budget)].second;
+    return std::ranges::all_of(
+        event.budgets, [&](std::size_t k) { return core.spent[k] < bounds.max_inputs[k].second; });
   }
 
   // Whether a row that is possible changes a core in which its part has this local state.
   [[nodiscard]] bool changes(const Core& core, Id local, const Event& event, const Row& row) const {
-    if (row.next != local || event.is_crash || event.budget >= 0) return true;
+    if (row.next != local || event.is_crash || !event.budgets.empty()) return true;
     if ((row.records & ~core.records[event.part]) != 0) return true;
     return std::ranges::any_of(
         rows_.marks(row), [&](Id mark) { return !std::ranges::binary_search(core.marks, mark); });
@@ -184,7 +184,7 @@ class Search::Work {
     core.local[event.part] = row.next;
     core.records[event.part] |= row.records;
     if (event.is_crash) ++core.crashes;
-    if (event.budget >= 0) ++core.spent[at(event.budget)];
+    for (const std::size_t k : event.budgets) ++core.spent[k];
     for (const Id mark : rows_.marks(row)) {
       const auto place = std::ranges::lower_bound(core.marks, mark);
       if (place == core.marks.end() || *place != mark) core.marks.insert(place, mark);

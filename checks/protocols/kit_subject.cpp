@@ -157,6 +157,10 @@ std::string KitSubject::add_needed_bound(Values& values) const {
       *entries);
 }
 
+void KitSubject::fit_to_progress(Values& values) const {
+  if (const auto& program = rulebook_.described.program) program->fit_to_progress(values);
+}
+
 // ---- plans
 
 OwnRepresentatives::Questions KitSubject::questions_in(const PropertyChoice& choice,

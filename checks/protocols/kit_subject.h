@@ -58,6 +58,7 @@ class KitSubject final : public Subject {
   void require_supported(const Values& values) const override;
   void require_available(const PropertyChoice& choice, const Values& values) const override;
   std::string add_needed_bound(Values& values) const override;
+  void fit_to_progress(Values& values) const override;
 
   [[nodiscard]] ReductionPlan plan(const Values& values, const PropertyChoice& choice,
                                    const ReductionNames& asked) const override;

@@ -101,6 +101,11 @@ void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Rem
 void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& outcome) {
   std::vector<Remark>& remarks = outcome.remarks;
   for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
+    if (name == kit::delay_budget) {
+      if (!rules.words().choices.empty() || outcome.stop != StopReason::exhausted) continue;
+      remarks.push_back({"max_delays", "max_delays tests nothing: no step has had choices", true});
+      continue;
+    }
     const Setting& row = setting_named(check.settings.table(), "max_inputs." + name);
     if (rules.words().inputs.contains(name) || most == row.usual) continue;
     remarks.push_back({"max_inputs",

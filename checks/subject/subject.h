@@ -104,6 +104,8 @@ class Subject : public Catalogue {
   /// Sets a bound that the user has left open, if no search would end without it. Returns a
   /// sentence about that, or "".
   virtual std::string add_needed_bound(Settings& /*values*/) const { return ""; }
+  /// Changes the settings that are sound only for safety.
+  virtual void fit_to_progress(Settings& /*values*/) const {}
 
   // ---- searches
 

@@ -2,73 +2,39 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 
 #include <fmt/format.h>
 
 #include "checks/protocols/kit_subject.h"
 #include "properties/node/view_properties.h"
 #include "traces/judge.h"
+#include "traces/kit/uses.h"
+#include "traces/node/recording.h"
 
 namespace scrutineer::sweep {
 namespace {
 
-struct Uses {
+// Without these, a search has come to its end.
+struct Needed {
   bool crash = false;
+  bool delay = false;
   bool duplicate = false;
   bool reordering = false;
 };
 
-// The messages of one link, in the order in which they were sent.
-class Link {
- public:
-  void send(kit::Value message) { sent_.emplace_back(message, false); }
-
-  void deliver(kit::Value message, Uses& uses) {
-    const std::pair waiting(message, false);
-    auto found = std::find(sent_.begin() + next_, sent_.end(), waiting);
-    if (found != sent_.end()) {
-      next_ = found - sent_.begin() + 1;
-    } else {
-      found = std::ranges::find(sent_, waiting);
-      (found == sent_.end() ? uses.duplicate : uses.reordering) = true;
-    }
-    if (found != sent_.end()) found->second = true;
-  }
-
- private:
-  std::vector<std::pair<kit::Value, bool>> sent_;  // with whether it has arrived
-  std::ptrdiff_t next_ = 0;                        // the place after the latest that has arrived
+struct Uses : served::Uses {
+  bool pause = false;
 };
 
 Uses uses_of(const Attempt& attempt) {
   const auto& subject = static_cast<const served::KitSubject&>(*attempt.check.protocol);
   const CheckedProperty& one = *attempt.violated();
   const served::Settings here = subject.rulebook().for_traces(attempt.check.settings, one.name);
-  const kit::Machine& machine = *here.machine;
   const auto path = served::path_after(served::Model(here), actions_of(*one.trace));
-  Uses uses;
-  std::map<std::pair<ServerId, ServerId>, Link> links;
-  const auto link_of = [&](kit::Value message) -> Link& {
-    const kit::Envelope way = machine.envelope_of(message);
-    return links[{way.from, way.to}];
-  };
-  for (ServerId i = 1; i <= here.rules->servers(); ++i) {
-    for (const kit::Value message : here.rules->begin(i).sent) link_of(message).send(message);
-  }
-  for (std::size_t k = 0; k < path.steps.size(); ++k) {
-    const kit::World& before = state_after(path, k);
-    const kit::Action& action = path.steps[k].first;
-    uses.crash |= machine.kinds().is_crash[action.kind];
-    if (machine.kinds().is_delivery(action.kind))
-      link_of(action.message).deliver(action.message, uses);
-    for (const auto& [i, event] : machine.events_of(before, action)) {
-      for (const kit::Value message : here.rules->turn(i, before.node[at(i)], event).sent) {
-        link_of(message).send(message);
-      }
-    }
-  }
-  return uses;
+  const auto& program = subject.rulebook().described.program;
+  const bool may_pause = program != nullptr && program->reports_pauses();
+  return {served::uses_of(here, path),
+          may_pause && node::first_pause(node::run_of(here, path)) > 0};
 }
 
 class Refiner {
@@ -108,9 +74,11 @@ class Refiner {
       if (!is_sure) finding.unsure.push_back(need);
       finding.needs.push_back(std::move(need));
     };
-    if (uses.crash) add("a crash", needed_.crash);
-    if (uses.duplicate) add("a duplicate", needed_.duplicate);
-    if (uses.reordering) add("reordering", needed_.reordering);
+    if (uses.crash > 0) add("a crash", needed_.crash);
+    if (uses.pause) add("a pause", false);
+    if (uses.delay > 0) add("a delay", needed_.delay);
+    if (uses.duplicate > 0) add("a duplicate", needed_.duplicate);
+    if (uses.reordering > 0) add("reordering", needed_.reordering);
     if (servers == 2 && are_servers_needed_) add("two servers", true);
     if (servers > 3) add(fmt::format("{} servers", words.at(at(servers - 4))), are_servers_needed_);
     return finding;
@@ -173,19 +141,24 @@ class Refiner {
       are_servers_needed_ = result == Result::absent;
       if (result != Result::found) break;
     }
-    if (const auto crashes = ladder_.place_of("max_crashes"); crashes && rung_[*crashes] > 0) {
-      Rung calm = rung_;
-      calm[*crashes] = 0;
-      needed_.crash = seek(calm, Method::cover, patience_) == Result::absent;
-    }
+    needed_.crash = is_absent_without("max_crashes");
+    needed_.delay = is_absent_without("max_delays");
     const auto is_network = [](const auto& one) { return one.first == "network"; };
     if (searches_.target.fixed.contains("network") ||
         std::ranges::any_of(ladder_.varied, is_network)) {
       return;
     }
-    if (uses_of(best_).duplicate) needed_.duplicate = is_absent_in("at-most-once");
+    if (uses_of(best_).duplicate > 0) needed_.duplicate = is_absent_in("at-most-once");
     const Uses uses = uses_of(best_);
-    if (uses.reordering && !uses.duplicate) needed_.reordering = is_absent_in("fifo");
+    if (uses.reordering > 0 && uses.duplicate == 0) needed_.reordering = is_absent_in("fifo");
+  }
+
+  bool is_absent_without(std::string_view key) {
+    const auto place = ladder_.place_of(key);
+    if (!place || rung_[*place] == 0) return false;
+    Rung calm = rung_;
+    calm[*place] = 0;
+    return seek(calm, Method::cover, patience_) == Result::absent;
   }
 
   // A cover is the same for all networks, so it cannot tell them apart.
@@ -204,7 +177,7 @@ class Refiner {
   Rung rung_;
   const Searches& searches_;
   const Seconds patience_;
-  Uses needed_;  // without these, a search has come to its end
+  Needed needed_;
   bool are_servers_needed_ = false;
   std::string network_;  // empty: the target's own
 };

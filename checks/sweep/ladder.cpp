@@ -14,17 +14,30 @@
 namespace scrutineer::sweep {
 namespace {
 
-enum Column : std::uint8_t { of_servers, of_terms, of_entries, of_crashes, of_budgets, of_queue };
+enum Column : std::uint8_t {
+  of_servers,
+  of_terms,
+  of_entries,
+  of_crashes,
+  of_budgets,
+  of_queue,
+  of_delays
+};
 
 // Servers; terms and entries beyond the first state; crashes; the budget of an endless input; the
-// room of a queue beyond the target's own.
+// room of a queue beyond the target's own; delays, where a row has any. A row with delays follows
+// its twin without them, so a target that has no choices loses only these rows.
 // clang-format off
-constexpr std::array<std::array<int, 6>, 27> table = {{
+constexpr std::array<std::array<int, 7>, 32> table = {{
     {3, 1, 1, 0,  2, 0}, {2, 2, 2, 0,  4, 1}, {3, 1, 1, 1,  2, 0}, {3, 2, 1, 0,  3, 0},
+    {3, 1, 1, 0,  2, 0, 1},
     {4, 1, 1, 0,  2, 0}, {5, 1, 1, 0,  2, 0}, {3, 1, 1, 0,  2, 2}, {2, 3, 2, 1,  8, 0},
-    {3, 2, 2, 0,  4, 0}, {3, 2, 1, 1,  3, 0}, {3, 3, 1, 0,  4, 0}, {3, 1, 3, 1, 12, 1},
+    {3, 2, 2, 0,  4, 0}, {3, 2, 1, 1,  3, 0}, {3, 3, 1, 0,  4, 0},
+    {3, 2, 1, 0,  3, 0, 1},
+    {3, 1, 3, 1, 12, 1},
     {4, 2, 1, 0,  3, 0}, {3, 2, 2, 0, 24, 1}, {3, 4, 1, 0,  6, 0}, {3, 3, 2, 0,  6, 0},
     {3, 2, 3, 0,  8, 2}, {3, 2, 2, 1,  4, 0}, {3, 2, 1, 2,  3, 0}, {3, 3, 1, 1,  6, 0},
+    {3, 3, 1, 0,  4, 0, 1}, {3, 2, 1, 1, 3, 0, 1}, {3, 2, 1, 0, 3, 0, 2},
     {5, 2, 1, 0,  3, 0}, {3, 4, 2, 0,  8, 1}, {2, 4, 3, 2, 48, 2}, {3, 3, 3, 1, 12, 1},
     {4, 3, 2, 1,  8, 1}, {5, 3, 2, 1,  8, 1}, {3, 4, 3, 2, 48, 2}}};
 // clang-format on
@@ -114,6 +127,8 @@ class LadderMaker {
       ladder_.notes.emplace_back("the program gives no disk, so no server crashes");
       probe.emplace_back("max_crashes", "0");
     }
+    if (program.program_for(bounded.settings)->has_choices())
+      (void)add(usual, "max_delays", of_delays);
     add_budgets(probe);
     return probe;
   }

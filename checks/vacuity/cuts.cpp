@@ -44,7 +44,8 @@ class CutSearch {
     if (!known && kit::max_term_of(values) > 0 && !is_term_known) sought_.insert({"max_term"});
     if (!known && entries != nullptr && values.get(*entries) > 0) sought_.insert({"max_entries"});
     for (unsigned kind = 0; kind < machine.kinds().count; ++kind) {
-      if (machine.budget_of(kind) >= 0) sought_.insert({budget_key(kind)});
+      if (machine.budgets_of(kind).empty() || machine.kinds().is_delay[kind]) continue;
+      sought_.insert({budget_key(kind)});
     }
     if (machine.bounds().has_queues()) sought_.insert({"max_queue", Cut::Kind::drop});
     if (machine.bounds().has_queues() && !known) sought_.insert({"max_queue", Cut::Kind::burst});
@@ -115,7 +116,8 @@ class CutSearch {
   void look(const kit::World& world, const kit::Action& action) {
     const kit::ActionKinds& kinds = machine_.kinds();
     if (kinds.is_of_links(action.kind) || kinds.is_crash[action.kind]) return;
-    if (!roomy_.is_allowed(world, action)) return;
+    const kit::Machine& judge = kinds.is_delay[action.kind] ? machine_ : roomy_;
+    if (!judge.is_allowed(world, action)) return;
     const auto example = [&] { return kit::describe(machine_, action); };
     Turn all;
     for (const auto& [i, event] : machine_.events_of(world, action)) {
@@ -155,7 +157,7 @@ class CutSearch {
 
   [[nodiscard]] std::string budget_key(unsigned kind) const {
     return fmt::format("{}{}", kit::budget_prefix,
-                       machine_.bounds().max_inputs[at(machine_.budget_of(kind))].first);
+                       machine_.bounds().max_inputs[machine_.budgets_of(kind).front()].first);
   }
 
   // ---- words

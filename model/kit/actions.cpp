@@ -46,7 +46,7 @@ ActionKinds::ActionKinds(const Protocol& protocol)
       crash(first_delivery + node_types(protocol)),
       first_post(first_shared + static_cast<unsigned>(protocol.inputs().size()) - first_delivery),
       torn(first_post + static_cast<unsigned>(protocol.types().size()) - node_types(protocol)),
-      count(torn + (tears_any(protocol) ? static_cast<unsigned>(protocol.crash_points()) : 0)) {
+      count(torn + (tears_any(protocol) ? static_cast<unsigned>(protocol.other_ways()) : 0)) {
   const auto add_inputs = [&](std::size_t begin, std::size_t end) {
     for (std::size_t k = begin; k < end; ++k) names.emplace_back(protocol.inputs()[k].name);
   };
@@ -60,14 +60,18 @@ ActionKinds::ActionKinds(const Protocol& protocol)
   names.insert(names.end(), {"Crash", "Restart", "Partition", "CutLink", "HealLink"});
   add_inputs(first_delivery, protocol.inputs().size());
   add_deliveries(crash - first_delivery, protocol.types().size());
+  const unsigned delayed = torn + static_cast<unsigned>(protocol.crash_points());
   for (unsigned kind = torn; kind < count; ++kind) {
-    names.emplace_back(protocol.torn_name());
-    if (kind > torn) names.back() += fmt::format("_{}", kind - torn + 1);
+    const unsigned first = kind < delayed ? torn : delayed;
+    names.emplace_back(kind < delayed ? protocol.torn_name() : "DelayInReceive");
+    if (kind > first) names.back() += fmt::format("_{}", kind - first + 1);
   }
   for (unsigned kind = 0; kind < count; ++kind) {
-    is_crash.push_back(is_input(kind) ? protocol.inputs()[input_of(kind)].is_crash
-                                      : kind == crash || kind >= torn);
-    is_no_help.push_back(is_input(kind) && protocol.inputs()[input_of(kind)].is_no_help);
+    const InputText* const input = is_input(kind) ? &protocol.inputs()[input_of(kind)] : nullptr;
+    is_delay.push_back(input != nullptr ? input->is_delay : kind >= delayed);
+    is_crash.push_back(input != nullptr ? input->is_crash
+                                        : kind == crash || (kind >= torn && kind < delayed));
+    is_no_help.push_back(is_delay.back() || (input != nullptr && input->is_no_help));
   }
 }
 

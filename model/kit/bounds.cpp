@@ -34,6 +34,13 @@ Setting max_queue_setting() {
 Setting budget_setting(std::string_view key) {
   return bound_setting(key, "how often this input happens in a run, at all nodes together");
 }
+std::string budget_text(const std::string& name) {
+  return name == delay_budget ? "delays" : "inputs " + name;
+}
+Setting max_delays_setting() {
+  return optional(integer_setting(
+      "max_delays", 0, 7, 0, "steps in a run in which a node's threads go another way, at most"));
+}
 Setting terms_setting() {
   return optional(choice("terms", {"bounded", "relative"},
                          "bounded: terms up to max_term; relative: any number of terms, while no "
@@ -112,13 +119,21 @@ Bounds bounds_of(const Settings& settings) {
   bounds.cut_messages = is_second("cut_messages") ? CutMessages::held : CutMessages::lost;
   bounds.needs_suspicion = is_second("timeouts");
   bounds.max_queue = settings["max_queue"];
-  for (const Setting& row : settings.table()) {
-    if (!row.key.starts_with(budget_prefix) || settings.get(row) == no_bound) continue;
+  const auto add_budget = [&](const Setting& row, std::string_view name) {
     if (bounds.max_inputs.size() == budgets_max) {
       throw SettingError(std::string(row.key),
                          std::string(row.key) + " is one budget too many; accepted: 8");
     }
-    bounds.max_inputs.emplace_back(row.key.substr(budget_prefix.size()), settings.get(row));
+    bounds.max_inputs.emplace_back(name, settings.get(row));
+  };
+  for (const Setting& row : settings.table()) {
+    if (!row.key.starts_with(budget_prefix) || settings.get(row) == no_bound) continue;
+    add_budget(row, row.key.substr(budget_prefix.size()));
+  }
+  // A protocol may have a setting of its own with this name, and such a row is never optional.
+  const Setting* const delays = find_setting(settings.table(), max_delays_setting().key);
+  if (delays != nullptr && delays->is_optional && settings.get(*delays) > 0) {
+    add_budget(*delays, delay_budget);
   }
   const Setting* const failing = find_setting(settings.table(), failing_links_setting().key);
   return with_failing_links(bounds, failing == nullptr ? no_bound : settings.get(*failing));

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include <boost/container/static_vector.hpp>
+
 #include "model/settings.h"
 
 namespace scrutineer::kit {
@@ -27,6 +29,9 @@ enum class CutKind : std::uint8_t { groups, links };
 /// What a failed link does to the messages it carries.
 enum class CutMessages : std::uint8_t { lost, held };
 
+/// The budget that `max_delays` sets, among the budgets of inputs. No input has such a name.
+inline constexpr std::string_view delay_budget = "(delays)";
+
 struct Bounds {
   int servers = 0;
   int max_crashes = 0;
@@ -37,13 +42,16 @@ struct Bounds {
   bool needs_suspicion = false;     // see Protocol::signal
   int max_queue = 2;                // messages that a link carries, where it is a queue
   bool has_relative_terms = false;  // tables are closed under lowering: see `renaming.h`
-  // How often some inputs may happen in a run, at all nodes together.
+  // How often some inputs, and delays, may happen in a run, at all nodes together.
   std::vector<std::pair<std::string, int>> max_inputs = {};
   std::string failing_links = {};  // see `with_failing_links`; empty: any
 
   bool operator==(const Bounds&) const = default;
 
   [[nodiscard]] bool has_queues() const { return network == Network::fifo; }
+  [[nodiscard]] bool has_delays() const {
+    return !max_inputs.empty() && max_inputs.back().first == delay_budget;
+  }
   /// Whether a crash takes what is in flight from its server and to it.
   [[nodiscard]] bool are_messages_lost_in_crash() const {
     return network == Network::rpc || has_queues();
@@ -63,8 +71,14 @@ inline constexpr std::string_view queue_sentence =
 
 inline constexpr std::string_view budget_prefix = "max_inputs.";
 inline constexpr std::size_t budgets_max = 8;
+/// What one action spends, as places in Bounds::max_inputs: its input's budget, then the delays.
+using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// The row of an input's budget. `key` begins with the prefix, and must outlive the row.
 [[nodiscard]] Setting budget_setting(std::string_view key);
+/// What a budget counts: "inputs timeout", or "delays".
+[[nodiscard]] std::string budget_text(const std::string& name);
+/// For protocols whose steps have choices (Protocol::choices).
+[[nodiscard]] Setting max_delays_setting();
 
 /// Three rows for questions about progress: `terms`, `max_lag` and `max_losses`.
 [[nodiscard]] Setting terms_setting();

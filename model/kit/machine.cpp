@@ -82,14 +82,18 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       bounds_(bounds),
       start_(std::move(start)),
       kinds_(*protocol_),
-      budgets_(kinds_.count, -1),
+      budgets_(kinds_.count),
       cuts_(cuts_in(bounds, kinds_)) {
   for (unsigned input = 0; input < protocol_->inputs().size(); ++input) {
     for (std::size_t k = 0; k < bounds.max_inputs.size(); ++k) {
       const InputText& text = protocol_->inputs()[input];
       if (bounds.max_inputs[k].first != (text.budget.empty() ? text.name : text.budget)) continue;
-      budgets_[kinds_.kind_of(input)] = static_cast<int>(k);
+      budgets_[kinds_.kind_of(input)] = {static_cast<std::uint8_t>(k)};
     }
+  }
+  for (unsigned kind = 0; kind < kinds_.count && bounds.has_delays(); ++kind) {
+    const auto last = static_cast<std::uint8_t>(bounds.max_inputs.size() - 1);
+    if (kinds_.is_delay[kind]) budgets_[kind].push_back(last);
   }
   for (unsigned kind = kinds_.first_shared; kind < kinds_.first_post; ++kind) {
     const std::vector<Action> all = all_of(kind);
@@ -437,7 +441,7 @@ void Machine::take(const World& world, const Action& action, World& scratch, Sin
   }
   if (!is_wanted) return;
   if (kinds_.is_crash[action.kind]) ++next.write().crashes;
-  if (budgets_[action.kind] >= 0) ++next.write().spent[at(budgets_[action.kind])];
+  for (const std::size_t k : budgets_[action.kind]) ++next.write().spent[k];
   look(next);
   sink(action, next.read());
 }

@@ -5,6 +5,7 @@
 // of faults is that of Election.tla (`Receive`, `Carry`, `Crash`, `Restart`, `Partition`).
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <functional>
@@ -108,11 +109,12 @@ class Machine {
   /// The messages in flight that can be delivered next, as far as their order says, ascending.
   [[nodiscard]] std::vector<Value> next_messages(const World& world) const;
 
-  /// The place in Bounds::max_inputs of the budget that this kind of action spends; -1 for none.
-  [[nodiscard]] int budget_of(unsigned kind) const { return budgets_[kind]; }
+  /// The places in Bounds::max_inputs of the budgets that this kind of action spends.
+  [[nodiscard]] const Budgets& budgets_of(unsigned kind) const { return budgets_[kind]; }
   [[nodiscard]] bool is_spent(const World& world, unsigned kind) const {
-    const int k = budgets_[kind];
-    return k >= 0 && world.spent[at(k)] >= bounds_.max_inputs[at(k)].second;
+    return std::ranges::any_of(budgets_[kind], [&](std::size_t k) {
+      return world.spent[k] >= bounds_.max_inputs[k].second;
+    });
   }
   /// Whether any input spends a budget or a crash.
   [[nodiscard]] bool has_costly_inputs() const;
@@ -152,10 +154,10 @@ class Machine {
   Bounds bounds_;
   std::optional<World> start_;
   ActionKinds kinds_;
-  std::vector<int> budgets_;    // by kind
-  std::vector<Action> shared_;  // of inputs from the first on that is not a node's alone
-  std::vector<Action> cuts_;    // changes of links
-  std::uint64_t memory_ = 0;    // marks this machine's remembered turns; 0 if it remembers none
+  std::vector<Budgets> budgets_;  // by kind
+  std::vector<Action> shared_;    // of inputs from the first on that is not a node's alone
+  std::vector<Action> cuts_;      // changes of links
+  std::uint64_t memory_ = 0;      // marks this machine's remembered turns; 0 if it remembers none
 };
 
 }  // namespace scrutineer::kit

@@ -35,7 +35,7 @@ struct Event {
     crash,
     restart,
     order,  // `number` of orders(): something that is done to it from outside
-    torn,   // a delivery of `message` during which it crashes, at the crash point `number`
+    torn,   // a delivery of `message` that goes the way `number`: see Protocol::other_ways
   };
   Kind kind = Kind::input;
   unsigned number = 0;
@@ -116,6 +116,7 @@ struct InputText {
   bool is_crash = false;             // the node crashes in it, which counts as any crash
   std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
   bool is_no_help = false;           // a request from outside: progress has to do without it
+  bool is_delay = false;             // it takes a choice, which counts against max_delays
 
   [[nodiscard]] bool is_alone() const {
     return service < 0 && !has_peer && amounts == 0 && !is_common;
@@ -245,11 +246,15 @@ class Protocol {
     return {};
   }
 
-  /// Whether a crash may come in the middle of a delivery of this type; and what that is called.
+  /// Whether a delivery of this type may go other ways; and what a crash in its middle is called.
   [[nodiscard]] virtual bool tears(unsigned type) const = 0;
   [[nodiscard]] virtual std::string_view torn_name() const = 0;
-  /// At how many places of such a delivery it may come.
+  /// At how many places of such a delivery a crash may come.
   [[nodiscard]] virtual std::size_t crash_points() const { return 1; }
+  /// In how many other ways the node's threads may take it. Each counts against max_delays.
+  [[nodiscard]] virtual std::size_t choices() const { return 0; }
+  /// The crash points come first.
+  [[nodiscard]] std::size_t other_ways() const { return crash_points() + choices(); }
   /// Whether messages of this type are ever sent under these settings, as far as the protocol says.
   [[nodiscard]] virtual bool is_used(unsigned type) const = 0;
 

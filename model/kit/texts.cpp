@@ -375,7 +375,7 @@ std::vector<Change> changes_between(const Machine& machine, const World& before,
       std::to_string(after.crashes));
   add(changes, "the number of cuts", std::to_string(before.cuts), std::to_string(after.cuts));
   for (std::size_t k = 0; k < bounds.max_inputs.size(); ++k) {
-    add(changes, "the number of inputs " + bounds.max_inputs[k].first,
+    add(changes, "the number of " + budget_text(bounds.max_inputs[k].first),
         std::to_string(before.spent[k]), std::to_string(after.spent[k]));
   }
   if (!bounds.has_queues()) {

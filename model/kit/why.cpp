@@ -262,11 +262,11 @@ ActionConditions conditions_of(const Machine& machine, const World& world, const
       all.enabling.push_back(below(fmt::format("crashes so far ({}) are", world.crashes),
                                    world.crashes, "max_crashes", machine.bounds().max_crashes));
     }
-    if (const int k = machine.budget_of(action.kind); k >= 0) {
-      const auto& [name, most] = machine.bounds().max_inputs[at(k)];
+    for (const std::size_t k : machine.budgets_of(action.kind)) {
+      const auto& [name, most] = machine.bounds().max_inputs[k];
       all.enabling.push_back(
-          below(fmt::format("inputs {} so far ({}) are", name, world.spent[at(k)]),
-                world.spent[at(k)], "max_inputs", most));
+          below(fmt::format("{} so far ({}) are", budget_text(name), world.spent[k]),
+                world.spent[k], name == delay_budget ? "max_delays" : "max_inputs", most));
     }
     return all;
   }

@@ -25,6 +25,7 @@ struct Command {
   std::vector<std::string> words;
   std::string folder = {};                  // empty: the current one
   std::chrono::milliseconds timeout{2000};  // for one step
+  std::string go_package = {};              // the folder that it was built from, if we built it
 
   auto operator<=>(const Command&) const = default;
 };

@@ -110,7 +110,7 @@ Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Va
   const Dialect& dialect = rules.program().dialect;
   const Answer* const answer = seen.answers.emplace_back(rules.answer_in(node));
   const kit::ActionKinds& kinds = machine.kinds();
-  const bool is_input = kinds.is_input(action.kind) && !kinds.is_crash[action.kind];
+  const bool is_input = kinds.is_input(action.kind) && !kinds.is_fault(action.kind);
   if (is_input) ++seen.inputs[kinds.input_of(action.kind)];
   const std::uint64_t first = rules.log_length(*seen.answers.front());
   if (!is_log_bounded && rules.log_length(*answer) >= first + endless_log(machine.bounds())) {

@@ -54,6 +54,7 @@ std::string history_text(std::span<const Request> requests) {
       text = fmt::format("start n{}", one.server);
       if (one.what != 0) text += " with the disk " + what.json;
     }
+    if (one.choice > 0) text += fmt::format(" with choice {}", one.choice);
     if (times > 1) text += fmt::format(" {} times", times);
   }
   return fmt::format("{}", fmt::join(texts, "; "));
@@ -220,6 +221,7 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
 // A copy of what the node has just taken in is idle, and so is what was idle a step ago.
 bool Program::seems_idle(const Call& call) const {
   using Guess = kit::ComingTurn::Guess;
+  if (call.request.choice > 0) return false;
   if (call.guess != Guess::none) return call.guess == Guess::idle;
   int steps_back = 4;
   for (const History* way = call.from; way->before != nullptr && steps_back-- > 0;
@@ -451,7 +453,8 @@ void Program::play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare
   for (Exchange& one : run) {
     std::unique_ptr<Process>& process = processes[at(one.server)];
     if (process == nullptr) process = std::make_unique<Process>(copies_->command);
-    if (process->greeting.empty()) (void)copies_->greet(*process, hello, Deadline::max());
+    if (process->greeting.empty())
+      (void)copies_->greet(*process, explaining(hello), Deadline::max());
     prepare(one);
     const std::string line = answers_.line_of(one.request);
     one.line = line == one.request.line() ? "" : line;
@@ -483,7 +486,8 @@ void Program::confirm(std::span<Exchange> run) {
   // A crash inside a step keeps nothing of its answer; the start after it shows what is left.
   std::array<nlohmann::json, servers_max + 1> before;
   for (Exchange& one : run) {
-    if (!one.is_preview) one.note = note_in(*one.answer);
+    if (!one.is_preview) one.note = note_in(*one.answer, "note");
+    if (!one.is_preview) one.pause = note_in(*one.answer, "pause");
     if (one.crash_point > 0 || !one.answer->goes_on()) continue;
     nlohmann::json now = defined_part(*one.answer, dialect);
     if (one.step > 0) one.changes = change_texts(before[at(one.server)], now);

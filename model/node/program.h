@@ -49,10 +49,11 @@ struct Exchange {
   bool is_preview = false;      // a start that only shows the view of a node that is down
   std::size_t crash_point = 0;  // from 1 on: where the node crashes inside this request
   const Answer* answer = nullptr;
-  std::string log = {};   // the program's standard error
-  std::string line = {};  // the request, if its text differs from `request.line()`
-  std::string note = {};
+  std::string log = {};                   // the program's standard error
+  std::string line = {};                  // the request, if its text differs from `request.line()`
+  std::string note = {};                  // lines
   std::vector<std::string> changes = {};  // of `state` and `disk`, since the node's last answer
+  std::string pause = {};  // why the step needs the node to pause, if the program says so
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };
@@ -106,6 +107,10 @@ class Program {
   [[nodiscard]] const History* history_of(std::uint64_t local) const {
     return rows_.history_of(local);
   }
+  /// Returns the row of this request if it has been asked; else null.
+  [[nodiscard]] const History* known_row(const History& from, const Request& request) const {
+    return rows_.find(from.local, request);
+  }
   /// Returns the row of this request; `from` is null for a start. Null if only the code could
   /// tell, and it is not live.
   [[nodiscard]] const History* row(const History* from, const Request& request);
@@ -149,10 +154,14 @@ class Program {
   void require_any_order(const History& row);
 
   [[nodiscard]] Evidence evidence() const;
-  /// Whether any answer so far has had a `state`; a `disk`; a state with this member, at any depth.
+  /// Whether any answer so far has had a `state`; a `disk`; `choices`; a state with this member, at
+  /// any depth.
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
   [[nodiscard]] bool has_disk() const {
     return answers_.any_of([](const Answer& one) { return one.disk != 0; });
+  }
+  [[nodiscard]] bool has_choices() const {
+    return answers_.any_of([](const Answer& one) { return one.choices > 0; });
   }
   [[nodiscard]] bool has_in_state(const std::string& member) const;
 

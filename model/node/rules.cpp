@@ -50,7 +50,7 @@ std::string action_name(const std::string& input) {
   const std::string name = identifier_of(input);
   const bool is_taken = name == "Crash" || name == "Restart" || name == "Partition" ||
                         name == "CutLink" || name == "HealLink" || name.starts_with("Receive") ||
-                        name.starts_with("CrashIn");
+                        name.starts_with("CrashIn") || name.starts_with("DelayInReceive");
   return is_taken ? "Input" + name : name;
 }
 
@@ -71,6 +71,11 @@ nlohmann::json renamed_json(nlohmann::json value, std::span<const std::uint8_t> 
   if (other.is_array() && std::ranges::all_of(other, name_in))
     std::sort(other.begin(), other.end());
   return other;
+}
+
+Request usual_way(Request request) {
+  request.choice = 0;
+  return request;
 }
 
 kit::Outcome impossible() {
@@ -102,9 +107,10 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
     add_words(*first, needed_->words);
     if (i == 1) roles_.push_back(texts_.emplace_back(first->answer->role));
   }
-  const std::string all =
+  std::string all =
       fmt::format("{} {} {} {} {} {} {} {}", settings, extent_.terms, words_.inputs, words_.types,
                   words_.start_points, words_.members, words_.roles, words_.leads_in_term_0);
+  if (!words_.choices.empty()) all += fmt::format(" {}", words_.choices);
   extent_.parts = static_cast<unsigned>(kit::hash_of_text(all) >> 32U);
   list_inputs();
   list_members();
@@ -123,18 +129,26 @@ std::string Rules::body_text(std::uint64_t body) const {
   return found == body_texts_.end() ? Protocol::body_text(body) : found->second;
 }
 
-// A crash inside an input or a restart is an input of its own, which counts as a crash.
+std::size_t Rules::choices_of(const std::string& input) const {
+  const auto found = words_.choices.find(input);
+  return found == words_.choices.end() ? 0 : found->second;
+}
+
+// A crash inside an input or a restart is an input of its own, which counts as a crash. So is each
+// choice of an input, which counts as a delay.
 void Rules::list_inputs() {
-  const auto add = [&](const std::string& name, std::size_t point) {
+  const auto add = [&](const std::string& name, std::size_t point, std::size_t choice = 0) {
     std::string called = name.empty() ? "Restart" : action_name(name);
     if (point > 0) called = fmt::format("CrashIn{}{}", name.empty() ? "" : "_", called);
-    if (point > 1) called += fmt::format("_{}", point);
+    if (choice > 0) called = "DelayIn_" + called;
+    if (point + choice > 1) called += fmt::format("_{}", point + choice);
     while (std::ranges::count(inputs_, called, &kit::InputText::name) > 0) called += "_";
     kit::InputText& input = inputs_.emplace_back();
     input.name = texts_.emplace_back(std::move(called));
     input.budget = texts_.emplace_back(name);
     input.is_crash = point > 0;
-    meanings_.push_back({name, name.empty() ? 0 : number_of_json(name), point});
+    input.is_delay = choice > 0;
+    meanings_.push_back({name, name.empty() ? 0 : number_of_json(name), point, choice});
     if (std::ranges::count(bounds_.around.max_inputs, std::pair(name, 0)) == 0) return;
     meanings_.back().spent_budget =
         texts_.emplace_back(fmt::format("{}{}", kit::budget_prefix, name));
@@ -142,11 +156,12 @@ void Rules::list_inputs() {
   for (const auto& [name, points] : words_.inputs) add(name, 0);
   for (const auto& [name, points] : words_.inputs) {
     for (std::size_t point = 1; point <= points; ++point) add(name, point);
+    for (std::size_t choice = 1; choice <= choices_of(name); ++choice) add(name, 0, choice);
   }
   for (std::size_t point = 1; point <= words_.start_points; ++point) add("", point);
   for (const auto& [name, points] : words_.types) {
     types_.emplace_back(name);
-    torn_types_.push_back(points > 0);
+    torn_types_.push_back(points > 0 || choices() > 0);
     delivery_points_ = std::max(delivery_points_, points);
   }
 }
@@ -256,8 +271,17 @@ void Rules::add_words(const History& row, Vocabulary& words) const {
   for (const Sent& one : answer.sent) words.types.emplace(one.type, 0);
   words.roles.insert(answer.role);
   words.leads_in_term_0 |= answer.term == 0 && words.leads(answer.role);
-  if (answer.crash_points.empty() || bounds_.around.max_crashes == 0) return;
+  if (row.request.choice > 0) return;  // a step takes one crash point or one choice
+  const bool has_points = !answer.crash_points.empty() && bounds_.around.max_crashes > 0;
+  const bool has_choices =
+      answer.choices > 0 && bounds_.around.has_delays() && row.request.kind != Request::Kind::start;
+  if (!has_points && !has_choices) return;
   const nlohmann::json what = nlohmann::json::parse(kit::datum_of(row.request.what).json);
+  if (has_choices) {
+    std::size_t& most = words.choices[what.is_string() ? what.get<std::string>() : ""];
+    most = std::max(most, std::min(answer.choices, choices_max));
+  }
+  if (!has_points) return;
   std::size_t* points = &words.start_points;
   if (row.request.kind == Request::Kind::input) points = &words.inputs[what];
   if (row.request.kind == Request::Kind::deliver) points = &words.types[type_of_body(what)];
@@ -266,6 +290,7 @@ void Rules::add_words(const History& row, Vocabulary& words) const {
 
 void Rules::require_words(const History& row) const {
   const Answer& answer = *row.answer;
+  if (answer.is_unsupported) throw kit::RuleFault(printable(answer.fault));
   if (!answer.fault.empty()) {
     throw kit::RuleFault(fmt::format("n{} answers {}, but {}", row.server,
                                      quoted_line(row.request.line()), printable(answer.fault)));
@@ -371,10 +396,17 @@ bool Rules::is_beyond_entries(const Answer& answer) const {
   return bounds_.max_entries >= 0 && log_length(answer) > at(bounds_.max_entries);
 }
 
+std::string Rules::bound_in(const Answer& answer) const {
+  if (answer.choices <= choices_max || !bounds_.around.has_delays()) return answer.bound;
+  return fmt::format("{}{}a step has only its first {} choices", answer.bound,
+                     answer.bound.empty() ? "" : "; ", choices_max);
+}
+
 std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
   using Way = kit::Cut::Kind;
   std::set<kit::Cut> cuts;
   for (const History* row : program_->rows()) {
+    if (row->request.choice > 0 && !bounds_.around.has_delays()) continue;
     const Answer& answer = *row->answer;
     const Way way = row->request.kind == Request::Kind::deliver ? Way::delivery : Way::input;
     if (is_beyond_terms(answer) || is_beyond_entries(answer)) {
@@ -382,7 +414,9 @@ std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
       continue;
     }
     const bool is_first = row->before == nullptr && row->request.what == 0;
-    if (!answer.bound.empty()) cuts.insert({answer.bound, is_first ? Way::start : Way::adapter});
+    if (std::string bound = bound_in(answer); !bound.empty()) {
+      cuts.insert({std::move(bound), is_first ? Way::start : Way::adapter});
+    }
     for (ServerId to = 1; to <= extent_.servers && bounds_.around.has_queues(); ++to) {
       const bool fits = std::ranges::count(answer.sent, to, &Sent::to) <= bounds_.around.max_queue;
       if (!fits) cuts.insert({"max_queue", Way::burst});
@@ -411,11 +445,14 @@ Exchange Rules::exchange_of(ServerId me, kit::Value node, const kit::Event& even
   if (event.kind == Kind::input) {
     const Meaning& meaning = meanings_[event.number];
     asked.crash_point = meaning.crash_point;
-    if (!meaning.name.empty()) asked.request = {Request::Kind::input, no_server, meaning.datum};
+    if (meaning.name.empty()) return asked;
+    asked.request = {Request::Kind::input, no_server, meaning.datum, meaning.choice};
   } else if (event.kind != Kind::restart) {
     asked.request = {Request::Kind::deliver, envelope(event.message).from,
                      message_[of_body].number_in(event.message)};
-    asked.crash_point = event.kind == Kind::torn ? event.number + 1 : 0;
+    const std::size_t way = event.kind == Kind::torn ? event.number + 1 : 0;
+    if (way <= delivery_points_) asked.crash_point = way;
+    if (way > delivery_points_) asked.request.choice = way - delivery_points_;
   }
   return asked;
 }
@@ -426,9 +463,9 @@ const History* Rules::row_of(const Exchange& asked, kit::Value node) const {
   return from == nullptr ? nullptr : program_->row(from, asked.request);
 }
 
-// Asks only for rows that `run` would ask for.
+// Asks only for rows that `run` would ask for. The usual way of a step says which choices it has.
 void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {
-  std::vector<Program::Call> calls;
+  std::vector<Program::Call> calls, choices;
   const History* from = nullptr;
   for (const kit::ComingTurn& one : turns) {
     if (&one == turns.data() || (&one)[-1].node != one.node) {
@@ -441,8 +478,16 @@ void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> 
       if (!from->answer->inputs.contains(meaning.name) || !meaning.spent_budget.empty()) continue;
     }
     calls.push_back({from, exchange_of(one.me, one.node, one.event).request, one.guess});
+    if (calls.back().request.choice == 0) continue;
+    choices.push_back(calls.back());
+    calls.back() = {from, usual_way(calls.back().request)};
   }
   program_->ask(std::move(calls), poll);
+  std::erase_if(choices, [&](const Program::Call& one) {
+    const History* const usual = program_->known_row(*one.from, usual_way(one.request));
+    return usual == nullptr || one.request.choice > usual->answer->choices;
+  });
+  program_->ask(std::move(choices), poll);
 }
 
 std::size_t Rules::repetitions(kit::Value node, unsigned input, std::size_t most) const {
@@ -485,6 +530,14 @@ kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,
   if (!budget.empty() && !needs(false, "", "has no budget for this input", budget)) {
     return impossible();
   }
+  // A trace file has only the way that its run takes.
+  if (asked.request.choice > 0 && program_->is_live()) {
+    const Answer& usual = *row_of({0, me, usual_way(asked.request)}, node)->answer;
+    if (!needs(asked.request.choice <= usual.choices, "has this choice here",
+               "has no such choice here")) {
+      return impossible();
+    }
+  }
   const History* const row = row_of(asked, node);
   if (row == nullptr) return impossible();
   const Answer& answer = *row->answer;
@@ -494,7 +547,7 @@ kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,
        !needs(false, "", "would go beyond max_entries", "max_entries"))) {
     return impossible();
   }
-  if (notes != nullptr) notes->cut = answer.bound;
+  if (notes != nullptr) notes->cut = bound_in(answer);
   require_words(*row);
   if (asked.crash_point == 0) return outcome_of(*row, node);
   if (!needs(asked.crash_point <= answer.crash_points.size(), "has this crash point here",

@@ -37,6 +37,8 @@ struct Vocabulary {
   /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads,
   /// every member of an entry counts, and `log_start` means nothing.
   bool is_literal = false;
+  /// By input: the most choices that it has. The empty name stands for all deliveries.
+  std::map<std::string, std::size_t> choices = {};
 
   bool operator==(const Vocabulary&) const = default;
   [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
@@ -132,6 +134,7 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] int company(kit::Value) const override { return 0; }
   [[nodiscard]] bool tears(unsigned type) const override { return torn_types_[type]; }
   [[nodiscard]] std::size_t crash_points() const override { return delivery_points_; }
+  [[nodiscard]] std::size_t choices() const override { return choices_of(""); }
   [[nodiscard]] std::string_view torn_name() const override { return "CrashInReceive"; }
   [[nodiscard]] bool is_used(unsigned) const override { return true; }
   [[nodiscard]] bool is_opaque() const override { return true; }
@@ -144,9 +147,12 @@ class Rules final : public kit::Protocol {
     std::string name;  // empty for a restart
     std::uint64_t datum = 0;
     std::size_t crash_point = 0;
+    std::size_t choice = 0;
     std::string_view spent_budget = {};  // the key of its budget, if that is 0
   };
 
+  [[nodiscard]] std::size_t choices_of(const std::string& input) const;
+  [[nodiscard]] std::string bound_in(const Answer& answer) const;
   void list_inputs();
   void list_members();
   [[nodiscard]] const kit::FieldPlace& panic() const { return node_.end()[-3]; }

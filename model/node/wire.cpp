@@ -97,7 +97,15 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
     answer.state = dialect.has_hashes ? std::stoull(all["state"].get<std::string>(), nullptr, 16)
                                       : kit::hash_of_text(text_of_json(all["state"]));
   }
-  answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 200));
+  if (const auto text = text_in(all, "unsupported")) {
+    answer.is_unsupported = true;
+    throw kit::RuleFault(beginning_of(*text, 600));
+  }
+  answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 400));
+  // A program of release de478f2 may have any value under this name.
+  if (const json& choices = member_of(all, "choices"); choices.is_number_unsigned()) {
+    answer.choices = count_in(choices, "choices");
+  }
   read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);
   for (const json& one : list_in(all, "send")) {
     if (!one.is_object() || !member_of(one, "body").is_object()) {
@@ -132,6 +140,7 @@ std::uint64_t hash_of(const Answer& answer) {
                   answer.state.value_or(0), answer.disk, answer.inputs, answer.bound);
   for (const auto& [name, value] : answer.view) text += fmt::format(" {}={}", name, value);
   for (const Sent& one : answer.sent) text += fmt::format(" {}<{}", one.to, one.body);
+  if (answer.choices > 0) text += fmt::format(" ?{}", answer.choices);
   for (const CrashPoint& one : answer.crash_points)
     text += fmt::format(" {}!{}", one.sent, one.disk);
   return kit::hash_of_text(text);
@@ -193,7 +202,8 @@ std::string quoted_line(std::string_view line) {
 
 std::string Request::line(bool is_replay, std::string_view text) const {
   if (text.empty()) text = kit::datum_of(what).json;
-  const std::string_view end = is_replay ? R"(,"replay":true})" : "}";
+  std::string end = is_replay ? R"(,"replay":true})" : "}";
+  if (choice > 0) end.insert(0, fmt::format(R"(,"choice":{})", choice));
   if (kind == Kind::input) return fmt::format(R"({{"type":"input","name":{}{})", text, end);
   return kind == Kind::start
              ? fmt::format(R"({{"type":"start","node":"n{}","disk":{}{})", server, text, end)
@@ -201,11 +211,14 @@ std::string Request::line(bool is_replay, std::string_view text) const {
 }
 
 Request Request::of(const json& all) {
-  if (all.at("type") == "input") return {Kind::input, no_server, number_of_json(all.at("name"))};
+  const std::size_t choice = all.value("choice", std::size_t{0});
+  if (all.at("type") == "input") {
+    return {Kind::input, no_server, number_of_json(all.at("name")), choice};
+  }
   const bool is_start = all.at("type") == "start";
   return {is_start ? Kind::start : Kind::deliver,
           server_named(all.at(is_start ? "node" : "src").get<std::string>()),
-          number_of_json(all.at(is_start ? "disk" : "body"))};
+          number_of_json(all.at(is_start ? "disk" : "body")), choice};
 }
 
 const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal) {
@@ -278,8 +291,7 @@ Answer read_answer(std::string line, const Dialect& dialect, const StateText* kn
   if (all == json{{"panic", ""}}) answer.panic = "(no text)";
   if (!answer.panic) {
     if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
-      answer = {};
-      answer.fault = *std::move(fault);
+      answer = {.text = {}, .fault = *std::move(fault), .is_unsupported = answer.is_unsupported};
     }
   }
   if (known != nullptr && answer.goes_on()) {
@@ -304,12 +316,26 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
                              [](const json& one) { return one["dest"]; });
   }
   if (!answer.bound.empty()) part["bound"] = answer.bound;
+  if (answer.choices > 0) part["choices"] = answer.choices;
   part["inputs"] = answer.inputs;
   return part;
 }
 
-std::string note_in(const Answer& answer) {
-  return printable(beginning_of(text_in(object_in(answer.line()), "note").value_or(""), 500));
+std::string note_in(const Answer& answer, const char* name) {
+  constexpr std::size_t lines_max = 40;
+  const json all = object_in(answer.line());
+  const json& note = member_of(all, name);
+  const bool has_lines = note.is_array() && std::ranges::all_of(note, &json::is_string);
+  std::vector<std::string> lines = {text_in(all, name).value_or("")};
+  if (has_lines) lines = note.get<std::vector<std::string>>();
+  if (lines.size() > lines_max) lines[lines_max - 1] = "...";
+  lines.resize(std::min(lines.size(), lines_max));
+  for (std::string& line : lines) line = printable(beginning_of(line, 500));
+  return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
+std::string explaining(std::string hello) {
+  return hello.insert(hello.size() - 1, R"(,"explain":true)");
 }
 
 json recorded(const Answer& answer, const Dialect& dialect) {

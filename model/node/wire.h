@@ -42,6 +42,7 @@ struct Request {
   Kind kind = Kind::start;
   ServerId server = no_server;  // who starts, or who has sent
   std::uint64_t what = 0;       // a datum: the disk, the name of the input, or the body
+  std::size_t choice = 0;       // from 1 on: which other way the step takes
 
   /// Without the end of the line. `text` is `what` as the program wrote it, if that is known.
   [[nodiscard]] std::string line(bool is_replay = false, std::string_view text = {}) const;
@@ -62,6 +63,7 @@ struct CrashPoint {
   std::uint64_t disk = 0;
 };
 inline constexpr std::size_t crash_points_max = 15;
+inline constexpr std::size_t choices_max = 32;  // that a search tries in one step
 
 /// An entry of a view's `log`.
 struct LogEntry {
@@ -90,7 +92,8 @@ struct Answer {
 
   std::optional<std::string> panic = {};  // with one, nothing below is set
   std::string fault = {};                 // why the answer makes no sense; the same holds then
-  bool is_end = false;                    // the panic is the end of the process
+  bool is_unsupported = false;  // the fault is the program's own word that it cannot go on
+  bool is_end = false;          // the panic is the end of the process
 
   std::optional<std::uint64_t> state = {};         // a hash
   std::map<std::string, std::uint64_t> view = {};  // data
@@ -98,7 +101,8 @@ struct Answer {
   std::set<std::string> inputs = {};
   std::uint64_t disk = 0;
   std::vector<CrashPoint> crash_points = {};
-  std::string bound = {};  // what the adapter has cut in this step
+  std::size_t choices = 0;  // in how many other ways the step could have gone
+  std::string bound = {};   // what the adapter has cut in this step
   // The members of the view that have a meaning:
   std::string role = "none";
   std::uint64_t term = 0;  // at most `term_limit`
@@ -130,8 +134,11 @@ struct Dialect {
 /// Throws as `object_in`. If the state is `known`, the line may have any value in its place.
 [[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect,
                                  const StateText* known = nullptr);
-/// The answer's `note`, safe to print. Only traces read it, so it is no part of the effect.
-[[nodiscard]] std::string note_in(const Answer& answer);
+/// The answer's `note` or `pause`, as lines that are safe to print. Only traces read these, so they
+/// are no part of the effect.
+[[nodiscard]] std::string note_in(const Answer& answer, const char* name);
+/// The same hello, which also asks for what only traces read.
+[[nodiscard]] std::string explaining(std::string hello);
 /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
 [[nodiscard]] nlohmann::json recorded(const Answer& answer, const Dialect& dialect);
 /// Returns the members of the answer that the wire defines.

@@ -287,10 +287,14 @@ class Tables::Survey {
     return call_count_ > calls_before;
   }
 
+  [[nodiscard]] bool is_crash(const Event& event) const {
+    return event.kind == Event::Kind::crash ||
+           (event.kind == Event::Kind::torn && event.number < protocol_.crash_points());
+  }
+
   void ask(Group& group, std::size_t stride, std::size_t offset) {
     const Event::Kind kind = group.what.event.kind;
-    const bool is_crash = kind == Event::Kind::crash || kind == Event::Kind::torn;
-    if (is_crash && tables_.bounds().max_crashes == 0) return;
+    if (is_crash(group.what.event) && tables_.bounds().max_crashes == 0) return;
     if (kind == Event::Kind::input && !group.is_shared) stride = 1;
     while (group.by_service.size() < states_of(group.service)) {
       group.by_service.push_back(std::make_unique<Column>());
@@ -499,14 +503,14 @@ class Tables::Survey {
       tables_.delivery_[*tables_.number_of(event.message)][group.slot] = first / own.values.size();
     }
     if (group.by_service.empty()) return;  // a crash, where there are none
-    const bool is_crash = event.kind == Event::Kind::crash || event.kind == Event::Kind::torn;
     std::vector<bool>& is_up = is_up_[at(i)];
     while (is_up.size() < own.values.size()) {
       is_up.push_back(protocol_.is_up(own.values[is_up.size()]));
     }
     for_each_final_row(group, 0, [&](std::uint32_t l, const Effect& row, std::size_t) {
       own.effects[first + l] = row;
-      tables_.may_stop_alone_ |= !is_crash && row.is_possible() && is_up[l] && !is_up[row.next];
+      tables_.may_stop_alone_ |=
+          !is_crash(event) && row.is_possible() && is_up[l] && !is_up[row.next];
     });
   }
 

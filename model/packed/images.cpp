@@ -137,7 +137,7 @@ bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcom
     if (known.messages.contains(message) && messages_.emplace(message, *image).second) {
       std::vector<Event>& events = events_[at(envelope.to)];
       events.push_back({Event::Kind::delivery, 0, message});
-      for (unsigned k = 0; rules_.tears(envelope.type) && k < rules_.crash_points(); ++k) {
+      for (unsigned k = 0; rules_.tears(envelope.type) && k < rules_.other_ways(); ++k) {
         events.push_back({Event::Kind::torn, k, message});
       }
     }

@@ -168,26 +168,25 @@ class PackedModel {
   void taken_by_all(const State& s, const Parent& p, unsigned input, ServerSet chosen, int signal,
                     AnySink sink) const;
   void post_deliveries(const State& s, const Parent& p, AnySink sink) const;
-  /// Deliveries during which the receiver crashes.
+  /// Deliveries during which the receiver crashes, or takes a choice.
   void torn_deliveries(unsigned kind, const State& s, const Parent& p, AnySink sink) const;
   [[nodiscard]] bool may_crash(const State& s) const {
     const auto count = static_cast<int>(tables_->layout().crashes.read(s));
     return count < tables_->bounds().max_crashes;
   }
-  /// Whether an input of this kind is within the budgets and the crashes; and the state with the
-  /// input counted.
+  /// Whether an action of this kind is within the budgets and the crashes; and the state with the
+  /// action counted.
   [[nodiscard]] bool can_afford(unsigned kind, const State& s) const {
-    const int k = tables_->machine().budget_of(kind);
     if (tables_->kinds().is_crash[kind] && !may_crash(s)) return false;
-    return k < 0 ||
-           tables_->layout().spent[at(k)].read(s) < at(tables_->bounds().max_inputs[at(k)].second);
+    return std::ranges::all_of(tables_->machine().budgets_of(kind), [&](std::size_t k) {
+      return tables_->layout().spent[k].read(s) < at(tables_->bounds().max_inputs[k].second);
+    });
   }
   [[nodiscard]] __attribute__((noinline)) State paid(unsigned kind, State next) const {
     const auto count = [&](const BitField& field) { field.write(next, field.read(next) + 1); };
     if (tables_->kinds().is_crash[kind]) count(tables_->layout().crashes);
-    if (const int k = tables_->machine().budget_of(kind); k >= 0) {
-      count(tables_->layout().spent[at(k)]);
-    }
+    for (const std::size_t k : tables_->machine().budgets_of(kind))
+      count(tables_->layout().spent[k]);
     return next;
   }
   /// Crashes and restarts.
@@ -444,9 +443,7 @@ void PackedModel<Count>::faults(const State& s, const Parent& p, Sink& sink) con
 template <std::size_t Count>
 void PackedModel<Count>::torn_deliveries(unsigned kind, const State& s, const Parent& p,
                                          AnySink sink) const {
-  const BitField& crashes = tables_->layout().crashes;
-  const auto count = crashes.read(s);
-  if (!may_crash(s)) return;
+  if (!can_afford(kind, s)) return;
   const auto tear = [&](std::uint16_t message, const State& taken) {
     const Envelope& envelope = tables_->messages()[message].envelope;
     if (!tables_->protocol().tears(envelope.type)) return;
@@ -456,9 +453,7 @@ void PackedModel<Count>::torn_deliveries(unsigned kind, const State& s, const Pa
         (kind - tables_->kinds().torn + 1) * Way::torn | (hears_any ? Way::hearing : 0);
     const Effect& effect = tables_->of_delivery(message, way)[p.local[to]];
     if (!may_take(effect, s)) return;
-    State next = seen(moved(taken, to, p.local[to], effect, p.lost));
-    crashes.write(next, count + 1);
-    sink(action_of(kind, message), next);
+    sink(action_of(kind, message), paid(kind, seen(moved(taken, to, p.local[to], effect, p.lost))));
   };
   if (has_queues_) {
     for (const Head& head : heads_of(s, p)) tear(head.message, without_head(s, head));

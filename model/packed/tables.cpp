@@ -177,7 +177,7 @@ std::optional<std::uint16_t> Tables::number_of_mark(Value mark) const {
 }
 
 Tables::Ways Tables::ways_in(unsigned type) const {
-  const std::size_t points = protocol().tears(type) ? protocol().crash_points() : 0;
+  const std::size_t points = protocol().tears(type) ? protocol().other_ways() : 0;
   Ways ways;
   for (std::size_t way = 0; way <= points * Way::torn; way += Way::torn) {
     ways.push_back(way);

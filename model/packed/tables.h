@@ -73,11 +73,11 @@ struct Letter {
 };
 
 /// How a delivery may go, as bits: its receiver hears somebody, where that matters to it (see
-/// Protocol::listens); it crashes in the middle, at the k-th point: `k * torn`.
+/// Protocol::listens); it goes the k-th other way: `k * torn`.
 struct Way {
   static constexpr std::size_t hearing = 1;
   static constexpr std::size_t torn = 2;
-  static constexpr std::size_t count = 32;
+  static constexpr std::size_t count = 96;
 };
 
 /// A link that is a queue. Its messages have codes from 1 on; those in the queue are side by side,

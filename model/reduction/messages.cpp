@@ -161,7 +161,7 @@ class Facts::Finding {
   bool has_cuts_;          // or senders are kept apart for another reason
   std::vector<int> term_;  // by message; 0 where that does not matter
   bool has_ways_ = false;
-  std::size_t ways_ = Way::torn * (1 + tables_.protocol().crash_points());
+  std::size_t ways_ = Way::torn * (1 + tables_.protocol().other_ways());
   std::array<std::vector<std::size_t>, servers_max + 1> inbox_;  // messages, in the order of bits
   std::vector<std::uint32_t> gain_class_;                        // by gain; 0 for nothing
   mutable Numbers<std::pair<std::uint32_t, std::uint32_t>> signs_;

@@ -53,6 +53,7 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   };
   described_.name = text_in("name", "node");
   described_.sentence = text_in("sentence", "a node program");
+  reports_pauses_ = hello.value("reports_pauses", json()) == true;
   // Traces of release de478f2 may have any value under this name.
   if (is_live() || hello.value("hides", json()).is_array()) {
     for (std::string& name : texts_in(hello, "hides")) hidden_.insert(std::move(name));
@@ -99,6 +100,8 @@ void CheckedProgram::read_settings(const json& hello) {
       row.max = usual.is_boolean() ? 1 : static_cast<int>(row.choices.size()) - 1;
     }
     row.usual = value_of_text(row, setting_text(usual));
+    if (!own.contains("for_progress")) continue;
+    for_progress_[row.key] = value_of_text(row, setting_text(own["for_progress"]));
   }
   declared_ = described_.settings.size();
 }
@@ -106,6 +109,9 @@ void CheckedProgram::read_settings(const json& hello) {
 void CheckedProgram::add_rows(const std::set<std::string>& keys) {
   std::vector<Setting>& rows = described_.settings;
   rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
+  if (std::ranges::count(rows, kit::max_delays_setting().key, &Setting::key) == 0) {
+    rows.push_back(kit::max_delays_setting());
+  }
   for (const std::string& key : keys) {
     if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));
     if (!key.starts_with(leave_out_prefix)) continue;
@@ -149,7 +155,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs", "leave_out", "view", "bound"};
+    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out", "view", "bound"};
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
@@ -179,7 +185,8 @@ void CheckedProgram::require_sensible(const Settings& values) {
     const auto is_usual = [&, &name = name](const auto& one) {
       return one.first.ends_with("." + name);
     };
-    if (words.inputs.contains(name) || nearest_name(name, names).empty() ||
+    if (words.inputs.contains(name) || name == kit::delay_budget ||
+        nearest_name(name, names).empty() ||
         std::ranges::any_of(described_.usual.settings, is_usual)) {
       continue;
     }
@@ -188,6 +195,11 @@ void CheckedProgram::require_sensible(const Settings& values) {
                                    did_you_mean(name, names),
                                    printable(fmt::format("{}", fmt::join(names, ", ")))));
   }
+}
+
+void CheckedProgram::fit_to_progress(Settings& values) const {
+  for (const auto& [key, value] : for_progress_)
+    values.set(setting_named(values.table(), key), value);
 }
 
 std::string CheckedProgram::hello_for(const Settings& values) const {

@@ -41,6 +41,8 @@ class CheckedProgram {
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   /// The members of bodies that traces do not show.
   [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
+  /// Whether a step without `pause` is known to need none.
+  [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
   /// What is returned keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
 
@@ -66,6 +68,8 @@ class CheckedProgram {
   [[nodiscard]] std::span<const Setting> own_settings() const {
     return std::span(described_.settings).first(declared_);
   }
+  /// Switches off what the program does only because it keeps safety.
+  void fit_to_progress(Settings& values) const;
   [[nodiscard]] std::string hello_for(const Settings& values) const;
   [[nodiscard]] const std::shared_ptr<Program>& program_for(const Settings& values);
 
@@ -99,6 +103,8 @@ class CheckedProgram {
   std::shared_ptr<Copies> copies_;
   std::string greeting_;
   std::set<std::string> hidden_;
+  bool reports_pauses_ = false;
+  std::map<std::string_view, int> for_progress_;  // by setting
   std::deque<std::string> texts_;
   ServedProtocol described_;
   std::map<std::string_view, std::string> choices_;  // by their printable forms

@@ -10,7 +10,9 @@
 
 #include "model/node/plain_text.h"
 #include "model/user_text.h"
+#include "traces/explain/wording.h"
 #include "traces/json/place.h"
+#include "traces/kit/uses.h"
 #include "traces/text/amounts.h"
 #include "traces/text/decoding.h"
 
@@ -38,16 +40,22 @@ void teach(Program& program, Run& run, const std::vector<std::string>& answers) 
 }
 
 json words_json(const Vocabulary& words) {
-  return {{"inputs", words.inputs},        {"types", words.types},
-          {"members", words.members},      {"start_points", words.start_points},
-          {"roles", words.roles},          {"leads_in_term_0", words.leads_in_term_0},
-          {"is_literal", words.is_literal}};
+  json all = {{"inputs", words.inputs},        {"types", words.types},
+              {"members", words.members},      {"start_points", words.start_points},
+              {"roles", words.roles},          {"leads_in_term_0", words.leads_in_term_0},
+              {"is_literal", words.is_literal}};
+  if (!words.choices.empty()) all["choices"] = words.choices;
+  return all;
 }
 
 Vocabulary words_in(const json& all) {
   Vocabulary words{
       all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
       all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
+  words.choices = all.value("choices", words.choices);
+  for (const auto& [name, most] : words.choices) {
+    if (most > choices_max) throw std::invalid_argument("it has too many choices");
+  }
   std::size_t points = words.start_points;
   for (const auto* some : {&words.inputs, &words.types}) {
     for (const auto& [name, most] : *some) points = std::max(points, most);
@@ -85,7 +93,34 @@ void tell_panic(const Exchange& one, Story& story) {
   proof.insert(proof.begin(), {std::move(quoted), {one.step}});
 }
 
+// Returns "This run needs a delay (step 3), but no pause and no duplicate."
+Sentence needs_sentence(const served::KitTrace& trace, const Run& run) {
+  const served::Uses uses = served::uses_of(trace.settings, trace.path);
+  std::vector<std::pair<std::string_view, std::size_t>> all = {{"delay", uses.delay},
+                                                               {"duplicate", uses.duplicate}};
+  if (trace.settings.rulebook->described.program->reports_pauses()) {
+    all.emplace(all.begin(), "pause", first_pause(run));
+  }
+  Sentence sentence;
+  std::vector<std::string> needed, needless;
+  for (const auto& [what, step] : all) {
+    if (step == 0) needless.push_back(fmt::format("no {}", what));
+    if (step == 0) continue;
+    needed.push_back(fmt::format("a {} (step {})", what, step));
+    sentence.steps.push_back(step);
+  }
+  sentence.text = fmt::format("This run needs {}{}{}.", listed(needed),
+                              needed.empty() || needless.empty() ? "" : ", but ", listed(needless));
+  return sentence;
+}
+
 }  // namespace
+
+std::size_t first_pause(const Run& run) {
+  const auto found =
+      std::ranges::find_if(run, [](const Exchange& one) { return !one.pause.empty(); });
+  return found == run.end() ? 0 : found->step;
+}
 
 Run run_of(const served::Settings& settings, const Path<served::Model>& path) {
   const Rules& rules = rules_in(settings);
@@ -114,6 +149,7 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
     if (!one.log.empty()) told["log"] = one.log;
     if (!one.line.empty()) told["line"] = one.line;
     if (!one.note.empty()) told["note"] = one.note;
+    if (!one.pause.empty()) told["pause"] = one.pause;
     if (!one.changes.empty()) told["changes"] = one.changes;
   }
   const json all = {{"wire", 1},
@@ -156,7 +192,7 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
                        Request::of(one.at("request")), one.value("is_preview", false),
                        one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
                        one.value("line", ""), one.value("note", ""),
-                       one.value("changes", std::vector<std::string>())});
+                       one.value("changes", std::vector<std::string>()), one.value("pause", "")});
         answers.push_back(text_of_json(one.at("answer")));
       }
       teach(*program, run, answers);
@@ -200,7 +236,10 @@ Story story_of(served::KitTrace trace) {
     const std::string who = one.step == 0 ? fmt::format("n{}: ", one.server) : "";
     for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
     const auto place = one.step == 0 ? moment.remarks.end() : moment.remarks.begin();
-    if (!one.note.empty()) moment.remarks.insert(place, who + printable(one.note));
+    std::vector<std::string> notes = lines_in(one.note);
+    if (!one.pause.empty()) notes.push_back("this step needs a pause: " + printable(one.pause));
+    for (std::string& line : notes) line.insert(0, who);
+    moment.remarks.insert(place, notes.begin(), notes.end());
     if (one.answer->panic) tell_panic(one, story);
     if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) continue;
     const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
@@ -209,11 +248,16 @@ Story story_of(served::KitTrace trace) {
                     point.sent, count_text(one.answer->sent.size(), "message", "messages"),
                     point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
   }
+  const bool says_needs = trace.settings.rulebook->described.program->reports_pauses() ||
+                          !rules.words().choices.empty();
+  if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
+    story.explanation.proof.push_back(needs_sentence(trace, run));
+  }
   return story;
 }
 
 std::string requests_text(const std::string& hello, const Run& run, ServerId server) {
-  std::string text = hello + "\n";
+  std::string text = explaining(hello) + "\n";
   for (const Exchange& one : run) {
     if (one.server == server && !one.is_preview) text += one.text() + "\n";
   }

@@ -17,6 +17,9 @@ namespace scrutineer::node {
 /// Returns the run behind a path, as new processes have confirmed it. Throws kit::ProgramFault.
 [[nodiscard]] Run run_of(const served::Settings& settings, const Path<served::Model>& path);
 
+/// The first step that needs a node to pause; 0 if there is none.
+[[nodiscard]] std::size_t first_pause(const Run& run);
+
 /// The member `node` of a trace.
 [[nodiscard]] nlohmann::ordered_json recording_json(const served::Settings& settings,
                                                     const Path<served::Model>& path);

@@ -63,7 +63,7 @@ Voter Timeline::voter_in(kit::Value node) const {
 }
 
 kit::Value Timeline::sending_node(std::size_t k, ServerId i) const {
-  if (k == 0 || action(k).kind < machine_.kinds().torn) return node(k, i);
+  if (k == 0 || action(k).kind < machine_.kinds().torn || !is_crash(k)) return node(k, i);
   kit::Action whole = action(k);
   whole.kind = machine_.kinds().delivery_of(machine_.envelope_of(whole.message).type);
   std::optional<kit::World> next;

@@ -1,0 +1,20 @@
+// What a run asks of its surroundings, beyond messages that arrive once and in order.
+#pragma once
+
+#include <cstddef>
+
+#include "traces/kit/rulebook.h"
+
+namespace scrutineer::served {
+
+/// For each, the first step that has it; 0 if none has.
+struct Uses {
+  std::size_t crash = 0;
+  std::size_t delay = 0;
+  std::size_t duplicate = 0;
+  std::size_t reordering = 0;
+};
+
+[[nodiscard]] Uses uses_of(const Settings& settings, const Path<Model>& path);
+
+}  // namespace scrutineer::served
