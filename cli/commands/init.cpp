@@ -1,5 +1,5 @@
-// `scrutineer init`: prints a protocol file or a node program to start from, or writes the node
-// program into a folder.
+// `scrutineer init`: prints a protocol file or a node program to start from, writes the node
+// program into a folder, or drafts the adapter for a package in Go.
 #include <algorithm>
 #include <filesystem>
 #include <string>
@@ -10,8 +10,9 @@
 
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/templates.h"
+#include "cli/files/go_package.h"
 #include "cli/files/output.h"
+#include "cli/files/templates.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
 
@@ -20,10 +21,11 @@ namespace {
 
 constexpr CommandHelp init_help = {
     .name = "init",
-    .summary = "Print a protocol file or a node program to start from",
+    .summary = "Write an adapter, a node program or a protocol file to start from",
     .examples = R"(
   {0} init > my-election.lua
   {0} check my-election.lua
+  {0} init go ./election
   {0} init node --language python > node.py
   {0} init node --language go --into my-node)"};
 
@@ -79,15 +81,16 @@ StarterFolder starter_for(const NodeTemplate& node, const std::filesystem::path&
   return starter;
 }
 
+void require_free(const std::filesystem::path& file, std::string_view writer) {
+  if (!is_name_taken(file)) return;
+  throw OutputError(fmt::format("{} exists, and {} would overwrite it; nothing was written",
+                                file.string(), writer));
+}
+
 // Writes all files or none.
 void write_starter(const StarterFolder& starter, const std::filesystem::path& folder) {
-  const auto require_free = [&](const std::string& name, std::string_view writer) {
-    if (!is_name_taken(folder / name)) return;
-    throw OutputError(fmt::format("{} exists, and {} would overwrite it; nothing was written",
-                                  (folder / name).string(), writer));
-  };
-  for (const StarterFile& file : starter.files) require_free(file.name, "init");
-  if (!starter.build.empty()) require_free("node", "the build");
+  for (const StarterFile& file : starter.files) require_free(folder / file.name, "init");
+  if (!starter.build.empty()) require_free(folder / "node", "the build");
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   if (error) {
@@ -132,6 +135,7 @@ class InitCommand final : public Command {
   InitCommand() : Command(init_help) {
     add(option::template_name, &name_,
         fmt::format("{}; {}", fmt::join(names(), ", "), option::template_name.help));
+    add(option::go_folder, &go_package_);
     add(option::language, &language_);
     add(option::into, &folder_);
   }
@@ -144,6 +148,10 @@ class InitCommand final : public Command {
     if ((name_ == "node") == language_.empty()) {
       throw UsageError("'init node' and --language go together; accepted: go, python, c, js");
     }
+    if ((name_ == "go") == go_package_.empty()) {
+      throw UsageError("'init go' and a folder go together; accepted: init go DIR");
+    }
+    if (name_ == "go") return draft_adapter(streams.out);
     for (const NodeTemplate& one : node_templates()) {
       if (one.language == language_) return start_node(one, streams.out);
     }
@@ -157,6 +165,19 @@ class InitCommand final : public Command {
   }
 
  private:
+  int draft_adapter(std::ostream& out) const {
+    const std::filesystem::path file = std::filesystem::path(go_package_) / "scrutineer.go";
+    require_free(file, "init");
+    const std::string draft = draft_go_adapter(go_package_);
+    write_file(file.string(), draft);
+    const bool has_marks = draft.find("sim.FillIn") != std::string::npos;
+    out << fmt::format("wrote {}\n\n{}, then check it:\n  scrutineer sweep --go {}\n",
+                       printable(file.string()),
+                       has_marks ? "Replace each sim.FillIn there" : "Read its guesses",
+                       printable(shell_word(go_package_)));
+    return exit_holds;
+  }
+
   int start_node(const NodeTemplate& node, std::ostream& out) const {
     if (folder_.empty()) {
       out << node.whole;
@@ -172,13 +193,14 @@ class InitCommand final : public Command {
   static std::vector<std::string_view> names() {
     std::vector<std::string_view> all;
     for (const Template& one : templates()) all.push_back(one.name);
-    all.emplace_back("node");
+    all.insert(all.end(), {"go", "node"});
     return all;
   }
 
   std::string name_ = "new";
   std::string language_;
   std::string folder_;
+  std::string go_package_;
 };
 
 }  // namespace

@@ -184,8 +184,11 @@ std::unique_ptr<Command> make_list_command() { return std::make_unique<ListComma
 
 std::string list_text(const std::string& what, const std::string& file) {
   if (what == "functions") return std::string(script::functions());
-  if (!node_options().command.empty()) {
-    if (!file.empty()) throw UsageError(fmt::format("--node and {} cannot go together", file));
+  if (node_options().is_typed()) {
+    if (!file.empty()) {
+      throw UsageError(
+          fmt::format("{} and {} cannot go together", node_options().words()[0], file));
+    }
     listed = {&typed_program({})};
   } else if (file.empty()) {
     listed = protocols();

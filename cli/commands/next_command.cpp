@@ -86,8 +86,8 @@ Words with_option(Words command, const std::string& option, const std::string& v
 Words target_words(const Target& target) {
   Words words;
   const NodeOptions& node = node_options();
-  if (node.command.empty() || target.name != default_target()) words.push_back(target.name);
-  if (!node.command.empty()) words.insert(words.end(), {"--node", node.command});
+  if (!node.is_typed() || target.name != default_target()) words.push_back(target.name);
+  std::ranges::copy(node.words(), std::back_inserter(words));
   if (node.timeout != NodeOptions().timeout) {
     words.insert(words.end(), {"--node-timeout", fmt::format("{}ms", node.timeout.count())});
   }
@@ -111,8 +111,7 @@ Words next_after_search(const CheckArguments& arguments, const Check& check, Ver
   const bool can_repeat = !typed.empty() && arguments.checkpoint.empty();
   if (verdict == Verdict::violated) {
     Words resume = {program_name(), "resume", arguments.checkpoint};
-    if (!node_options().command.empty())
-      resume = with_option(resume, "--node", node_options().command);
+    std::ranges::copy(node_options().words(), std::back_inserter(resume));
     return next_after_violation(can_repeat ? typed : resume, arguments.trace);
   }
   if (!can_repeat) return {};

@@ -29,11 +29,12 @@ stored states, it says so and searches again.)"};
 SavedCheck check_of(const Checkpoint& checkpoint) {
   try {
     SavedCheck saved = saved_check_of(checkpoint.subject(), [&](std::string_view name) {
-      const bool is_typed = !node_options().command.empty();
+      const bool is_typed = node_options().is_typed();
       if (is_typed != (name == program_reference)) {
-        throw UsageError(is_typed ? "--node goes with the checkpoint of a node program"
+        throw UsageError(is_typed ? node_options().words()[0] +
+                                        " goes with the checkpoint of a node program"
                                   : "this checkpoint is of a node program, and never starts one; "
-                                    "accepted: --node with its command");
+                                    "accepted: --node with its command, or --go with its folder");
       }
       if (!is_typed) return find_protocol(name);
       return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));

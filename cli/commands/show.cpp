@@ -42,7 +42,7 @@ class ShowCommand : public Command {
     const bool wants_requests = view_.format == requests_format;
     const TraceFormat& format = chosen_format(wants_requests ? ViewOptions() : view_);
     refuse_option_as_file("--output", view_.output);
-    const TraceFile trace = wants_outlook_ || !node_options().command.empty()
+    const TraceFile trace = wants_outlook_ || node_options().is_typed()
                                 ? read_live_trace(trace_, property_, streams)
                                 : read_trace(trace_, property_, streams);
     require_legal(trace);

@@ -31,9 +31,9 @@ std::string states_text(const Checkpoint& checkpoint) {
 }
 
 std::string resume_text(const std::string& folder) {
-  const std::string& node = node_options().command;
-  return printable(fmt::format("{} resume {}{}", program_name(), shell_word(folder),
-                               node.empty() ? "" : " --node " + shell_word(node)));
+  std::string text = fmt::format("{} resume {}", program_name(), shell_word(folder));
+  for (const std::string& word : node_options().words()) text += " " + shell_word(word);
+  return printable(text);
 }
 
 [[noreturn]] void refuse(const std::string& folder, const SavedCheck& saved) {

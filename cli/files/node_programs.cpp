@@ -11,6 +11,7 @@
 #include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
+#include "cli/files/go_package.h"
 #include "cli/files/output.h"
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
@@ -23,6 +24,7 @@ struct Programs {
   std::deque<served::KitSubject> subjects;
   std::map<node::Command, std::shared_ptr<node::Copies>> copies;
   std::map<std::pair<node::Command, std::set<std::string>>, const Subject*> current;
+  std::map<std::string, std::string> go_programs;  // by package
   node::Allowance allowance;
 };
 Programs& programs() {
@@ -49,6 +51,13 @@ const Subject& program_of(const node::Command& command, std::set<std::string> ke
   return *subject;
 }
 
+// A suite names one package in many runs, so a command builds it once.
+node::Command go_command(const std::string& package) {
+  std::string& program = programs().go_programs[package];
+  if (program.empty()) program = build_go_package(package);
+  return {{program}, "", node_options().timeout, package};
+}
+
 // As a shell splits them, with quotes and backslashes; nothing is expanded.
 std::vector<std::string> words_of_command(const std::string& text) {
   std::vector<std::string> words;
@@ -73,7 +82,32 @@ std::vector<std::string> words_of_command(const std::string& text) {
                                quote != 0 ? " whose quotes are closed" : ""));
 }
 
+node::Command command_in(const std::string& path, const toml::node& node) {
+  const toml::array* const list = node.as_array();
+  if (list == nullptr || list->empty() || !list->is_homogeneous(toml::node_type::string)) {
+    reject_node(path, node, R"(node must be the words of a command: ["python3", "node.py"])");
+  }
+  node::Command command{{}, std::filesystem::path(path).parent_path(), node_options().timeout};
+  for (const toml::node& word : *list) command.words.push_back(word.as_string()->get());
+  return command;
+}
+
+node::Command go_command_in(const std::string& path, const toml::node& node) {
+  const std::string folder = node.value_or(std::string());
+  if (folder.empty()) reject_node(path, node, R"(go must be the folder of a package: "election")");
+  try {
+    return go_command(std::filesystem::path(path).parent_path() / folder);
+  } catch (const ConfigurationError& error) {
+    reject_node(path, node, error.what());
+  }
+}
+
 }  // namespace
+
+std::vector<std::string> NodeOptions::words() const {
+  if (!is_typed()) return {};
+  return {command.empty() ? "--go" : "--node", command.empty() ? go_package : command};
+}
 
 NodeOptions& node_options() {
   static NodeOptions options;
@@ -87,7 +121,13 @@ void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point 
 }
 
 const Subject& typed_program(const std::set<std::string>& keys) {
-  return program_of({words_of_command(node_options().command), "", node_options().timeout}, keys);
+  const NodeOptions& typed = node_options();
+  if (typed.command.empty()) return program_of(go_command(typed.go_package), keys);
+  return program_of({words_of_command(typed.command), "", typed.timeout}, keys);
+}
+
+bool names_program(const toml::table& table) {
+  return table.contains("node") || table.contains("go");
 }
 
 const Subject* program_in(const std::string& path, std::initializer_list<const toml::table*> tables,
@@ -96,7 +136,8 @@ const Subject* program_in(const std::string& path, std::initializer_list<const t
   for (const toml::table* table : tables) {
     if (table == nullptr) continue;
     const auto has = [&](const char* key) { return table->contains(key); };
-    if (naming == nullptr && (has("node") || has("protocol") || has("variant"))) naming = table;
+    if (naming == nullptr && (names_program(*table) || has("protocol") || has("variant")))
+      naming = table;
     for (const auto& [group, value] : *table) {
       keys.emplace(group.str());
       if (!value.is_table() || (group != "max_inputs" && group != "leave_out")) continue;
@@ -105,20 +146,17 @@ const Subject* program_in(const std::string& path, std::initializer_list<const t
       }
     }
   }
-  const bool is_typed = !node_options().command.empty();
-  const toml::node* const node = naming == nullptr ? nullptr : naming->get("node");
+  const bool is_typed = node_options().is_typed();
+  const bool is_go = naming != nullptr && naming->contains("go");
+  const toml::node* const node = naming == nullptr ? nullptr : naming->get(is_go ? "go" : "node");
+  if (is_go && naming->contains("node")) reject_node(path, *node, "go and node cannot go together");
   for (const char* key : {"protocol", "variant"}) {
     if (naming == nullptr || !naming->contains(key) || (node == nullptr && !is_typed)) continue;
     reject_node(path, *naming->get(key), fmt::format("a node program has no {}", key));
   }
   if (is_typed) return &typed_program(keys);
   if (node == nullptr) return nullptr;
-  const toml::array* const list = node->as_array();
-  if (list == nullptr || list->empty() || !list->is_homogeneous(toml::node_type::string)) {
-    reject_node(path, *node, R"(node must be the words of a command: ["python3", "node.py"])");
-  }
-  node::Command command{{}, std::filesystem::path(path).parent_path(), node_options().timeout};
-  for (const toml::node& word : *list) command.words.push_back(word.as_string()->get());
+  const node::Command command = is_go ? go_command_in(path, *node) : command_in(path, *node);
   try {
     return &program_of(command, keys);
   } catch (const kit::ProgramFault& fault) {
@@ -149,6 +187,7 @@ int end_unready(const Limits& limits, const std::string& json, const Streams& st
 void end_programs() {
   for (const auto& [command, copies] : std::exchange(programs().copies, {})) copies->end_all();
   programs().current.clear();
+  programs().go_programs.clear();
   programs().allowance = {};
   node_options() = {};
 }

@@ -1,12 +1,13 @@
-// Node programs as the user names them: by --node, or by the key `node` of a file.
+// Node programs as the user names them: by --node or --go, or by the key `node` or `go` of a file.
 //
-// Only these two start a program. A trace, a result or a checkpoint never does.
+// Only these start a program. A trace, a result or a checkpoint never does.
 #pragma once
 
 #include <chrono>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <toml++/toml.h>
 
@@ -15,10 +16,15 @@
 
 namespace scrutineer::cli {
 
-/// The values of --node and --node-timeout. They last for one command.
+/// The values of --node, --go and --node-timeout. They last for one command.
 struct NodeOptions {
   std::string command;
+  std::string go_package;
   std::chrono::milliseconds timeout{2000};
+
+  [[nodiscard]] bool is_typed() const { return !command.empty() || !go_package.empty(); }
+  /// The option that names the program, and its value; empty if there is none.
+  [[nodiscard]] std::vector<std::string> words() const;
 };
 [[nodiscard]] NodeOptions& node_options();
 
@@ -26,11 +32,12 @@ struct NodeOptions {
 /// that collect a program's words. The time counts from `begun`. REQUIRES: no search runs.
 void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun);
 
-/// The program of --node; it starts now. `keys`: the settings that the user names. Throws
+/// The program of --node or --go; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::ProgramFault and ConfigurationError.
 [[nodiscard]] const Subject& typed_program(const std::set<std::string>& keys);
+[[nodiscard]] bool names_program(const toml::table& table);
 /// The program of the first of these tables that names any protocol, with the settings of them all;
-/// null if that is no program. --node takes its place. A table may be null.
+/// null if that is no program. A typed program takes its place. A table may be null.
 [[nodiscard]] const Subject* program_in(const std::string& path,
                                         std::initializer_list<const toml::table*> tables,
                                         std::set<std::string> keys = {});

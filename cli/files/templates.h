@@ -1,5 +1,5 @@
-// The texts that `scrutineer init` writes. They are files of `examples/` and `model/adapters/`; the
-// build writes them into a source, so that the program needs no file beside it.
+// The texts that `scrutineer init` and `--go` write. They are files of `examples/` and
+// `model/adapters/`; the build writes them into a source, so the program needs no file beside it.
 #pragma once
 
 #include <span>
@@ -21,5 +21,8 @@ struct NodeTemplate {
   Template wire;  // the library
 };
 [[nodiscard]] std::span<const NodeTemplate> node_templates();
+
+/// The rewriter and the runtime for ordinary Go, by their paths in `model/adapters/go`.
+[[nodiscard]] std::span<const Template> go_sources();
 
 }  // namespace scrutineer::cli

@@ -103,11 +103,11 @@ TraceFile read_trace(const std::string& name, const std::string& property, const
 }
 
 const Subject* live_program(const TraceFile& trace, std::set<std::string> keys) {
-  const bool is_typed = !node_options().command.empty();
+  const bool is_typed = node_options().is_typed();
   if (is_typed != protocol_of(trace).is_program()) {
-    throw UsageError(is_typed ? "--node goes with the trace of a node program"
+    throw UsageError(is_typed ? node_options().words()[0] + " goes with the trace of a node program"
                               : "this needs the node program, and a trace never starts one; "
-                                "accepted: --node with its command");
+                                "accepted: --node with its command, or --go with its folder");
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
   return is_typed ? &typed_program(keys) : nullptr;

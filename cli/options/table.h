@@ -98,6 +98,7 @@ inline constexpr Option protocol{"PROTOCOL", "FILE", "",
     "a built-in protocol, or a protocol file *.lua; default: all built-in protocols"};
 inline constexpr Option template_name{"NAME", "", "",
     "default: new, a small election with comments"};
+inline constexpr Option go_folder{"DIR", "", "", "of 'init go': the folder of your package"};
 inline constexpr Option shell{"SHELL", "", "", "bash, zsh or fish",
     [] { return Choices{"bash", "zsh", "fish"}; },
     {.is_required = true, .takes_only_choices = true}};
@@ -116,6 +117,9 @@ inline constexpr Option set{"--set", "KEY=VALUE", checked,
     "change a setting (see 'list settings'); repeatable", setting_choices};
 inline constexpr Option node{"--node", "COMMAND", checked,
     "your own code: a node program, such as 'python3 node.py'"};
+inline constexpr Option go{"--go", "DIR", checked,
+    "your own code: a package in ordinary Go, with the adapter that 'init go' drafts", nullptr,
+    {.excludes = "--node"}};
 inline constexpr Duration node_timeout{parse_duration, {"--node-timeout", "DURATION", checked,
     "how long a node program may take for one step; default: 2s"}};
 inline constexpr Option language{"--language", "NAME", checked,

@@ -75,10 +75,11 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
   check.variant = target;
   const bool is_file = is_file_name(target) && !is_protocol_file(target);
   const Variant* variant = nullptr;
-  if (!node_options().command.empty() && !is_file) {
+  if (node_options().is_typed() && !is_file) {
     if (target != default_target()) {
-      throw UsageError(fmt::format(
-          "--node and {} cannot go together; accepted beside --node: a settings file", target));
+      throw UsageError(
+          fmt::format("{0} and {1} cannot go together; accepted beside {0}: a settings file",
+                      node_options().words()[0], target));
     }
     check.protocol = &typed_program(keys_of(settings));
     variant = &check.protocol->variants.front();
@@ -163,6 +164,7 @@ void add_target_options(Command& command, Target& target, const std::string& hel
 void add_node_options(Command& command) {
   if (protocol_names().size() == 1) return;  // a program for the user's own protocol
   command.add(option::node, &node_options().command);
+  command.add(option::go, &node_options().go_package);
   command.add(option::node_timeout, &node_options().timeout);
 }
 

@@ -23,8 +23,9 @@ namespace scrutineer::cli {
 namespace {
 
 const std::vector<std::string_view> keys_of_any = {
-    "protocol",    "properties", "continue", "reductions", "budget", "allow",      "guards",
-    "mitigations", "within",     "show",     "search",     "node",   "max_inputs", "leave_out"};
+    "protocol", "properties", "continue",    "reductions", "budget",
+    "allow",    "guards",     "mitigations", "within",     "show",
+    "search",   "node",       "max_inputs",  "leave_out",  "go"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
 
 // What every run has a copy of, or is compared with, must not be as long as the file may be.
@@ -58,7 +59,7 @@ class SuiteReader {
       defaults_ = node->as_table();
       if (defaults_ == nullptr) reject_type(*node, "defaults", "a table");
       limit_programs_by({});
-      if (defaults_->contains("node")) (void)program_in(path_, {defaults_});  // it brings settings
+      if (names_program(*defaults_)) (void)program_in(path_, {defaults_});  // it brings settings
       require_keys(*defaults_, keys_of_any, settings(), "defaults");
     }
     const toml::node* const runs = table_.get("run");

@@ -65,6 +65,10 @@ std::vector<std::string> words_from(const fs::path& folder, const node::Command&
 std::string subject_line(const Subject& subject, const fs::path& folder) {
   const auto& program =
       static_cast<const served::KitSubject&>(subject).rulebook().described.program;
+  if (program != nullptr && !program->command().go_package.empty()) {
+    return "go = " +
+           toml_text(place_of(program->command().go_package).lexically_relative(folder).string());
+  }
   if (program != nullptr) return "node = " + toml_list(words_from(folder, program->command()));
   const std::string name(subject.reference);
   return "protocol = " + toml_text(is_protocol_file(name) ? seen_from(folder, name) : name);

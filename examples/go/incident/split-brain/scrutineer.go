@@ -1,0 +1,1 @@
+../correct/scrutineer.go

@@ -1,0 +1,291 @@
+// Finds the user's packages, decides which of them to rewrite, and type-checks those.
+
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"go/ast"
+	"go/importer"
+	"go/parser"
+	"go/scanner"
+	"go/token"
+	"go/types"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+const (
+	buildTag         = "scrutineer"
+	rewriteDirective = "//scrutineer:rewrite"
+	simPath          = "scrutineer/sim"
+	debianGopath     = "/usr/share/gocode"
+)
+
+// A listedPackage has what `go list` says of a package.
+type listedPackage struct {
+	Dir, ImportPath, Name, Root               string
+	Standard                                  bool
+	GoFiles, CgoFiles, CFiles, HFiles, SFiles []string
+	EmbedFiles, Imports                       []string
+	ImportMap                                 map[string]string
+	Module                                    *struct{ Path, GoVersion string }
+	Error                                     *struct{ Pos, Err string }
+
+	path string // in the workspace
+}
+
+// A sourcePackage is one that we rewrite.
+type sourcePackage struct {
+	*listedPackage
+	files       []*ast.File
+	types       *types.Package
+	initOrder   []*types.Initializer
+	shortFolder string // what traces put before the name of a file
+}
+
+type project struct {
+	*workspace
+	fset     *token.FileSet
+	info     *types.Info
+	texts    map[*token.File][]byte
+	listed   map[string]*listedPackage
+	packages []*sourcePackage // each after those that it imports
+	root     *sourcePackage
+	foreign  []string // beyond the standard library
+	mainPath string
+}
+
+func isSim(importPath string) bool { return importPath == simPath || importPath == "sim" }
+
+// version returns the minor version of the language in which the package is written.
+func (p *listedPackage) version() (minor int) {
+	if p.Module != nil {
+		_, _ = fmt.Sscanf(p.Module.GoVersion, "1.%d", &minor) // none counts as old
+	}
+	return minor
+}
+
+func (w *workspace) list(environment ...string) (all []*listedPackage, problem string) {
+	output := must(w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", buildTag, "."))
+	for reader := json.NewDecoder(bytes.NewReader(output)); reader.More(); {
+		p := &listedPackage{}
+		check(reader.Decode(p))
+		if p.Error != nil && isSim(p.ImportPath) {
+			continue
+		}
+		if all = append(all, p); p.Error != nil && problem == "" {
+			problem = p.Error.Err
+			if p.Error.Pos != "" {
+				problem = filepath.Join(w.typed, p.Error.Pos) + ": " + problem
+			}
+		}
+	}
+	return all, problem
+}
+
+// Without a go.mod, a folder named src above the package may be its GOPATH. That is only the second
+// guess, since a GOPATH forbids relative imports.
+func (w *workspace) listPackages() []*listedPackage {
+	values := strings.Split(string(must(w.run(w.folder, nil, "env", "GOMOD", "GOPATH"))), "\n")
+	var environment []string
+	gopath := values[1] + ":" + debianGopath
+	if values[0] == "" || values[0] == os.DevNull {
+		environment = []string{"GO111MODULE=off", "GOFLAGS=", "GOPATH=" + gopath}
+	}
+	all, problem := w.list(environment...)
+	if place := strings.LastIndex(w.folder, "/src/"); problem != "" && environment != nil && place > 0 {
+		all, problem = w.list(append(environment, "GOPATH="+w.folder[:place]+":"+gopath)...)
+	}
+	if problem != "" {
+		fail("%s", problem)
+	}
+	return all
+}
+
+// These start goroutines or wait, on behalf of their callers.
+var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
+
+func namedPackages(root *listedPackage) []string {
+	directive := regexp.MustCompile(`(?m)^` + rewriteDirective + ` +(\S+)`)
+	var named []string
+	for _, name := range root.GoFiles {
+		text := must(os.ReadFile(filepath.Join(root.Dir, name)))
+		for _, match := range directive.FindAllSubmatch(text, -1) {
+			named = append(named, string(match[1]))
+		}
+	}
+	return named
+}
+
+func withoutVendor(importPath string) string {
+	parts := strings.Split("/"+importPath, "/vendor/")
+	return strings.TrimPrefix(parts[len(parts)-1], "/")
+}
+
+func isBelow(importPath, top string) bool {
+	return strings.HasPrefix(withoutVendor(importPath)+"/", top+"/")
+}
+
+func isLocal(p *listedPackage) bool { return strings.HasPrefix(p.ImportPath, "_/") }
+
+// In a GOPATH, the user's own code has no host in its path, or lies in the root's repository.
+func isOwn(p, root *listedPackage) bool {
+	if root.Module != nil {
+		return p.Module != nil && p.Module.Path == root.Module.Path
+	}
+	parts := strings.Split(root.ImportPath+"//", "/")
+	isNear := !strings.Contains(strings.Split(p.ImportPath, "/")[0], ".") ||
+		isBelow(p.ImportPath, path.Join(parts[:3]...))
+	return p == root || isLocal(p) ||
+		p.Root == root.Root && isNear && withoutVendor(p.ImportPath) == p.ImportPath
+}
+
+func load(w *workspace) *project {
+	p := &project{workspace: w, fset: token.NewFileSet(), texts: map[*token.File][]byte{},
+		listed: map[string]*listedPackage{}}
+	all := w.listPackages()
+	root := all[len(all)-1]
+	named := namedPackages(root)
+	isMet := map[string]bool{}
+	rewritten := map[string]bool{}
+	for i, one := range all {
+		p.listed[one.ImportPath], one.path = one, one.ImportPath
+		if one.Standard {
+			continue
+		}
+		if isLocal(one) {
+			one.path = fmt.Sprintf("local/%s%d", one.Name, i)
+		}
+		isRewritten := isOwn(one, root)
+		for _, top := range append(named, alwaysRewritten...) {
+			if isBelow(one.ImportPath, top) {
+				isRewritten, isMet[top] = true, true
+			}
+		}
+		for _, imported := range one.Imports {
+			isRewritten = isRewritten || rewritten[imported]
+		}
+		rewritten[one.ImportPath] = isRewritten
+		p.add(one, isRewritten, isOwn(one, root))
+	}
+	for _, top := range named {
+		if !isMet[top] {
+			fail("%s: %s names %s, which the package does not import", w.typed, rewriteDirective, top)
+		}
+	}
+	p.root = p.packages[len(p.packages)-1]
+	p.typeCheck()
+	return p
+}
+
+func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
+	// A GOPATH has the language of Go 1.21, which runs all older code as it is.
+	if one.version() > 21 && one.version() > toolchain {
+		fail("%s: the go.mod of %s asks for Go 1.%d, whose loops may differ from those of your "+
+			"Go 1.%d; install a newer Go, and set GO to its path", p.typed, one.Module.Path,
+			one.version(), toolchain)
+	} else if one.version() > 21 {
+		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.path, one.version()))
+	}
+	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
+	if !isRewritten {
+		p.copyFiles(one, one.GoFiles, one.CgoFiles, one.CFiles)
+		p.foreign = append(p.foreign, one.path)
+		return
+	}
+	if len(one.CgoFiles) > 0 {
+		fail("%s: cgo cannot be rewritten; put the file behind //go:build !%s",
+			p.shown(filepath.Join(one.Dir, one.CgoFiles[0])), buildTag)
+	}
+	source := &sourcePackage{listedPackage: one, shortFolder: one.Name + "/"}
+	if relative := must(filepath.Rel(p.folder, one.Dir)); relative == "." {
+		source.shortFolder = ""
+	} else if isOwn {
+		source.shortFolder = relative + "/"
+	}
+	for _, name := range one.GoFiles {
+		name = filepath.Join(one.Dir, name)
+		text := must(os.ReadFile(name))
+		file, err := parser.ParseFile(p.fset, name, text, parser.ParseComments)
+		if list, ok := err.(scanner.ErrorList); ok {
+			fail("%s: %s", p.place(list[0].Pos), list[0].Msg)
+		}
+		p.texts[p.fset.File(file.Pos())] = text
+		source.files = append(source.files, file)
+	}
+	p.packages = append(p.packages, source)
+}
+
+func (p *project) place(position token.Position) string {
+	return fmt.Sprintf("%s:%d", p.shown(position.Filename), position.Line)
+}
+
+// resolve returns the path in the workspace of what a package imports.
+func (p *project) resolve(from *sourcePackage, importPath string) string {
+	if mapped, ok := from.ImportMap[importPath]; ok {
+		importPath = mapped
+	}
+	if one := p.listed[importPath]; one != nil {
+		return one.path
+	}
+	return simPath
+}
+
+type importerFunc func(string) (*types.Package, error)
+
+func (f importerFunc) Import(importPath string) (*types.Package, error) { return f(importPath) }
+
+// compiledPackages reads what the compiler has exported of the packages that stay as they are.
+func (p *project) compiledPackages() types.Importer {
+	words := []string{"-export", "-f", "{{.ImportPath}} {{.Export}}", simPath}
+	isSource := map[string]bool{}
+	for _, one := range p.packages {
+		isSource[one.path] = true
+		for _, imported := range one.Imports {
+			if resolved := p.resolve(one, imported); !isSource[resolved] {
+				words = append(words, resolved)
+			}
+		}
+	}
+	exports := map[string]string{}
+	for _, line := range strings.Split(string(must(p.runInside("list", words...))), "\n") {
+		importPath, file, _ := strings.Cut(line, " ")
+		exports[importPath] = file
+	}
+	return importer.ForCompiler(p.fset, "gc", func(importPath string) (io.ReadCloser, error) {
+		return os.Open(exports[importPath])
+	})
+}
+
+func (p *project) typeCheck() {
+	p.info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{},
+		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+		Implicits: map[ast.Node]types.Object{}, Selections: map[*ast.SelectorExpr]*types.Selection{}}
+	compiled, checked := p.compiledPackages(), map[string]*types.Package{}
+	for _, one := range p.packages {
+		var problems []string
+		config := types.Config{
+			Importer: importerFunc(func(importPath string) (*types.Package, error) {
+				if importPath = p.resolve(one, importPath); checked[importPath] != nil {
+					return checked[importPath], nil
+				}
+				return compiled.Import(importPath)
+			}),
+			Error: func(err error) {
+				if problem, ok := err.(types.Error); ok && len(problems) < 10 {
+					problems = append(problems, p.place(p.fset.Position(problem.Pos))+": "+problem.Msg)
+				}
+			}}
+		one.types, _ = config.Check(one.path, p.fset, one.files, p.info)
+		if problems != nil {
+			fail("%s", strings.Join(problems, "\n"))
+		}
+		checked[one.path], one.initOrder = one.types, append(one.initOrder, p.info.InitOrder...)
+	}
+}

@@ -1,0 +1,60 @@
+// The rewriter makes ordinary Go run on package sched. It type-checks the user's packages, writes a
+// changed copy into a GOPATH of its own, and builds that. The user's tree is only read.
+//
+//	rewriter GO SOURCES build FOLDER     the node program of the package, which has an adapter
+//	rewriter GO SOURCES program FOLDER   package main as it is, for comparing it with the original
+//	rewriter GO SOURCES draft FOLDER     the text of an adapter
+//
+// SOURCES is a GOPATH with the runtime. The answer is one JSON string, or a text on standard error.
+//
+// Rejected: testing/synctest, which hangs on a mutex that is held across a call, and shows no
+// variables; a patched runtime, which is tied to one release of Go.
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+)
+
+// A failure is a panic whose text is for the user.
+type failure string
+
+func fail(format string, values ...any) { panic(failure(fmt.Sprintf(format, values...))) }
+
+func check(err error) {
+	if err != nil {
+		fail("%v", err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func main() {
+	defer func() {
+		cause := recover()
+		if text, ok := cause.(failure); ok {
+			fmt.Fprintln(os.Stderr, text)
+			os.Exit(1)
+		} else if cause != nil {
+			panic(cause)
+		}
+	}()
+	if len(os.Args) != 5 {
+		fail("usage: rewriter GO SOURCES build|program|draft FOLDER")
+	}
+	verb := os.Args[3]
+	w := openWorkspace(os.Args[1], os.Args[2], os.Args[4])
+	p := load(w)
+	answer := ""
+	if verb == "draft" {
+		answer = draft(p)
+	} else {
+		rewrite(p, verb == "program")
+		answer = w.build(p)
+	}
+	check(json.NewEncoder(os.Stdout).Encode(answer))
+}

@@ -1,0 +1,283 @@
+// The new text of files and packages. A node starts thousands of times in one process, so each
+// package gets a function that initialises it anew.
+
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"sort"
+	"strconv"
+	"strings"
+)
+
+type file struct {
+	isAdapter bool
+	isUsed    map[string]bool // imports, by name and path
+	standIns  map[string]bool // by the path of the real package
+	extra     string          // further declarations
+}
+
+func standInName(path string) string { return "__" + strings.ReplaceAll(path, "/", "_") }
+
+func (f *file) standIn(path string) string {
+	f.standIns[path] = true
+	return standInName(path)
+}
+
+// initialisation has the statements that run at each start of a node, in this order.
+type initialisation struct {
+	resets, globals, functions []string
+	values                     map[ast.Expr]string // by the expression that it evaluates
+}
+
+// `isProgram`: the root is a package main, which runs alone.
+func rewrite(p *project, isProgram bool) {
+	r := &rewriter{analysis: analyse(p), standInNames: map[string]map[string]bool{},
+		twins: map[string]int{}}
+	entry := "__s.Run(__main)"
+	if !isProgram {
+		entry = r.adapter() + "()"
+	}
+	for _, one := range p.packages {
+		r.source, r.sites = one, nil
+		steps := &initialisation{values: map[ast.Expr]string{}}
+		for i, parsed := range one.files {
+			p.write(one.path, one.GoFiles[i], []byte(r.fileText(parsed, steps)))
+		}
+		text := r.packageText(steps)
+		if one == p.root {
+			text += r.entryText(entry)
+		}
+		p.write(one.path, "zz_scrutineer_generated.go", []byte(text))
+	}
+	p.writeMain()
+}
+
+// adapter returns the function that calls sim.Main.
+func (r *rewriter) adapter() string {
+	var found []*ast.FuncDecl
+	for _, parsed := range r.root.files {
+		for _, declaration := range parsed.Decls {
+			f, _ := declaration.(*ast.FuncDecl)
+			ast.Inspect(declaration, func(n ast.Node) bool {
+				if call, ok := n.(*ast.CallExpr); ok && r.isOfSim(call.Fun, "Main") {
+					if f == nil || f.Recv != nil || f.Type.Params.NumFields() > 0 || f.Name.Name == "init" ||
+						found != nil {
+						fail("%s: accepted: one call of sim.Main, in a plain function such as func scrutineer()",
+							r.place(r.fset.Position(call.Pos())))
+					}
+					found = append(found, f)
+				}
+				return true
+			})
+		}
+	}
+	if found == nil {
+		fail("%s has no adapter, since nothing calls sim.Main; 'scrutineer init go %s' drafts one",
+			r.typed, r.typed)
+	}
+	return r.functionName(found[0], nil)
+}
+
+func (r *rewriter) functionName(f *ast.FuncDecl, steps *initialisation) string {
+	if f.Recv == nil && f.Name.Name == "main" && r.info.Defs[f.Name].Pkg().Name() == "main" {
+		return "__main"
+	} else if f.Recv == nil && f.Name.Name == "init" {
+		name := fmt.Sprint("__init", len(steps.functions))
+		steps.functions = append(steps.functions, name+"()")
+		return name
+	}
+	return f.Name.Name
+}
+
+func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
+	r.file = &file{isUsed: map[string]bool{}, standIns: map[string]bool{}}
+	for _, spec := range parsed.Imports {
+		r.file.isAdapter = r.file.isAdapter || r.importPath(spec) == simPath
+	}
+	// The imports come last, since only then we know which ones are still used.
+	done, text := parsed.Name.End(), ""
+	for _, declaration := range parsed.Decls {
+		group, _ := declaration.(*ast.GenDecl)
+		if group == nil || group.Tok != token.IMPORT {
+			// The comments in between may be directives.
+			text += r.raw(done, declaration.Pos()) + r.line(declaration.Pos())
+		}
+		if f, ok := declaration.(*ast.FuncDecl); ok {
+			text += r.declaredFunction(f, r.functionName(f, steps))
+		} else if group.Tok != token.IMPORT {
+			text += r.text(group)
+			r.noteGlobals(group, steps)
+		}
+		done = declaration.End()
+	}
+	source := r.fset.File(parsed.Pos())
+	above := strings.TrimPrefix(r.raw(source.Pos(0), parsed.Package), "\ufeff")
+	return fmt.Sprintf("%s\n//line %s:1:1\npackage %s; %s\n%s\n%svar _ = __s.Me\n", above,
+		source.Name(), parsed.Name, r.importsText(parsed), text, r.file.extra)
+}
+
+func (r *rewriter) importPath(spec *ast.ImportSpec) string {
+	return r.resolve(r.source, must(strconv.Unquote(spec.Path.Value)))
+}
+
+func (r *rewriter) importsText(parsed *ast.File) string {
+	all := []string{`import __s "scrutineer/sched"`}
+	for path := range r.file.standIns {
+		all = append(all, fmt.Sprintf("import %s %q", standInName(path), standInPath+path))
+	}
+	sort.Strings(all)
+	for _, spec := range parsed.Imports {
+		path, name := r.importPath(spec), "_"
+		if spec.Name != nil {
+			name = spec.Name.Name
+		} else if imported := r.info.Implicits[spec]; imported != nil {
+			name = imported.Name()
+		}
+		if !r.file.isUsed[name+" "+path] {
+			name = "_"
+		}
+		all = append(all, fmt.Sprintf("import %s %q", name, withoutVendor(path)))
+	}
+	return strings.Join(all, "; ")
+}
+
+func hasEmbed(comments ...*ast.CommentGroup) bool {
+	for _, group := range comments {
+		for i := 0; group != nil && i < len(group.List); i++ {
+			if strings.HasPrefix(group.List[i].Text, "//go:embed") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// A package that runs as it is may refuse to register a name twice, and a pattern takes long to
+// compile. So such an initial value is made only once.
+func (r *rewriter) isMadeOnce(value ast.Expr) (is bool) {
+	ast.Inspect(value, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok {
+			if f, ok := r.named(call.Fun).(*types.Func); ok && f.Pkg() != nil && !r.isSource[f.Pkg()] {
+				path := f.Pkg().Path()
+				is = is || !r.isStandard(path) || path == "regexp" || path == "expvar"
+			}
+		}
+		_, isLater := n.(*ast.FuncLit)
+		return !isLater
+	})
+	return is
+}
+
+func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
+	for i := 0; group.Tok == token.VAR && i < len(group.Specs); i++ {
+		spec := group.Specs[i].(*ast.ValueSpec)
+		isKept := hasEmbed(group.Doc, spec.Doc)
+		for _, value := range spec.Values {
+			isKept = isKept || r.isMadeOnce(value)
+		}
+		var names []string
+		for _, name := range spec.Names {
+			if names = append(names, name.Name); name.Name != "_" {
+				r.noteGlobal(r.info.Defs[name], isKept, steps)
+			}
+		}
+		for k, value := range spec.Values {
+			targets := names[k]
+			if len(spec.Values) < len(names) {
+				targets = strings.Join(names, ", ")
+			}
+			if !isKept && !(targets == "_" && r.isPure(value)) {
+				name := fmt.Sprint("__value", len(steps.values))
+				steps.values[value] = name + "()"
+				r.file.extra += fmt.Sprintf("func %s() { %s = %s }\n", name, targets, r.moved(value))
+			}
+		}
+	}
+}
+
+func (r *rewriter) noteGlobal(v types.Object, isKept bool, steps *initialisation) {
+	if isKept {
+		steps.resets = append(steps.resets, "__s.Restorer(&"+v.Name()+")")
+	} else {
+		steps.resets = append(steps.resets, "__s.Clearer(&"+v.Name()+")")
+	}
+	isPlain := is[*types.Basic](v.Type()) || v.Type().String() == "error"
+	if r.changes[v] || !isPlain && !isKept {
+		steps.globals = append(steps.globals, fmt.Sprintf("{%q, &%s}", v.Name(), v.Name()))
+	}
+}
+
+// typeLists returns the package's types, and the constants of its integer types.
+func (r *rewriter) typeLists() (typeList, constants []string) {
+	scope := r.source.types.Scope()
+	names := scope.Names()
+	sort.SliceStable(names, func(i, j int) bool {
+		return scope.Lookup(names[i]).Pos() < scope.Lookup(names[j]).Pos()
+	})
+	isNamed := map[string]bool{}
+	for _, name := range names {
+		t, ok := scope.Lookup(name).Type().(*types.Named)
+		if !ok || t.Obj().Pkg() != r.source.types || t.TypeParams() != nil {
+			continue
+		}
+		switch o := scope.Lookup(name).(type) {
+		case *types.TypeName:
+			if !types.IsInterface(t) {
+				typeList = append(typeList, "[]"+name+"{}")
+			}
+		case *types.Const:
+			key := t.String() + o.Val().ExactString()
+			if t.Underlying().(*types.Basic).Info()&types.IsInteger != 0 && !isNamed[key] {
+				isNamed[key], constants = true, append(constants, fmt.Sprintf("%s: %q", name, name))
+			}
+		}
+	}
+	return typeList, constants
+}
+
+func (r *rewriter) packageText(steps *initialisation) string {
+	var calls []string
+	for _, one := range r.source.initOrder {
+		if call, ok := steps.values[one.Rhs]; ok {
+			calls = append(calls, call)
+		}
+	}
+	typeList, constants := r.typeLists()
+	list := func(all []string) string { return strings.Join(append(all, ""), ",\n") }
+	return fmt.Sprintf(`package %s
+import __s "scrutineer/sched"
+var __sites = [...]__s.Site{%s}
+func init() {
+__s.AddPackage(__s.Package{Folder: %q, ShortFolder: %q, Resets: []func(){%s},
+Initialise: func() { %s }, Globals: []__s.Global{%s},
+Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
+}
+`, r.source.Name, list(r.sites), r.source.Dir, r.source.shortFolder, list(steps.resets),
+		strings.Join(append(calls, steps.functions...), "; "), list(steps.globals), list(constants),
+		list(typeList))
+}
+
+func (r *rewriter) entryText(entry string) string {
+	return fmt.Sprintf("func ScrutineerMain() { __s.SetBuild(%d, %q); %s }\n", r.root.version(),
+		strings.Join(r.foreign, " "), entry)
+}
+
+// A package main cannot be imported, so it gets one more file. Any other gets a package inside it,
+// which may import it even if it is internal.
+func (p *project) writeMain() {
+	text := "package main\nfunc main() { ScrutineerMain() }\n"
+	if p.mainPath = p.root.path; p.root.Name != "main" {
+		p.mainPath = filepath.Join(p.root.path, "zz_scrutineer_main")
+		text = fmt.Sprintf("package main\nimport root %q\nfunc main() { root.ScrutineerMain() }\n",
+			p.root.path)
+	}
+	if toolchain >= 21 && p.root.version() >= 21 {
+		text = "//go:debug panicnil=0\n" + text
+	}
+	p.write(p.mainPath, "zz_scrutineer_main.go", []byte(text))
+}

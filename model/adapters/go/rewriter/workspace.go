@@ -1,0 +1,130 @@
+// The folder in which a package is built. It is a GOPATH, so modules, vendor folders and relative
+// imports all come out alike, and the runtime needs no line in the user's go.mod.
+
+package main
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"go/build"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"time"
+)
+
+type workspace struct {
+	goCommand string
+	sources   string // the GOPATH of the runtime
+	typed     string // the user's folder, as they have named it
+	folder    string // the same in full
+	path      string
+	flags     []string // that choose each package's version of the language
+	lock      *os.File
+}
+
+// The rewriter is built by the user's Go, so this is the user's version too: 19 for Go 1.19.
+var toolchain = len(build.Default.ReleaseTags)
+
+func digest(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content))[:16] }
+
+func openWorkspace(goCommand, sources, typed string) *workspace {
+	w := &workspace{goCommand: goCommand, sources: sources, typed: typed}
+	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
+	const day = 24 * time.Hour
+	prune(filepath.Dir(sources), 30*day, sources)
+	w.path = filepath.Join(sources, "packages", digest([]byte(w.folder+goCommand)))
+	prune(filepath.Dir(w.path), 7*day, w.path)
+	check(os.MkdirAll(filepath.Join(w.path, "programs"), 0o777))
+	w.lock = must(os.Open(w.path))
+	check(syscall.Flock(int(w.lock.Fd()), syscall.LOCK_EX))
+	check(os.RemoveAll(filepath.Join(w.path, "src")))
+	return w
+}
+
+var isDigest = regexp.MustCompile(`^[0-9a-f]{16}$`)
+
+// prune removes the entries of a folder in our cache that nobody has used for so long.
+func prune(folder string, age time.Duration, inUse string) {
+	_ = os.Chtimes(inUse, time.Now(), time.Now()) // it may not exist yet
+	entries, _ := os.ReadDir(folder)
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err == nil && isDigest.MatchString(entry.Name()) && time.Since(info.ModTime()) > age {
+			_ = os.RemoveAll(filepath.Join(folder, entry.Name())) // the next run tries again
+		}
+	}
+}
+
+// run returns the output of Go, or its complaint as an error.
+func (w *workspace) run(folder string, environment []string, words ...string) ([]byte, error) {
+	command := exec.Command(w.goCommand, words...)
+	command.Dir, command.Env = folder, append(os.Environ(), "PWD="+folder, "GOOS=", "GOARCH=")
+	if os.Getenv("CGO_ENABLED") == "" {
+		command.Env = append(command.Env, "CGO_ENABLED=0")
+	}
+	command.Env = append(command.Env, environment...)
+	var complaint bytes.Buffer
+	command.Stderr = &complaint
+	output, err := command.Output()
+	if err != nil && complaint.Len() > 0 {
+		err = fmt.Errorf("%s", strings.TrimSpace(complaint.String()))
+	}
+	return output, err
+}
+
+func (w *workspace) runInside(verb string, words ...string) ([]byte, error) {
+	environment := []string{"GO111MODULE=off", "GOFLAGS=", "GOPATH=" + w.path + ":" + w.sources}
+	return w.run(w.path, environment,
+		append(append([]string{verb, "-tags", buildTag}, w.flags...), words...)...)
+}
+
+func (w *workspace) write(importPath, name string, content []byte) {
+	file := filepath.Join(w.path, "src", importPath, name)
+	check(os.MkdirAll(filepath.Dir(file), 0o777))
+	check(os.WriteFile(file, content, 0o666))
+}
+
+// Only a GOPATH enforces such a comment.
+var importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
+
+func (w *workspace) copyFiles(p *listedPackage, lists ...[]string) {
+	for _, list := range lists {
+		for _, name := range list {
+			content := must(os.ReadFile(filepath.Join(p.Dir, name)))
+			if strings.HasSuffix(name, ".go") {
+				content = importComment.ReplaceAll(content, []byte("$1"))
+			}
+			w.write(p.path, name, content)
+		}
+	}
+}
+
+// shown returns a file's name as the user would type it.
+func (w *workspace) shown(file string) string {
+	relative, err := filepath.Rel(w.folder, file)
+	if err != nil || strings.HasPrefix(relative, "../../../") {
+		return file
+	}
+	return filepath.Join(w.typed, relative)
+}
+
+// build returns the program. Its name is its digest, since a running check may still start copies
+// of the one before.
+func (w *workspace) build(p *project) string {
+	last := filepath.Join(w.path, "last")
+	if _, err := w.runInside("build", "-ldflags=-w", "-o", last, p.mainPath); err != nil {
+		fail("%s does not compile on Scrutineer's runtime. If a lock or a timer goes to a package "+
+			"that runs as it is, add %s PACKAGE to the adapter:\n%v", w.typed, rewriteDirective, err)
+	}
+	program := filepath.Join(w.path, "programs", digest(must(os.ReadFile(last))))
+	if err := os.Link(last, program); !os.IsExist(err) {
+		check(err)
+	}
+	prune(filepath.Dir(program), 7*24*time.Hour, program)
+	return program
+}

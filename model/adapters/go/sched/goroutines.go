@@ -1,0 +1,372 @@
+// Package sched runs rewritten code: its goroutines, channels, locks and timers. Only one goroutine
+// runs at a time, and it runs until it waits. The order follows from the state, so the same events
+// always lead to the same state.
+//
+// The rewriter and the stand-ins call this package. An adapter needs only package sim.
+package sched
+
+import (
+	"fmt"
+	"sort"
+	"strings"
+	"time"
+	"unsafe"
+)
+
+// A Life is all that happens between a start of the program and its crash.
+type Life struct {
+	Now         time.Duration // since the start
+	Panic       string        // if one of these two is set, nothing runs any more
+	Unsupported string
+	Held        []*Goroutine // the delayed goroutines, oldest first
+	Step
+
+	all          []*Goroutine // by the place of their birth, then by age
+	frozen       []*Goroutine
+	timers       []*Timer
+	channels     map[unsafe.Pointer]*channel
+	closures     map[unsafe.Pointer]Frame
+	replacements map[string]any
+	isEnding     bool
+}
+
+// A Goroutine is one goroutine of the rewritten code.
+type Goroutine struct {
+	Calls  string // the call whose reply it waits for
+	Serves string // the call that it answers
+	// IsFresh says that it has not waited or locked since its birth or its last message. A delay
+	// here would be the same as a delay of that event.
+	IsFresh bool
+
+	thread *thread
+	f      func()
+	born   *Site
+	locks  []*RWMutex
+	visits []*Site // where it has had a choice in this step
+	step   int     // of the visits
+	cause  string  // what has woken it, for the trail
+
+	// What it waits for.
+	isParked bool
+	on       *Mark
+	lock     *RWMutex
+	reads    bool // it wants `lock` for reading
+	cases    []*Case
+	chosen   int
+	sleep    *Timer
+
+	turns, polls                                     int // since it last waited
+	isResting, isDone, isOriginal, isDead, hasLocked bool
+}
+
+// A thread is a real goroutine. Threads are used again, since a new stack takes long to grow.
+type thread struct {
+	wake   chan *Goroutine
+	frames []*Frame
+	depth  int
+}
+
+// A Mark stands for something that goroutines wait on. A dump marks those that it reaches.
+type Mark struct{ dump int }
+
+var (
+	// Live is the current life.
+	Live = newLife()
+
+	// The loader stands for the process itself while Go initialises the packages.
+	loader  = &Goroutine{thread: &thread{}, born: nowhere}
+	outside = &Goroutine{thread: &thread{}, born: nowhere} // reads the node, and passes all locks
+	me      = loader
+	idle    []*thread
+	yielded = make(chan struct{})
+)
+
+func init() { Live.all = append(Live.all, loader) }
+
+func newLife() *Life {
+	return &Life{channels: map[unsafe.Pointer]*channel{}, closures: map[unsafe.Pointer]Frame{}}
+}
+
+// Me returns the running goroutine.
+func Me() *Goroutine { return me }
+
+// Outside runs f, which only reads the node, between two turns or in the middle of one.
+func Outside(f func()) {
+	defer func(g *Goroutine, isWatching bool) { me, Watching = g, isWatching }(me, Watching)
+	me, Watching = outside, false
+	f()
+}
+
+// Go is the go statement. The variables are what the goroutine takes along.
+func Go(f func(), site *Site, variables ...any) {
+	if site.Unlocks {
+		me.handOverLocks()
+	}
+	g := Spawn(site, func() {
+		me.thread.depth = 0
+		f()
+	})
+	g.thread.enter().At(site, variables...)
+	if Watching {
+		Did("starts a goroutine at " + site.Where)
+	}
+	if choose(2, site) == 1 {
+		g.hold("the goroutine of " + site.Where + " is delayed before it begins")
+	}
+}
+
+// Spawn starts a goroutine that no delay holds at its birth.
+func Spawn(site *Site, f func()) *Goroutine {
+	if Live.isEnding {
+		panic(killed{})
+	}
+	g := &Goroutine{f: f, born: site, IsFresh: true, isOriginal: Live.number == 0}
+	if last := len(idle) - 1; last >= 0 {
+		g.thread, idle = idle[last], idle[:last]
+	} else {
+		g.thread = &thread{wake: make(chan *Goroutine)}
+		go g.thread.serve()
+	}
+	g.thread.depth = 0
+	all := append(Live.all, g)
+	place := sort.Search(len(all)-1, func(i int) bool { return all[i].born.Order > site.Order })
+	copy(all[place+1:], all[place:])
+	all[place], Live.all = g, all
+	return g
+}
+
+func (t *thread) serve() {
+	// Only runtime.Goexit leaves the loop.
+	defer func() {
+		t.wake = nil
+		yielded <- struct{}{}
+	}()
+	for {
+		(<-t.wake).run()
+		yielded <- struct{}{}
+	}
+}
+
+// The end of a life unwinds each goroutine with this panic.
+type killed struct{}
+
+func (g *Goroutine) run() {
+	defer func() {
+		g.isDone = true
+		if cause := recover(); cause != nil {
+			NotePanic(cause)
+		}
+	}()
+	if !Live.isEnding {
+		g.f()
+	}
+}
+
+// NotePanic ends the life. Call it from the deferred function that has recovered the panic.
+func NotePanic(cause any) {
+	if _, isOurs := cause.(killed); !isOurs && !Live.isEnding && !Live.IsOver() {
+		Outside(func() { Live.Panic = fmt.Sprint("panic: ", cause, " at ", Callers()) })
+	}
+}
+
+// Recovered stands around each recover, so that no goroutine outlives its life.
+func Recovered(cause any) any {
+	if _, isOurs := cause.(killed); isOurs {
+		panic(cause)
+	}
+	return cause
+}
+
+// IsOver says whether the life has ended by itself.
+func (l *Life) IsOver() bool { return l.Panic != "" || l.Unsupported != "" }
+
+// Exit ends the life as the end of the process would.
+func Exit(why string) { stop(&Live.Panic, why+" at "+Callers()) }
+
+// Refuse ends the life because the code needs something that we do not simulate.
+func Refuse(what string) {
+	if where := Callers(); where != "" {
+		what = where + ": " + what
+	}
+	stop(&Live.Unsupported, what)
+}
+
+func stop(reason *string, text string) {
+	if me == loader {
+		failToLoad(text)
+	}
+	if !Live.IsOver() && !Live.isEnding {
+		*reason = text
+	}
+	if me == outside {
+		panic(killed{})
+	}
+	for {
+		Park(nil)
+	}
+}
+
+// Park lets the running goroutine wait until somebody wakes it.
+func Park(on *Mark) {
+	g := me
+	if g == outside {
+		Refuse("View and Disk must not wait; read the fields of the node instead")
+	}
+	if Live.isEnding {
+		panic(killed{})
+	}
+	g.isParked, g.on, g.turns, g.polls, g.IsFresh = true, on, 0, 0, false
+	if g == loader {
+		runUntil(func() bool { return !g.isParked })
+		me = g
+		return
+	}
+	yielded <- struct{}{}
+	<-g.thread.wake
+	if Live.isEnding {
+		panic(killed{})
+	}
+}
+
+// Wake lets a waiting goroutine run again. Traces show the cause, if there is one.
+func (g *Goroutine) Wake(cause string) {
+	g.isParked, g.on, g.cases, g.isDead, g.cause = false, nil, nil, false, cause
+}
+
+// WakeAll wakes the goroutines that wait on the mark.
+func WakeAll(on *Mark) {
+	for _, g := range Live.all {
+		if g.on == on {
+			g.Wake("")
+		}
+	}
+}
+
+// WakeOne wakes one of them, if there is any.
+func WakeOne(on *Mark) {
+	if g := first(func(g *Goroutine) bool { return g.on == on }); g != nil {
+		g.Wake("")
+	}
+}
+
+// Age is no part of the state. So among goroutines of one place, their variables decide.
+func first(isMeant func(*Goroutine) bool) (best *Goroutine) {
+	least := ""
+	for _, g := range Live.all {
+		if best != nil && g.born != best.born {
+			break
+		}
+		if !isMeant(g) {
+			continue
+		}
+		if best == nil {
+			best = g
+			continue
+		}
+		if least == "" {
+			least = best.outline()
+		}
+		if outline := g.outline(); outline < least {
+			best, least = g, outline
+		}
+	}
+	return best
+}
+
+func (g *Goroutine) resume() {
+	me = g
+	g.thread.wake <- g
+	<-yielded
+	me = outside
+}
+
+func (g *Goroutine) release() {
+	if g.thread.wake != nil {
+		idle = append(idle, g.thread)
+	}
+}
+
+func canRun(g *Goroutine) bool { return !g.isParked && g != loader }
+
+// Settle runs goroutines until all wait. It returns false if none could run.
+func Settle() (hasRun bool) {
+	hasNews := false
+	for turns := 0; !Live.IsOver(); turns++ {
+		g := first(canRun)
+		if g == nil && !hasNews {
+			break
+		}
+		if g == nil {
+			hasNews = false
+			wakeResting()
+			continue
+		}
+		if turns == Live.turnsMax && turns > 0 {
+			Live.Unsupported = g.Where() + ": goroutines wake each other for ever; " +
+				"let one of them sleep, or wait for a message"
+			break
+		}
+		wasResting := g.isResting
+		g.resume()
+		hasRun, hasNews = true, hasNews || !wasResting || !g.isResting
+		if Watching {
+			endTurn(g)
+		}
+		if g.isDone {
+			Live.all = Without(Live.all, g)
+			g.release()
+		}
+	}
+	return hasRun
+}
+
+// Freeze takes a waiting goroutine out of the life, as if it never ran again.
+func (g *Goroutine) Freeze() {
+	if g.sleep != nil {
+		g.sleep.Stop()
+	}
+	Live.all, Live.frozen = Without(Live.all, g), append(Live.frozen, g)
+}
+
+// Restart ends all goroutines, and begins a new life in which no package is initialised yet.
+func Restart() {
+	Live.isEnding = true
+	defer func(was bool) { Verbose = was }(Verbose)
+	Verbose = false
+	for _, g := range append(Live.all, Live.frozen...) {
+		if g != loader {
+			g.resume()
+			g.release()
+		}
+	}
+	me, Live = outside, newLife()
+}
+
+// Goroutines returns all that have not ended. The caller must not change the list.
+func Goroutines() []*Goroutine { return Live.all }
+
+// HasEnded says whether the goroutine's function has returned.
+func (g *Goroutine) HasEnded() bool { return g.isDone }
+
+// Where returns the line at which the goroutine is.
+func (g *Goroutine) Where() string { return g.site().Where }
+
+func (g *Goroutine) name() string {
+	if g.Serves != "" {
+		return "the handler of " + strings.SplitN(g.Serves, " ", 2)[0]
+	}
+	if g.born.Order == 0 {
+		return g.born.Where
+	}
+	return "the goroutine of " + g.born.Where
+}
+
+// Without removes an element, in place.
+func Without[T comparable](all []T, one T) []T {
+	for i := range all {
+		if all[i] == one {
+			return append(all[:i], all[i+1:]...)
+		}
+	}
+	return all
+}

@@ -1,0 +1,174 @@
+// A step is one event of a node. It has choices, which are its races, and bounds.
+
+package sched
+
+import (
+	"sort"
+	"time"
+)
+
+// Step is what the current event has met.
+type Step struct {
+	Choices int      // in how many other ways it could have gone so far
+	Bounds  []string // what was cut
+	Trail   []string // what has happened, while Watching
+
+	choice   int // the way that it is to take, from 1 on
+	number   int // 0 for the start
+	turnsMax int // 0: no limit
+}
+
+// BeginStep begins the next event of a node. The start is the first.
+func BeginStep(isStart bool, choice int) {
+	Live.Step = Step{choice: choice, number: Live.number + 1, turnsMax: 20000}
+	if isStart {
+		Live.number = 0
+	}
+}
+
+// EndStep looks for a deadlock, and keeps equal goroutines from piling up.
+func EndStep(twinsMax int) {
+	if !Live.IsOver() {
+		Live.Panic = deadlock()
+	}
+	if !Live.IsOver() && Live.number > 0 && mayHaveTwins() {
+		freezeTwins(twinsMax)
+	}
+}
+
+// Bound says that this step has cut behaviour.
+func Bound(text string) {
+	place := sort.SearchStrings(Live.Bounds, text)
+	if place == len(Live.Bounds) || Live.Bounds[place] != text {
+		Live.Bounds = append(Live.Bounds, text)
+		sort.Strings(Live.Bounds)
+	}
+}
+
+// Choose returns a number below n. The usual way is 0.
+func Choose(n int) int {
+	if Live.number == 0 || Live.isEnding || n < 2 {
+		return 0
+	}
+	way := Live.choice - Live.Choices
+	Live.Choices += n - 1
+	if way < 0 || way >= n {
+		return 0
+	}
+	return way
+}
+
+// A loop that polls comes to the same place hundreds of times in a step.
+const visitsMax = 2
+
+func choose(n int, site *Site) int {
+	g := me
+	if g == outside || Live.number == 0 {
+		return 0
+	}
+	if g.step != Live.number {
+		g.step, g.visits = Live.number, g.visits[:0]
+	}
+	// A loop starts a goroutine for each peer, and each may be the late one.
+	if site == g.site() && g.visitsOf(site) >= visitsMax {
+		return 0
+	}
+	g.visits = append(g.visits, site)
+	return Choose(n)
+}
+
+func (g *Goroutine) visitsOf(site *Site) (count int) {
+	for _, one := range g.visits {
+		if one == site {
+			count++
+		}
+	}
+	return count
+}
+
+func (g *Goroutine) hold(note string) {
+	g.isParked, Live.Held = true, append(Live.Held, g)
+	Say(note)
+}
+
+// Release lets a delayed goroutine go on.
+func (g *Goroutine) Release() {
+	Live.Held = Without(Live.Held, g)
+	g.Wake("after its delay")
+}
+
+// A delay inside a lock would only let the others wait for that lock.
+func mayBeDelayed() {
+	g := me
+	if !g.IsFresh && len(g.locks) == 0 && choose(2, g.site()) == 1 {
+		g.hold(g.name() + " is delayed before the lock at " + g.Where())
+		Park(nil)
+	}
+	g.IsFresh = false
+}
+
+// Poll says that the running goroutine has looked at something that others change.
+func Poll() { me.polls++ }
+
+// Spins comes in each turn of a loop that may be a busy wait. It says whether the loop should rest.
+func Spins() bool {
+	g := me
+	g.turns++
+	const pollingTurnsMax, turnsMax = 20, 10000
+	isPolling := g.turns > pollingTurnsMax && g.polls > pollingTurnsMax && len(g.locks) == 0
+	return (isPolling || g.turns > turnsMax) && g != outside
+}
+
+// Rest waits until another goroutine has run, or time has passed.
+func Rest() {
+	g := me
+	g.isResting = true
+	sleep(time.Millisecond)
+	g.isResting = false
+}
+
+func wakeResting() {
+	for _, g := range Live.all {
+		if g.isResting {
+			g.Wake("")
+		}
+	}
+}
+
+// A cheap test, since every step of a replay makes it.
+func mayHaveTwins() bool {
+	for i, g := range Live.all {
+		for _, other := range Live.all[i+1:] {
+			if other.born != g.born {
+				break
+			}
+			if g.mayFreeze() && other.mayFreeze() && g.site() == other.site() &&
+				g.outline() == other.outline() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// A pool of workers is born at the start. Calls and handlers have bounds of their own.
+func (g *Goroutine) mayFreeze() bool {
+	return !g.isOriginal && !g.isDead && g.Calls == "" && g.Serves == ""
+}
+
+// Code may start a goroutine for each heartbeat, and then no search would end. Equal goroutines
+// that wait for a timer act as one, but others may each carry a vote.
+func freezeTwins(twinsMax int) {
+	waiting := new(dumper).everything(nil)
+	twins := 0
+	for i := len(waiting) - 1; i >= 0; i-- {
+		g := waiting[i].goroutine
+		if twins++; i+1 == len(waiting) || waiting[i].text != waiting[i+1].text {
+			twins = 1
+		}
+		if g != nil && g.mayFreeze() && (twins > twinsMax || twins > 1 && g.waitsForTimer()) {
+			Bound("equal goroutines pile up at " + g.Where() + ", so the oldest never runs again")
+			g.Freeze()
+		}
+	}
+}

@@ -1,0 +1,177 @@
+// The clock and its timers. Time passes only while all goroutines wait.
+
+package sched
+
+import (
+	"fmt"
+	"reflect"
+	"sort"
+	"time"
+)
+
+// The clock starts so late that no counter or constant looks like a time stamp, in any unit.
+const epoch = 5_000_000_000 // seconds
+
+// HasSynchronousTimers is set if go.mod says 1.23 or later: Stop and Reset empty the channel.
+var HasSynchronousTimers bool
+
+// Now returns the time of the node.
+func Now() time.Time {
+	Poll()
+	return time.Unix(epoch, int64(Live.Now)).UTC()
+}
+
+// A Timer wakes a sleeper, sends on a channel, or starts a function.
+type Timer struct {
+	When, Length time.Duration
+	Site         *Site // where it was made
+
+	isActive, repeats bool
+	sleeper           *Goroutine
+	channel           *channel
+	f                 func()
+}
+
+// NewTimer returns a timer that does not run yet, and its channel.
+func NewTimer(repeats bool) (*Timer, chan time.Time) {
+	c := make(chan time.Time, 1)
+	t := &Timer{Site: Here(), repeats: repeats, channel: channelOf(reflect.ValueOf(c))}
+	t.channel.timer = t
+	return t, c
+}
+
+// AfterFunc is time.AfterFunc.
+func AfterFunc(length time.Duration, f func()) *Timer {
+	t := &Timer{Site: Here(), f: f}
+	t.Reset(length)
+	return t
+}
+
+// Sleep is time.Sleep.
+func Sleep(length time.Duration) {
+	// A handler that sleeps before all else is the same as a slower network.
+	if length <= 0 || me.Serves != "" && me.IsFresh && me.turns == 0 {
+		Poll()
+		return
+	}
+	sleep(length)
+}
+
+func sleep(length time.Duration) {
+	g := me
+	g.sleep = &Timer{Site: g.site(), sleeper: g}
+	g.sleep.Reset(length)
+	Park(nil)
+	g.sleep.Stop()
+	g.sleep = nil
+}
+
+// Stop returns whether the timer ran.
+func (t *Timer) Stop() bool {
+	wasActive := t.isActive
+	if t.isActive = false; wasActive {
+		Live.timers = Without(Live.timers, t)
+	}
+	if HasSynchronousTimers && t.channel != nil && len(t.channel.queue) > 0 {
+		t.channel.queue, wasActive = nil, true
+	}
+	return wasActive
+}
+
+// Reset starts the timer anew, and returns whether it ran.
+func (t *Timer) Reset(length time.Duration) bool {
+	wasActive := t.Stop()
+	if length <= 0 {
+		t.fire()
+		return wasActive
+	}
+	const century = 100 * 365 * 24 * time.Hour // "for ever" must not overflow
+	if length > century {
+		length = century
+	}
+	t.Length, t.When, t.isActive = length, Live.Now+length, true
+	Live.timers = append(Live.timers, t)
+	return wasActive
+}
+
+// IsDue says whether the timer runs, and its time has come.
+func (t *Timer) IsDue() bool { return t.isActive && t.When <= Live.Now }
+
+// Fire also fires the due timers of the same place and length. Code often has one for each peer,
+// and an order among them would tell the peers apart.
+func (t *Timer) Fire() {
+	for _, one := range append([]*Timer(nil), Live.timers...) {
+		if one.IsDue() && one.IsLike(t) {
+			one.fire()
+		}
+	}
+}
+
+// IsLike says whether two timers fire together.
+func (t *Timer) IsLike(other *Timer) bool { return t.Site == other.Site && t.Length == other.Length }
+
+func (t *Timer) fire() {
+	if t.When = Live.Now + t.Length; !t.repeats {
+		t.isActive, Live.timers = false, Without(Live.timers, t)
+	}
+	g := t.waiter()
+	if t.f != nil {
+		g = Spawn(t.Site, t.f)
+	} else if t.sleeper != nil {
+		g.Wake("")
+	} else if tick := (Case{channel: t.channel, isSend: true, value: Now()}); tick.isReady() {
+		tick.take()
+	}
+	if Watching && g != nil {
+		g.cause = "woken by " + t.String()
+	}
+}
+
+func (t *Timer) String() string {
+	return fmt.Sprintf("the timer of %s (%v)", t.Site.Where, t.Length.Round(time.Millisecond))
+}
+
+func (t *Timer) waiter() *Goroutine {
+	if t.channel != nil {
+		return t.channel.waiter(false)
+	}
+	return t.sleeper
+}
+
+// IsAwaited says whether a goroutine would run if the timer fired now.
+func (t *Timer) IsAwaited() bool { return t.f != nil || t.waiter() != nil }
+
+func (g *Goroutine) waitsForTimer() bool {
+	for _, one := range g.cases {
+		if c := one.channel; c != nil && c.timer != nil && c.timer.isActive {
+			return true
+		}
+	}
+	return g.sleep != nil
+}
+
+// Timers returns those that run, the short ones first.
+func Timers() []*Timer {
+	all := append([]*Timer(nil), Live.timers...)
+	if len(all) > 1 {
+		sort.SliceStable(all, func(i, j int) bool { return all[i].isBefore(all[j]) })
+	}
+	return all
+}
+
+func (t *Timer) isBefore(other *Timer) bool {
+	if t.Length != other.Length {
+		return t.Length < other.Length
+	}
+	return t.Site.Order < other.Site.Order
+}
+
+// Earliest returns the timer that a real clock would fire next; nil if none runs.
+func Earliest() (next *Timer) {
+	for _, t := range Live.timers {
+		if next == nil || t.When < next.When || t.When == next.When && t.isBefore(next) {
+			next = t
+		}
+	}
+	return next
+}

@@ -1,0 +1,125 @@
+// What a trace shows of a step: which goroutine ran, why, and which lines changed the node.
+
+package sched
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"runtime"
+	"strings"
+)
+
+var (
+	// Watching says whether the step is for a trace.
+	Watching bool
+	// AfterWrite runs outside after each write, while Watching. It gets the lines of the write.
+	AfterWrite func(callers string)
+
+	facts, sayings []string // of the current turn
+	silentTurn     string   // the last turn that had a cause, and changed nothing
+	lastRoots      string
+)
+
+// Watch begins the trail of a step.
+func Watch() {
+	Watching, facts, sayings, silentTurn = true, nil, nil, ""
+	lastRoots = rootsText()
+}
+
+// Unwatch returns the trail.
+func Unwatch() []string {
+	Watching = false
+	if len(Live.Trail) == 0 && silentTurn != "" {
+		Live.Trail = append(Live.Trail, silentTurn)
+	}
+	return append(Live.Trail, sayings...)
+}
+
+// Did adds something to the line of the running goroutine.
+func Did(fact string) {
+	if Watching && (len(facts) == 0 || facts[len(facts)-1] != fact) {
+		facts = append(facts, fact)
+	}
+}
+
+// Say adds a line after that one.
+func Say(line string) {
+	if Watching {
+		sayings = append(sayings, line)
+	}
+}
+
+func endTurn(g *Goroutine) {
+	who := g.name()
+	if g.cause != "" {
+		who += ", " + g.cause
+	}
+	if len(facts) > 0 {
+		Live.Trail = append(Live.Trail, who+": "+strings.Join(facts, "; "))
+	} else if g.cause != "" || g.Serves != "" {
+		silentTurn = who + ": changes no field"
+	}
+	Live.Trail = append(Live.Trail, sayings...)
+	facts, sayings, g.cause = nil, nil, ""
+}
+
+// Wrote comes after each assignment to a field, an element or a global, while Watching. The trail
+// shows it if the node has changed.
+func Wrote(target string, value func() any) { wrote(target, value, false) }
+
+// WroteCaptured is for a variable that goroutines may share. The trail always shows that.
+func WroteCaptured(target string, value func() any) { wrote(target, value, true) }
+
+func wrote(target string, value func() any, isCaptured bool) {
+	callers := Callers()
+	fact := ""
+	Outside(func() {
+		defer func() { _ = recover() }() // the node may be half built
+		roots := rootsText()
+		if roots == lastRoots && !isCaptured {
+			return
+		}
+		lastRoots = roots
+		d := &dumper{depthMax: 1}
+		d.copied(reflect.ValueOf(value()))
+		if text := plain(string(d.text)); len(d.stamps) == 0 && !strings.HasPrefix(text, "now") {
+			fact = fmt.Sprintf("%s = %s (%s)", target, text, Caller())
+		}
+		AfterWrite(callers)
+	})
+	if fact != "" {
+		Did(fact)
+	}
+}
+
+func plain(json string) string {
+	const sizeMax = 48
+	text := []rune(strings.NewReplacer(`""`, `""`, `"`, "", ",", " ").Replace(json))
+	if len(text) > sizeMax {
+		return string(text[:sizeMax]) + "..."
+	}
+	return string(text)
+}
+
+// Caller returns the innermost line of the user's code.
+func Caller() string { return strings.SplitN(Callers(), ",", 2)[0] }
+
+// Callers returns the innermost lines of the user's code: "node.go:57, called from vote.go:41".
+func Callers() string {
+	const linesMax = 3
+	counters := make([]uintptr, 64)
+	frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
+	var lines []string
+	for more := true; more && len(lines) < linesMax; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		for _, p := range Packages {
+			line := fmt.Sprintf("%s%s:%d", p.ShortFolder, path.Base(frame.File), frame.Line)
+			if path.Dir(frame.File) == p.Folder && (lines == nil || lines[len(lines)-1] != line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	return strings.Join(lines, ", called from ")
+}

@@ -1,0 +1,159 @@
+// The input that lets time pass.
+//
+// With the clock `jump`, the node pauses for an hour, so all its timers are due. The state then
+// needs neither the time that a timer has left nor the age of a stamp. With `exact`, timers fire in
+// their real order, and the state has both.
+
+package sim
+
+import (
+	"fmt"
+	"time"
+
+	"scrutineer/sched"
+)
+
+const (
+	longestTimer = time.Hour
+	roundsMax    = 4096  // code may count a thousand ticks to one timeout
+	firingsMax   = 50000 // in one round of the exact clock
+)
+
+// passTime fires timers until the node sends something new, or shows another view. In a round, each
+// timer that runs at its beginning fires once.
+func (l *life) passTime() {
+	view, held := l.view().text, len(sched.Live.Held)
+	open := append([]*openCall(nil), l.calls...)
+	shows := func(t *sched.Timer) bool {
+		t.Fire()
+		return sched.Settle() && (sched.Live.IsOver() || len(sched.Live.Held) != held ||
+			l.hasSentBeyond(open) || l.view().text != view)
+	}
+	last := ""
+	for round := 1; round <= roundsMax; round++ {
+		timers := timersInReach()
+		if len(timers) == 0 || passRound(timers, round == 1, shows) || len(l.sent) > 0 {
+			return
+		}
+		// A dump takes long, so only a few rounds look whether the node goes round in a circle.
+		if round > 1 && round&(round-1) == 0 && !sched.IsClockExact {
+			state := sched.State()
+			if state == last {
+				return
+			}
+			last = state
+		}
+	}
+}
+
+func timersInReach() []*sched.Timer {
+	all := sched.Timers()
+	for len(all) > 0 && all[len(all)-1].Length > longestTimer {
+		if t := all[len(all)-1]; t.IsAwaited() {
+			sched.Bound("the timer of " + t.Site.Where + " lasts over an hour, and never fires")
+		}
+		all = all[:len(all)-1]
+	}
+	return all
+}
+
+// passRound returns true as soon as a timer shows.
+func passRound(timers []*sched.Timer, mayChoose bool, shows func(*sched.Timer) bool) bool {
+	if sched.IsClockExact {
+		end := sched.Live.Now
+		for _, t := range timers {
+			if t.When > end {
+				end = t.When
+			}
+		}
+		for k := 0; k < firingsMax; k++ {
+			t := sched.Earliest()
+			if t == nil || t.When > end {
+				break
+			}
+			if sched.Live.Now = t.When; shows(t) {
+				return true
+			}
+		}
+		return false
+	}
+	sched.Live.Now += longestTimer
+	if mayChoose {
+		timers = withChosenFirst(timers)
+	}
+	for _, t := range timers {
+		if t.IsDue() && shows(t) {
+			return true
+		}
+	}
+	return false
+}
+
+func withChosenFirst(timers []*sched.Timer) []*sched.Timer {
+	var rivals []*sched.Timer
+	for _, t := range timers {
+		if t.IsAwaited() && (rivals == nil || !t.IsLike(rivals[len(rivals)-1])) {
+			rivals = append(rivals, t)
+		}
+	}
+	chosen := sched.Choose(len(rivals))
+	if chosen == 0 {
+		return timers
+	}
+	sched.Say(fmt.Sprint(rivals[chosen], " fires before ", rivals[0]))
+	return append([]*sched.Timer{rivals[chosen]}, timers...)
+}
+
+// A short timer that only repeats an open call must not keep the longer ones from firing.
+func (l *life) hasSentBeyond(open []*openCall) bool {
+	for _, one := range l.sent {
+		key, isOpen := parseBody(one.body).key(one.dest), false
+		for _, c := range open {
+			isOpen = isOpen || c.key == key
+		}
+		if !isOpen {
+			return true
+		}
+	}
+	return false
+}
+
+// pauseIn takes the last step of the history again under the exact clock, which has had the earlier
+// steps as `exactHistory`. It returns why the node needs a pause for this step; else "".
+func (p *program) pauseIn(r *request, sent []sentMessage) (why string) {
+	expected := live.visible(sent)
+	sched.IsClockExact = true
+	defer func() {
+		sched.IsClockExact = false
+		p.replay(p.history)
+	}()
+	// The same race has another number under the other clock.
+	other := *r
+	for other.Choice = 0; ; other.Choice++ {
+		history := append(p.exactHistory[:len(p.exactHistory):len(p.exactHistory)], &other)
+		p.replay(history)
+		if live.visible(live.sent) == expected {
+			p.exactHistory = history
+			return ""
+		}
+		if r.Choice == 0 || other.Choice >= sched.Live.Choices {
+			p.exactHistory = nil
+			return "with exact timers, " + nameOf(sched.Node) + " would do something else first"
+		}
+	}
+}
+
+// visible returns what the others and the properties see of a step.
+func (l *life) visible(sent []sentMessage) string {
+	if sched.Live.IsOver() {
+		return sched.Live.Panic
+	}
+	parts := map[string]bool{l.view().text: true}
+	for _, one := range sent {
+		parts[nameOf(one.dest)+string(one.body)] = true
+	}
+	for _, g := range sched.Live.Held {
+		parts["delayed at "+g.Where()] = true
+	}
+	return fmt.Sprint(parts) // it sorts the keys
+}

@@ -1,0 +1,179 @@
+// One life of a node, and the events that happen to it.
+
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"scrutineer/sched"
+)
+
+type life struct {
+	Node
+	disk      any // as the start got it
+	addresses []string
+	services  map[string]any
+	calls     []*openCall
+	written   written
+
+	// Of the current step.
+	sent        []sentMessage
+	crashPoints []crashPoint
+	isReplay    bool
+}
+
+// A leader gets a few writes in each term.
+type written struct {
+	term  string
+	count int
+}
+
+type crashPoint struct {
+	sent int
+	disk []byte
+}
+
+var live = &life{services: map[string]any{}, addresses: make([]string, 7)}
+
+var (
+	starts = &sched.Site{Where: "the start"}
+	writes = &sched.Site{Where: "the client's write"}
+)
+
+// apply returns the goroutine that serves a call; else nil.
+func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goroutine) {
+	if r.Type == "start" {
+		sched.Restart()
+		live = &life{disk: r.disk, services: map[string]any{}}
+	}
+	l := live
+	l.sent, l.crashPoints, l.isReplay = nil, nil, isReplay
+	sched.BeginStep(r.Type == "start", r.Choice)
+	if sched.Live.IsOver() {
+		return nil
+	}
+	if sched.Verbose = watches; watches {
+		l.watchView()
+		sched.Watch()
+	}
+	switch r.Type {
+	case "start":
+		p.begin(r.node)
+	case "deliver":
+		handler = l.deliver(r.node, r.message)
+	default:
+		l.take(r.Name)
+	}
+	sched.Settle()
+	sched.EndStep(p.servers - 1)
+	if sched.Verbose = false; watches {
+		sched.Live.Trail = sched.Unwatch()
+	}
+	return handler
+}
+
+func (p *program) begin(node int) {
+	l, host := live, Host{Me: node, N: p.servers}
+	for other := 0; other < p.servers; other++ {
+		l.addresses = append(l.addresses, nameOf(other)+":7000")
+		if other != node {
+			host.Peers = append(host.Peers, other)
+		}
+	}
+	sched.Node = node
+	sched.Roots = []sched.Global{{Name: "View", Address: &l.View}, {Name: "Disk", Address: &l.Disk},
+		{Name: "Write", Address: &l.Write}, {Name: "(services)", Address: &l.services},
+		{Name: "(written)", Address: &l.written}}
+	hasStarted := false
+	g := sched.Spawn(starts, func() {
+		sched.Initialise()
+		l.Node, hasStarted = p.start(host), true
+	})
+	sched.Settle()
+	for k := 0; !hasStarted && g.Calls == "" && !sched.Live.IsOver() && k < roundsMax; k++ {
+		if t := sched.Earliest(); t != nil { // a constructor may sleep
+			sched.Live.Now = t.When
+			t.Fire()
+			sched.Settle()
+		}
+	}
+	if !hasStarted && !sched.Live.IsOver() {
+		sched.Live.Unsupported = g.Where() + ": the adapter's start waits here, and never returns " +
+			"its node; call what runs for ever with go"
+	} else if l.View == nil && !sched.Live.IsOver() {
+		sched.Live.Unsupported = "the adapter's start returns a sim.Node without a View"
+	}
+}
+
+func (p *program) inputs(v view) []string {
+	all := []string{"timeout"}
+	if v.leads() {
+		all[0] = "heartbeat"
+	}
+	if len(live.calls) > 0 {
+		all = append(all, "fail")
+	}
+	for i := range sched.Live.Held {
+		all = append(all, strings.TrimSuffix("resume_"+strconv.Itoa(i+1), "_1"))
+	}
+	if live.Write != nil && v.leads() && live.writtenIn(v.term) < p.settings.MaxWrites {
+		all = append(all, "write")
+	}
+	return all
+}
+
+func (l *life) writtenIn(term string) int {
+	if l.written.term != term {
+		return 0
+	}
+	return l.written.count
+}
+
+func (l *life) take(input string) {
+	switch name, number, _ := strings.Cut(input, "_"); name {
+	case "timeout", "heartbeat":
+		l.passTime()
+	case "fail":
+		for len(l.calls) > 0 {
+			l.endCall(l.calls[0], nil)
+		}
+	case "resume":
+		place, err := strconv.Atoi(number)
+		if err != nil {
+			place = 1
+		}
+		if place <= len(sched.Live.Held) {
+			sched.Live.Held[place-1].Release()
+		}
+	case "write":
+		term := l.view().term
+		l.written = written{term, l.writtenIn(term) + 1}
+		value := fmt.Sprintf("w%s%c", term, 'a'+l.written.count-1)
+		sched.Spawn(writes, func() { l.Write(value) })
+	}
+}
+
+func (l *life) diskText() []byte {
+	text := []byte("null")
+	if l.Disk != nil {
+		read("Disk", func() { text = encode(nil, reflect.ValueOf(l.Disk()), true) })
+	}
+	return text
+}
+
+// A crash may come after each send too, since the write that it relies on may come later.
+func (l *life) noteDisk() {
+	if l.isReplay || l.Disk == nil {
+		return
+	}
+	point := crashPoint{len(l.sent), l.diskText()}
+	// The network may lose any message, so the later of two points with one disk stands for both.
+	if last := len(l.crashPoints) - 1; last >= 0 && bytes.Equal(l.crashPoints[last].disk, point.disk) {
+		l.crashPoints = l.crashPoints[:last]
+	}
+	l.crashPoints = append(l.crashPoints, point)
+}

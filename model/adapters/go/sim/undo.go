@@ -1,0 +1,76 @@
+// Steps that a node takes back.
+//
+// Most replies only end their goroutine, such as a vote that comes too late. Each one would double
+// the states. But a node whose call is still open can do all that the other node can, since that
+// call need never return. So the node answers as if the reply had been lost. The same goes for a
+// call that fails, and for a handler that waits for its first lock.
+//
+// This keeps every violation of safety. It does not keep what is still possible, so a question
+// about progress switches it off.
+
+package sim
+
+import (
+	"fmt"
+
+	"scrutineer/sched"
+)
+
+// step applies the request, and returns whether the node keeps it. If not, the live node is ahead
+// of the history.
+func (p *program) step(r *request) (isKept bool) {
+	var woken []*sched.Goroutine
+	for _, c := range live.calls {
+		if r.Name == "fail" || r.message != nil && r.message.isReply && c.key == r.key {
+			woken = append(woken, c.goroutine)
+		}
+	}
+	// A replay leads through the same few replies again and again, and two dumps each would take
+	// most of its time. It asks for no answer, so remembering its way hides nothing.
+	way := r.after(p.way)
+	rest := ""
+	if woken != nil && p.settings.Undo && !(r.Replay && p.keptWays[way]) {
+		rest = sched.State(woken...)
+	}
+	handler := p.apply(r, r.Replay, p.explains && !r.Replay)
+	if sched.Live.IsOver() {
+		return true
+	}
+	if rest != "" {
+		if len(live.sent) == 0 && sched.State() == rest {
+			return false
+		}
+		p.keptWays[way] = true
+	}
+	return handler == nil || handler.HasEnded() || p.keepsHandler(r, handler)
+}
+
+func (p *program) keepsHandler(r *request, handler *sched.Goroutine) bool {
+	if p.settings.Undo && handler.WaitsForFirstLock() && len(live.sent) == 0 {
+		rest, step := sched.State(handler), sched.Live.Step
+		p.replay(p.history)
+		if sched.State() == rest {
+			sched.Live.Step = step
+			return false
+		}
+		handler = p.apply(r, r.Replay, p.explains && !r.Replay)
+	}
+	// Copies of a call would pile up without end.
+	waiting := 0
+	for _, g := range sched.Goroutines() {
+		if g.Serves != "" {
+			waiting++
+		}
+	}
+	if waiting > p.settings.MaxHandlers {
+		sched.Bound(fmt.Sprintf("a call that would wait at %s is lost, since max_handlers is %d",
+			handler.Where(), p.settings.MaxHandlers))
+	}
+	return waiting <= p.settings.MaxHandlers
+}
+
+func (p *program) replay(history []*request) {
+	for _, r := range history {
+		p.apply(r, true, false)
+	}
+}

@@ -1,0 +1,151 @@
+// The adapter's view, in the words of the wire.
+
+package sim
+
+import (
+	"fmt"
+	"reflect"
+	"sort"
+	"strings"
+
+	"scrutineer/sched"
+)
+
+type view struct {
+	text, role, term string
+}
+
+func (v view) leads() bool { return strings.HasSuffix(strings.ToLower(v.role), "leader") }
+
+// read calls the adapter's View or Disk. A panic there is the adapter's, and so no finding.
+func read(what string, f func()) {
+	sched.Outside(func() {
+		defer func() {
+			if cause := recover(); cause != nil && !sched.Live.IsOver() {
+				sched.Live.Unsupported = fmt.Sprintf("%s: the adapter's %s panics: %v",
+					sched.Callers(), what, cause)
+			}
+		}()
+		f()
+	})
+}
+
+func (l *life) view() (v view) {
+	read("View", func() { v = viewOf(l.View()) })
+	return v
+}
+
+func viewOf(members Object) (v view) {
+	names := make([]string, 0, len(members))
+	for name := range members {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	text := []byte("{")
+	for _, name := range names {
+		value := members[name]
+		switch name {
+		case "role":
+			v.role = roleOf(value)
+			value = v.role
+		case "term":
+			v.term = string(encode(nil, reflect.ValueOf(value), true))
+		case "voted_for":
+			value = voteOf(reflect.ValueOf(value))
+		}
+		if text = appendKey(text, name); name == "log" {
+			text = append(appendLog(text, reflect.ValueOf(value)), ',')
+		} else {
+			text = append(encode(text, reflect.ValueOf(value), true), ',')
+		}
+	}
+	v.text = string(closed(text, '}'))
+	return v
+}
+
+func roleOf(role any) string {
+	v := reflect.ValueOf(role)
+	if stringer, ok := role.(fmt.Stringer); ok {
+		return stringer.String()
+	} else if v.Kind() == reflect.String {
+		return v.String()
+	} else if v.Kind() == reflect.Bool {
+		return Role(v.Bool())
+	} else if v.IsValid() && sched.NameOf(v) != "" {
+		return sched.NameOf(v)
+	} else if v.IsValid() && sched.HasNames(v.Type()) {
+		return fmt.Sprint(role) // the zero value, perhaps, before the node has begun
+	}
+	sched.Refuse(fmt.Sprintf(`the view's role is %#v, which has no name; write sim.Role(ROLE == `+
+		"LEADER) with your own field and constant", role))
+	return ""
+}
+
+// A negative number and an empty text are no vote.
+func voteOf(vote reflect.Value) any {
+	node := -1
+	switch vote = reflect.Indirect(vote); {
+	case vote.CanInt():
+		node = int(vote.Int())
+	case vote.CanUint():
+		node = int(vote.Uint())
+	case vote.Kind() == reflect.String && vote.Len() > 0:
+		node = Number(vote.String())
+	}
+	if node < 0 {
+		return nil
+	} else if node >= len(live.addresses) {
+		sched.Refuse(fmt.Sprintf("the view's voted_for is %d, but nodes count from 0 to %d", node,
+			len(live.addresses)-1))
+	}
+	return nameOf(node)
+}
+
+// An entry is a struct with a field Term, and its other fields are its value.
+func appendLog(text []byte, log reflect.Value) []byte {
+	if log.Kind() != reflect.Slice {
+		sched.Refuse("the view's log must be a slice of structs that have a field Term")
+	}
+	text = append(text, '[')
+	for i := 0; i < log.Len(); i++ {
+		entry := log.Index(i)
+		for entry.Kind() == reflect.Pointer || entry.Kind() == reflect.Interface {
+			entry = entry.Elem()
+		}
+		if entry.Kind() != reflect.Struct {
+			sched.Refuse("the view's log must be a slice of structs that have a field Term")
+		}
+		entry = sched.Addressable(entry)
+		term := []byte("null")
+		var values []string
+		for _, f := range fieldsOf(entry.Type()) {
+			value := encode(nil, sched.Exposed(entry.Field(f.index)), true)
+			if strings.HasSuffix(strings.ToLower(f.name), "term") {
+				term = value
+			} else {
+				values = append(values, string(value))
+			}
+		}
+		value := strings.Join(values, ",")
+		if len(values) != 1 {
+			value = "[" + value + "]"
+		}
+		text = fmt.Appendf(text, `{"term":%s,"value":%s},`, term, value)
+	}
+	return closed(text, ']')
+}
+
+// watchView lets the trail say which line has changed the role.
+func (l *life) watchView() {
+	sched.AfterWrite = func(string) {}
+	if l.View == nil {
+		return
+	}
+	role := l.view().role
+	sched.AfterWrite = func(callers string) {
+		if now := viewOf(l.View()).role; now != role {
+			sched.Say(fmt.Sprintf("%s becomes %s at %s", nameOf(sched.Node), now, callers))
+			role = now
+		}
+	}
+}

@@ -1,0 +1,274 @@
+// Requests and answers. docs/check-your-code.md has the wire.
+//
+// Each answer comes from running the code. A kept answer would hide chance and forgotten state from
+// Scrutineer's spot checks.
+
+package sim
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"strings"
+
+	"scrutineer/sched"
+)
+
+type request struct {
+	Type, Node, Name, Src string
+	Nodes                 []string
+	Settings, Disk, Body  json.RawMessage
+	Choice                int
+	Replay, Explain       bool
+
+	node    int // that starts, or has sent
+	disk    any
+	message *message
+	key     string // of the call
+	hash    uint64 // of all but Replay
+}
+
+// after returns a hash of a history that ends with this request.
+func (r *request) after(history uint64) uint64 {
+	return (history<<23 | history>>41 ^ r.hash) * 0x9e3779b97f4a7c15
+}
+
+type settings struct {
+	Clock       string
+	Undo        bool
+	MaxHandlers int `json:"max_handlers"`
+	MaxWrites   int `json:"max_writes"`
+}
+
+type program struct {
+	name     string
+	start    func(Host) Node
+	leaveOut []string
+
+	servers  int
+	settings settings
+	explains bool
+
+	history      []*request // since the start, without the steps that were taken back
+	way          uint64     // its hash
+	isAhead      bool       // the live node has taken a step that the history lacks
+	report       []byte     // the members of an answer that describe the node; nil if unknown
+	disk         []byte
+	hasGap       bool // the state of the report lacks something
+	keptWays     map[uint64]bool
+	exactHistory []*request // see pauseIn; nil after a pause
+}
+
+func serve(p *program) {
+	// The heap is tiny, and nearly all of it is garbage.
+	debug.SetGCPercent(400)
+	defer runtime.KeepAlive(make([]byte, 4<<20))
+	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(sched.Output, 1<<16)
+	parsed := map[string]*request{} // the same few requests come again and again
+	for {
+		line, err := in.ReadBytes('\n')
+		if err != nil {
+			return
+		}
+		r := parsed[string(line)]
+		if r == nil {
+			r = parseRequest(line)
+			parsed[string(line)] = r
+		}
+		_, _ = out.Write(append(p.answer(r), '\n')) // Flush repeats the error
+		// Requests may come ahead, and then one write carries many answers.
+		if in.Buffered() == 0 && out.Flush() != nil {
+			return
+		}
+	}
+}
+
+func parseRequest(line []byte) *request {
+	r := &request{}
+	if err := json.Unmarshal(line, r); err != nil {
+		panic(err)
+	}
+	if name := r.Node + r.Src; len(name) == 2 {
+		r.node = int(name[1] - '1')
+	}
+	if r.Disk != nil {
+		r.disk = parse(r.Disk)
+	}
+	if r.Body != nil {
+		r.message = parseBody(r.Body)
+		r.key = r.message.key(r.node)
+	}
+	hash := fnv.New64a()
+	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Choice, string(r.Disk), string(r.Body))
+	r.hash = hash.Sum64()
+	return r
+}
+
+func (p *program) hello(r *request) []byte {
+	p.settings = settings{Clock: "jump", Undo: true, MaxHandlers: 1, MaxWrites: 1}
+	declared := Object{
+		"clock": Object{"default": p.settings.Clock, "choices": []string{"jump", "exact"},
+			"sentence": "jump: a node may pause for long; exact: its timers keep their real order"},
+		"undo": Object{"default": p.settings.Undo, "for_progress": false,
+			"sentence": "a reply that changes nothing counts as lost, which saves most states"},
+		"max_handlers": Object{"default": p.settings.MaxHandlers, "min": 1, "max": 8,
+			"sentence": "handlers that wait at one node, at most"},
+		"max_writes": Object{"default": p.settings.MaxWrites, "min": 0, "max": 8,
+			"sentence": "writes of a client to the leader of one term, at most"}}
+	if r.Settings != nil {
+		if err := json.Unmarshal(r.Settings, &p.settings); err != nil {
+			panic(err)
+		}
+	}
+	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
+	if sched.IsClockExact = p.settings.Clock == "exact"; p.explains {
+		sched.ShowLogs()
+	}
+	text, _ := json.Marshal(Object{"version": 1, "name": p.name, "sentence": "ordinary Go",
+		"settings": declared, "assumes": p.assumptions(), "hides": []string{"(call)", "service"},
+		"reports_pauses": true})
+	return text
+}
+
+func (p *program) assumptions() []string {
+	all := append([]string(nil), assumptions...)
+	all = append(all,
+		"a goroutine runs until it waits, but for max_delays delays at go or at a lock, other "+
+			"cases of a select, and other timers first",
+		"maps are walked in the order of their keys, and random numbers are fixed",
+		"the open calls of a node fail together",
+		"temporaries inside a statement, and arrays that slices share, decide nothing")
+	if !sched.IsClockExact {
+		all = append(all, "a timeout is a long pause, after which short timers fire first")
+	}
+	if len(p.leaveOut) > 0 {
+		all = append(all, "what is left out decides nothing: "+strings.Join(p.leaveOut, ", "))
+	}
+	if len(sched.Foreign) > 0 {
+		all = append(all, "these packages run as they are, and use no goroutine, clock or file that "+
+			"matters: "+strings.Join(sched.Foreign, ", "))
+	}
+	return all
+}
+
+func (p *program) answer(r *request) []byte {
+	if r.Type == "hello" {
+		return p.hello(r)
+	}
+	if r.Type == "start" {
+		p.history, p.way, p.exactHistory, p.isAhead = p.history[:0], 0, []*request{}, false
+		live.calls = nil
+	}
+	p.goBack()
+	var done effects
+	// A reply that no call waits for runs no code.
+	if r.message == nil || !r.message.isReply || live.openCall(r.key) != nil {
+		done.isKept = p.step(r)
+		done.Step, p.isAhead = sched.Live.Step, !done.isKept
+	}
+	if done.isKept {
+		p.history, p.way, p.report = append(p.history, r), r.after(p.way), nil
+		done.sent, done.crashPoints = live.sent, live.crashPoints
+	}
+	if r.Replay {
+		return []byte("{}")
+	}
+	return p.fullAnswer(r, done)
+}
+
+// effects is what a request has brought about.
+type effects struct {
+	sched.Step
+	isKept      bool
+	sent        []sentMessage
+	crashPoints []crashPoint
+}
+
+func (p *program) goBack() {
+	if p.isAhead {
+		p.replay(p.history)
+		p.isAhead = false
+	}
+}
+
+func (p *program) fullAnswer(r *request, done effects) []byte {
+	if p.report == nil && !sched.Live.IsOver() {
+		p.describe()
+	}
+	text := []byte("{")
+	switch {
+	case sched.Live.Unsupported != "":
+		return append(appendMember(text, "unsupported", sched.Live.Unsupported), '}')
+	case sched.Live.Panic != "":
+		text = appendMember(text, "panic", sched.Live.Panic)
+	default:
+		text = p.appendEffects(append(text, p.report...), done)
+	}
+	if len(done.Trail) > 0 {
+		text = appendMember(append(text, ','), "note", done.Trail)
+	}
+	if p.explains && done.isKept && !sched.IsClockExact && p.exactHistory != nil {
+		if why := p.pauseIn(r, done.sent); why != "" {
+			text = appendMember(append(text, ','), "pause", why)
+		}
+	}
+	return append(text, '}')
+}
+
+func appendMember(text []byte, name string, value any) []byte {
+	quoted, _ := json.Marshal(value) // a text, or a list of texts
+	return append(appendKey(text, name), quoted...)
+}
+
+func (p *program) describe() {
+	p.goBack()
+	v := live.view()
+	p.disk = live.diskText()
+	sched.HasMetUnsafePointer = false
+	p.report = fmt.Appendf(nil, `"view":%s,"disk":%s,"inputs":["%s"],"state":%s`, v.text, p.disk,
+		strings.Join(p.inputs(v), `","`), sched.State())
+	p.hasGap = sched.HasMetUnsafePointer
+}
+
+func (p *program) appendEffects(text []byte, done effects) []byte {
+	sent, points, step := done.sent, done.crashPoints, done.Step
+	if p.hasGap {
+		step.Bounds = append(step.Bounds, "the state lacks what an unsafe pointer leads to")
+	}
+	if len(sent) > 0 {
+		text = append(text, `,"send":[`...)
+		for _, one := range sent {
+			text = fmt.Appendf(text, `{"dest":"%s","body":%s},`, nameOf(one.dest), one.body)
+		}
+		text = closed(text, ']')
+	}
+	// A crash after the step stands for a point that has the last disk.
+	if last := len(points) - 1; last >= 0 && bytes.Equal(points[last].disk, p.disk) {
+		points = points[:last]
+	}
+	const pointsMax = 15
+	if len(points) > pointsMax {
+		points = points[:pointsMax]
+		step.Bounds = append(step.Bounds, "a step has only its first 15 crash points")
+	}
+	if len(points) > 0 {
+		text = append(text, `,"crash_points":[`...)
+		for _, one := range points {
+			text = fmt.Appendf(text, `{"sent":%d,"disk":%s},`, one.sent, one.disk)
+		}
+		text = closed(text, ']')
+	}
+	if step.Choices > 0 {
+		text = append(text, `,"choices":`+strconv.Itoa(step.Choices)...)
+	}
+	if len(step.Bounds) > 0 {
+		text = appendMember(append(text, ','), "bound", strings.Join(step.Bounds, "; "))
+	}
+	return text
+}

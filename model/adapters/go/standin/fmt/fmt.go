@@ -1,0 +1,29 @@
+// Package fmt saves the time to print what nobody reads.
+package fmt
+
+import (
+	"fmt"
+
+	"scrutineer/sched"
+)
+
+func Print(values ...any) (int, error) {
+	if !sched.Verbose {
+		return 0, nil
+	}
+	return fmt.Print(values...)
+}
+
+func Println(values ...any) (int, error) {
+	if !sched.Verbose {
+		return 0, nil
+	}
+	return fmt.Println(values...)
+}
+
+func Printf(format string, values ...any) (int, error) {
+	if !sched.Verbose {
+		return 0, nil
+	}
+	return fmt.Printf(format, values...)
+}
