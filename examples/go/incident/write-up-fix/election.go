@@ -1,5 +1,5 @@
-// The fix of the write-up: the candidate waits for each call, and counts the votes in a map. Nothing
-// ever clears that map.
+// The fix of the write-up: the candidate waits for each call, and counts the votes in a map.
+// Nothing ever clears that map, and nothing asks in which term a vote was given.
 
 package main
 
@@ -14,8 +14,9 @@ func (n *Node) startElection() {
 		if err == nil && reply.Granted {
 			n.votes[peer] = true
 		}
-	}
-	if n.role == Candidate && n.hasMajority() {
-		n.becomeLeader()
+		if n.hasMajority() {
+			n.becomeLeader()
+			return
+		}
 	}
 }

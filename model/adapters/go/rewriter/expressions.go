@@ -18,6 +18,7 @@ import (
 type rewriter struct {
 	*analysis
 	standInNames map[string]map[string]bool // by package
+	adapter      *ast.FuncDecl
 	siteCount    int
 	twins        map[string]int // how many sites each line has
 

@@ -40,7 +40,8 @@ func rewrite(p *project, isProgram bool) {
 		twins: map[string]int{}}
 	entry := "__s.Run(__main)"
 	if !isProgram {
-		entry = r.adapter() + "()"
+		r.adapter = r.findAdapter()
+		entry = r.functionName(r.adapter, nil) + "()"
 	}
 	for _, one := range p.packages {
 		r.source, r.sites = one, nil
@@ -57,9 +58,12 @@ func rewrite(p *project, isProgram bool) {
 	p.writeMain()
 }
 
-// adapter returns the function that calls sim.Main.
-func (r *rewriter) adapter() string {
-	var found []*ast.FuncDecl
+func (r *rewriter) isInAdapter(n ast.Node) bool {
+	return r.adapter != nil && r.adapter.Pos() <= n.Pos() && n.End() <= r.adapter.End()
+}
+
+// findAdapter returns the function that calls sim.Main.
+func (r *rewriter) findAdapter() (found *ast.FuncDecl) {
 	for _, parsed := range r.root.files {
 		for _, declaration := range parsed.Decls {
 			f, _ := declaration.(*ast.FuncDecl)
@@ -70,7 +74,7 @@ func (r *rewriter) adapter() string {
 						fail("%s: accepted: one call of sim.Main, in a plain function such as func scrutineer()",
 							r.place(r.fset.Position(call.Pos())))
 					}
-					found = append(found, f)
+					found = f
 				}
 				return true
 			})
@@ -80,7 +84,7 @@ func (r *rewriter) adapter() string {
 		fail("%s has no adapter, since nothing calls sim.Main; 'scrutineer init go %s' drafts one",
 			r.typed, r.typed)
 	}
-	return r.functionName(found[0], nil)
+	return found
 }
 
 func (r *rewriter) functionName(f *ast.FuncDecl, steps *initialisation) string {

@@ -310,8 +310,11 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	}
 	text := r.call(call, function, argument)
 	more := ""
+	if r.named(call.Fun) != nil {
+		more = fmt.Sprintf(", Starts: %q", types.ExprString(call.Fun))
+	}
 	if r.unlocksFirst(call.Fun) {
-		more = ", Unlocks: __s.Yes"
+		more += ", Unlocks: __s.Yes"
 	}
 	return fmt.Sprintf("{ %s__s.Go(func() { %s%s }, %s) }", first, r.line(n.Pos()), text,
 		r.site(n.Pos(), r.captured(call.Fun), hidden, more))
@@ -331,7 +334,7 @@ func (r *rewriter) typeFromUse(e ast.Expr) string {
 }
 
 // afterWrites lets a trace show what a statement has written, unless only its function can see it.
-func (r *rewriter) afterWrites(n ast.Stmt) (text string) {
+func (r *rewriter) afterWrites(n ast.Stmt) string {
 	var targets []ast.Expr
 	switch n := n.(type) {
 	case *ast.AssignStmt, *ast.IncDecStmt:
@@ -339,20 +342,23 @@ func (r *rewriter) afterWrites(n ast.Stmt) (text string) {
 	case *ast.ExprStmt:
 		targets = r.writtenByCall(n.X)
 	}
+	var shown, values []string
+	hook := "Wrote"
 	for _, target := range targets {
 		name, isName := unparen(target).(*ast.Ident)
-		isCaptured := isName && isLocalVariable(r.info.Uses[name])
-		if isCaptured && r.info.Uses[name].Pos() > r.function.kind.Pos() || !r.isPure(target) {
+		isLocal := isName && isLocalVariable(r.info.Uses[name])
+		if isLocal && r.info.Uses[name].Pos() > r.function.kind.Pos() || !r.isPure(target) {
 			continue
 		}
-		hook := "Wrote"
-		if isCaptured {
+		if shown, values = append(shown, types.ExprString(target)), append(values, r.text(target)); isLocal {
 			hook = "WroteCaptured"
 		}
-		text += fmt.Sprintf("; if __s.Watching { %s__s.%s(%q, func() interface{} { return %s }) }",
-			r.line(n.Pos()), hook, types.ExprString(target), r.text(target))
 	}
-	return text
+	if shown == nil || r.isInAdapter(n) {
+		return ""
+	}
+	return fmt.Sprintf("; if __s.Watching { %s__s.%s(%q, func() __s.Values { return __s.Values{%s} }) }",
+		r.line(n.Pos()), hook, strings.Join(shown, ", "), strings.Join(values, ", "))
 }
 
 // writtenByCall knows delete, and the functions and methods of sync/atomic.

@@ -10,6 +10,7 @@ type Site struct {
 	Order   int      // among all sites of the program; 0 for a place in the runtime
 	Twin    int      // tells the sites of one line apart
 	Names   []string // of the variables; one that may change has a leading &
+	Starts  string   // the function that a go statement here names
 	Unlocks bool     // the goroutine born here unlocks what its parent has locked
 }
 

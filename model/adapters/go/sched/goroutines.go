@@ -108,10 +108,10 @@ func Go(f func(), site *Site, variables ...any) {
 	})
 	g.thread.enter().At(site, variables...)
 	if Watching {
-		Did("starts a goroutine at " + site.Where)
+		Did("starts " + g.name())
 	}
 	if choose(2, site) == 1 {
-		g.hold("the goroutine of " + site.Where + " is delayed before it begins")
+		g.hold(g.name() + " is delayed before it begins")
 	}
 }
 
@@ -357,6 +357,9 @@ func (g *Goroutine) name() string {
 	}
 	if g.born.Order == 0 {
 		return g.born.Where
+	}
+	if g.born.Starts != "" {
+		return "go " + g.born.Starts + " (" + g.born.Where + ")"
 	}
 	return "the goroutine of " + g.born.Where
 }

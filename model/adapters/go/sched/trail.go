@@ -13,8 +13,8 @@ import (
 var (
 	// Watching says whether the step is for a trace.
 	Watching bool
-	// AfterWrite runs outside after each write, while Watching. It gets the lines of the write.
-	AfterWrite func(callers string)
+	// AfterWrite runs outside after each write, while Watching. It says what the write has meant.
+	AfterWrite func() string
 
 	facts, sayings []string // of the current turn
 	silentTurn     string   // the last turn that had a cause, and changed nothing
@@ -64,16 +64,18 @@ func endTurn(g *Goroutine) {
 	facts, sayings, g.cause = nil, nil, ""
 }
 
+// Values has what an assignment has written.
+type Values []any
+
 // Wrote comes after each assignment to a field, an element or a global, while Watching. The trail
 // shows it if the node has changed.
-func Wrote(target string, value func() any) { wrote(target, value, false) }
+func Wrote(target string, values func() Values) { wrote(target, values, false) }
 
 // WroteCaptured is for a variable that goroutines may share. The trail always shows that.
-func WroteCaptured(target string, value func() any) { wrote(target, value, true) }
+func WroteCaptured(target string, values func() Values) { wrote(target, values, true) }
 
-func wrote(target string, value func() any, isCaptured bool) {
-	callers := Callers()
-	fact := ""
+func wrote(target string, values func() Values, isCaptured bool) {
+	fact, meaning := "", ""
 	Outside(func() {
 		defer func() { _ = recover() }() // the node may be half built
 		roots := rootsText()
@@ -81,15 +83,23 @@ func wrote(target string, value func() any, isCaptured bool) {
 			return
 		}
 		lastRoots = roots
-		d := &dumper{depthMax: 1}
-		d.copied(reflect.ValueOf(value()))
-		if text := plain(string(d.text)); len(d.stamps) == 0 && !strings.HasPrefix(text, "now") {
-			fact = fmt.Sprintf("%s = %s (%s)", target, text, Caller())
+		var texts []string
+		for _, value := range values() {
+			d := &dumper{depthMax: 1}
+			d.copied(reflect.ValueOf(value))
+			texts = append(texts, plain(string(d.text)))
 		}
-		AfterWrite(callers)
+		// The code resets a timer at most steps, and the time itself means nothing.
+		if len(texts) > 1 || !strings.HasPrefix(texts[0], "now") {
+			fact = fmt.Sprintf("%s = %s (%s)", target, strings.Join(texts, ", "), Caller())
+		}
+		meaning = AfterWrite()
 	})
 	if fact != "" {
 		Did(fact)
+	}
+	if meaning != "" {
+		Say(meaning + " at " + Callers())
 	}
 }
 

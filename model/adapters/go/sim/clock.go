@@ -129,18 +129,20 @@ func (p *program) pauseIn(r *request, sent []sentMessage) (why string) {
 	}()
 	// The same race has another number under the other clock.
 	other := *r
-	for other.Choice = 0; ; other.Choice++ {
+	choices := 0
+	for other.Choice = 0; other.Choice <= choices; other.Choice++ {
 		history := append(p.exactHistory[:len(p.exactHistory):len(p.exactHistory)], &other)
 		p.replay(history)
 		if live.visible(live.sent) == expected {
 			p.exactHistory = history
 			return ""
 		}
-		if r.Choice == 0 || other.Choice >= sched.Live.Choices {
-			p.exactHistory = nil
-			return "with exact timers, " + nameOf(sched.Node) + " would do something else first"
+		if other.Choice == 0 && r.Choice > 0 {
+			choices = sched.Live.Choices
 		}
 	}
+	p.exactHistory = nil
+	return "with exact timers, " + nameOf(sched.Node) + " would do something else first"
 }
 
 // visible returns what the others and the properties see of a step.

@@ -56,7 +56,8 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	if sched.Live.IsOver() {
 		return nil
 	}
-	if sched.Verbose = watches; watches {
+	sched.Verbose = watches
+	if watches = watches && r.Type != "start"; watches {
 		l.watchView()
 		sched.Watch()
 	}

@@ -137,15 +137,16 @@ func appendLog(text []byte, log reflect.Value) []byte {
 
 // watchView lets the trail say which line has changed the role.
 func (l *life) watchView() {
-	sched.AfterWrite = func(string) {}
+	sched.AfterWrite = func() string { return "" }
 	if l.View == nil {
 		return
 	}
 	role := l.view().role
-	sched.AfterWrite = func(callers string) {
-		if now := viewOf(l.View()).role; now != role {
-			sched.Say(fmt.Sprintf("%s becomes %s at %s", nameOf(sched.Node), now, callers))
-			role = now
+	sched.AfterWrite = func() string {
+		before := role
+		if role = viewOf(l.View()).role; role == before {
+			return ""
 		}
+		return nameOf(sched.Node) + " becomes " + role
 	}
 }
