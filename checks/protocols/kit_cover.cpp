@@ -48,7 +48,7 @@ std::string KitSubject::obstacle_to_cover(const Values& values,
   }
   if (kit::has_relative_terms(values)) return "terms is relative";
   if (leaves_states_out) return "a constraint leaves states out";
-  if (is_program() && !rulebook_.described.program->rules(values)->program().has_state()) {
+  if (is_program() && rulebook_.described.program->rules(values)->program().lacks_state()) {
     return "the program gives no state, so each copy of a message leads to a new local state";
   }
   PropertyChoice asked = choice;

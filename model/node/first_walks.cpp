@@ -46,7 +46,8 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
   for (const Answer* one : answers) views.insert(one->view);
   const bool is_shown =
       views.size() >= answers.size() / 4 || answers.back()->view.contains(path.substr(dot + 1));
-  const bool may_go = path.starts_with("state.") && !is_shown;
+  const bool may_go = path.starts_with("state.") && !is_shown &&
+                      path.find('(') == std::string::npos;  // no field has such a name
   return printable(fmt::format(
       "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
       path.empty() ? "state" : path,

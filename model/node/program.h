@@ -154,9 +154,10 @@ class Program {
   void require_any_order(const History& row);
 
   [[nodiscard]] Evidence evidence() const;
-  /// Whether any answer so far has had a `state`; a `disk`; `choices`; a state with this member, at
-  /// any depth.
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
+  /// A program that fails at its start has had no chance to give a `state`.
+  [[nodiscard]] bool lacks_state() const { return !has_state() && rows_.local_count() > 0; }
+  /// Whether any answer so far has had a `disk`; `choices`; a state with this member, at any depth.
   [[nodiscard]] bool has_disk() const {
     return answers_.any_of([](const Answer& one) { return one.disk != 0; });
   }

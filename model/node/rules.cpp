@@ -102,6 +102,7 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
   for (ServerId i = 1; i <= extent_.servers; ++i) {
     const History* const first = program_->row(nullptr, {Request::Kind::start, i});
     if (first == nullptr) throw kit::RuleFault(fmt::format("no start of n{} is recorded", i));
+    if (first->answer->is_unsupported) throw kit::ProgramFault(printable(first->answer->fault));
     add_words(*first, words_);
     const std::lock_guard lock(needed_->mutex);
     add_words(*first, needed_->words);

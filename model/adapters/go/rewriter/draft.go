@@ -237,7 +237,7 @@ func (d *drafter) view() string {
 	if f := field(d.node, termNames, types.IsInteger); f != nil {
 		term = "node." + f.Name()
 	}
-	if m := d.stateMethod(d.node); m != nil {
+	if m := d.stateMethod(d.node); m != nil && strings.Contains(role+term, "FillIn") {
 		first, role, term = "term, leads := node."+m.Name()+"()\n", "sim.Role(leads)", "term"
 	}
 	vote := ""

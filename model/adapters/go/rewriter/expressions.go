@@ -107,9 +107,11 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, hidden []string,
 	position := r.fset.PositionFor(at, false)
 	where := fmt.Sprintf("%s%s:%d", r.source.shortFolder, filepath.Base(position.Filename), position.Line)
 	r.siteCount++
-	r.sites = append(r.sites, fmt.Sprintf("{Where: %q, Order: %d, Twin: %d, Names: []__s.Name{%s}%s}",
-		where, r.siteCount, r.twins[where], strings.Join(names, ", "), more))
-	r.twins[where]++
+	if r.twins[where]++; r.twins[where] > 1 {
+		more += fmt.Sprintf(", Name: %q", fmt.Sprint(where, "#", r.twins[where]))
+	}
+	r.sites = append(r.sites, fmt.Sprintf("{Where: %q, Order: %d, Names: []__s.Name{%s}%s}", where,
+		r.siteCount, strings.Join(names, ", "), more))
 	return strings.Join(arguments, ", ")
 }
 

@@ -31,8 +31,8 @@ func (w *workspace) standIns(importPath string) map[string]bool {
 }
 
 const (
-	noFiles = "files are not simulated; keep the data in memory, and return it as the node's Disk. " +
-		"sim.Replace can put such a function in the place of yours"
+	noFiles = "files are not simulated. Put another function in the place of this one, or of its " +
+		"caller, with sim.Replace; let it keep the data in the node's Disk, or open a log as os.Stderr"
 	noSockets = "only net/rpc is simulated; let the adapter pass in a transport that uses sim.Call, " +
 		"or put one in the place of yours with sim.Replace"
 	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"

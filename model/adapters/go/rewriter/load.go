@@ -186,11 +186,7 @@ func load(w *workspace) *project {
 
 func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
 	// A GOPATH has the language of Go 1.21, which runs all older code as it is.
-	if one.version() > 21 && one.version() > toolchain {
-		fail("%s: the go.mod of %s asks for Go 1.%d, whose loops may differ from those of your "+
-			"Go 1.%d; install a newer Go, and set GO to its path", p.typed, one.Module.Path,
-			one.version(), toolchain)
-	} else if one.version() > 21 {
+	if one.version() > 21 && toolchain > 21 {
 		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.path, one.version()))
 	}
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)

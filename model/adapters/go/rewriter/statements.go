@@ -35,7 +35,11 @@ func (r *rewriter) statement(n ast.Stmt) string {
 		first, text := r.rangeLoop(n)
 		return gotoLabels + before + first + loopLabel + r.line(n.Pos()) + text
 	}
-	return gotoLabels + before + loopLabel + r.line(n.Pos()) + r.text(n) + r.afterWrites(n)
+	after := r.afterWrites(n)
+	if after != "" {
+		before += "if __s.Watching { __s.WillWrite() }; "
+	}
+	return gotoLabels + before + loopLabel + r.line(n.Pos()) + r.text(n) + after
 }
 
 // head returns the part of a statement that runs before any part with an At of its own.
@@ -157,7 +161,45 @@ func (r *rewriter) forLoop(n *ast.ForStmt) string {
 	if r.maySpin(n) {
 		rest = r.mayRest(n.Body.Pos())
 	}
-	return fmt.Sprintf("for %s; %s; %s {%s%s", first, r.noting(n.Cond), post, rest, r.text(n.Body)[1:])
+	condition := r.noting(n.Cond)
+	if declared, ok := n.Init.(*ast.AssignStmt); ok && declared.Tok == token.DEFINE {
+		if names := r.renewedByHand(declared.Lhs...); names != nil {
+			hidden, addresses := r.newRange(), "&"+strings.Join(names, ", &")
+			rest += fmt.Sprintf("%s%s.Over = __s.Values{%s}; ", copies(names), hidden, addresses)
+			post = fmt.Sprintf("func() { %s.CopyTo(%s); %s }()", hidden, addresses, post)
+		}
+	}
+	return fmt.Sprintf("for %s; %s; %s { %s%s }", first, condition, post, rest, r.text(n.Body))
+}
+
+// Since Go 1.22 each turn of a loop has its own variables. If go.mod asks for that and the compiler
+// is older, each turn copies them.
+func (r *rewriter) renewedByHand(declared ...ast.Expr) (names []string) {
+	for _, e := range declared {
+		if r.source.version() > 21 && toolchain <= 21 && !isBlank(e) {
+			names = append(names, r.text(e))
+		}
+	}
+	return names
+}
+
+func copies(names []string) (text string) {
+	for _, name := range names {
+		text += fmt.Sprintf("%s := %s; _ = %s; ", name, name, name)
+	}
+	return text
+}
+
+func (r *rewriter) newRange() string {
+	r.function.ranges++
+	return fmt.Sprint("__range", r.function.ranges-1)
+}
+
+func (r *rewriter) rangeBody(n *ast.RangeStmt) string {
+	if n.Tok != token.DEFINE {
+		return r.text(n.Body)
+	}
+	return copies(r.renewedByHand(n.Key, n.Value)) + r.text(n.Body)
 }
 
 func isBlank(e ast.Expr) bool {
@@ -176,8 +218,7 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt) (before, text string) {
 	hidden, first := "", ""
 	// The frame of an iterator has the position of a loop over a function.
 	if isMap || r.waits(n.Body) && !is[*types.Signature](kind.Type) {
-		hidden = fmt.Sprint("__range", r.function.ranges)
-		r.function.ranges++
+		hidden = r.newRange()
 	}
 	defer r.enter(loop{n.Body.Pos(), n.Pos(), hidden})()
 	variables := ""
@@ -199,7 +240,7 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt) (before, text string) {
 	default:
 		over, first = fmt.Sprintf("__s.Keep(&%s, %s)", hidden, over), hidden+".Turn++; "
 	}
-	return before, fmt.Sprintf("for %s range %s { %s%s }", variables, over, first, r.text(n.Body))
+	return before, fmt.Sprintf("for %s range %s { %s%s }", variables, over, first, r.rangeBody(n))
 }
 
 // mapVariables returns the variables of the real loop, and the statements that overwrite them.
@@ -235,7 +276,7 @@ func (r *rewriter) channelLoop(n *ast.RangeStmt) string {
 		}
 	}
 	return fmt.Sprintf("for %s, %s := __s.RangeChannel(%s); %s && %s.Next(); { %s%s }", hidden,
-		declared, over, r.at(n.Pos()), hidden, first, r.text(n.Body))
+		declared, over, r.at(n.Pos()), hidden, first, r.rangeBody(n))
 }
 
 func (r *rewriter) sendCase(n *ast.SendStmt) string {

@@ -204,6 +204,8 @@ func (d *dumper) integer(v reflect.Value) {
 	}
 	if name := NameOf(v); name != "" {
 		d.text = AppendText(d.text, name)
+	} else if n >= 1e6 && v.Type() == reflect.TypeOf(time.Second) {
+		d.text = AppendText(d.text, time.Duration(n).String())
 	} else {
 		d.text = appendInteger(d.text, v)
 	}

@@ -8,10 +8,17 @@ import "unsafe"
 type Site struct {
 	Where   string   // "node.go:37"
 	Order   int      // among all sites of the program; 0 for a place in the runtime
-	Twin    int      // tells the sites of one line apart
+	Name    string   // "node.go:37#2", if the line has another site before this one
 	Names   []string // of the variables; one that may change has a leading &
 	Starts  string   // the function that a go statement here names
 	Unlocks bool     // the goroutine born here unlocks what its parent has locked
+}
+
+func (s *Site) name() string {
+	if s.Name == "" {
+		return s.Where
+	}
+	return s.Name
 }
 
 var nowhere = &Site{Where: "the runtime"}

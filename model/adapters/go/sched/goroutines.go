@@ -84,7 +84,8 @@ var (
 func init() { Live.all = append(Live.all, loader) }
 
 func newLife() *Life {
-	return &Life{channels: map[unsafe.Pointer]*channel{}, closures: map[unsafe.Pointer]Frame{}}
+	return &Life{channels: map[unsafe.Pointer]*channel{}, closures: map[unsafe.Pointer]Frame{},
+		replacements: map[string]any{}}
 }
 
 // Me returns the running goroutine.
@@ -154,7 +155,7 @@ func (g *Goroutine) run() {
 	defer func() {
 		g.isDone = true
 		if cause := recover(); cause != nil {
-			NotePanic(cause)
+			notePanic(cause)
 		}
 	}()
 	if !Live.isEnding {
@@ -162,10 +163,18 @@ func (g *Goroutine) run() {
 	}
 }
 
-// NotePanic ends the life. Call it from the deferred function that has recovered the panic.
-func NotePanic(cause any) {
-	if _, isOurs := cause.(killed); !isOurs && !Live.isEnding && !Live.IsOver() {
-		Outside(func() { Live.Panic = fmt.Sprint("panic: ", cause, " at ", Callers()) })
+// notePanic ends the life. Call it from the deferred function that has recovered the panic.
+func notePanic(cause any) {
+	if _, isOurs := cause.(killed); isOurs || Live.isEnding || Live.IsOver() {
+		return
+	}
+	text := ""
+	Outside(func() { text = fmt.Sprint(cause) })
+	if strings.HasPrefix(text, "interface conversion: net.") && strings.Contains(text, ", not *net.") {
+		Live.Unsupported = Callers() + ": a listener or a connection has only the methods of its " +
+			"interface here; put another function in the place of this one with sim.Replace"
+	} else {
+		Live.Panic = "panic: " + text + " at " + Callers()
 	}
 }
 

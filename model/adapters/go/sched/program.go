@@ -188,16 +188,25 @@ func Fatal[F any](f F, name string) F {
 	})
 }
 
+// Before the first life, these are the replacements for all lives.
+var lasting = map[string]any{}
+
 // Replace lets another function take the place of the one with this key, for the rest of the life.
 func Replace[F any](key string, _, replacement F) {
-	if Live.replacements == nil {
-		Live.replacements = map[string]any{}
+	if me == loader {
+		lasting[key] = replacement
+	} else {
+		Live.replacements[key] = replacement
 	}
-	Live.replacements[key] = replacement
 }
 
 // Replacement returns that function; nil if there is none.
-func Replacement(key string) any { return Live.replacements[key] }
+func Replacement(key string) any {
+	if replacement, ok := Live.replacements[key]; ok {
+		return replacement
+	}
+	return lasting[key]
+}
 
 // Replaced stands around a function that the adapter may replace.
 func Replaced[F any](key string, f F) F {

@@ -34,7 +34,15 @@ func State(without ...*Goroutine) string {
 type part struct {
 	goroutine *Goroutine
 	timer     *Timer
-	text      string // of the part alone
+	text      string   // of the part alone
+	targets   []target // that it reaches beyond the roots
+}
+
+func (p part) site() *Site {
+	if p.timer != nil {
+		return p.timer.Site
+	}
+	return p.goroutine.born
 }
 
 func (d *dumper) everything(without []*Goroutine) []part {
@@ -42,27 +50,35 @@ func (d *dumper) everything(without []*Goroutine) []part {
 	d.text, d.stamps, d.marks = d.text[:0], d.stamps[:0], dumps
 	d.forget(0)
 	d.put("{")
-	d.roots()
+	d.roots(Packages)
 	parts := d.liveParts(without)
-	d.put(`"(goroutines)":[`)
-	for _, one := range parts {
+	// A report on growth can then name the place.
+	d.put(`"(goroutines)":{`)
+	for i, one := range parts {
+		if i == 0 || one.site() != parts[i-1].site() {
+			d.key(one.site().name())
+			d.put("[")
+		}
 		d.part(one)
-		d.put(",")
+		if d.put(","); i+1 == len(parts) || one.site() != parts[i+1].site() {
+			d.close("],")
+		}
 	}
-	d.close("],")
+	d.close("},")
 	d.ranks()
 	d.close("}")
 	return parts
 }
 
+// The globals of other packages are mostly caches, which a trail need not show.
 func rootsText() string {
 	d := &dumper{}
-	d.roots()
+	d.roots(Packages[len(Packages)-1:])
 	return string(d.text)
 }
 
 // The variables that the adapter's functions capture come first, under their own names.
-func (d *dumper) roots() {
+func (d *dumper) roots(packages []Package) {
 	written := map[string]any{}
 	for _, root := range Roots {
 		v := reflect.ValueOf(root.Address).Elem()
@@ -89,7 +105,7 @@ func (d *dumper) roots() {
 		replacement := Live.replacements[key]
 		d.member("("+key+")", reflect.ValueOf(&replacement).Elem())
 	}
-	for _, p := range Packages {
+	for _, p := range packages {
 		for _, global := range p.Globals {
 			if !LeftOut[global.Name] {
 				d.member("global "+p.ShortFolder+global.Name, reflect.ValueOf(global.Address).Elem())
@@ -102,7 +118,11 @@ func (d *dumper) roots() {
 // counts only if somebody else reaches what it waits for.
 func (d *dumper) liveParts(without []*Goroutine) (parts []part) {
 	add := func(one part) {
-		one.text = d.alone(func() { d.part(one) })
+		one.text = one.site().name() + " " + d.alone(func() {
+			known := len(d.targets)
+			d.part(one)
+			one.targets = append(one.targets, d.targets[known:]...)
+		})
 		parts = append(parts, one)
 	}
 	for _, t := range Live.timers {
@@ -164,8 +184,7 @@ func (g *Goroutine) outline() string {
 var outliner = dumper{isShallow: true}
 
 func (d *dumper) goroutine(g *Goroutine) {
-	d.put(`{"of":`)
-	d.site(g.born)
+	d.put("{")
 	d.note("calls", g.Calls)
 	d.note("serves", g.Serves)
 	for i, held := range Live.Held {
@@ -211,17 +230,9 @@ func (d *dumper) note(name, text string) {
 	}
 }
 
-func (d *dumper) site(site *Site) {
-	if site.Twin == 0 {
-		d.text = append(AppendText(d.text, site.Where), ',')
-	} else {
-		d.text = append(AppendText(d.text, site.Where+"#"+strconv.Itoa(site.Twin+1)), ',')
-	}
-}
-
 func (d *dumper) frame(frame *Frame) {
-	d.put(`{"(at)":`)
-	d.site(frame.site)
+	d.put("{")
+	d.note("(at)", frame.site.name())
 	for i, address := range frame.variables {
 		d.variable(frame.site.Names[i], address)
 	}

@@ -159,16 +159,37 @@ func (g *Goroutine) mayFreeze() bool {
 // Code may start a goroutine for each heartbeat, and then no search would end. Equal goroutines
 // that wait for a timer act as one, but others may each carry a vote.
 func freezeTwins(twinsMax int) {
-	waiting := new(dumper).everything(nil)
-	twins := 0
-	for i := len(waiting) - 1; i >= 0; i-- {
-		g := waiting[i].goroutine
-		if twins++; i+1 == len(waiting) || waiting[i].text != waiting[i+1].text {
-			twins = 1
+	parts := new(dumper).everything(nil)
+	users := map[target]int{}
+	for _, one := range parts {
+		for _, reached := range one.targets {
+			users[reached]++
 		}
-		if g != nil && g.mayFreeze() && (twins > twinsMax || twins > 1 && g.waitsForTimer()) {
+	}
+	for i, one := range parts {
+		younger := 0
+		for _, other := range parts[i+1:] {
+			if one.isTwinOf(other, users) {
+				younger++
+			}
+		}
+		g := one.goroutine
+		if g != nil && g.mayFreeze() && younger > 0 && (younger >= twinsMax || g.waitsForTimer()) {
 			Bound("equal goroutines pile up at " + g.Where() + ", so the oldest never runs again")
 			g.Freeze()
 		}
 	}
+}
+
+// Two parts may look alike, and yet each wait for a partner of its own.
+func (p part) isTwinOf(other part, users map[target]int) bool {
+	if p.text != other.text || len(p.targets) != len(other.targets) {
+		return false
+	}
+	for i, own := range p.targets {
+		if its := other.targets[i]; own != its && users[own]+users[its] > 2 {
+			return false
+		}
+	}
+	return true
 }

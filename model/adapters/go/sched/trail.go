@@ -24,7 +24,6 @@ var (
 // Watch begins the trail of a step.
 func Watch() {
 	Watching, facts, sayings, silentTurn = true, nil, nil, ""
-	lastRoots = rootsText()
 }
 
 // Unwatch returns the trail.
@@ -64,6 +63,9 @@ func endTurn(g *Goroutine) {
 	facts, sayings, g.cause = nil, nil, ""
 }
 
+// WillWrite comes before each assignment that Wrote or WroteCaptured follows.
+func WillWrite() { lastRoots = rootsText() }
+
 // Values has what an assignment has written.
 type Values []any
 
@@ -78,11 +80,9 @@ func wrote(target string, values func() Values, isCaptured bool) {
 	fact, meaning := "", ""
 	Outside(func() {
 		defer func() { _ = recover() }() // the node may be half built
-		roots := rootsText()
-		if roots == lastRoots && !isCaptured {
+		if rootsText() == lastRoots && !isCaptured {
 			return
 		}
-		lastRoots = roots
 		var texts []string
 		for _, value := range values() {
 			d := &dumper{depthMax: 1}
@@ -105,6 +105,9 @@ func wrote(target string, values func() Values, isCaptured bool) {
 
 func plain(json string) string {
 	const sizeMax = 48
+	if strings.HasPrefix(json, `{"hex":`) {
+		return "..."
+	}
 	text := []rune(strings.NewReplacer(`""`, `""`, `"`, "", ",", " ").Replace(json))
 	if len(text) > sizeMax {
 		return string(text[:sizeMax]) + "..."

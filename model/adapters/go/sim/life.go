@@ -70,7 +70,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		l.take(r.Name)
 	}
 	sched.Settle()
-	sched.EndStep(p.servers - 1)
+	sched.EndStep(len(l.addresses) - 1)
 	if sched.Verbose = false; watches {
 		sched.Live.Trail = sched.Unwatch()
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"reflect"
+	"strconv"
 	"strings"
 
 	"scrutineer/sched"
@@ -53,7 +54,7 @@ func Role(leads bool) string {
 	if leads {
 		return "leader"
 	}
-	return "other"
+	return "peer"
 }
 
 // Load fills the variable with what Disk returned before the crash. At a first start it changes
@@ -90,6 +91,16 @@ func SetAddresses(of func(node int) string) {
 // Address returns the address of a node.
 func Address(node int) string { return live.addresses[node] }
 
+// TCPAddress returns what the node's listener says of itself. A host's name becomes 127.0.1.N.
+func TCPAddress(node int) *net.TCPAddr {
+	host, port, _ := net.SplitHostPort(Address(node))
+	address := &net.TCPAddr{IP: net.ParseIP(host)}
+	if address.Port, _ = strconv.Atoi(port); address.IP == nil {
+		address.IP = net.IPv4(127, 0, 1, byte(node+1))
+	}
+	return address
+}
+
 // Number returns the node that has this address or this name.
 func Number(address string) int {
 	node := numberOf(address)
@@ -108,7 +119,12 @@ func numberOf(address string) int {
 		return address
 	}
 	for node, one := range live.addresses {
-		if one == address || nameOf(node) == address || plain(one) == plain(address) {
+		if one == address || nameOf(node) == address {
+			return node
+		}
+	}
+	for node, one := range live.addresses {
+		if plain(one) == plain(address) || TCPAddress(node).String() == address {
 			return node
 		}
 	}
@@ -135,7 +151,8 @@ func Call(peer int, method string, args, reply any) error {
 }
 
 // Replace lets `replacement` run in the place of a function, or of a method such as (*Peer).Send.
-// It is the way round a transport or a store that the adapter cannot pass in. Call it in `start`.
+// It is the way round a transport or a store that the adapter cannot pass in. Call it in `start`;
+// or before Main, if an init function calls the original.
 func Replace[F any](original, replacement F) {
 	sched.Refuse("sim.Replace must be called directly, with the name of a function or a method")
 }

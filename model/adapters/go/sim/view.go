@@ -49,6 +49,9 @@ func viewOf(members Object) (v view) {
 			v.role = roleOf(value)
 			value = v.role
 		case "term":
+			if term := reflect.ValueOf(value); term.CanInt() && term.Int() < 0 {
+				value = 0 // some code begins at -1
+			}
 			v.term = string(encode(nil, reflect.ValueOf(value), true))
 		case "voted_for":
 			value = voteOf(reflect.ValueOf(value))

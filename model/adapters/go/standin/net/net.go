@@ -21,7 +21,7 @@ type listener struct {
 
 func Listen(_, _ string) (net.Listener, error) { return &listener{}, nil }
 
-func (*listener) Addr() net.Addr { return address(sim.Address(sched.Node)) }
+func (*listener) Addr() net.Addr { return sim.TCPAddress(sched.Node) }
 
 // Calls go straight to the registered services, so no connection ever comes.
 func (l *listener) Accept() (net.Conn, error) {
@@ -54,7 +54,7 @@ func (connection) Write([]byte) (int, error) {
 }
 
 func (connection) Close() error                     { return nil }
-func (connection) LocalAddr() net.Addr              { return address(sim.Address(sched.Node)) }
+func (connection) LocalAddr() net.Addr              { return sim.TCPAddress(sched.Node) }
 func (c connection) RemoteAddr() net.Addr           { return c.peer }
 func (connection) SetDeadline(time.Time) error      { return nil }
 func (connection) SetReadDeadline(time.Time) error  { return nil }
