@@ -14,7 +14,8 @@
 namespace scrutineer::node {
 namespace {
 
-// Goes down into the member that has the most values, as long as there are objects.
+// Goes down into the member that has the most values, as long as there are objects, or lists of
+// them.
 std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect) {
   if (!answers.back()->state) {
     return "its history, since the program has no state; each delivery of a copy adds to it, so "
@@ -27,18 +28,24 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
   }
   std::string path;
   std::string name;
-  while (values.back().is_object() && !values.back().empty()) {
+  const auto part_of = [](const nlohmann::json& one, const std::string& key) -> nlohmann::json {
+    const nlohmann::json::json_pointer place = nlohmann::json::json_pointer() / key;
+    return one.is_structured() && one.contains(place) ? one[place] : nullptr;
+  };
+  const auto has_parts = [](const nlohmann::json& one) {
+    return !one.empty() && (one.is_object() || (one.is_array() && one.front().is_object()));
+  };
+  while (has_parts(values.back())) {
     std::size_t most = 0;
     for (const auto& [key, last] : values.back().items()) {
       std::set<nlohmann::json> seen;
-      for (const nlohmann::json& one : values) seen.insert(one.contains(key) ? one[key] : nullptr);
+      for (const nlohmann::json& one : values) seen.insert(part_of(one, key));
       if (seen.size() >= most) name = key;
       most = std::max(most, seen.size());
     }
     if (most < values.size() / 4) break;  // it is the object that grows
     path += (path.empty() ? "" : ".") + name;
-    for (nlohmann::json& one : values)
-      one = one.contains(name) ? nlohmann::json(one[name]) : nullptr;
+    for (nlohmann::json& one : values) one = part_of(one, name);
   }
   const std::size_t dot = path.rfind('.');
   // What the view shows, under whatever name, is part of the state that properties judge.
@@ -46,14 +53,15 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
   for (const Answer* one : answers) views.insert(one->view);
   const bool is_shown =
       views.size() >= answers.size() / 4 || answers.back()->view.contains(path.substr(dot + 1));
-  const bool may_go = path.starts_with("state.") && !is_shown &&
-                      path.find('(') == std::string::npos;  // no field has such a name
+  // A place in a list, or in the source, is no member to leave out.
+  const std::string last = path.substr(dot + 1);
+  const bool is_place = last.find_first_not_of("0123456789") == std::string::npos ||
+                        last.find_first_of(":(") != std::string::npos;
+  const bool may_go = path.starts_with("state.") && !is_shown && !is_place;
   return printable(fmt::format(
       "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
       path.empty() ? "state" : path,
-      may_go
-          ? fmt::format(", or if it does not matter, set leave_out.{}=true", path.substr(dot + 1))
-          : ""));
+      may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", last) : ""));
 }
 
 // Without a term in the view, max_term bounds nothing. The walks would notice that only after

@@ -8,7 +8,6 @@ import (
 	"go/format"
 	"go/types"
 	"regexp"
-	"sort"
 	"strings"
 )
 
@@ -261,10 +260,9 @@ func draft(p *project) string {
 		members += "// For crashes, add Disk: func() any, and read it back with h.Load above.\n"
 	}
 	var imports []string
-	for path := range d.imports {
+	for _, path := range sortedKeys(d.imports) {
 		imports = append(imports, fmt.Sprintf("%q", path))
 	}
-	sort.Strings(imports)
 	clause := "import " + imports[0]
 	if len(imports) > 1 {
 		clause = "import (\n" + strings.Join(imports, "\n") + "\n)"

@@ -57,7 +57,7 @@ type project struct {
 	listed   map[string]*listedPackage
 	packages []*sourcePackage // each after those that it imports
 	root     *sourcePackage
-	foreign  []string // beyond the standard library
+	foreign  map[string]bool // imports beyond the standard library that run as they are
 	mainPath string
 }
 
@@ -148,7 +148,7 @@ func isOwn(p, root *listedPackage) bool {
 
 func load(w *workspace) *project {
 	p := &project{workspace: w, fset: token.NewFileSet(), texts: map[*token.File][]byte{},
-		listed: map[string]*listedPackage{}}
+		listed: map[string]*listedPackage{}, foreign: map[string]bool{}}
 	all := w.listPackages()
 	root := all[len(all)-1]
 	named := namedPackages(root)
@@ -192,7 +192,6 @@ func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
 	if !isRewritten {
 		p.copyFiles(one, one.GoFiles, one.CgoFiles, one.CFiles)
-		p.foreign = append(p.foreign, one.path)
 		return
 	}
 	if len(one.CgoFiles) > 0 {
@@ -246,6 +245,9 @@ func (p *project) compiledPackages() types.Importer {
 		for _, imported := range one.Imports {
 			if resolved := p.resolve(one, imported); !isSource[resolved] {
 				words = append(words, resolved)
+				if listed := p.listed[imported]; listed != nil && !listed.Standard {
+					p.foreign[withoutVendor(resolved)] = true
+				}
 			}
 		}
 	}

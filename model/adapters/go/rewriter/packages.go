@@ -28,6 +28,14 @@ func (f *file) standIn(path string) string {
 	return standInName(path)
 }
 
+func sortedKeys(set map[string]bool) (keys []string) {
+	for key := range set {
+		keys = append(keys, key)
+	}
+	sort.Strings(keys)
+	return keys
+}
+
 // initialisation has the statements that run at each start of a node, in this order.
 type initialisation struct {
 	resets, globals, functions []string
@@ -131,10 +139,9 @@ func (r *rewriter) importPath(spec *ast.ImportSpec) string {
 
 func (r *rewriter) importsText(parsed *ast.File) string {
 	all := []string{`import __s "scrutineer/sched"`}
-	for path := range r.file.standIns {
+	for _, path := range sortedKeys(r.file.standIns) {
 		all = append(all, fmt.Sprintf("import %s %q", standInName(path), standInPath+path))
 	}
-	sort.Strings(all)
 	for _, spec := range parsed.Imports {
 		path, name := r.importPath(spec), "_"
 		if spec.Name != nil {
@@ -257,18 +264,18 @@ func (r *rewriter) packageText(steps *initialisation) string {
 import __s "scrutineer/sched"
 var __sites = [...]__s.Site{%s}
 func init() {
-__s.AddPackage(__s.Package{Folder: %q, ShortFolder: %q, Resets: []func(){%s},
+__s.AddPackage(__s.Package{Path: %q, Folder: %q, ShortFolder: %q, Resets: []func(){%s},
 Initialise: func() { %s }, Globals: []__s.Global{%s},
 Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
 }
-`, r.source.Name, list(r.sites), r.source.Dir, r.source.shortFolder, list(steps.resets),
+`, r.source.Name, list(r.sites), r.source.path, r.source.Dir, r.source.shortFolder, list(steps.resets),
 		strings.Join(append(calls, steps.functions...), "; "), list(steps.globals), list(constants),
 		list(typeList))
 }
 
 func (r *rewriter) entryText(entry string) string {
 	return fmt.Sprintf("func ScrutineerMain() { __s.SetBuild(%d, %q); %s }\n", r.root.version(),
-		strings.Join(r.foreign, " "), entry)
+		strings.Join(sortedKeys(r.foreign), " "), entry)
 }
 
 // A package main cannot be imported, so it gets one more file. Any other gets a package inside it,

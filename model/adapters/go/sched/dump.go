@@ -294,26 +294,22 @@ func (d *dumper) fields(v reflect.Value) {
 	d.close("}")
 }
 
-// What these packages keep decides nothing in an election.
-var (
-	opaqueStandard = regexp.MustCompile(
-		`^(log|log/slog|os|testing|regexp|reflect|flag|sync|time|math/rand(/v2)?|internal/.*)$`)
-	opaqueForeign = regexp.MustCompile(`log(ger|ging|rus)?\b|zap|metrics|prometheus`)
-)
+// What clocks, loggers and metrics keep decides nothing in an election.
+var opaque = regexp.MustCompile(`^(os|testing|regexp|reflect|flag|sync|time|math/rand(/v2)?)$|` +
+	`^internal/|(^|[/-])([gks]?log|hclog|logr|logrus|zerolog|zap|metrics|prometheus)($|[/.])`)
 
-// IsOpaque says whether the structs of this package stay out of the state.
-func IsOpaque(path string) bool {
-	for _, foreign := range Foreign {
-		if path == foreign {
-			return opaqueForeign.MatchString(path)
+func isOpaque(path string) bool {
+	for _, p := range Packages {
+		if p.Path == path {
+			return false
 		}
 	}
-	return opaqueStandard.MatchString(path)
+	return opaque.MatchString(path)
 }
 
 func layoutOf(t reflect.Type) *layout {
 	l := &layout{special: specialWriter(t)}
-	for i := 0; i < t.NumField() && !IsOpaque(t.PkgPath()); i++ {
+	for i := 0; i < t.NumField() && !isOpaque(t.PkgPath()); i++ {
 		f := t.Field(i)
 		if f.Name != "_" && f.Tag != `state:"-"` && !LeftOut[f.Name] && !LeftOut[t.Name()+"."+f.Name] {
 			l.fields = append(l.fields, field{i, string(AppendText(nil, f.Name)) + ":"})

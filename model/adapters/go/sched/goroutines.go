@@ -38,13 +38,14 @@ type Goroutine struct {
 	// here would be the same as a delay of that event.
 	IsFresh bool
 
-	thread *thread
-	f      func()
-	born   *Site
-	locks  []*RWMutex
-	visits []*Site // where it has had a choice in this step
-	step   int     // of the visits
-	cause  string  // what has woken it, for the trail
+	thread    *thread
+	f         func()
+	born      *Site
+	birthStep int // 0 for the start
+	locks     []*RWMutex
+	visits    []*Site // where it has had a choice in this step
+	step      int     // of the visits
+	cause     string  // what has woken it, for the trail
 
 	// What it waits for.
 	isParked bool
@@ -55,8 +56,8 @@ type Goroutine struct {
 	chosen   int
 	sleep    *Timer
 
-	turns, polls                                     int // since it last waited
-	isResting, isDone, isOriginal, isDead, hasLocked bool
+	turns, polls                         int // since it last waited
+	isResting, isDone, isDead, hasLocked bool
 }
 
 // A thread is a real goroutine. Threads are used again, since a new stack takes long to grow.
@@ -121,7 +122,8 @@ func Spawn(site *Site, f func()) *Goroutine {
 	if Live.isEnding {
 		panic(killed{})
 	}
-	g := &Goroutine{f: f, born: site, IsFresh: true, isOriginal: Live.number == 0}
+	g := &Goroutine{f: f, born: site, IsFresh: true, birthStep: Live.number}
+	Live.births = append(Live.births, site)
 	if last := len(idle) - 1; last >= 0 {
 		g.thread, idle = idle[last], idle[:last]
 	} else {

@@ -23,6 +23,7 @@ var Nothing any
 
 // A Package is what the rewriter says of one package.
 type Package struct {
+	Path                string
 	Folder, ShortFolder string         // of its sources: in full, and as traces show it
 	Resets              []func()       // each gives a global its value from before the initialisation
 	Initialise          func()         // sets its globals, and calls its init functions
@@ -40,7 +41,7 @@ type Global struct {
 var (
 	// Packages has the rewritten packages, each after those that it imports.
 	Packages []Package
-	// Foreign names the packages beyond the standard library that run as they are.
+	// Foreign names the imports beyond the standard library that run as they are.
 	Foreign []string
 	// Verbose says whether anybody reads what the code prints.
 	Verbose bool

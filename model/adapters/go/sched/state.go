@@ -192,7 +192,7 @@ func (d *dumper) goroutine(g *Goroutine) {
 			d.note("delay", strconv.Itoa(i+1))
 		}
 	}
-	if g.isOriginal {
+	if g.birthStep == 0 {
 		d.put(`"since the start":true,`)
 	}
 	if len(g.locks) > 0 {

@@ -13,6 +13,7 @@ type Step struct {
 	Bounds  []string // what was cut
 	Trail   []string // what has happened, while Watching
 
+	births   []*Site
 	choice   int // the way that it is to take, from 1 on
 	number   int // 0 for the start
 	turnsMax int // 0: no limit
@@ -135,15 +136,33 @@ func wakeResting() {
 	}
 }
 
-// A cheap test, since every step of a replay makes it.
+// A cheap test, since every step of a replay makes it. A pile grows only by a birth at its place.
 func mayHaveTwins() bool {
 	for i, g := range Live.all {
-		for _, other := range Live.all[i+1:] {
-			if other.born != g.born {
-				break
-			}
-			if g.mayFreeze() && other.mayFreeze() && g.site() == other.site() &&
-				g.outline() == other.outline() {
+		isYoungest := i+1 == len(Live.all) || Live.all[i+1].born != g.born
+		if isYoungest && Live.hasBorn(g.born) && hasEqualOutlines(Live.all[:i+1], g.born) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *Step) hasBorn(site *Site) bool {
+	for _, one := range s.births {
+		if one == site {
+			return true
+		}
+	}
+	return false
+}
+
+// The goroutines of this place are the last of the list.
+func hasEqualOutlines(all []*Goroutine, born *Site) bool {
+	for i := len(all) - 1; i > 0 && all[i].born == born; i-- {
+		for k := i - 1; k >= 0 && all[k].born == born; k-- {
+			g, older := all[i], all[k]
+			if g.mayFreeze() && older.mayFreeze() && older.birthStep < Live.number &&
+				g.site() == older.site() && g.outline() == older.outline() {
 				return true
 			}
 		}
@@ -153,7 +172,7 @@ func mayHaveTwins() bool {
 
 // A pool of workers is born at the start. Calls and handlers have bounds of their own.
 func (g *Goroutine) mayFreeze() bool {
-	return !g.isOriginal && !g.isDead && g.Calls == "" && g.Serves == ""
+	return g.birthStep > 0 && !g.isDead && g.Calls == "" && g.Serves == ""
 }
 
 // Code may start a goroutine for each heartbeat, and then no search would end. Equal goroutines
@@ -174,7 +193,7 @@ func freezeTwins(twinsMax int) {
 			}
 		}
 		g := one.goroutine
-		if g != nil && g.mayFreeze() && younger > 0 && (younger >= twinsMax || g.waitsForTimer()) {
+		if g != nil && g.mayFreeze() && g.birthStep < Live.number && Live.hasBorn(g.born) && younger > 0 && (younger >= twinsMax || g.waitsForTimer()) {
 			Bound("equal goroutines pile up at " + g.Where() + ", so the oldest never runs again")
 			g.Freeze()
 		}
