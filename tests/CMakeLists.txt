@@ -187,6 +187,13 @@ if(NOT SCRUTINEER_SANITIZE)
                      ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
     list(APPEND node_tests nodes/${name})
   endforeach()
+  foreach(name linters programs new_go incident hashicorp)
+    add_test(NAME go/${name}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/go/run.sh ${PROJECT_SOURCE_DIR}
+                     $<TARGET_FILE:scrutineer_program>
+                     ${CMAKE_CURRENT_BINARY_DIR}/artefacts/go-cache ${name})
+    list(APPEND node_tests go/${name})
+  endforeach()
   set_tests_properties(installed_package fetched_package debian_package ${node_tests} PROPERTIES
     LABELS slow TIMEOUT 2400 SKIP_RETURN_CODE 77 COST 200)
 endif()

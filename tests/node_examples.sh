@@ -111,13 +111,13 @@ case $3 in
     lint_c "$1"
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes model/adapters "$1/tests/nodes" \
-      "$1"/bench/*.py
+      "$1"/bench/*.py "$1"/tests/go/*.py
     mypy --config-file examples/nodes/setup.cfg examples/nodes "$1/tests/nodes/wire_test.py" \
       "$1"/bench/*.py
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes model/adapters "$1/tests/nodes" | grep .; then exit 1; fi
     cp "$1"/tests/nodes/*.go model/adapters/go
-    (cd model/adapters/go && go vet ./...)
+    (cd model/adapters/go && go vet .)
     go vet node.go
     go vet examples/nodes/incident/*.go
     need_package golang-etcd-server-dev

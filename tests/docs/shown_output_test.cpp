@@ -56,18 +56,19 @@ TEST_CASE("docs: what a page shows below a command is what it prints") {
   const fs::path root = SCRUTINEER_SOURCE_DIR;
   const fs::path program_folder = fs::path(SCRUTINEER_PROGRAM).parent_path();
   const std::vector<std::pair<const char*, std::size_t>> pages = {
-      {"docs/traces.md", 9},  {"docs/verdicts.md", 2}, {"docs/audit.md", 8},
-      {"docs/raft.md", 2},    {"docs/tutorial.md", 1}, {"docs/protocol-files.md", 1},
-      {"docs/progress.md", 1}};
+      {"docs/traces.md", 9},   {"docs/verdicts.md", 2},    {"docs/audit.md", 8},
+      {"docs/raft.md", 2},     {"docs/tutorial.md", 1},    {"docs/protocol-files.md", 1},
+      {"docs/progress.md", 1}, {"docs/ordinary-go.md", 1}, {"README.md", 1}};
   for (const auto& [page, compared_min] : pages) {
     const TemporaryFolder folder;
     fs::create_directory_symlink(root / "examples", folder.path() + "/examples");
     std::size_t compared = 0;
     for (const Shown& shown : shown_in(read_file((root / page).string()))) {
+      if (std::string_view(page) == "README.md" && shown.output.empty()) continue;  // it builds
       CAPTURE(shown.command);
-      const ProgramResult result =
-          run_shell("cd '" + folder.path() + "' && export PATH=\"" + program_folder.string() +
-                    ":$PATH\" && " + shown.command);
+      const ProgramResult result = run_shell(
+          "cd '" + folder.path() + "' && export PATH=\"" + program_folder.string() +
+          ":$PATH\" XDG_CACHE_HOME='" SCRUTINEER_ARTEFACTS "/go-cache' && " + shown.command);
       if (shown.output.empty()) continue;
       const auto lines = lines_in(result.out + result.err);
       CHECK_MESSAGE(matches(shown.output, 0, lines, 0), result.out << result.err);

@@ -10,7 +10,8 @@ struct Examples {
 
 constexpr Examples all_examples[] = {
     {"", R"(
-  scrutineer sweep --node ./my-node                 find a bug in your own code; see help init
+  scrutineer sweep --go ./election                  find a bug in your own Go; see help init
+  scrutineer sweep --node ./my-node                 the same in any language
   scrutineer check                                  correct Raft, 3 servers, 2 terms
   scrutineer check split-brain                      the incident: two leaders in 2 steps
   scrutineer check write-up-fix --trace fix.json

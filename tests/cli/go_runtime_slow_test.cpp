@@ -1,0 +1,160 @@
+// The runtime of ordinary Go, on the small nodes of tests/go/odd: races, state, calls, refusals.
+#include <doctest/doctest.h>
+
+#include <filesystem>
+
+#include "tests/cli/go_run.h"
+#include "tests/cli/node_run.h"
+#include "tests/skipping.h"
+
+namespace scrutineer::test {
+namespace {
+
+const std::string never_bad = R"(--holds 'a.seen ~= "bad"' )";
+
+ProgramResult check_odd(const std::string& name, const std::string& options, int servers = 1) {
+  return run_with_go(
+      fmt::format("check --go tests/go/odd --progress none --servers {} {}", servers, options),
+      fmt::format("ODD='{}'", name));
+}
+
+// Returns "odd.go:12" for the first line of a file of tests/go/odd that has this text.
+std::string odd_line(const std::string& file, const std::string& text) {
+  const auto lines = lines_of(read_file(SCRUTINEER_SOURCE_DIR "/tests/go/odd/" + file));
+  const auto found =
+      std::ranges::find_if(lines, [&](const std::string& one) { return has(one, text); });
+  REQUIRE(found != lines.end());
+  return fmt::format("{}:{}", file, found - lines.begin() + 1);
+}
+
+void expect(const ProgramResult& result, int status, std::initializer_list<std::string> parts) {
+  INFO(result.out << result.err);
+  CHECK(result.exit_status == status);
+  for (const std::string& part : parts) CHECK_MESSAGE(has(result.out + result.err, part), part);
+}
+
+}  // namespace
+
+TEST_CASE("go: each kind of race needs one delay, and its trace names the place") {
+  if (!has_tool("go")) return;
+  const std::vector<std::pair<std::string, std::string>> races = {
+      {"go", odd_line("races.go", "isReady = true") + " is delayed before it begins"},
+      {"lock", "is delayed before the lock at races.go:"},
+      {"select", "the select at " + odd_line("races.go", "select {") + " takes another"},
+      {"timer", odd_line("races.go", "select {")}};
+  for (const auto& [name, note] : races) {
+    CAPTURE(name);
+    expect(check_odd(name, never_bad), 0, {"max_delays 0"});
+    expect(check_odd(name, never_bad + "--set max_delays=1"), 1,
+           {name == "timer" ? "(1m0s) fires before the timer of" : note, "a delay (step 1)"});
+  }
+}
+
+TEST_CASE("go: a counterexample says whether it needs a pause, and the exact clock has none") {
+  if (!has_tool("go")) return;
+  expect(check_odd("pause", never_bad), 1,
+         {"This run needs a pause (step 1), but no delay and no duplicate."});
+  expect(check_odd("pause", never_bad + "--set clock=exact"), 0, {"clock exact"});
+  expect(check_odd("local", never_bad), 1, {"This run needs no pause, no delay and no duplicate."});
+}
+
+TEST_CASE("go: a cycle of locks, a panic and a fatal log are findings with the user's lines") {
+  if (!has_tool("go")) return;
+  const std::string asked = "--property no_panic";
+  expect(check_odd("deadlock", asked), 1,
+         {"deadlock: go both (", "waits at " + odd_line("races.go", "b.Lock()"),
+          "each for a lock of the next"});
+  expect(check_odd("reads twice", asked), 1, {"deadlock: "});
+  expect(check_odd("hands over", asked + R"( --reachable 'a.seen == "done"')"), 0, {});
+  expect(check_odd("panics", asked), 1,
+         {"index out of range [0] with length 0 at " + odd_line("state.go", "_ = empty[")});
+  expect(check_odd("fatal", asked), 1, {"no %s [way] at " + odd_line("state.go", "log.Fatalf")});
+}
+
+TEST_CASE("go: the state has live variables, closures and loops, and each start is a fresh one") {
+  if (!has_tool("go")) return;
+  for (const char* name : {"local", "closure", "range", "atomic"}) {
+    CAPTURE(name);
+    expect(check_odd(name, never_bad), 1, {"in 3 steps"});
+    // Only a search that ends has spot checks.
+    expect(check_odd(name, "--property no_panic"), 0, {"spot checks that its state is complete"});
+  }
+  expect(check_odd("global", never_bad + "--set max_crashes=1"), 0, {});
+  expect(check_odd("loops", never_bad), 0, {});
+  expect(check_odd("counts", never_bad + "--max-states 500"), 2, {"set leave_out.turns=true"});
+}
+
+TEST_CASE("go: each bound that a run meets is a remark, and what is fixed is an assumption") {
+  if (!has_tool("go")) return;
+  expect(check_odd("piles up", never_bad, 2), 0,
+         {"equal goroutines pile up at " + odd_line("state.go", "signal <- true"),
+          "maps are walked in the order of their keys, and random numbers are fixed",
+          "what is left out decides nothing: oddities, statistics"});
+  expect(check_odd("long timer", never_bad), 0, {"lasts over an hour, and never fires"});
+  expect(check_odd("handlers", never_bad, 2), 0, {"is lost, since max_handlers is 1"});
+  expect(check_odd("misspelled", never_bad, 2), 0, {"no service has Service.Wiat"});
+}
+
+TEST_CASE("go: calls carry what gob would, may fail, and may come before a write") {
+  if (!has_tool("go")) return;
+  expect(check_odd("as gob", never_bad + R"(--reachable 'a.seen == "done"')", 2), 0, {});
+  expect(check_odd("call fails", never_bad, 2), 1, {"fail(n1)", "whose call fails"});
+  const std::string is_saved = R"(--holds 'a.id == b.id or a.seen ~= "acknowledged" or b.saved' )";
+  expect(check_odd("saves late", is_saved, 2), 0, {});
+  expect(check_odd("saves late", is_saved + "--set max_crashes=1", 2), 1,
+         {"n2 crashes inside this step, after 1 of its 1 message"});
+  expect(check_odd("replaces", R"(--property no_panic --reachable 'a.seen == "to7"')"), 0, {});
+  expect(check_odd("writes", "--holds 'a.seen < 2'"), 0, {});
+  expect(check_odd("writes", "--holds 'a.seen < 2' --set max_writes=2"), 1, {"[1:w1a 1:w1b]"});
+}
+
+TEST_CASE("go: what is not simulated is refused with its line, and never runs") {
+  if (!has_tool("go")) return;
+  const TemporaryFolder folder;
+  const std::vector<std::pair<std::string, std::string>> refusals = {
+      {"file", "os.WriteFile is not supported: files are not simulated"},
+      {"value", "os.Create is not supported"},
+      {"process", "exec.Cmd.Run is not supported"},
+      {"http", "http.Client.Get is not supported: only net/rpc is simulated"},
+      {"socket", "the bytes of a connection are not simulated"},
+      {"address", R"(no node has the address "elsewhere:1")"},
+      {"input", "os.Stdin is not supported"},
+      {"draft", "the adapter is a draft"},
+      {"message", "an interface in a message or on a disk holds a time.Location"},
+      {"start waits", "the adapter's start waits here"},
+      {"view waits", "View and Disk must not wait"},
+      {"view panics", "the adapter's View panics: slip"}};
+  for (const auto& [name, text] : refusals) {
+    CAPTURE(name);
+    const ProgramResult result =
+        run_with_go("check --go tests/go/odd --property no_panic",
+                    fmt::format("ODD='{}' ODD_FILE='{}/made'", name, folder.path()));
+    expect(result, 65, {odd_line("refusals.go", '"' + name + '"'), text});
+  }
+  CHECK(names_in(folder.path()).empty());
+  expect(check_odd("role", ""), 65, {"write sim.Role(ROLE == LEADER)"});
+  expect(check_odd("never rests", "--property no_panic"), 65, {"wake each other for ever"});
+}
+
+TEST_CASE("choices: any language has them, and each search spends one delay for each") {
+  const auto check = [](int late, int delays, const std::string& options) {
+    return check_node("chooses.py", fmt::format("--servers 2 --holds 'a.late < {}' "
+                                                "--set max_delays={} {}",
+                                                late, delays, options));
+  };
+  for (const char* options : {"", "--no-reduction", "--search cover"}) {
+    CAPTURE(options);
+    CHECK(check(1, 0, options).exit_status == 0);
+    CHECK(check(2, 1, options).exit_status == 1);
+    CHECK(check(3, 1, options).exit_status == 0);
+    CHECK(check(3, 2, options).exit_status == 1);
+  }
+  // Before the input; 2 ways of it; 3 of the usual message, and 1 of the other. A copy of a message
+  // has no choices, so it spends nothing.
+  CHECK(has(counts_line(check(4, 1, "--no-reduction")), " 7 distinct"));
+  // The input's own budget counts whichever way it goes.
+  CHECK(check(1, 1, "--set max_inputs.go=0").exit_status == 0);
+  expect(check_node("raft.py", "--max-term 1 --set max_delays=1"), 3, {"max_delays tests nothing"});
+}
+
+}  // namespace scrutineer::test

@@ -1,0 +1,114 @@
+//go:build scrutineer
+
+package odd
+
+import (
+	"errors"
+	"fmt"
+	"net/rpc"
+	"reflect"
+	"time"
+
+	"scrutineer/sim"
+)
+
+type Command struct{ Key string }
+
+type Args struct {
+	Command any
+	Tagged  int `json:"-"`
+	Empty   []int
+	ByID    map[int][]byte
+	private int
+}
+
+type Reply struct{ First, Second int }
+
+type Service struct {
+	n     *node
+	saved *bool
+}
+
+func (s *Service) Echo(args Args, reply *Reply) error {
+	s.n.expect(reflect.DeepEqual(args, Args{&Command{"k"}, 1, nil, map[int][]byte{2: {0xff}}, 0}))
+	reply.First = 1
+	return nil
+}
+
+func (s *Service) Refuse(int, *Reply) error { return errors.New("no") }
+
+func (s *Service) Wait(int, *Reply) { time.Sleep(time.Second); time.Sleep(time.Second) }
+
+func (s *Service) Save(_ int, _ *Reply) { go func() { *s.saved = true }() }
+
+// n1 does this once, and n2 serves it.
+func (n *node) client(f func(*rpc.Client)) *Service {
+	service := &Service{n, new(bool)}
+	sim.Register(service)
+	if n.host.Me == 0 {
+		later(func() {
+			client, _ := rpc.Dial("tcp", sim.Address(1))
+			f(client)
+		})
+	}
+	return service
+}
+
+type peer struct{ id int }
+
+func (*peer) send(string) error { panic("the real transport") }
+
+func init() {
+	oddities["as gob"] = func(n *node) {
+		n.client(func(c *rpc.Client) {
+			reply := Reply{Second: 2}
+			args := Args{&Command{"k"}, 1, []int{}, map[int][]byte{2: {0xff}}, 3}
+			if c.Call("Service.Echo", args, &reply) != nil {
+				return
+			}
+			n.expect(reply == Reply{1, 2})
+			call := <-c.Go("Service.Refuse", 1, &reply, nil).Done
+			if call.Error == rpc.ServerError("no") && n.seen == "" {
+				n.seen = "done"
+			}
+		})
+	}
+	oddities["call fails"] = func(n *node) {
+		n.client(func(c *rpc.Client) { n.expect(c.Call("Service.Refuse", 1, nil) != sim.ErrLost) })
+	}
+	oddities["handlers"] = func(n *node) {
+		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wait", 1, nil) })
+	}
+	oddities["misspelled"] = func(n *node) {
+		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wiat", 1, nil) })
+	}
+	oddities["saves late"] = func(n *node) {
+		service := n.client(func(c *rpc.Client) {
+			if c.Call("Service.Save", 1, nil) == nil {
+				n.seen = "acknowledged"
+			}
+		})
+		n.host.Load(service.saved)
+		n.Disk = func() any { return service.saved }
+		n.View = func() sim.Object { return sim.Object{"seen": n.seen, "saved": *service.saved} }
+	}
+	oddities["replaces"] = func(n *node) {
+		sim.Replace((*peer).send, func(p *peer, text string) error {
+			n.seen = fmt.Sprint(text, p.id)
+			return nil
+		})
+		var sender interface{ send(string) error } = &peer{7}
+		later(func() { _ = sender.send("to") })
+	}
+	oddities["writes"] = func(n *node) {
+		type entry struct {
+			Term  int
+			Value string
+		}
+		var log []entry
+		n.Write = func(value string) { log = append(log, entry{1, value}) }
+		n.View = func() sim.Object {
+			return sim.Object{"role": n.host.Me == 0, "term": 1, "log": log, "seen": len(log)}
+		}
+	}
+}

@@ -1,0 +1,47 @@
+//go:build scrutineer
+
+package odd
+
+import (
+	"net"
+	"net/http"
+	"net/rpc"
+	"os"
+	"os/exec"
+	"time"
+
+	"scrutineer/sim"
+)
+
+func init() {
+	file := os.Getenv("ODD_FILE")
+	for name, f := range map[string]func(){
+		"file":    func() { _ = os.WriteFile(file, nil, 0o600) },
+		"value":   func() { create := os.Create; _, _ = create(file) },
+		"process": func() { _ = (&exec.Cmd{Path: "/bin/touch", Args: []string{"touch", file}}).Run() },
+		"http":    func() { _, _ = http.DefaultClient.Get("http://n2:7000/") },
+		"socket":  func() { c, _ := net.Dial("tcp", "n2:7000"); _, _ = c.Write([]byte("x")) },
+		"address": func() { _, _ = rpc.Dial("tcp", "elsewhere:1") },
+		"input":   func() { _ = os.Stdin.Name() },
+		"draft":   func() { _ = sim.FillIn[int]("the term") },
+		"message": func() { _ = sim.Call(0, "A.B", Args{Command: time.Local}, nil) },
+	} {
+		oddities[name] = func(*node) { later(f) }
+	}
+	oddities["start waits"] = func(*node) { select {} }
+	oddities["view waits"] = func(n *node) { n.View = func() sim.Object { select {} } }
+	oddities["view panics"] = func(n *node) { n.View = func() sim.Object { panic("slip") } }
+	oddities["role"] = func(n *node) { n.View = func() sim.Object { return sim.Object{"role": 2} } }
+	oddities["never rests"] = func(*node) {
+		c := make(chan int)
+		later(func() {
+			for {
+				c <- 1
+			}
+		})
+		go func() {
+			for range c {
+			}
+		}()
+	}
+}

@@ -1,0 +1,26 @@
+"""A node with a race: two messages that it takes the other way leave it in a bad state."""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../model/adapters/python"))
+from wire import Program, serve  # noqa: E402
+
+
+class Node:
+    def __init__(self, host):
+        self.host, self.has_sent, self.late = host, False, []
+
+    def on_input(self, name):
+        self.has_sent = True
+        self.host.send(self.host.peers[0], {"type": "Go", "way": self.host.choose(2)})
+
+    def on_message(self, src, body):
+        if not self.late:
+            self.late = [body["way"], self.host.choose(3)]
+
+    def report(self):
+        return {"state": [self.has_sent, self.late], "view": {"late": sum(self.late)},
+                "inputs": [] if self.has_sent or self.host.name != "n1" else ["go"]}
+
+
+serve(Program(name="chooses", start=Node))
