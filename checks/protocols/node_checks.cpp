@@ -98,14 +98,18 @@ void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Rem
   }
 }
 
+void remark_on_delays(const Rules& rules, const Check& check, CheckOutcome& outcome) {
+  const bool has_delays = kit::bounds_of(check.settings).has_delays();
+  if (outcome.stop != StopReason::exhausted || has_delays == rules.program().has_choices()) return;
+  outcome.remarks.push_back(
+      has_delays ? Remark{"max_delays", "max_delays tests nothing: no step has had choices", true}
+                 : notice("max_delays", "max_delays 0 leaves out the races inside a node"));
+}
+
 void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& outcome) {
   std::vector<Remark>& remarks = outcome.remarks;
   for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
-    if (name == kit::delay_budget) {
-      if (!rules.words().choices.empty() || outcome.stop != StopReason::exhausted) continue;
-      remarks.push_back({"max_delays", "max_delays tests nothing: no step has had choices", true});
-      continue;
-    }
+    if (name == kit::delay_budget) continue;
     const Setting& row = setting_named(check.settings.table(), "max_inputs." + name);
     if (rules.words().inputs.contains(name) || most == row.usual) continue;
     remarks.push_back({"max_inputs",
@@ -201,6 +205,7 @@ void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutc
   remark_on_view(rules->words(), check, outcome.remarks);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);
   remark_on_settings(*rules, check, outcome);
+  remark_on_delays(*rules, check, outcome);
 }
 
 std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values) {

@@ -143,6 +143,9 @@ class LadderMaker {
       const Check check = check_with(probe);
       const auto& subject = static_cast<const served::KitSubject&>(*check.protocol);
       const node::Growth found = subject.rulebook().described.program->growth(check.settings);
+      // A counter that is left out saves far more than a budget.
+      if (known == 0 && !found.inputs.empty())
+        ladder_.notes.push_back("what grows is " + found.text);
       growth = found.text;
       for (const std::string& input : found.inputs) {
         const std::string key = fmt::format("{}{}", kit::budget_prefix, input);

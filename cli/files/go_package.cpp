@@ -52,7 +52,8 @@ std::string run_rewriter(const std::string& verb, const std::string& folder) {
   std::istringstream log(process.take_log());
   std::string text;
   for (std::string line; std::getline(log, line);) {
-    text += (text.empty() ? "" : "\n") + printable(line);
+    line.erase(0, line.find_first_not_of('\t'));
+    text += (text.empty() ? "" : text.ends_with(':') ? " " : "; ") + printable(line);
   }
   throw ConfigurationError(text.empty() ? "the rewriter of Go " + heard.end : text);
 }

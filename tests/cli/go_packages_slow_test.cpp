@@ -48,7 +48,7 @@ TEST_CASE("go: with delays, all searches agree, for any number of threads") {
   };
   for (const char* options : {"", "--no-reduction", "--search cover"}) {
     CAPTURE(options);
-    CHECK(has(check(options).out, "VIOLATED: election_safety in 7 steps"));
+    CHECK(has(check(options).out, "VIOLATED: election_safety in 8 steps"));
   }
   const std::string small = "--max-term 1 --no-reduction --threads ";
   CHECK(counts_line(check(small + "1")) == counts_line(check(small + "4")));
@@ -63,7 +63,7 @@ TEST_CASE("go: the undo of idle replies changes no verdict and no length") {
        {"a.role == \"Leader\" and b.role == \"Candidate\"", "a.term == 2 and b.term == 1",
         "a.role == \"Follower\" and a.voted_for == nil and a.term == 2",
         "a.role == \"Leader\" and a.term == 2 and b.voted_for == b.id and a.id ~= b.id"}) {
-    questions += fmt::format(" --reachable '{}'", question);
+    questions += fmt::format(" --reaches '{}'", question);
   }
   for (const char* version : {"split-brain", "write-up-fix", "correct"}) {
     for (const char* bounds : {"--servers 2 --set max_delays=1 --set max_inputs.heartbeat=1",
@@ -92,8 +92,8 @@ TEST_CASE("go: the undo of idle replies changes no verdict and no length") {
 
 TEST_CASE("go: a question about progress switches the undo off") {
   if (!has_tool("go")) return;
-  const ProgramResult result =
-      run_with_go("possible --servers 2 --max-term 1 --goal leader --go " + late_arguments);
+  const ProgramResult result = run_with_go(
+      "possible --servers 2 --max-term 1 --reaches 'a.role == \"leader\"' --go " + late_arguments);
   CHECK_MESSAGE(has(result.out, "undo false"), result.out << result.err);
 }
 
@@ -151,7 +151,7 @@ TEST_CASE("go: a draft replaces a concrete transport in a package beside, in eac
     if (import.starts_with("example")) folder.write("src/go.mod", "module example.com/course\n");
     folder.write("src/wires/wires.go", R"(package wires
 type End struct{ requests chan string }
-func (e *End) Call(method string, args, reply interface{}) bool { e.requests <- method; return true }
+func (e *End) Call(method string, args, reply interface{}) bool { return <-e.requests == "" }
 )");
     folder.write("src/election/election.go", "package election\nimport \"" + import + R"("
 import "time"
@@ -160,13 +160,13 @@ func NewStore() *Store { return &Store{} }
 type Node struct { term int; isLeader bool; store *Store }
 func (n *Node) Ask(term int, granted *bool) { *granted = true }
 func Make(peers []*wires.End, me int, store *Store) *Node {
-	n := &Node{term: store.term, store: store}
-	time.AfterFunc(time.Second, func() {
-		n.term++
-		store.term = n.term
-		peers[(me+1)%len(peers)].Call("Node.Ask", n.term, &n.isLeader)
-	})
-	return n
+  n := &Node{term: store.term, store: store}
+  time.AfterFunc(time.Second, func() {
+    n.term++
+    store.term = n.term
+    peers[(me+1)%len(peers)].Call("Node.Ask", n.term, &n.isLeader)
+  })
+  return n
 }
 )");
     const std::string package = folder.path() + "/src/election";
@@ -202,6 +202,31 @@ TEST_CASE("go: files name a package, and a written suite finds it from its own f
     CHECK_MESSAGE((has(result.err, "bad.toml:1") && has(result.err, error)), result.err);
   }
   CHECK(run_with_go("check --go a --node b").exit_status == 64);
+}
+
+TEST_CASE("go: a dependency with goroutines is refused, until the adapter names it") {
+  if (!has_tool("go")) return;
+  const TemporaryFolder folder;
+  fs::create_directories(folder.path() + "/group");
+  folder.write("go.mod", "module own\nrequire a.b/group v0.0.0\nreplace a.b/group => ./group\n");
+  folder.write("group/go.mod", "module a.b/group\n");
+  folder.write("group/group.go", "package group\nfunc Go(f func()) { go f() }\n");
+  const auto check = [&](const std::string& directive) {
+    folder.write("node.go", directive + R"(
+package own
+import ("a.b/group"; "scrutineer/sim")
+func adapter() {
+  sim.Main("own", func(sim.Host) sim.Node {
+    done := false
+    group.Go(func() { done = true })
+    return sim.Node{View: func() sim.Object { return sim.Object{"done": done} }}
+  })
+}
+)");
+    return run_with_go("check --holds a.done --go " + folder.path());
+  };
+  CHECK(has(check("").err, "node.go:7: group.Go is not supported"));
+  CHECK(check("//scrutineer:rewrite a.b/group").exit_status == 0);
 }
 
 TEST_CASE("go: a package that does not build is refused with the user's own line") {

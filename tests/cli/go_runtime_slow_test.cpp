@@ -40,13 +40,16 @@ TEST_CASE("go: each kind of race needs one delay, and its trace names the place"
   const std::vector<std::pair<std::string, std::string>> races = {
       {"go", odd_line("races.go", "isReady = true") + " is delayed before it begins"},
       {"lock", "is delayed before the lock at races.go:"},
+      {"send", "is delayed before the send at " + odd_line("races.go", "n.expect(!isTaken)")},
       {"select", "the select at " + odd_line("races.go", "select {") + " takes another"},
-      {"timer", odd_line("races.go", "select {")}};
+      {"timer", "(1m0s) fires before the timer of"},
+      {"quiet timer", "(1m0s) does not fire yet"},
+      {"handler sleeps", "woken by the timer of " + odd_line("calls.go", "time.Millisecond")}};
   for (const auto& [name, note] : races) {
     CAPTURE(name);
-    expect(check_odd(name, never_bad), 0, {"max_delays 0"});
-    expect(check_odd(name, never_bad + "--set max_delays=1"), 1,
-           {name == "timer" ? "(1m0s) fires before the timer of" : note, "a delay (step 1)"});
+    const int servers = name.find(' ') == std::string::npos ? 1 : 2;
+    expect(check_odd(name, never_bad, servers), 0, {"max_delays 0 leaves out the races"});
+    expect(check_odd(name, never_bad + "--set max_delays=1", servers), 1, {note, "a delay (step "});
   }
 }
 
@@ -65,7 +68,7 @@ TEST_CASE("go: a cycle of locks, a panic and a fatal log are findings with the u
          {"deadlock: go both (", "waits at " + odd_line("races.go", "b.Lock()"),
           "each for a lock of the next"});
   expect(check_odd("reads twice", asked), 1, {"deadlock: "});
-  expect(check_odd("hands over", asked + R"( --reachable 'a.seen == "done"')"), 0, {});
+  expect(check_odd("hands over", asked + R"( --reaches 'a.seen == "done"')"), 0, {});
   expect(check_odd("panics", asked), 1,
          {"index out of range [0] with length 0 at " + odd_line("state.go", "_ = empty[")});
   expect(check_odd("fatal", asked), 1, {"no %s [way] at " + odd_line("state.go", "log.Fatalf")});
@@ -79,6 +82,7 @@ TEST_CASE("go: the state has live variables, closures and loops, and each start 
     // Only a search that ends has spot checks.
     expect(check_odd(name, "--property no_panic"), 0, {"spot checks that its state is complete"});
   }
+  expect(check_odd("temporary", "--property no_panic"), 0, {});
   expect(check_odd("global", never_bad + "--set max_crashes=1"), 0, {});
   expect(check_odd("loops", never_bad), 0, {});
   expect(check_odd("counts", never_bad + "--max-states 500"), 2, {"set leave_out.turns=true"});
@@ -97,13 +101,13 @@ TEST_CASE("go: each bound that a run meets is a remark, and what is fixed is an 
 
 TEST_CASE("go: calls carry what gob would, may fail, and may come before a write") {
   if (!has_tool("go")) return;
-  expect(check_odd("as gob", never_bad + R"(--reachable 'a.seen == "done"')", 2), 0, {});
+  expect(check_odd("as gob", never_bad + R"(--reaches 'a.seen == "done"')", 2), 0, {});
   expect(check_odd("call fails", never_bad, 2), 1, {"fail(n1)", "whose call fails"});
   const std::string is_saved = R"(--holds 'a.id == b.id or a.seen ~= "acknowledged" or b.saved' )";
   expect(check_odd("saves late", is_saved, 2), 0, {});
   expect(check_odd("saves late", is_saved + "--set max_crashes=1", 2), 1,
          {"n2 crashes inside this step, after 1 of its 1 message"});
-  expect(check_odd("replaces", R"(--property no_panic --reachable 'a.seen == "to7"')"), 0, {});
+  expect(check_odd("replaces", R"(--property no_panic --reaches 'a.seen == "to7"')"), 0, {});
   expect(check_odd("writes", "--holds 'a.seen < 2'"), 0, {});
   expect(check_odd("writes", "--holds 'a.seen < 2' --set max_writes=2"), 1, {"[1:w1a 1:w1b]"});
 }
@@ -115,6 +119,7 @@ TEST_CASE("go: what is not simulated is refused with its line, and never runs") 
       {"file", "os.WriteFile is not supported: files are not simulated"},
       {"value", "os.Create is not supported"},
       {"process", "exec.Cmd.Run is not supported"},
+      {"hidden", "exec.Cmd.Run is not supported"},
       {"http", "http.Client.Get is not supported: only net/rpc is simulated"},
       {"socket", "the bytes of a connection are not simulated"},
       {"address", R"(no node has the address "elsewhere:1")"},
@@ -131,6 +136,8 @@ TEST_CASE("go: what is not simulated is refused with its line, and never runs") 
                     fmt::format("ODD='{}' ODD_FILE='{}/made'", name, folder.path()));
     expect(result, 65, {odd_line("refusals.go", '"' + name + '"'), text});
   }
+  const std::string variables = fmt::format("ODD=reflected ODD_FILE='{}/made'", folder.path());
+  expect(run_with_go("check --go tests/go/odd " + never_bad, variables), 0, {});
   CHECK(names_in(folder.path()).empty());
   expect(check_odd("role", ""), 65, {"write sim.Role(ROLE == LEADER)"});
   expect(check_odd("never rests", "--property no_panic"), 65, {"wake each other for ever"});
@@ -153,7 +160,7 @@ TEST_CASE("choices: any language has them, and each search spends one delay for 
   // has no choices, so it spends nothing.
   CHECK(has(counts_line(check(4, 1, "--no-reduction")), " 7 distinct"));
   // The input's own budget counts whichever way it goes.
-  CHECK(check(1, 1, "--set max_inputs.go=0").exit_status == 0);
+  CHECK(check(1, 1, "--set max_inputs.go=0 --allow max_delays").exit_status == 0);
   expect(check_node("raft.py", "--max-term 1 --set max_delays=1"), 3, {"max_delays tests nothing"});
 }
 

@@ -70,6 +70,8 @@ case $4 in
       need_tools golang-github-hashicorp-raft-dev
     [ "$(grep -cv '^\s*//\|^$' examples/go/hashicorp/scrutineer.go)" -le 60 ]
     "$scrutineer" suite examples/go/hashicorp/suite.toml
+    "$scrutineer" explore --go examples/go/hashicorp --max-term 4 --set max_crashes=1 \
+      <examples/go/hashicorp/issue-661.txt | grep 'leader_completeness  *[Vv][Ii][Oo][Ll]'
     ;;
   *) exit 64 ;;
 esac

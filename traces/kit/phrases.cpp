@@ -210,7 +210,8 @@ std::string Phrases::bounds_text(const scrutineer::Settings& values,
     const bool is_idle = row.key == "max_losses" || (is_of_terms && values.get(row) == 0) ||
                          (bounds.max_cuts == 0 && row.key.starts_with("cut")) ||
                          (!bounds.failing_links.empty() && row.key == "cut") ||
-                         (!bounds.has_queues() && row.key == "max_queue");
+                         (!bounds.has_queues() && row.key == "max_queue") ||
+                         (!bounds.has_delays() && row.key == "max_delays" && row.is_optional);
     return is_idle ? std::string() : std::move(usual);
   });
 }

@@ -14,10 +14,12 @@ type store struct{ *InmemStore }
 type voteArgs = RequestVoteRequest
 type appendArgs = AppendEntriesRequest
 
-func (transport) RequestVote(to ServerID, _ ServerAddress, a *voteArgs, r *RequestVoteResponse) error {
+func (transport) RequestVote(to ServerID, _ ServerAddress, a *voteArgs,
+	r *RequestVoteResponse) error {
 	return call(to, "transport.Vote", a, r)
 }
-func (transport) AppendEntries(to ServerID, _ ServerAddress, a *appendArgs, r *AppendEntriesResponse) error {
+func (transport) AppendEntries(to ServerID, _ ServerAddress, a *appendArgs,
+	r *AppendEntriesResponse) error {
 	return call(to, "transport.Append", a, r)
 }
 func call(to ServerID, method string, args, reply any) error {
@@ -38,7 +40,10 @@ func serve[Reply any](args any, reply *Reply) {
 }
 
 // A vote is two writes: its term, and then its candidate by Set.
-func (s store) Set(key, value []byte) error { sim.CrashPoint(); return s.InmemStore.Set(key, value) }
+func (s store) Set(key, value []byte) error {
+	sim.CrashPoint()
+	return s.InmemStore.Set(key, value)
+}
 
 func scrutineer() {
 	sim.Assume("the transport repeats a failed call; no client writes, and no snapshot is taken")

@@ -37,7 +37,16 @@ func (s *Service) Echo(args Args, reply *Reply) error {
 
 func (s *Service) Refuse(int, *Reply) error { return errors.New("no") }
 
-func (s *Service) Wait(int, *Reply) { time.Sleep(time.Second); time.Sleep(time.Second) }
+func (s *Service) Wait(int, *Reply) { <-time.After(time.Second) }
+
+func (s *Service) Claim(int, *Reply) {
+	isFree := !*s.saved
+	time.Sleep(time.Millisecond)
+	s.n.expect(!isFree || !*s.saved)
+	*s.saved = true
+}
+
+func (s *Service) Look(int, *Reply) { s.n.expect(!*s.saved) }
 
 func (s *Service) Save(_ int, _ *Reply) { go func() { *s.saved = true }() }
 
@@ -78,6 +87,15 @@ func init() {
 	}
 	oddities["handlers"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wait", 1, nil) })
+	}
+	oddities["handler sleeps"] = func(n *node) {
+		n.client(func(c *rpc.Client) { _ = c.Call("Service.Claim", 1, nil) })
+	}
+	// The flag is set only between two timers, and no view shows it.
+	oddities["quiet timer"] = func(n *node) {
+		flag := n.client(func(c *rpc.Client) { _ = c.Call("Service.Look", 1, nil) }).saved
+		time.AfterFunc(time.Second, func() { *flag = true })
+		time.AfterFunc(time.Minute, func() { *flag = false })
 	}
 	oddities["misspelled"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wiat", 1, nil) })

@@ -64,6 +64,23 @@ func init() {
 			}
 		}()
 	}
+	oddities["send"] = func(n *node) {
+		work, isTaken := make(chan func()), false
+		go func() {
+			for f := range work {
+				f()
+			}
+		}()
+		take := func() {
+			isFree := make(chan bool, 1)
+			work <- func() { isFree <- !isTaken }
+			if <-isFree {
+				work <- func() { n.expect(!isTaken); isTaken = true }
+			}
+		}
+		time.AfterFunc(time.Second, func() { n.tick(false); take() })
+		time.AfterFunc(time.Minute, take)
+	}
 	// A short sleep ends long after it should.
 	oddities["pause"] = func(n *node) {
 		go func() {

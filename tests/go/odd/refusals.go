@@ -8,6 +8,7 @@ import (
 	"net/rpc"
 	"os"
 	"os/exec"
+	"reflect"
 	"time"
 
 	"scrutineer/sim"
@@ -15,10 +16,12 @@ import (
 
 func init() {
 	file := os.Getenv("ODD_FILE")
+	command := &exec.Cmd{Path: "/bin/touch", Args: []string{"touch", file}}
 	for name, f := range map[string]func(){
 		"file":    func() { _ = os.WriteFile(file, nil, 0o600) },
 		"value":   func() { create := os.Create; _, _ = create(file) },
-		"process": func() { _ = (&exec.Cmd{Path: "/bin/touch", Args: []string{"touch", file}}).Run() },
+		"process": func() { _ = command.Run() },
+		"hidden":  func() { _ = interface{ Run() error }(command).Run() },
 		"http":    func() { _, _ = http.DefaultClient.Get("http://n2:7000/") },
 		"socket":  func() { c, _ := net.Dial("tcp", "n2:7000"); _, _ = c.Write([]byte("x")) },
 		"address": func() { _, _ = rpc.Dial("tcp", "elsewhere:1") },
@@ -27,6 +30,10 @@ func init() {
 		"message": func() { _ = sim.Call(0, "A.B", Args{Command: time.Local}, nil) },
 	} {
 		oddities[name] = func(*node) { later(f) }
+	}
+	// The rewriter cannot see this call, but the process may open no pipe.
+	oddities["reflected"] = func(n *node) {
+		n.expect(!reflect.ValueOf(command).MethodByName("Run").Call(nil)[0].IsNil())
 	}
 	oddities["start waits"] = func(*node) { select {} }
 	oddities["view waits"] = func(n *node) { n.View = func() sim.Object { select {} } }

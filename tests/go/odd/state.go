@@ -59,6 +59,22 @@ func init() {
 			}
 		}()
 	}
+	oddities["temporary"] = func(n *node) {
+		count := 0
+		next := func() (value int) {
+			time.Sleep(time.Second)
+			value, count = count, 0
+			n.tick(false)
+			return value
+		}
+		go func() {
+			for {
+				count = next() + next()
+				n.expect(count < 2)
+				count = count%2 + 1
+			}
+		}()
+	}
 	oddities["global"] = func(n *node) {
 		starts["all"]++
 		n.expect(starts["all"] == 1)

@@ -169,6 +169,10 @@ func receiverOf(o types.Object) types.Type {
 	return nil
 }
 
+func isOfInterface(f *types.Func) bool {
+	return receiverOf(f) != nil && types.IsInterface(receiverOf(f))
+}
+
 // named returns what an expression such as f, p.F, x.m or f[int] names; else nil.
 func (a *analysis) named(e ast.Expr) types.Object {
 	switch e := unparen(e).(type) {
@@ -192,17 +196,20 @@ func (a *analysis) isOfSim(e ast.Expr, name string) bool {
 }
 
 func (a *analysis) replacedBy(call *ast.CallExpr) types.Object {
+	place := a.place(a.fset.Position(call.Pos()))
 	f, ok := a.named(call.Args[0]).(*types.Func)
-	selector, _ := unparen(call.Args[0]).(*ast.SelectorExpr)
-	isMethod := ok && receiverOf(f) != nil
-	if !ok || isMethod && (a.info.Selections[selector].Kind() != types.MethodExpr ||
-		!types.Identical(receiverOf(f), a.info.TypeOf(selector.X)) || types.IsInterface(receiverOf(f))) {
-		fail("%s: sim.Replace needs a function, or a method with its own receiver, as in (*Peer).Send",
-			a.place(a.fset.Position(call.Pos())))
+	if ok && receiverOf(f) == nil {
+		return f
 	}
-	if isMethod && !a.isSource[f.Pkg()] {
+	selector, _ := unparen(call.Args[0]).(*ast.SelectorExpr)
+	if !ok || a.info.Selections[selector].Kind() != types.MethodExpr ||
+		!types.Identical(receiverOf(f), a.info.TypeOf(selector.X)) || isOfInterface(f) {
+		fail("%s: sim.Replace needs a function, or a method with its own receiver, as in (*Peer).Send",
+			place)
+	}
+	if !a.isSource[f.Pkg()] {
 		fail("%s: sim.Replace cannot change a method of %s, which runs as it is; replace the function "+
-			"that calls it", a.place(a.fset.Position(call.Pos())), f.Pkg().Path())
+			"that calls it", place, f.Pkg().Path())
 	}
 	return f
 }
@@ -231,7 +238,8 @@ func (a *analysis) waits(code ast.Node) (does bool) {
 		case *ast.UnaryExpr:
 			does = does || n.Op == token.ARROW
 		case *ast.RangeStmt:
-			does = does || is[*types.Chan](a.info.TypeOf(n.X)) || is[*types.Signature](a.info.TypeOf(n.X))
+			over := a.info.TypeOf(n.X)
+			does = does || is[*types.Chan](over) || is[*types.Signature](over)
 		case *ast.CallExpr:
 			does = does || a.callWaits(n)
 		}
@@ -248,7 +256,7 @@ func (a *analysis) callWaits(call *ast.CallExpr) bool {
 	if !ok {
 		return a.info.Types[call.Fun].IsValue()
 	}
-	if receiver := receiverOf(f); a.mayWait[f.Origin()] || receiver != nil && types.IsInterface(receiver) {
+	if a.mayWait[f.Origin()] || isOfInterface(f) {
 		return true
 	}
 	if a.isSource[f.Pkg()] {
@@ -337,6 +345,31 @@ func (a *analysis) live(f *function, at token.Pos) (all []types.Object) {
 			add(use, v)
 		}
 	})
+	return all
+}
+
+// temporaries returns the calls and receives whose value a statement holds while it waits again,
+// as the first one in `ask(a) + ask(b)`. The cases of a select are left out: they wait together.
+func (a *analysis) temporaries(code ast.Node) (all []ast.Expr) {
+	if _, isSelect := code.(*ast.SelectStmt); isSelect || code == nil {
+		return nil
+	}
+	var waiting []ast.Expr
+	ast.Inspect(code, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok && a.callWaits(call) {
+			waiting = append(waiting, call)
+		} else if receive, ok := n.(*ast.UnaryExpr); ok && receive.Op == token.ARROW {
+			waiting = append(waiting, receive)
+		}
+		_, isLater := n.(*ast.FuncLit)
+		return !isLater
+	})
+	for _, e := range waiting {
+		_, isTuple := a.info.TypeOf(e).(*types.Tuple)
+		if !isTuple && e.End() <= waiting[len(waiting)-1].Pos() {
+			all = append(all, e)
+		}
+	}
 	return all
 }
 

@@ -6,7 +6,9 @@ package main
 import (
 	"fmt"
 	"go/format"
+	"go/token"
 	"go/types"
+	"path/filepath"
 	"regexp"
 	"strings"
 )
@@ -114,7 +116,8 @@ func (d *drafter) findNode() {
 			continue
 		}
 		score := 0
-		for _, sign := range []bool{field(t, termNames, types.IsInteger) != nil, d.stateMethod(t) != nil,
+		for _, sign := range []bool{
+			field(t, termNames, types.IsInteger) != nil, d.stateMethod(t) != nil,
 			field(t, roleNames+"|(is)?leader|leads", ^types.IsUntyped) != nil, t.NumMethods() > 2,
 			field(t, voteNames, ^types.IsUntyped) != nil} {
 			if sign {
@@ -131,8 +134,8 @@ func (d *drafter) fillIn(t types.Type, what string) string {
 	return fmt.Sprintf("sim.FillIn[%s](%q)", d.typeText(t), what)
 }
 
-// isEnd says whether a type is the client's end of a transport, with a method like that of net/rpc.
-func isEnd(t types.Type) *types.Func {
+// callMethod returns a method like Client.Call of net/rpc; nil if the type has none.
+func callMethod(t types.Type) *types.Func {
 	return method(t, func(name string, s *types.Signature) bool {
 		return name == "Call" && s.Params().Len() == 3 && s.Results().Len() == 1 &&
 			types.IsInterface(s.Params().At(1).Type()) && is[*types.Pointer](t)
@@ -148,8 +151,9 @@ func (d *drafter) ends(list *types.Slice, call *types.Func) string {
 	d.lines = append(d.lines,
 		fmt.Sprintf("ends, peerOf := make([]%s, h.N), map[%s]int{}", end, end),
 		fmt.Sprintf("for i := range ends {\nends[i] = new(%s)\npeerOf[ends[i]] = i\n}", end[1:]),
-		fmt.Sprintf("sim.Replace((%s).Call, func(end %s, method string, args, reply any) %v {\nreturn %s\n})",
-			end, end, result, answer))
+		fmt.Sprintf("sim.Replace((%s).Call, func(end %s, method string, args, reply any) %v {",
+			end, end, result),
+		"return "+answer, "})")
 	return "ends"
 }
 
@@ -164,10 +168,13 @@ func (d *drafter) argument(parameter *types.Var) string {
 			return "sim.Address(h.Me)"
 		}
 	case *types.Chan:
+		if u.Dir() == types.RecvOnly {
+			return d.fillIn(t, "the argument "+name+", which the node waits for")
+		}
 		return fmt.Sprintf("make(chan %s, 100)", d.typeText(u.Elem()))
 	case *types.Slice:
 		isOfPeers := matches("(peer|other).*", name)
-		if call := isEnd(u.Elem()); call != nil && !strings.Contains(t.String(), "net/rpc") {
+		if call := callMethod(u.Elem()); call != nil && !strings.Contains(t.String(), "net/rpc") {
 			return d.ends(u, call)
 		} else if isOfPeers && u.Elem() == types.Typ[types.Int] {
 			return "h.Peers"
@@ -189,7 +196,7 @@ func (d *drafter) makeNode() {
 	pointer := types.NewPointer(d.node)
 	f := constructor(d.scope, pointer, true)
 	if f == nil {
-		d.lines = append(d.lines, "node := "+d.fillIn(pointer, "the node h.Me, whose peers are h.Peers"))
+		d.lines = append(d.lines, "node := "+d.fillIn(pointer, "node h.Me, whose peers are h.Peers"))
 	} else {
 		s := f.Type().(*types.Signature)
 		var arguments []string
@@ -200,13 +207,13 @@ func (d *drafter) makeNode() {
 			strings.Repeat(", _", s.Results().Len()-1), f.Name(), strings.Join(arguments, ", ")))
 	}
 	if method(pointer, func(name string, s *types.Signature) bool {
-		return types.NewVar(0, nil, name, nil).Exported() && s.Params().Len() == 2 &&
+		return token.IsExported(name) && s.Params().Len() == 2 &&
 			is[*types.Pointer](s.Params().At(1).Type())
 	}) != nil {
 		d.lines = append(d.lines, "sim.Register(node)")
 	}
 	if run := method(pointer, func(name string, s *types.Signature) bool {
-		return matches("start|run|serve", name) && types.NewVar(0, nil, name, nil).Exported() &&
+		return matches("start|run|serve", name) && token.IsExported(name) &&
 			s.Params().Len() == 0
 	}); run != nil {
 		d.lines = append(d.lines, "go node."+run.Name()+"()")
@@ -269,9 +276,7 @@ func draft(p *project) string {
 	}
 	text := fmt.Sprintf("//go:build %s\n\npackage %s\n\n%s\n\nfunc scrutineer() {\n"+
 		"sim.Main(%q, func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{%s}\n})\n}\n", buildTag,
-		p.root.Name, clause, d.name(), strings.Join(d.lines, "\n"),
+		p.root.Name, clause, filepath.Base(d.folder), strings.Join(d.lines, "\n"),
 		strings.Replace(strings.TrimSuffix(members, ",\n"), "},\nDisk", "}, Disk", 1))
 	return string(must(format.Source([]byte(text))))
 }
-
-func (d *drafter) name() string { return d.folder[strings.LastIndex(d.folder, "/")+1:] }

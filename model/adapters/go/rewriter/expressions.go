@@ -17,16 +17,18 @@ import (
 
 type rewriter struct {
 	*analysis
-	standInNames map[string]map[string]bool // by package
-	adapter      *ast.FuncDecl
-	siteCount    int
-	twins        map[string]int // how many sites each line has
+	standInNames  map[string]map[string]bool // by package
+	adapter       *ast.FuncDecl
+	hiddenMethods map[string][]*types.Func // see refusedMethods
+	siteCount     int
+	twins         map[string]int // how many sites each line has
 
 	sites    []string // of the current package
 	source   *sourcePackage
 	file     *file
 	function *function
 	position token.Pos
+	kept     map[ast.Node]string // temporaries, with the hidden variables that they go into
 }
 
 type function struct {
@@ -81,8 +83,10 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 	return name
 }
 
-// site declares a place, and returns it with the addresses of the variables, as arguments.
-func (r *rewriter) site(at token.Pos, variables []types.Object, hidden []string, more string) string {
+// site declares a place with `more` fields, and returns it with the addresses of the variables, as
+// arguments. `hidden` has variables of our own.
+func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
+	hidden ...string) string {
 	sort.Slice(variables, func(i, j int) bool { return variables[i].Pos() < variables[j].Pos() })
 	arguments := []string{fmt.Sprintf("&__sites[%d]", len(r.sites))}
 	var names []string
@@ -102,10 +106,10 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, hidden []string,
 		}
 	}
 	for _, text := range hidden {
-		add("("+strings.Trim(text, "_0123456789")+")", text, false)
+		add("("+strings.Trim(strings.Split(text, ".")[0], "*_0123456789")+")", text, false)
 	}
 	position := r.fset.PositionFor(at, false)
-	where := fmt.Sprintf("%s%s:%d", r.source.shortFolder, filepath.Base(position.Filename), position.Line)
+	where := fmt.Sprint(r.source.shortFolder, filepath.Base(position.Filename), ":", position.Line)
 	r.siteCount++
 	if r.twins[where]++; r.twins[where] > 1 {
 		more += fmt.Sprintf(", Name: %q", fmt.Sprint(where, "#", r.twins[where]))
@@ -115,8 +119,8 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, hidden []string,
 	return strings.Join(arguments, ", ")
 }
 
-// at notes the place and its live variables in the frame.
-func (r *rewriter) at(place token.Pos) string {
+// at notes the place and its live variables in the frame. `code` runs next, and may be nil.
+func (r *rewriter) at(place token.Pos, code ast.Node) string {
 	r.function.hasFrame = true
 	var hidden []string
 	for _, one := range r.function.loops {
@@ -124,7 +128,11 @@ func (r *rewriter) at(place token.Pos) string {
 			hidden = append(hidden, one.hidden)
 		}
 	}
-	return "__f.At(" + r.site(place, r.live(r.function, place), hidden, "") + ")"
+	for _, e := range r.temporaries(code) {
+		r.kept[e] = r.newRange()
+		hidden = append(hidden, "*"+r.kept[e]+".Cleared()")
+	}
+	return "__f.At(" + r.site(place, r.live(r.function, place), "", hidden...) + ")"
 }
 
 // noting returns an expression in the head of a statement, with its own At if it may wait.
@@ -132,7 +140,7 @@ func (r *rewriter) noting(e ast.Expr) string {
 	if !r.waits(e) {
 		return r.text(e)
 	}
-	return fmt.Sprintf("__s.After(%s, %s)", r.at(e.Pos()), r.text(e))
+	return fmt.Sprintf("__s.After(%s, %s)", r.at(e.Pos(), e), r.text(e))
 }
 
 func (r *rewriter) text(n ast.Node) string {
@@ -140,6 +148,10 @@ func (r *rewriter) text(n ast.Node) string {
 		return ""
 	}
 	r.position = n.Pos()
+	if hidden := r.kept[n]; hidden != "" {
+		delete(r.kept, n)
+		return fmt.Sprintf("__s.Keep(&%s, %s)", hidden, r.text(n))
+	}
 	switch n := n.(type) {
 	case *ast.Ident:
 		return r.identifier(n)
@@ -206,7 +218,7 @@ func (r *rewriter) selector(n *ast.SelectorExpr) string {
 		if imported, ok := r.named(n.X).(*types.PkgName); ok {
 			r.file.isUsed[imported.Name()+" "+imported.Imported().Path()] = true
 		}
-		return r.text(n.X) + r.raw(n.X.End(), n.End())
+		return r.receiver(n) + r.raw(n.X.End(), n.End())
 	})
 }
 
@@ -215,7 +227,7 @@ func (r *rewriter) closure(text string, n ast.Node) string {
 	if variables == nil {
 		return text
 	}
-	return fmt.Sprintf("__s.Closure(%s, %s)", text, r.site(n.Pos(), variables, nil, ""))
+	return fmt.Sprintf("__s.Closure(%s, %s)", text, r.site(n.Pos(), variables, ""))
 }
 
 // callee returns a function that is called at once, so no variable ever holds it.

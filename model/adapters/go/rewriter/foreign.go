@@ -11,6 +11,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"sort"
 	"strings"
 )
 
@@ -33,8 +34,8 @@ func (w *workspace) standIns(importPath string) map[string]bool {
 const (
 	noFiles = "files are not simulated. Put another function in the place of this one, or of its " +
 		"caller, with sim.Replace; let it keep the data in the node's Disk, or open a log as os.Stderr"
-	noSockets = "only net/rpc is simulated; let the adapter pass in a transport that uses sim.Call, " +
-		"or put one in the place of yours with sim.Replace"
+	noSockets = "only net/rpc is simulated; let the adapter pass in a transport that uses " +
+		"sim.Call, or put one in the place of yours with sim.Replace"
 	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"
 	noWaits  = "it would wait outside the scheduler; use a channel, or sim.Replace"
 	noOrder  = "its order is random; use a range loop"
@@ -98,12 +99,13 @@ func nameOf(o types.Object) string {
 
 func hasName(list, name string) bool {
 	typeName, _, _ := strings.Cut(name, ".")
-	return strings.Contains(" "+list+" ", " "+name+" ") || strings.Contains(" "+list, " "+typeName+".*")
+	return strings.Contains(" "+list+" ", " "+name+" ") ||
+		strings.Contains(" "+list, " "+typeName+".*")
 }
 
-func hasChannel(tuple *types.Tuple) bool {
+func has[Kind types.Type](tuple *types.Tuple) bool {
 	for i := 0; i < tuple.Len(); i++ {
-		if is[*types.Chan](tuple.At(i).Type()) {
+		if is[Kind](tuple.At(i).Type()) {
 			return true
 		}
 	}
@@ -126,11 +128,57 @@ func (r *rewriter) refusal(f *types.Func) string {
 		return fmt.Sprintf("%s.%s is not supported: %s", f.Pkg().Name(), name, one.why)
 	}
 	signature := f.Type().(*types.Signature)
-	if !r.isStandard(path) && (hasChannel(signature.Params()) || hasChannel(signature.Results())) {
-		return fmt.Sprintf("%s.%s is not supported: its channel needs the package to be rewritten; "+
-			"add %s %s to the adapter", f.Pkg().Name(), name, rewriteDirective, path)
+	if r.isStandard(path) {
+		return ""
+	}
+	if has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
+		has[*types.Signature](signature.Params()) && r.listed[path].startsGoroutines {
+		return fmt.Sprintf("%s.%s is not supported: its package has channels or goroutines of its "+
+			"own; add %s %s to the adapter", f.Pkg().Name(), name, rewriteDirective, withoutVendor(path))
 	}
 	return ""
+}
+
+// refusedMethods finds the refused methods of all types that the code has, by their names. The
+// user's own interface may hide such a type.
+func (r *rewriter) refusedMethods() map[string][]*types.Func {
+	all, isSeen := map[string][]*types.Func{}, map[*types.Named]bool{}
+	for _, kind := range r.info.Types {
+		t := kind.Type
+		if pointer, ok := t.(*types.Pointer); ok {
+			t = pointer.Elem()
+		}
+		named, ok := t.(*types.Named)
+		if !ok || isSeen[named] || r.isSource[named.Obj().Pkg()] {
+			continue
+		}
+		isSeen[named] = true
+		for i := 0; i < named.NumMethods(); i++ {
+			if m := named.Method(i); m.Exported() && r.refusal(m) != "" {
+				all[m.Name()] = append(all[m.Name()], m)
+			}
+		}
+	}
+	for _, list := range all {
+		sort.Slice(list, func(i, j int) bool { return keyOf(list[i]) < keyOf(list[j]) })
+	}
+	return all
+}
+
+// receiver returns the operand of a selector.
+func (r *rewriter) receiver(n *ast.SelectorExpr) string {
+	text := r.text(n.X)
+	f, isMethod := r.info.Uses[n.Sel].(*types.Func)
+	operand := r.info.Types[n.X]
+	if !isMethod || !operand.IsValue() || !types.IsInterface(operand.Type) {
+		return text
+	}
+	for _, m := range r.hiddenMethods[f.Name()] {
+		typeName, _, _ := strings.Cut(nameOf(m), ".")
+		text = fmt.Sprintf("__s.RefusedType(%s, %q, %q)", text, m.Pkg().Name()+"."+typeName,
+			r.refusal(m))
+	}
+	return text
 }
 
 func (r *rewriter) isStandard(path string) bool {
@@ -158,12 +206,13 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 	case isGlobal && r.hasStandIn(path, o.Name()):
 		text = r.file.standIn(path) + "." + o.Name()
 	case isGlobal && path == "os" && o.Name() == "Stdin":
-		text = fmt.Sprintf("(*__s.RefusedValue(&%s, %q))", plain(), "os.Stdin is not supported: "+noSystem)
+		text = fmt.Sprintf("(*__s.RefusedValue(&%s, %q))", plain(),
+			"os.Stdin is not supported: let the adapter make the node without its console")
 	case isFunction && r.refusal(f) != "" && isGeneric(f):
 		fail("%s: %s", r.place(r.fset.Position(r.position)), r.refusal(f))
 	case isFunction && r.refusal(f) != "":
 		text = fmt.Sprintf("__s.Refused(%s, %q)", plain(), r.refusal(f))
-	case isFunction && strings.HasPrefix(o.Name(), "Fatal") && f.Type().(*types.Signature).Results() == nil:
+	case isFunction && isFatal(f):
 		text = fmt.Sprintf("__s.Fatal(%s, %q)", plain(), o.Pkg().Name()+"."+o.Name())
 	default:
 		text = plain()
@@ -173,6 +222,10 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 		return fmt.Sprintf("__s.Replaced(%q, %s)", keyOf(o), text)
 	}
 	return text
+}
+
+func isFatal(f *types.Func) bool {
+	return strings.HasPrefix(f.Name(), "Fatal") && f.Type().(*types.Signature).Results() == nil
 }
 
 func isGeneric(f *types.Func) bool { return f.Type().(*types.Signature).TypeParams().Len() > 0 }

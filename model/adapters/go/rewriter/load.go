@@ -37,7 +37,8 @@ type listedPackage struct {
 	Module                                    *struct{ Path, GoVersion string }
 	Error                                     *struct{ Pos, Err string }
 
-	path string // in the workspace
+	path             string // in the workspace
+	startsGoroutines bool
 }
 
 // A sourcePackage is one that we rewrite.
@@ -72,7 +73,7 @@ func (p *listedPackage) version() (minor int) {
 }
 
 func (w *workspace) list(environment ...string) (all []*listedPackage, problem string) {
-	output := must(w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", buildTag, "."))
+	output := must(w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", buildTag))
 	for reader := json.NewDecoder(bytes.NewReader(output)); reader.More(); {
 		p := &listedPackage{}
 		check(reader.Decode(p))
@@ -99,7 +100,8 @@ func (w *workspace) listPackages() []*listedPackage {
 		environment = []string{"GO111MODULE=off", "GOFLAGS=", "GOPATH=" + gopath}
 	}
 	all, problem := w.list(environment...)
-	if place := strings.LastIndex(w.folder, "/src/"); problem != "" && environment != nil && place > 0 {
+	place := strings.LastIndex(w.folder, "/src/")
+	if problem != "" && environment != nil && place > 0 {
 		all, problem = w.list(append(environment, "GOPATH="+w.folder[:place]+":"+gopath)...)
 	}
 	if problem != "" {

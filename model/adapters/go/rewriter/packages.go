@@ -45,7 +45,8 @@ type initialisation struct {
 // `isProgram`: the root is a package main, which runs alone.
 func rewrite(p *project, isProgram bool) {
 	r := &rewriter{analysis: analyse(p), standInNames: map[string]map[string]bool{},
-		twins: map[string]int{}}
+		twins: map[string]int{}, kept: map[ast.Node]string{}}
+	r.hiddenMethods = r.refusedMethods()
 	entry := "__s.Run(__main)"
 	if !isProgram {
 		r.adapter = r.findAdapter()
@@ -75,15 +76,16 @@ func (r *rewriter) findAdapter() (found *ast.FuncDecl) {
 	for _, parsed := range r.root.files {
 		for _, declaration := range parsed.Decls {
 			f, _ := declaration.(*ast.FuncDecl)
+			isPlain := f != nil && f.Recv == nil && f.Type.Params.NumFields() == 0 && f.Name.Name != "init"
 			ast.Inspect(declaration, func(n ast.Node) bool {
-				if call, ok := n.(*ast.CallExpr); ok && r.isOfSim(call.Fun, "Main") {
-					if f == nil || f.Recv != nil || f.Type.Params.NumFields() > 0 || f.Name.Name == "init" ||
-						found != nil {
-						fail("%s: accepted: one call of sim.Main, in a plain function such as func scrutineer()",
-							r.place(r.fset.Position(call.Pos())))
-					}
-					found = f
+				call, ok := n.(*ast.CallExpr)
+				if !ok || !r.isOfSim(call.Fun, "Main") {
+					return true
+				} else if !isPlain || found != nil {
+					fail("%s: accepted: one call of sim.Main, in a plain function such as func scrutineer()",
+						r.place(r.fset.Position(call.Pos())))
 				}
+				found = f
 				return true
 			})
 		}
@@ -268,9 +270,9 @@ __s.AddPackage(__s.Package{Path: %q, Folder: %q, ShortFolder: %q, Resets: []func
 Initialise: func() { %s }, Globals: []__s.Global{%s},
 Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
 }
-`, r.source.Name, list(r.sites), r.source.path, r.source.Dir, r.source.shortFolder, list(steps.resets),
-		strings.Join(append(calls, steps.functions...), "; "), list(steps.globals), list(constants),
-		list(typeList))
+`, r.source.Name, list(r.sites), r.source.path, r.source.Dir, r.source.shortFolder,
+		list(steps.resets), strings.Join(append(calls, steps.functions...), "; "), list(steps.globals),
+		list(constants), list(typeList))
 }
 
 func (r *rewriter) entryText(entry string) string {

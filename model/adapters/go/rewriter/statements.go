@@ -26,7 +26,7 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	if branch, ok := n.(*ast.BranchStmt); ok && r.goesBack(branch) {
 		before = r.mayRest(n.Pos())
 	} else if r.waits(head(n)) {
-		before = r.at(n.Pos()) + "; "
+		before = r.at(n.Pos(), head(n)) + "; "
 	}
 	switch n := n.(type) {
 	case *ast.EmptyStmt:
@@ -72,7 +72,7 @@ func (r *rewriter) isTarget(label *ast.Ident, ofGoto bool) (is bool) {
 }
 
 func (r *rewriter) mayRest(at token.Pos) string {
-	return fmt.Sprintf("if __s.Spins() { %s; __s.Rest() }; ", r.at(at))
+	return fmt.Sprintf("if __s.Spins() { %s; __s.Rest() }; ", r.at(at, nil))
 }
 
 func (r *rewriter) statements(list []ast.Stmt) string {
@@ -142,143 +142,6 @@ func (r *rewriter) typeGuard(guard ast.Stmt) string {
 	return r.noting(unparen(guard.(*ast.ExprStmt).X).(*ast.TypeAssertExpr).X) + ".(type)"
 }
 
-func (r *rewriter) enter(one loop) (leave func()) {
-	f := r.function
-	f.loops = append(f.loops, one)
-	return func() { f.loops = f.loops[:len(f.loops)-1] }
-}
-
-func (r *rewriter) forLoop(n *ast.ForStmt) string {
-	first, repeated := r.text(n.Init), n.Pos()
-	if n.Init != nil {
-		repeated = n.Init.End()
-	}
-	defer r.enter(loop{repeated: repeated, renewed: n.Body.Pos()})()
-	post, rest := r.text(n.Post), ""
-	if r.waits(n.Post) {
-		post = fmt.Sprintf("func() { %s; %s }()", r.at(n.Post.Pos()), post)
-	}
-	if r.maySpin(n) {
-		rest = r.mayRest(n.Body.Pos())
-	}
-	condition := r.noting(n.Cond)
-	if declared, ok := n.Init.(*ast.AssignStmt); ok && declared.Tok == token.DEFINE {
-		if names := r.renewedByHand(declared.Lhs...); names != nil {
-			hidden, addresses := r.newRange(), "&"+strings.Join(names, ", &")
-			rest += fmt.Sprintf("%s%s.Over = __s.Values{%s}; ", copies(names), hidden, addresses)
-			post = fmt.Sprintf("func() { %s.CopyTo(%s); %s }()", hidden, addresses, post)
-		}
-	}
-	return fmt.Sprintf("for %s; %s; %s { %s%s }", first, condition, post, rest, r.text(n.Body))
-}
-
-// Since Go 1.22 each turn of a loop has its own variables. If go.mod asks for that and the compiler
-// is older, each turn copies them.
-func (r *rewriter) renewedByHand(declared ...ast.Expr) (names []string) {
-	for _, e := range declared {
-		if r.source.version() > 21 && toolchain <= 21 && !isBlank(e) {
-			names = append(names, r.text(e))
-		}
-	}
-	return names
-}
-
-func copies(names []string) (text string) {
-	for _, name := range names {
-		text += fmt.Sprintf("%s := %s; _ = %s; ", name, name, name)
-	}
-	return text
-}
-
-func (r *rewriter) newRange() string {
-	r.function.ranges++
-	return fmt.Sprint("__range", r.function.ranges-1)
-}
-
-func (r *rewriter) rangeBody(n *ast.RangeStmt) string {
-	if n.Tok != token.DEFINE {
-		return r.text(n.Body)
-	}
-	return copies(r.renewedByHand(n.Key, n.Value)) + r.text(n.Body)
-}
-
-func isBlank(e ast.Expr) bool {
-	name, ok := e.(*ast.Ident)
-	return e == nil || ok && name.Name == "_"
-}
-
-// rangeLoop also returns a statement that has to come before the loop and its label.
-func (r *rewriter) rangeLoop(n *ast.RangeStmt) (before, text string) {
-	kind := r.info.Types[n.X]
-	if is[*types.Chan](kind.Type) {
-		return "", r.channelLoop(n)
-	}
-	over := r.moved(n.X)
-	isMap := is[*types.Map](kind.Type)
-	hidden, first := "", ""
-	// The frame of an iterator has the position of a loop over a function.
-	if isMap || r.waits(n.Body) && !is[*types.Signature](kind.Type) {
-		hidden = r.newRange()
-	}
-	defer r.enter(loop{n.Body.Pos(), n.Pos(), hidden})()
-	variables := ""
-	if n.Key != nil {
-		variables = r.text(n.Key)
-		if n.Value != nil {
-			variables += ", " + r.text(n.Value)
-		}
-		variables += " " + n.Tok.String()
-	}
-	switch {
-	case isMap:
-		over = fmt.Sprintf("__s.RangeMap(&%s, %s)", hidden, over)
-		variables, first = r.mapVariables(n, hidden, variables)
-	case hidden == "":
-	// Go does not evaluate an array that gives only its length, and a constant has no type yet.
-	case kind.Value != nil || isBlank(n.Value) && (is[*types.Array](kind.Type) || is[*types.Pointer](kind.Type)):
-		before, first = hidden+".Turn = 0; ", hidden+".Turn++; "
-	default:
-		over, first = fmt.Sprintf("__s.Keep(&%s, %s)", hidden, over), hidden+".Turn++; "
-	}
-	return before, fmt.Sprintf("for %s range %s { %s%s }", variables, over, first, r.rangeBody(n))
-}
-
-// mapVariables returns the variables of the real loop, and the statements that overwrite them.
-func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (variables, first string) {
-	names, addresses := []string{"_", "_"}, []string{"__s.Nothing", "__s.Nothing"}
-	var targets, values []string
-	for i, e := range []ast.Expr{n.Key, n.Value} {
-		if isBlank(e) {
-			continue
-		}
-		if names[i] = r.text(e); n.Tok == token.ASSIGN {
-			targets, names[i] = append(targets, names[i]), fmt.Sprint("__entry", i)
-			values = append(values, names[i])
-		}
-		addresses[i] = "&" + names[i]
-	}
-	first = fmt.Sprintf("if !%s.Next(%s) { break }; ", hidden, strings.Join(addresses, ", "))
-	if targets == nil {
-		return declared, first
-	}
-	return strings.Join(names, ", ") + " :=",
-		first + strings.Join(targets, ", ") + " = " + strings.Join(values, ", ") + "; "
-}
-
-func (r *rewriter) channelLoop(n *ast.RangeStmt) string {
-	over, hidden := r.moved(n.X), fmt.Sprint("__channel", len(r.function.loops))
-	defer r.enter(loop{n.Body.Pos(), n.Pos(), hidden})()
-	declared, first := "_", ""
-	if !isBlank(n.Key) {
-		first = fmt.Sprintf("%s = %s.Value; ", r.text(n.Key), hidden)
-		if n.Tok == token.DEFINE {
-			declared = r.text(n.Key)
-		}
-	}
-	return fmt.Sprintf("for %s, %s := __s.RangeChannel(%s); %s && %s.Next(); { %s%s }", hidden,
-		declared, over, r.at(n.Pos()), hidden, first, r.rangeBody(n))
-}
-
 func (r *rewriter) sendCase(n *ast.SendStmt) string {
 	return fmt.Sprintf("__s.Out(%s)(%s)", r.moved(n.Chan), r.moved(n.Value))
 }
@@ -287,7 +150,9 @@ func (r *rewriter) sendCase(n *ast.SendStmt) string {
 func (r *rewriter) selection(n *ast.SelectStmt) string {
 	var names, cases []string
 	arguments, clauses, hasDefault := "", "", false
-	receive := func(e ast.Expr) string { return "__s.In(" + r.moved(unparen(e).(*ast.UnaryExpr).X) + ")" }
+	receive := func(e ast.Expr) string {
+		return "__s.In(" + r.moved(unparen(e).(*ast.UnaryExpr).X) + ")"
+	}
 	for _, one := range n.Body.List {
 		clause := one.(*ast.CommClause)
 		name, label := fmt.Sprint("__case", len(names)), fmt.Sprintf("case %d: ", len(names))
@@ -358,7 +223,7 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 		more += ", Unlocks: __s.Yes"
 	}
 	return fmt.Sprintf("{ %s__s.Go(func() { %s%s }, %s) }", first, r.line(n.Pos()), text,
-		r.site(n.Pos(), r.captured(call.Fun), hidden, more))
+		r.site(n.Pos(), r.captured(call.Fun), more, hidden...))
 }
 
 // typeFromUse names the type that a comparison or a shift gets from the parameter; else "".
@@ -368,70 +233,9 @@ func (r *rewriter) typeFromUse(e ast.Expr) string {
 	default:
 		return ""
 	}
-	if t, ok := r.info.TypeOf(e).(*types.Basic); ok && t.Kind() > types.Int && isBasic(t, types.IsInteger) {
+	t, ok := r.info.TypeOf(e).(*types.Basic)
+	if ok && t.Kind() > types.Int && isBasic(t, types.IsInteger) {
 		return t.Name()
 	}
 	return r.ownBasicType(r.info.TypeOf(e))
-}
-
-// afterWrites lets a trace show what a statement has written, unless only its function can see it.
-func (r *rewriter) afterWrites(n ast.Stmt) string {
-	var targets []ast.Expr
-	switch n := n.(type) {
-	case *ast.AssignStmt, *ast.IncDecStmt:
-		targets = r.writtenBy(n)
-	case *ast.ExprStmt:
-		targets = r.writtenByCall(n.X)
-	}
-	var shown, values []string
-	hook := "Wrote"
-	for _, target := range targets {
-		name, isName := unparen(target).(*ast.Ident)
-		isLocal := isName && isLocalVariable(r.info.Uses[name])
-		if isLocal && r.info.Uses[name].Pos() > r.function.kind.Pos() || !r.isPure(target) {
-			continue
-		}
-		if shown, values = append(shown, types.ExprString(target)), append(values, r.text(target)); isLocal {
-			hook = "WroteCaptured"
-		}
-	}
-	if shown == nil || r.isInAdapter(n) {
-		return ""
-	}
-	return fmt.Sprintf("; if __s.Watching { %s__s.%s(%q, func() __s.Values { return __s.Values{%s} }) }",
-		r.line(n.Pos()), hook, strings.Join(shown, ", "), strings.Join(values, ", "))
-}
-
-// writtenByCall knows delete, and the functions and methods of sync/atomic.
-func (r *rewriter) writtenByCall(e ast.Expr) []ast.Expr {
-	call, ok := e.(*ast.CallExpr)
-	if !ok {
-		return nil
-	}
-	f, ok := r.named(call.Fun).(*types.Func)
-	if r.builtin(call) == "delete" {
-		return call.Args[:1]
-	} else if !ok || f.Pkg() == nil || f.Pkg().Path() != "sync/atomic" {
-		return nil
-	} else if method, ok := call.Fun.(*ast.SelectorExpr); ok && receiverOf(f) != nil {
-		return []ast.Expr{method.X}
-	} else if address, ok := call.Args[0].(*ast.UnaryExpr); ok && address.Op == token.AND {
-		return []ast.Expr{address.X}
-	}
-	return call.Args[:1]
-}
-
-// isPure says whether it does no harm to evaluate an expression once more.
-func (r *rewriter) isPure(e ast.Expr) bool {
-	isPure := !r.info.Types[e].IsType()
-	ast.Inspect(e, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.CallExpr:
-			isPure = isPure && (r.info.Types[n.Fun].IsType() || r.builtin(n) == "len")
-		case *ast.UnaryExpr:
-			isPure = isPure && n.Op != token.ARROW
-		}
-		return isPure
-	})
-	return isPure
 }

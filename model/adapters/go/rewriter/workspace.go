@@ -72,6 +72,9 @@ func (w *workspace) run(folder string, environment []string, words ...string) ([
 	command.Stderr = &complaint
 	output, err := command.Output()
 	if err != nil && complaint.Len() > 0 {
+		if strings.Contains(complaint.String(), "parsing go.mod") {
+			complaint.WriteString("if it needs a newer Go, install that, and set GO to its path")
+		}
 		err = fmt.Errorf("%s", strings.TrimSpace(complaint.String()))
 	}
 	return output, err
@@ -89,8 +92,11 @@ func (w *workspace) write(importPath, name string, content []byte) {
 	check(os.WriteFile(file, content, 0o666))
 }
 
-// Only a GOPATH enforces such a comment.
-var importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
+var (
+	// Only a GOPATH enforces such a comment.
+	importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
+	goStatement   = regexp.MustCompile(`(?m)(^|[{;])\s*go [\w.]+\(|\.AfterFunc\(`)
+)
 
 func (w *workspace) copyFiles(p *listedPackage, lists ...[]string) {
 	for _, list := range lists {
@@ -98,6 +104,7 @@ func (w *workspace) copyFiles(p *listedPackage, lists ...[]string) {
 			content := must(os.ReadFile(filepath.Join(p.Dir, name)))
 			if strings.HasSuffix(name, ".go") {
 				content = importComment.ReplaceAll(content, []byte("$1"))
+				p.startsGoroutines = p.startsGoroutines || goStatement.Match(content)
 			}
 			w.write(p.path, name, content)
 		}

@@ -173,6 +173,13 @@ func TrySelect(cases ...*Case) int { return selectAmong(cases, true) }
 
 func selectAmong(cases []*Case, hasDefault bool) int {
 	g := me
+	// In an event loop, a send has the role of a lock.
+	for _, one := range cases {
+		if one.isSend {
+			mayBeDelayed("send")
+			break
+		}
+	}
 	g.IsFresh = false
 	ready := make([]int, 0, 8)
 	for i, one := range cases {

@@ -172,7 +172,8 @@ func notePanic(cause any) {
 	}
 	text := ""
 	Outside(func() { text = fmt.Sprint(cause) })
-	if strings.HasPrefix(text, "interface conversion: net.") && strings.Contains(text, ", not *net.") {
+	if strings.HasPrefix(text, "interface conversion: net.") &&
+		strings.Contains(text, ", not *net.") {
 		Live.Unsupported = Callers() + ": a listener or a connection has only the methods of its " +
 			"interface here; put another function in the place of this one with sim.Replace"
 	} else {

@@ -34,7 +34,7 @@ func (m *RWMutex) Take(reads bool) {
 	if g == outside || Live.isEnding {
 		return
 	}
-	mayBeDelayed()
+	mayBeDelayed("lock")
 	for !m.Try(reads) {
 		g.lock, g.reads = m, reads
 		Park(&m.mark)

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // The user's code may give its own meaning to string, true and nil, so rewritten code uses these.
@@ -62,6 +63,12 @@ func init() {
 	Output, os.Stderr = os.NewFile(uintptr(copied), "output"), os.Stdout
 	printTo(null)
 	log.SetOutput(os.Stdout)
+	// Whatever gets past the rewriter can open no file, socket or pipe to a process. Go's timers need
+	// a file of their own, which the first sleep opens.
+	time.Sleep(time.Nanosecond)
+	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 3, Max: 3}); err != nil {
+		failToLoad("the limit on open files cannot be lowered: " + err.Error())
+	}
 }
 
 func printTo(file *os.File) {
@@ -173,7 +180,15 @@ func Refused[F any](f F, why string) F {
 	return instead(f, func([]reflect.Value) { Refuse(why) })
 }
 
-// RefusedValue stands around such a variable.
+// RefusedType stands around an interface whose method is refused for this type.
+func RefusedType[T any](value T, name, why string) T {
+	if t := reflect.TypeOf(value); t != nil && strings.TrimPrefix(t.String(), "*") == name {
+		Refuse(why)
+	}
+	return value
+}
+
+// RefusedValue stands around a variable that would reach the real system.
 func RefusedValue[T any](value *T, why string) *T {
 	Refuse(why)
 	return value

@@ -7,7 +7,7 @@ import (
 	"sort"
 )
 
-// Range is what a range loop knows.
+// Range is what a range loop knows. It also serves for a temporary.
 type Range struct {
 	Over any
 	Turn int
@@ -22,6 +22,12 @@ type entry struct{ key, value reflect.Value }
 func Keep[T any](r *Range, over T) T {
 	*r = Range{Over: over}
 	return over
+}
+
+// Cleared forgets the value from the last time that the statement ran.
+func (r *Range) Cleared() *Range {
+	*r = Range{}
+	return r
 }
 
 // CopyTo gives a loop's own variables the values of their copies, whose addresses are in Over.

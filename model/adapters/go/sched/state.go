@@ -24,6 +24,9 @@ var (
 	dumps       int
 )
 
+// ExactMemory is the age up to which the exact clock tells time stamps apart.
+const ExactMemory = time.Minute
+
 // State returns the state as JSON, without some goroutines.
 func State(without ...*Goroutine) string {
 	stateDumper.everything(without)
@@ -297,13 +300,12 @@ func (d *dumper) mark(m *Mark) {
 // Each timeout lets more time pass than any timer lasts. So of a stamp in the past, only its order
 // among the others matters.
 func (d *dumper) stamp(t time.Duration) {
-	const memory = time.Minute // of the exact clock
 	switch age := Live.Now - t; {
 	case age == 0:
 		d.put(`"now"`)
 	case age < 0:
 		d.put(`"now + ` + (-age).String() + `"`)
-	case IsClockExact && age < memory:
+	case IsClockExact && age < ExactMemory:
 		d.put(`"now - ` + age.String() + `"`)
 	default:
 		d.put(`"past"`)

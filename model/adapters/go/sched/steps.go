@@ -99,10 +99,10 @@ func (g *Goroutine) Release() {
 }
 
 // A delay inside a lock would only let the others wait for that lock.
-func mayBeDelayed() {
+func mayBeDelayed(what string) {
 	g := me
 	if !g.IsFresh && len(g.locks) == 0 && choose(2, g.site()) == 1 {
-		g.hold(g.name() + " is delayed before the lock at " + g.Where())
+		g.hold(g.name() + " is delayed before the " + what + " at " + g.Where())
 		Park(nil)
 	}
 	g.IsFresh = false
@@ -193,7 +193,10 @@ func freezeTwins(twinsMax int) {
 			}
 		}
 		g := one.goroutine
-		if g != nil && g.mayFreeze() && g.birthStep < Live.number && Live.hasBorn(g.born) && younger > 0 && (younger >= twinsMax || g.waitsForTimer()) {
+		if g == nil || !g.mayFreeze() || g.birthStep == Live.number || !Live.hasBorn(g.born) {
+			continue
+		}
+		if younger > 0 && (younger >= twinsMax || g.waitsForTimer()) {
 			Bound("equal goroutines pile up at " + g.Where() + ", so the oldest never runs again")
 			g.Freeze()
 		}

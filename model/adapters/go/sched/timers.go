@@ -49,8 +49,10 @@ func AfterFunc(length time.Duration, f func()) *Timer {
 
 // Sleep is time.Sleep.
 func Sleep(length time.Duration) {
-	// A handler that sleeps before all else is the same as a slower network.
-	if length <= 0 || me.Serves != "" && me.IsFresh && me.turns == 0 {
+	// A handler that sleeps before all else mostly plays a slow network. But it may have read
+	// something without a lock, so it is a choice that the sleep lasts.
+	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0
+	if length <= 0 || isFirst && choose(2, me.site()) == 0 {
 		Poll()
 		return
 	}
@@ -108,7 +110,9 @@ func (t *Timer) Fire() {
 }
 
 // IsLike says whether two timers fire together.
-func (t *Timer) IsLike(other *Timer) bool { return t.Site == other.Site && t.Length == other.Length }
+func (t *Timer) IsLike(other *Timer) bool {
+	return t.Site == other.Site && t.Length == other.Length
+}
 
 func (t *Timer) fire() {
 	if t.When = Live.Now + t.Length; !t.repeats {

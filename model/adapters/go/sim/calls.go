@@ -41,7 +41,7 @@ type openCall struct {
 func messageOf(tree any) *message {
 	m := &message{members: tree.(map[string]any)}
 	call := m.members
-	if repeated, isReply := m.members["(call)"]; isReply {
+	if repeated, isReply := m.members["in_reply_to"]; isReply {
 		m.isReply, call = true, repeated.(map[string]any)
 	}
 	text, _ := json.Marshal(call) // it sorts the members
@@ -199,7 +199,7 @@ func (l *life) handle(m *message) []byte {
 	} else {
 		body = bodyOf(m.method+"Reply", reply)
 	}
-	return append(append(append(body, `"(call)":`...), m.call...), '}')
+	return append(append(append(body, `"in_reply_to":`...), m.call...), '}')
 }
 
 // To ask a type for its methods takes longer than all the rest of a call.

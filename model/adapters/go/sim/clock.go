@@ -16,6 +16,7 @@ import (
 const (
 	longestTimer = time.Hour
 	roundsMax    = 4096  // code may count a thousand ticks to one timeout
+	stopsMax     = 4     // timers before which a step may end
 	firingsMax   = 50000 // in one round of the exact clock
 )
 
@@ -29,14 +30,17 @@ func (l *life) passTime() {
 		return sched.Settle() && (sched.Live.IsOver() || len(sched.Live.Held) != held ||
 			l.hasSentBeyond(open) || l.view().text != view)
 	}
-	last := ""
+	last, begin := "", sched.Live.Now
 	for round := 1; round <= roundsMax; round++ {
 		timers := timersInReach()
 		if len(timers) == 0 || passRound(timers, round == 1, shows) || len(l.sent) > 0 {
 			return
 		}
+		if sched.IsClockExact && sched.Live.Now-begin > sched.ExactMemory {
+			return
+		}
 		// A dump takes long, so only a few rounds look whether the node goes round in a circle.
-		if round > 1 && round&(round-1) == 0 && !sched.IsClockExact {
+		if round > 1 && round&(round-1) == 0 {
 			state := sched.State()
 			if state == last {
 				return
@@ -57,32 +61,47 @@ func timersInReach() []*sched.Timer {
 	return all
 }
 
-// passRound returns true as soon as a timer shows.
+// passRound returns true as soon as a timer shows, or the step ends before one.
 func passRound(timers []*sched.Timer, mayChoose bool, shows func(*sched.Timer) bool) bool {
-	if sched.IsClockExact {
-		end := sched.Live.Now
-		for _, t := range timers {
-			if t.When > end {
-				end = t.When
-			}
-		}
-		for k := 0; k < firingsMax; k++ {
-			t := sched.Earliest()
-			if t == nil || t.When > end {
-				break
-			}
-			if sched.Live.Now = t.When; shows(t) {
+	// A vote or a lease may run out in silence, and a message may come before the next timer.
+	stops := 0
+	ends := func(t *sched.Timer) bool {
+		if mayChoose && t.IsAwaited() && stops < stopsMax {
+			if stops++; sched.Choose(2) == 1 {
+				sched.Say(fmt.Sprint("time passes, but ", t, " does not fire yet"))
 				return true
 			}
 		}
-		return false
+		return shows(t)
+	}
+	if sched.IsClockExact {
+		return passExactly(timers, ends)
 	}
 	sched.Live.Now += longestTimer
 	if mayChoose {
 		timers = withChosenFirst(timers)
 	}
 	for _, t := range timers {
-		if t.IsDue() && shows(t) {
+		if t.IsDue() && ends(t) {
+			return true
+		}
+	}
+	return false
+}
+
+func passExactly(timers []*sched.Timer, ends func(*sched.Timer) bool) bool {
+	end := sched.Live.Now
+	for _, t := range timers {
+		if t.When > end {
+			end = t.When
+		}
+	}
+	for k := 0; k < firingsMax; k++ {
+		t := sched.Earliest()
+		if t == nil || t.When > end {
+			break
+		}
+		if sched.Live.Now = t.When; ends(t) {
 			return true
 		}
 	}

@@ -1,5 +1,5 @@
 // Values as JSON and back, for messages and disks. Package encoding/json would not do: it follows
-// tags that gob ignores, loses the type inside an interface, and skips the private fields of a disk.
+// tags that gob ignores, loses the type inside an interface, and skips a disk's private fields.
 
 package sim
 

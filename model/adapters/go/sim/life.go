@@ -173,7 +173,8 @@ func (l *life) noteDisk() {
 	}
 	point := crashPoint{len(l.sent), l.diskText()}
 	// The network may lose any message, so the later of two points with one disk stands for both.
-	if last := len(l.crashPoints) - 1; last >= 0 && bytes.Equal(l.crashPoints[last].disk, point.disk) {
+	last := len(l.crashPoints) - 1
+	if last >= 0 && bytes.Equal(l.crashPoints[last].disk, point.disk) {
 		l.crashPoints = l.crashPoints[:last]
 	}
 	l.crashPoints = append(l.crashPoints, point)

@@ -15,7 +15,11 @@ type view struct {
 	text, role, term string
 }
 
-func (v view) leads() bool { return strings.HasSuffix(strings.ToLower(v.role), "leader") }
+// This chooses only the names of inputs, and who gets a write. Scrutineer reads the role itself.
+func (v view) leads() bool {
+	before, _, isThere := strings.Cut(strings.ToLower(v.role), "leader")
+	return isThere && !strings.Contains(before, "not") && !strings.Contains(before, "non")
+}
 
 // read calls the adapter's View or Disk. A panic there is the adapter's, and so no finding.
 func read(what string, f func()) {

@@ -16,6 +16,7 @@ import (
 	"runtime/debug"
 	"strconv"
 	"strings"
+	"time"
 
 	"scrutineer/sched"
 )
@@ -71,6 +72,7 @@ func serve(p *program) {
 	defer runtime.KeepAlive(make([]byte, 2<<20))
 	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(sched.Output, 1<<16)
 	parsed := map[string]*request{} // the same few requests come again and again
+	flushed := time.Now()
 	for {
 		line, err := in.ReadBytes('\n')
 		if err != nil {
@@ -82,9 +84,12 @@ func serve(p *program) {
 			parsed[string(line)] = r
 		}
 		_, _ = out.Write(append(p.answer(r), '\n')) // Flush repeats the error
-		// Requests may come ahead, and then one write carries many answers.
-		if in.Buffered() == 0 && out.Flush() != nil {
-			return
+		// Requests may come ahead, and then one write carries many answers. But after a long silence
+		// Scrutineer takes the node for hung.
+		if in.Buffered() == 0 || time.Since(flushed) > 50*time.Millisecond {
+			if flushed = time.Now(); out.Flush() != nil {
+				return
+			}
 		}
 	}
 }
@@ -131,7 +136,7 @@ func (p *program) hello(r *request) []byte {
 		sched.ShowLogs()
 	}
 	text, _ := json.Marshal(Object{"version": 1, "name": p.name, "sentence": "ordinary Go",
-		"settings": declared, "assumes": p.assumptions(), "hides": []string{"(call)", "service"},
+		"settings": declared, "assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
 		"reports_pauses": true})
 	return text
 }
@@ -139,11 +144,11 @@ func (p *program) hello(r *request) []byte {
 func (p *program) assumptions() []string {
 	all := append([]string(nil), assumptions...)
 	all = append(all,
-		"a goroutine runs until it waits, but for max_delays delays at go or at a lock, other "+
-			"cases of a select, and other timers first",
+		"but for max_delays, a goroutine runs until it waits, a handler's first sleep takes no time, "+
+			"and time passes until the node sends or its view changes",
 		"maps are walked in the order of their keys, and random numbers are fixed",
-		"the open calls of a node fail together",
-		"temporaries inside a statement, and arrays that slices share, decide nothing")
+		"a dial succeeds, and the open calls of a node fail together",
+		"it decides nothing which slices share an array, or what a pending defer has evaluated")
 	if !sched.IsClockExact {
 		all = append(all, "a timeout is a long pause, after which short timers fire first")
 	}

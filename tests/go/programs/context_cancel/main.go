@@ -15,7 +15,7 @@ func main() {
 	sibling, cancelSibling := context.WithCancel(parent)
 	defer cancelChild()
 	fmt.Println(child.Value(key("a")), sibling.Value(key("a")), child.Value("a"))
-	fmt.Println(root.Done() == nil, context.TODO().Err(), child.Done() == child.Done())
+	fmt.Println(root.Done() == nil, context.Background().Err(), child.Done() == child.Done())
 	cancelSibling()
 	cancelSibling()
 	fmt.Println(sibling.Err(), parent.Err(), child.Err())

@@ -48,8 +48,8 @@ func DialTimeout(network, peer string, _ time.Duration) (net.Conn, error) {
 func (c connection) Read(bytes []byte) (int, error) { return c.Write(bytes) }
 
 func (connection) Write([]byte) (int, error) {
-	sched.Refuse("the bytes of a connection are not simulated; let the adapter replace the function " +
-		"that sends (sim.Replace) by one that uses sim.Call")
+	sched.Refuse("the bytes of a connection are not simulated; let the adapter replace the " +
+		"function that sends (sim.Replace) by one that uses sim.Call")
 	return 0, nil
 }
 

@@ -12,7 +12,8 @@ import (
 var Reader io.Reader = sched.Dice{}
 
 func Read(bytes []byte) (int, error) { return Reader.Read(bytes) }
-func Text() string                   { return fmt.Sprintf("RANDOMTEXTOFTHENODEWITHID%c", 'A'+sched.Node) }
+
+func Text() string { return fmt.Sprintf("RANDOMTEXTOFTHENODEWITHID%c", 'A'+sched.Node) }
 
 func Int(_ io.Reader, bound *big.Int) (*big.Int, error) {
 	if bound.BitLen() > 32 {

@@ -38,7 +38,8 @@ type Client struct {
 	isClosed bool
 }
 
-func Dial(_, address string) (*Client, error)            { return &Client{peer: sim.Number(address)}, nil }
+func Dial(_, address string) (*Client, error) { return &Client{peer: sim.Number(address)}, nil }
+
 func DialHTTP(network, address string) (*Client, error)  { return Dial(network, address) }
 func DialHTTPPath(_, address, _ string) (*Client, error) { return Dial("", address) }
 

@@ -1,0 +1,75 @@
+// Hooks after assignments, by which a trace shows what each line has changed.
+
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+)
+
+// afterWrites lets a trace show what a statement has written, unless only its function can see it.
+func (r *rewriter) afterWrites(n ast.Stmt) string {
+	var targets []ast.Expr
+	switch n := n.(type) {
+	case *ast.AssignStmt, *ast.IncDecStmt:
+		targets = r.writtenBy(n)
+	case *ast.ExprStmt:
+		targets = r.writtenByCall(n.X)
+	}
+	var shown, values []string
+	hook := "Wrote"
+	for _, target := range targets {
+		name, isName := unparen(target).(*ast.Ident)
+		isLocal := isName && isLocalVariable(r.info.Uses[name])
+		if isLocal && r.info.Uses[name].Pos() > r.function.kind.Pos() || !r.isPure(target) {
+			continue
+		}
+		shown, values = append(shown, types.ExprString(target)), append(values, r.text(target))
+		if isLocal {
+			hook = "WroteCaptured"
+		}
+	}
+	if shown == nil || r.isInAdapter(n) {
+		return ""
+	}
+	reader := "func() __s.Values { return __s.Values{" + strings.Join(values, ", ") + "} }"
+	return fmt.Sprintf("; if __s.Watching { %s__s.%s(%q, %s) }", r.line(n.Pos()), hook,
+		strings.Join(shown, ", "), reader)
+}
+
+// writtenByCall knows delete, and the functions and methods of sync/atomic.
+func (r *rewriter) writtenByCall(e ast.Expr) []ast.Expr {
+	call, ok := e.(*ast.CallExpr)
+	if !ok {
+		return nil
+	}
+	f, ok := r.named(call.Fun).(*types.Func)
+	if r.builtin(call) == "delete" {
+		return call.Args[:1]
+	} else if !ok || f.Pkg() == nil || f.Pkg().Path() != "sync/atomic" {
+		return nil
+	} else if method, ok := call.Fun.(*ast.SelectorExpr); ok && receiverOf(f) != nil {
+		return []ast.Expr{method.X}
+	} else if address, ok := call.Args[0].(*ast.UnaryExpr); ok && address.Op == token.AND {
+		return []ast.Expr{address.X}
+	}
+	return call.Args[:1]
+}
+
+// isPure says whether it does no harm to evaluate an expression once more.
+func (r *rewriter) isPure(e ast.Expr) bool {
+	isPure := !r.info.Types[e].IsType()
+	ast.Inspect(e, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.CallExpr:
+			isPure = isPure && (r.info.Types[n.Fun].IsType() || r.builtin(n) == "len")
+		case *ast.UnaryExpr:
+			isPure = isPure && n.Op != token.ARROW
+		}
+		return isPure
+	})
+	return isPure
+}
