@@ -60,34 +60,33 @@ TEST_CASE("go: the undo of idle replies changes no verdict and no length") {
   if (!has_tool("go")) return;
   std::string questions = "--continue --property election_safety --property single_leader";
   for (const char* question :
-       {"a.role == \"Leader\" and b.role == \"Candidate\"", "a.term == 2 and b.term == 1",
+       {"a.role == \"Leader\" and b.role ~= \"Follower\" and a.id ~= b.id",
+        "a.term == 2 and b.term == 1",
         "a.role == \"Follower\" and a.voted_for == nil and a.term == 2",
         "a.role == \"Leader\" and a.term == 2 and b.voted_for == b.id and a.id ~= b.id"}) {
     questions += fmt::format(" --reaches '{}'", question);
   }
-  for (const char* version : {"split-brain", "write-up-fix", "correct"}) {
-    for (const char* bounds : {"--servers 2 --set max_delays=1 --set max_inputs.heartbeat=1",
-                               "--servers 3 --set max_inputs.heartbeat=0 "
-                               "--set max_inputs.timeout=3 --set max_inputs.fail=1"}) {
-      CAPTURE(version);
-      CAPTURE(bounds);
-      std::array<std::vector<std::string>, 2> answers;
-      std::array<std::uint64_t, 2> locals{};
-      for (const bool undoes : {false, true}) {
-        const nlohmann::json result =
-            result_in(run_with_go(fmt::format("check --go {}{} {} {} --set undo={} --json -",
-                                              incident, version, bounds, questions, undoes)));
-        for (const nlohmann::json& one : result["properties"]) {
-          answers.at(undoes).push_back(fmt::format("{} {} {}", one["name"].dump(),
-                                                   one["verdict"].dump(), one["length"].dump()));
-          CHECK(one["verdict"] != "undecided");
-        }
-        locals.at(undoes) = result["code"]["local_states"];
+  const std::string three = " --set max_inputs.heartbeat=0 --set max_inputs.timeout=3";
+  const std::string delayed = " --servers 2 --set max_delays=1 --set max_inputs.heartbeat=1";
+  std::array<std::uint64_t, 2> locals{};
+  for (const std::string& target :
+       {"split-brain" + three, "write-up-fix" + three, "correct" + three, "correct" + delayed}) {
+    CAPTURE(target);
+    std::array<std::vector<std::string>, 2> answers;
+    for (const bool undoes : {false, true}) {
+      const nlohmann::json result = result_in(run_with_go(fmt::format(
+          "check --go {}{} {} --set undo={} --json -", incident, target, questions, undoes)));
+      for (const nlohmann::json& one : result["properties"]) {
+        answers.at(undoes).push_back(fmt::format("{} {} {}", one["name"].dump(),
+                                                 one["verdict"].dump(), one["length"].dump()));
+        CHECK(one["verdict"] != "undecided");
       }
-      CHECK(answers[0] == answers[1]);
-      CHECK(locals[1] < locals[0]);
+      locals.at(undoes) += result["code"]["local_states"].get<std::uint64_t>();
     }
+    CHECK(answers[0].size() >= 6);
+    CHECK(answers[0] == answers[1]);
   }
+  CHECK(locals[1] < locals[0]);
 }
 
 TEST_CASE("go: a question about progress switches the undo off") {

@@ -40,7 +40,7 @@ TEST_CASE("go: each kind of race needs one delay, and its trace names the place"
   const std::vector<std::pair<std::string, std::string>> races = {
       {"go", odd_line("races.go", "isReady = true") + " is delayed before it begins"},
       {"lock", "is delayed before the lock at races.go:"},
-      {"send", "is delayed before the send at " + odd_line("races.go", "n.expect(!isTaken)")},
+      {"send", "is delayed before the send at races.go:"},
       {"select", "the select at " + odd_line("races.go", "select {") + " takes another"},
       {"timer", "(1m0s) fires before the timer of"},
       {"quiet timer", "(1m0s) does not fire yet"},

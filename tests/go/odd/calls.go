@@ -27,6 +27,7 @@ type Reply struct{ First, Second int }
 type Service struct {
 	n     *node
 	saved *bool
+	lease time.Time
 }
 
 func (s *Service) Echo(args Args, reply *Reply) error {
@@ -46,13 +47,13 @@ func (s *Service) Claim(int, *Reply) {
 	*s.saved = true
 }
 
-func (s *Service) Look(int, *Reply) { s.n.expect(!*s.saved) }
+func (s *Service) Look(int, *Reply) { s.n.expect(*s.saved || time.Now().Before(s.lease)) }
 
 func (s *Service) Save(_ int, _ *Reply) { go func() { *s.saved = true }() }
 
 // n1 does this once, and n2 serves it.
 func (n *node) client(f func(*rpc.Client)) *Service {
-	service := &Service{n, new(bool)}
+	service := &Service{n: n, saved: new(bool)}
 	sim.Register(service)
 	if n.host.Me == 0 {
 		later(func() {
@@ -91,11 +92,11 @@ func init() {
 	oddities["handler sleeps"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Claim", 1, nil) })
 	}
-	// The flag is set only between two timers, and no view shows it.
+	// A call may come when the lease is over, and before the timer that knows it.
 	oddities["quiet timer"] = func(n *node) {
-		flag := n.client(func(c *rpc.Client) { _ = c.Call("Service.Look", 1, nil) }).saved
-		time.AfterFunc(time.Second, func() { *flag = true })
-		time.AfterFunc(time.Minute, func() { *flag = false })
+		service := n.client(func(c *rpc.Client) { _ = c.Call("Service.Look", 1, nil) })
+		service.lease = time.Now().Add(time.Second)
+		time.AfterFunc(time.Minute, func() { *service.saved = true })
 	}
 	oddities["misspelled"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wiat", 1, nil) })
