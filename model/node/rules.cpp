@@ -264,6 +264,17 @@ bool Rules::shows_renamed(kit::Value node, kit::Value image,
 
 // ---- words
 
+void Rules::add_choices(const History& row, Vocabulary& words) const {
+  const Request& request = row.request;
+  if (row.answer->choices == 0 || !bounds_.around.has_delays()) return;
+  if (request.choice > 0 || request.kind == Request::Kind::start) return;
+  std::string input;
+  if (request.kind == Request::Kind::input)
+    input = nlohmann::json::parse(kit::datum_of(request.what).json);
+  std::size_t& most = words.choices[input];
+  most = std::max(most, std::min(row.answer->choices, choices_max));
+}
+
 void Rules::add_words(const History& row, Vocabulary& words) const {
   const Answer& answer = *row.answer;
   if (!answer.goes_on()) return;
@@ -272,24 +283,18 @@ void Rules::add_words(const History& row, Vocabulary& words) const {
   for (const Sent& one : answer.sent) words.types.emplace(one.type, 0);
   words.roles.insert(answer.role);
   words.leads_in_term_0 |= answer.term == 0 && words.leads(answer.role);
-  if (row.request.choice > 0) return;  // a step takes one crash point or one choice
-  const bool has_points = !answer.crash_points.empty() && bounds_.around.max_crashes > 0;
-  const bool has_choices =
-      answer.choices > 0 && bounds_.around.has_delays() && row.request.kind != Request::Kind::start;
-  if (!has_points && !has_choices) return;
+  add_choices(row, words);
+  // A step takes one crash point or one choice.
+  if (answer.crash_points.empty() || bounds_.around.max_crashes == 0 || row.request.choice > 0)
+    return;
   const nlohmann::json what = nlohmann::json::parse(kit::datum_of(row.request.what).json);
-  if (has_choices) {
-    std::size_t& most = words.choices[what.is_string() ? what.get<std::string>() : ""];
-    most = std::max(most, std::min(answer.choices, choices_max));
-  }
-  if (!has_points) return;
   std::size_t* points = &words.start_points;
   if (row.request.kind == Request::Kind::input) points = &words.inputs[what];
   if (row.request.kind == Request::Kind::deliver) points = &words.types[type_of_body(what)];
   *points = std::max(*points, answer.crash_points.size());
 }
 
-void Rules::require_words(const History& row) const {
+void Rules::require_words(const History& row, WordsOf add) const {
   const Answer& answer = *row.answer;
   if (answer.is_unsupported) throw kit::RuleFault(printable(answer.fault));
   if (!answer.fault.empty()) {
@@ -298,10 +303,10 @@ void Rules::require_words(const History& row) const {
   }
   thread_local Vocabulary more;
   more = words_;
-  add_words(row, more);
+  (this->*add)(row, more);
   if (more == words_) return;
   const std::lock_guard lock(needed_->mutex);
-  add_words(row, needed_->words);
+  (this->*add)(row, needed_->words);
   throw kit::RuleFault(
       "the step brings a name that the node program has not used before; only a search can go on");
 }
@@ -542,6 +547,8 @@ kit::Outcome Rules::run(ServerId me, kit::Value node, const kit::Event& event,
   const History* const row = row_of(asked, node);
   if (row == nullptr) return impossible();
   const Answer& answer = *row->answer;
+  // A bound may withhold the usual way of a step, and not its other ways.
+  if (answer.choices > 0 && bounds_.around.has_delays()) require_words(*row, &Rules::add_choices);
   if (!needs(!is_beyond_terms(answer), "stays within max_term", "would go beyond max_term",
              "max_term") ||
       (is_beyond_entries(answer) &&

@@ -170,7 +170,9 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
   void add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const;
   void add_words(const History& row, Vocabulary& words) const;
-  void require_words(const History& row) const;
+  void add_choices(const History& row, Vocabulary& words) const;
+  using WordsOf = void (Rules::*)(const History&, Vocabulary&) const;
+  void require_words(const History& row, WordsOf add = &Rules::add_words) const;
 
   std::shared_ptr<Program> program_;
   StepBounds bounds_;

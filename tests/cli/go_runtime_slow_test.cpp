@@ -83,6 +83,9 @@ TEST_CASE("go: the state has live variables, closures and loops, and each start 
     expect(check_odd(name, "--property no_panic"), 0, {"spot checks that its state is complete"});
   }
   expect(check_odd("temporary", "--property no_panic"), 0, {});
+  for (const char* clock : {"--set clock=jump", "--set clock=exact"}) {
+    expect(check_odd("drops timers", never_bad + clock, 2), 0, {});
+  }
   expect(check_odd("global", never_bad + "--set max_crashes=1"), 0, {});
   expect(check_odd("loops", never_bad), 0, {});
   expect(check_odd("counts", never_bad + "--max-states 500"), 2, {"set leave_out.turns=true"});
@@ -161,6 +164,7 @@ TEST_CASE("choices: any language has them, and each search spends one delay for 
   CHECK(has(counts_line(check(4, 1, "--no-reduction")), " 7 distinct"));
   // The input's own budget counts whichever way it goes.
   CHECK(check(1, 1, "--set max_inputs.go=0 --allow max_delays").exit_status == 0);
+  CHECK(check_node("chooses.py rare", "--holds 'a.late < 9' --set max_delays=1").exit_status == 1);
   expect(check_node("raft.py", "--max-term 1 --set max_delays=1"), 3, {"max_delays tests nothing"});
 }
 

@@ -8,10 +8,14 @@ from wire import Program, serve  # noqa: E402
 
 class Node:
     def __init__(self, host):
-        self.host, self.has_sent, self.late = host, False, []
+        self.host, self.has_sent, self.late, self.term = host, False, [], 0
 
     def on_input(self, name):
         self.has_sent = True
+        if "rare" in sys.argv:
+            # Only the last way stays within the terms.
+            self.term, self.late = (0, [9]) if self.host.choose(20) == 19 else (5, [])
+            return
         self.host.send(self.host.peers[0], {"type": "Go", "way": self.host.choose(2)})
 
     def on_message(self, src, body):
@@ -19,7 +23,8 @@ class Node:
             self.late = [body["way"], self.host.choose(3)]
 
     def report(self):
-        return {"state": [self.has_sent, self.late], "view": {"late": sum(self.late)},
+        return {"state": [self.has_sent, self.late, self.term],
+                "view": {"late": sum(self.late), "term": self.term},
                 "inputs": [] if self.has_sent or self.host.name != "n1" else ["go"]}
 
 

@@ -28,6 +28,7 @@ type Service struct {
 	n     *node
 	saved *bool
 	lease time.Time
+	pokes chan bool
 }
 
 func (s *Service) Echo(args Args, reply *Reply) error {
@@ -48,6 +49,8 @@ func (s *Service) Claim(int, *Reply) {
 }
 
 func (s *Service) Look(int, *Reply) { s.n.expect(*s.saved || time.Now().Before(s.lease)) }
+
+func (s *Service) Poke(int, *Reply) { s.pokes <- true }
 
 func (s *Service) Save(_ int, _ *Reply) { go func() { *s.saved = true }() }
 
@@ -97,6 +100,20 @@ func init() {
 		service := n.client(func(c *rpc.Client) { _ = c.Call("Service.Look", 1, nil) })
 		service.lease = time.Now().Add(time.Second)
 		time.AfterFunc(time.Minute, func() { *service.saved = true })
+	}
+	// Each call leaves a timer behind that nobody waits for, and that the state lacks.
+	oddities["drops timers"] = func(n *node) {
+		service := n.client(func(c *rpc.Client) { _ = c.Call("Service.Poke", 1, nil) })
+		service.pokes = make(chan bool)
+		go func() {
+			for {
+				select {
+				case <-service.pokes:
+				case <-time.After(time.Minute):
+					n.tick(false)
+				}
+			}
+		}()
 	}
 	oddities["misspelled"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wiat", 1, nil) })

@@ -145,6 +145,16 @@ func (t *Timer) waiter() *Goroutine {
 // IsAwaited says whether a goroutine would run if the timer fired now.
 func (t *Timer) IsAwaited() bool { return t.f != nil || t.waiter() != nil }
 
+// WouldWake says the same of all the timers that Fire would fire.
+func (t *Timer) WouldWake() bool {
+	for _, one := range Live.timers {
+		if one.IsDue() && one.IsLike(t) && one.IsAwaited() {
+			return true
+		}
+	}
+	return false
+}
+
 func (g *Goroutine) waitsForTimer() bool {
 	for _, one := range g.cases {
 		if c := one.channel; c != nil && c.timer != nil && c.timer.isActive {

@@ -15,7 +15,7 @@ import (
 
 const (
 	longestTimer = time.Hour
-	roundsMax    = 4096  // code may count a thousand ticks to one timeout
+	roundsMax    = 512   // code may count hundreds of ticks to one timeout
 	stopsMax     = 4     // timers before which a step may end
 	firingsMax   = 50000 // in one round of the exact clock
 )
@@ -31,12 +31,11 @@ func (l *life) passTime() {
 			l.hasSentBeyond(open) || l.view().text != view)
 	}
 	last, begin := "", sched.Live.Now
-	for round := 1; round <= roundsMax; round++ {
-		timers := timersInReach()
-		if len(timers) == 0 || passRound(timers, round == 1, shows) || len(l.sent) > 0 {
+	for round := 1; ; round++ {
+		if passRound(timersInReach(), round == 1, shows) || len(l.sent) > 0 {
 			return
 		}
-		if sched.IsClockExact && sched.Live.Now-begin > sched.ExactMemory {
+		if round >= roundsMax && (!sched.IsClockExact || sched.Live.Now-begin > 10*time.Second) {
 			return
 		}
 		// A dump takes long, so only a few rounds look whether the node goes round in a circle.
@@ -66,7 +65,7 @@ func passRound(timers []*sched.Timer, mayChoose bool, shows func(*sched.Timer) b
 	// A vote or a lease may run out in silence, and a message may come before the next timer.
 	stops := 0
 	ends := func(t *sched.Timer) bool {
-		if mayChoose && t.IsAwaited() && stops < stopsMax {
+		if mayChoose && t.WouldWake() && stops < stopsMax {
 			if stops++; sched.Choose(2) == 1 {
 				sched.Say(fmt.Sprint("time passes, but ", t, " does not fire yet"))
 				return true
@@ -89,12 +88,16 @@ func passRound(timers []*sched.Timer, mayChoose bool, shows func(*sched.Timer) b
 	return false
 }
 
+// The state lacks the timers that the code has dropped, so these must not decide how far time goes.
 func passExactly(timers []*sched.Timer, ends func(*sched.Timer) bool) bool {
 	end := sched.Live.Now
 	for _, t := range timers {
-		if t.When > end {
+		if t.IsAwaited() && t.When > end {
 			end = t.When
 		}
+	}
+	if end == sched.Live.Now {
+		end += sched.ExactMemory
 	}
 	for k := 0; k < firingsMax; k++ {
 		t := sched.Earliest()
@@ -105,6 +108,7 @@ func passExactly(timers []*sched.Timer, ends func(*sched.Timer) bool) bool {
 			return true
 		}
 	}
+	sched.Live.Now = end
 	return false
 }
 
