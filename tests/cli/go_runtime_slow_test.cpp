@@ -89,6 +89,7 @@ TEST_CASE("go: the state has live variables, closures and loops, and each start 
   expect(check_odd("global", never_bad + "--set max_crashes=1"), 0, {});
   expect(check_odd("loops", never_bad), 0, {});
   expect(check_odd("counts", never_bad + "--max-states 500"), 2, {"set leave_out.turns=true"});
+  expect(check_odd("counts until", never_bad + "--max-states 500", 2), 2, {"has no end in"});
 }
 
 TEST_CASE("go: each bound that a run meets is a remark, and what is fixed is an assumption") {

@@ -115,6 +115,21 @@ func init() {
 			}
 		}()
 	}
+	// The counter has no end, but every walk soon stops it for good.
+	oddities["counts until"] = func(n *node) {
+		service := n.client(func(c *rpc.Client) {
+			for k := 0; k < 12; k++ {
+				_ = c.Call("Service.Refuse", k, nil)
+			}
+			_ = c.Call("Service.Save", 1, nil)
+		})
+		go func() {
+			for turns := 0; n.host.Me == 1 && !*service.saved; turns++ {
+				time.Sleep(time.Second)
+				n.tick(false)
+			}
+		}()
+	}
 	oddities["misspelled"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wiat", 1, nil) })
 	}
