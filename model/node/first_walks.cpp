@@ -141,29 +141,22 @@ Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Va
   return {fastest_member(seen.answers, dialect), false, frequent_inputs(seen, rules)};
 }
 
-// A leader may lose its role in every walk before its counter of heartbeats is noticed. So the
-// input without a budget that has brought the most local states gets a trial of its own.
-struct Suspect {
-  Seen seen;
-  kit::Value node = 0;
-  unsigned input = 0;
-  std::size_t count = 7;  // fewer local states say nothing
-
-  void note(const kit::Machine& machine, const kit::Action& action, kit::Value now, Seen& one) {
-    const kit::ActionKinds& kinds = machine.kinds();
-    if (!kinds.is_input(action.kind) || kinds.is_fault(action.kind)) return;
-    const unsigned taken = kinds.input_of(action.kind);
-    if (!machine.budgets_of(action.kind).empty() || one.inputs[taken] <= count) return;
-    *this = {one, now, taken, one.inputs[taken]};
+// A leader may lose its role in every walk before its counter of heartbeats is noticed. So an input
+// without a budget gets a trial of its own, once it has brought a few local states.
+Growth growth_on_trial(const kit::Machine& machine, const kit::Action& action, kit::Value node,
+                       const Seen& seen) {
+  constexpr std::size_t few = 8;
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  const kit::ActionKinds& kinds = machine.kinds();
+  if (!kinds.is_input(action.kind) || kinds.is_fault(action.kind)) return {};
+  const unsigned input = kinds.input_of(action.kind);
+  if (seen.inputs.at(input) != few || !machine.budgets_of(action.kind).empty() ||
+      rules.repetitions(node, input, Seen::repetitions_max) < Seen::repetitions_max) {
+    return {};
   }
-
-  [[nodiscard]] Growth growth(const Rules& rules) const {
-    if (seen.answers.empty() || !seen.answers.back()->state) return {};
-    if (rules.repetitions(node, input, Seen::repetitions_max) < Seen::repetitions_max) return {};
-    return {
-        fastest_member(seen.answers, rules.program().dialect), false, {rules.name_of_input(input)}};
-  }
-};
+  return {
+      fastest_member(seen.answers, rules.program().dialect), false, {rules.name_of_input(input)}};
+}
 
 }  // namespace
 
@@ -173,7 +166,7 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
   const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
   std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
   const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
-  Suspect suspect;
+  Growth tried;  // a whole walk says more
   for (int walk = 0; walk < walks && goes_on(); ++walk) {
     kit::World world = machine.initial();
     std::array<Seen, servers_max + 1> seen;
@@ -194,11 +187,11 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
         idle = 0;
         Growth growth = growth_at(machine, action, node, seen[at(i)], is_log_bounded);
         if (!growth.text.empty()) return growth;
-        suspect.note(machine, action, node, seen[at(i)]);
+        if (tried.text.empty()) tried = growth_on_trial(machine, action, node, seen[at(i)]);
       }
     }
   }
-  return goes_on() ? suspect.growth(rules) : Growth();
+  return tried;
 }
 
 }  // namespace scrutineer::node

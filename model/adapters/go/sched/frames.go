@@ -14,6 +14,10 @@ type Site struct {
 	Unlocks bool     // the goroutine born here unlocks what its parent has locked
 }
 
+func (s *Site) isBefore(other *Site) bool {
+	return s.Order < other.Order || s.Order == other.Order && s.Where < other.Where
+}
+
 func (s *Site) name() string {
 	if s.Name == "" {
 		return s.Where

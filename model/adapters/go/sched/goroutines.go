@@ -132,7 +132,7 @@ func Spawn(site *Site, f func()) *Goroutine {
 	}
 	g.thread.depth = 0
 	all := append(Live.all, g)
-	place := sort.Search(len(all)-1, func(i int) bool { return all[i].born.Order > site.Order })
+	place := sort.Search(len(all)-1, func(i int) bool { return site.isBefore(all[i].born) })
 	copy(all[place+1:], all[place:])
 	all[place], Live.all = g, all
 	return g

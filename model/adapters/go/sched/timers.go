@@ -177,7 +177,7 @@ func (t *Timer) isBefore(other *Timer) bool {
 	if t.Length != other.Length {
 		return t.Length < other.Length
 	}
-	return t.Site.Order < other.Site.Order
+	return t.Site.isBefore(other.Site)
 }
 
 // Earliest returns the timer that a real clock would fire next; nil if none runs.
