@@ -198,7 +198,8 @@ TEST_CASE("go: files name a package, and a written suite finds it from its own f
            {"go = 'lost'", "/lost is not a folder"}}) {
     const ProgramResult result = run_with_go("check " + folder.write("bad.toml", text));
     CHECK(result.exit_status == 65);
-    CHECK_MESSAGE((has(result.err, "bad.toml:1") && has(result.err, error)), result.err);
+    const bool names_both = has(result.err, "bad.toml:1") && has(result.err, error);
+    CHECK_MESSAGE(names_both, result.err);
   }
   CHECK(run_with_go("check --go a --node b").exit_status == 64);
 }

@@ -45,8 +45,9 @@ TEST_CASE("go: each kind of race needs one delay, and its trace names the place"
       {"timer", "(1m0s) fires before the timer of"},
       {"quiet timer", "(1m0s) does not fire yet"},
       {"handler sleeps", "woken by the timer of " + odd_line("calls.go", "time.Millisecond")}};
-  for (const auto& [name, note] : races) {
-    CAPTURE(name);
+  for (const auto& race : races) {
+    const auto& [name, note] = race;
+    CAPTURE(race.first);
     const int servers = name.find(' ') == std::string::npos ? 1 : 2;
     expect(check_odd(name, never_bad, servers), 0, {"max_delays 0 leaves out the races"});
     expect(check_odd(name, never_bad + "--set max_delays=1", servers), 1, {note, "a delay (step "});
@@ -133,8 +134,9 @@ TEST_CASE("go: what is not simulated is refused with its line, and never runs") 
       {"start waits", "the adapter's start waits here"},
       {"view waits", "View and Disk must not wait"},
       {"view panics", "the adapter's View panics: slip"}};
-  for (const auto& [name, text] : refusals) {
-    CAPTURE(name);
+  for (const auto& refusal : refusals) {
+    const auto& [name, text] = refusal;
+    CAPTURE(refusal.first);
     const ProgramResult result =
         run_with_go("check --go tests/go/odd --property no_panic",
                     fmt::format("ODD='{}' ODD_FILE='{}/made'", name, folder.path()));
