@@ -258,6 +258,8 @@ func (r *rewriter) call(n *ast.CallExpr, head string, argument func(ast.Node) st
 		head = "__s.Close"
 	case name == "len" && is[*types.Chan](r.info.TypeOf(n.Args[0])):
 		head = "__s.Len"
+	case name == "cap" && is[*types.Chan](r.info.TypeOf(n.Args[0])):
+		head = "__s.Cap"
 	case r.isOfSim(n.Fun, "Replace"):
 		return fmt.Sprintf("__s.Replace(%q, %s, %s)", keyOf(r.replacedBy(n)), r.moved(n.Args[0]),
 			r.moved(n.Args[1]))

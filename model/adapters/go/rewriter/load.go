@@ -187,9 +187,12 @@ func load(w *workspace) *project {
 }
 
 func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
-	// A GOPATH has the language of Go 1.21, which runs all older code as it is.
-	if one.version() > 21 && toolchain > 21 {
-		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.path, one.version()))
+	// Our own text needs generics. Go 1.21 has them, and runs all older code as it is.
+	if version := one.version(); one.Module != nil && toolchain > 21 {
+		if version < 21 {
+			version = 21
+		}
+		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.path, version))
 	}
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
 	if !isRewritten {

@@ -89,6 +89,17 @@ func Len(of any) int {
 	return len(c.queue)
 }
 
+// Cap is cap of a channel. Go hides the buffer of a synchronous timer.
+func Cap(of any) int {
+	v := reflect.ValueOf(of)
+	if v.Kind() == reflect.Chan && HasSynchronousTimers {
+		if c := channelOf(v); c != nil && c.timer != nil {
+			return 0
+		}
+	}
+	return v.Cap()
+}
+
 // A runtimeError is a panic that Go's runtime would raise.
 type runtimeError string
 

@@ -54,12 +54,12 @@ func RangeMap[M any](r *Range, over M) M {
 
 // Next overwrites the variables of that loop with the next entry. A variable may be nil.
 func (r *Range) Next(key, value any) (hasNext bool) {
-	for !hasNext && len(r.entries) > 0 {
+	for !hasNext && len(r.entries) > 0 && reflect.ValueOf(r.Over).Len() > 0 {
 		one := r.entries[0]
 		r.entries = r.entries[1:]
 		if now := reflect.ValueOf(r.Over).MapIndex(one.key); now.IsValid() {
 			r.last, hasNext = entry{one.key, now}, true
-		} else if one.key.Interface() != one.key.Interface() { // NaN, which nobody can delete
+		} else if one.key.Interface() != one.key.Interface() { // NaN, which only clear deletes
 			r.last, hasNext = one, true
 		}
 	}
