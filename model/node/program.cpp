@@ -486,8 +486,12 @@ void Program::confirm(std::span<Exchange> run) {
   // A crash inside a step keeps nothing of its answer; the start after it shows what is left.
   std::array<nlohmann::json, servers_max + 1> before;
   for (Exchange& one : run) {
-    if (!one.is_preview) one.note = note_in(*one.answer, "note");
-    if (!one.is_preview) one.pause = note_in(*one.answer, "pause");
+    if (!one.is_preview) {
+      one.note = note_in(*one.answer, "note");
+      const std::string crash = note_on_crash(*one.answer, one.crash_point);
+      one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
+      one.pause = note_in(*one.answer, "pause");
+    }
     if (one.crash_point > 0 || !one.answer->goes_on()) continue;
     nlohmann::json now = defined_part(*one.answer, dialect);
     if (one.step > 0) one.changes = change_texts(before[at(one.server)], now);

@@ -92,6 +92,18 @@ std::optional<std::string> text_in(const json& all, const char* name) {
   return value.is_string() ? value.get<std::string>() : text_of_json(value);
 }
 
+std::string note_lines(const json& object, const char* name) {
+  constexpr std::size_t lines_max = 40;
+  const json& note = member_of(object, name);
+  const bool has_lines = note.is_array() && std::ranges::all_of(note, &json::is_string);
+  std::vector<std::string> lines = {text_in(object, name).value_or("")};
+  if (has_lines) lines = note.get<std::vector<std::string>>();
+  if (lines.size() > lines_max) lines[lines_max - 1] = "...";
+  lines.resize(std::min(lines.size(), lines_max));
+  for (std::string& line : lines) line = printable(beginning_of(line, 500));
+  return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
 void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   if (all.contains("state")) {
     answer.state = dialect.has_hashes ? std::stoull(all["state"].get<std::string>(), nullptr, 16)
@@ -311,6 +323,8 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
     if (!member_of(all, name).empty()) part[name] = std::move(all[name]);
   }
   if (part.contains("state")) leave_out(part["state"], dialect.left_out);
+  for (std::size_t k = 0; k < answer.crash_points.size(); ++k)
+    part["crash_points"][k].erase("note");
   if (part.contains("send") && answer.goes_on() && answer.crash_points.empty()) {
     std::ranges::stable_sort(part["send"].get_ref<json::array_t&>(), {},
                              [](const json& one) { return one["dest"]; });
@@ -322,16 +336,12 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
 }
 
 std::string note_in(const Answer& answer, const char* name) {
-  constexpr std::size_t lines_max = 40;
-  const json all = object_in(answer.line());
-  const json& note = member_of(all, name);
-  const bool has_lines = note.is_array() && std::ranges::all_of(note, &json::is_string);
-  std::vector<std::string> lines = {text_in(all, name).value_or("")};
-  if (has_lines) lines = note.get<std::vector<std::string>>();
-  if (lines.size() > lines_max) lines[lines_max - 1] = "...";
-  lines.resize(std::min(lines.size(), lines_max));
-  for (std::string& line : lines) line = printable(beginning_of(line, 500));
-  return fmt::format("{}", fmt::join(lines, "\n"));
+  return note_lines(object_in(answer.line()), name);
+}
+
+std::string note_on_crash(const Answer& answer, std::size_t point) {
+  if (point == 0 || point > answer.crash_points.size()) return "";
+  return note_lines(object_in(answer.line()).at("crash_points").at(point - 1), "note");
 }
 
 std::string explaining(std::string hello) {

@@ -137,6 +137,8 @@ struct Dialect {
 /// The answer's `note` or `pause`, as lines that are safe to print. Only traces read these, so they
 /// are no part of the effect.
 [[nodiscard]] std::string note_in(const Answer& answer, const char* name);
+/// The same for the `note` of a crash point, from 1 on. It is empty for the point 0.
+[[nodiscard]] std::string note_on_crash(const Answer& answer, std::size_t point);
 /// The same hello, which also asks for what only traces read.
 [[nodiscard]] std::string explaining(std::string hello);
 /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
