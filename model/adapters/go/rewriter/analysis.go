@@ -7,6 +7,8 @@ import (
 	"go/token"
 	"go/types"
 	"strings"
+
+	"scrutineer/loggers"
 )
 
 type analysis struct {
@@ -262,6 +264,10 @@ func (a *analysis) callWaits(call *ast.CallExpr) bool {
 	if a.isSource[f.Pkg()] {
 		return false
 	}
+	// A dependency may serve a port, or call the user's code through an interface.
+	if path := f.Pkg().Path(); !a.isStandard(path) && !loggers.Has(path, false) {
+		return true
+	}
 	for _, argument := range call.Args {
 		if is[*types.Signature](a.info.TypeOf(argument)) {
 			return true
@@ -271,12 +277,13 @@ func (a *analysis) callWaits(call *ast.CallExpr) bool {
 }
 
 var waitingNames = map[string]string{
-	"sync":     " Lock RLock Wait ",
-	"time":     " Sleep After NewTimer NewTicker Tick ",
-	"context":  " WithTimeout WithDeadline WithTimeoutCause WithDeadlineCause ",
-	"net/rpc":  " Call Accept ",
-	"net/http": " Serve ListenAndServe ",
-	simPath:    " Call ",
+	"sync":    " Lock RLock Wait ",
+	"time":    " Sleep After NewTimer NewTicker Tick ",
+	"context": " WithTimeout WithDeadline WithTimeoutCause WithDeadlineCause ",
+	"net/rpc": " Call Accept ",
+	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
+		"Do Get Head Post PostForm RoundTrip ",
+	simPath: " Call ",
 }
 
 // A loop may be a busy wait unless its condition reads what its last clause counts.

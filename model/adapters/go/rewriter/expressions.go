@@ -17,7 +17,8 @@ import (
 
 type rewriter struct {
 	*analysis
-	standInNames  map[string]map[string]bool // by package
+	usedStandIns  map[string]bool // by the path of the real package
+	writesFiles   bool
 	adapter       *ast.FuncDecl
 	hiddenMethods map[string][]*types.Func // see refusedMethods
 	siteCount     int
@@ -214,6 +215,9 @@ func (r *rewriter) identifier(name *ast.Ident) string {
 }
 
 func (r *rewriter) selector(n *ast.SelectorExpr) string {
+	if wrapped := r.wrappedReceiver(n); wrapped != "" {
+		return wrapped + r.raw(n.X.End(), n.End())
+	}
 	return r.reference(r.info.Uses[n.Sel], func() string {
 		if imported, ok := r.named(n.X).(*types.PkgName); ok {
 			r.file.isUsed[imported.Name()+" "+imported.Imported().Path()] = true
@@ -269,6 +273,8 @@ func (r *rewriter) call(n *ast.CallExpr, head string, argument func(ast.Node) st
 	return r.splice(n, func(c ast.Node) string {
 		if c == n.Fun {
 			return head
+		} else if r.needsRealFile(n, c) {
+			return r.file.standIn("os") + ".Real(" + argument(c) + ")"
 		}
 		return argument(c)
 	})
@@ -284,7 +290,7 @@ func (r *rewriter) body(kind *ast.FuncType, block *ast.BlockStmt, prologue strin
 	if r.function.hasFrame {
 		prologue += "__f := __s.Enter(); defer __f.Leave(); "
 	}
-	return "{" + prologue + text
+	return "{__s.Admit(); " + prologue + text
 }
 
 func (r *rewriter) declaredFunction(n *ast.FuncDecl, name string) string {

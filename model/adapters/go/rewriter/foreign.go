@@ -11,31 +11,57 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
-	"sort"
 	"strings"
+
+	"scrutineer/loggers"
 )
 
-const standInPath = "scrutineer/standin/"
+const (
+	standInPath = "scrutineer/standin/"
+	grpcPath    = "google.golang.org/grpc"
+)
 
-// standIns returns the names that the stand-in of a package exports.
-func (w *workspace) standIns(importPath string) map[string]bool {
-	names := map[string]bool{}
+// standIns returns the names that the stand-in of a package exports, each with its file, and "init"
+// if it has such a function.
+func (w *workspace) standIns(importPath string) map[string]string {
+	names, isKnown := w.standInNames[importPath]
+	if isKnown {
+		return names
+	}
+	names = map[string]string{}
 	folder := filepath.Join(w.sources, "src", standInPath, importPath)
-	listed, _ := build.ImportDir(folder, 0) // most packages have none
+	context := build.Default
+	context.BuildTags = []string{buildTag}
+	listed, _ := context.ImportDir(folder, 0) // most packages have none
 	for _, name := range listed.GoFiles {
 		file := must(parser.ParseFile(token.NewFileSet(), filepath.Join(folder, name), nil, 0))
 		for declared := range file.Scope.Objects {
-			names[declared] = ast.IsExported(declared)
+			if ast.IsExported(declared) {
+				names[declared] = name
+			}
+		}
+		for _, declaration := range file.Decls {
+			if f, ok := declaration.(*ast.FuncDecl); ok && f.Name.Name == "init" {
+				names["init"] = name
+			}
 		}
 	}
+	w.standInNames[importPath] = names
 	return names
 }
 
+func (p *project) hasStandIn(path, name string) bool {
+	file := p.standIns(path)[name]
+	return file != "" && !(p.keepsRealFiles && file == "file.go")
+}
+
 const (
-	noFiles = "files are not simulated. Put another function in the place of this one, or of its " +
-		"caller, with sim.Replace; let it keep the data in the node's Disk, or open a log as os.Stderr"
-	noSockets = "only net/rpc is simulated; let the adapter pass in a transport that uses " +
-		"sim.Call, or put one in the place of yours with sim.Replace"
+	noFiles = "it has no stand-in for the disk in memory; put another function in the place of " +
+		"this one, or of its caller, with sim.Replace"
+	noSockets = "only net/rpc, HTTP and gRPC are simulated; let the adapter pass in a transport " +
+		"that uses sim.Call, or put one in the place of yours with sim.Replace"
+	mixedFiles = "the code shares a *os.File with a package that runs as it is, so only ReadFile " +
+		"and WriteFile work; put that code behind //go:build !" + buildTag
 	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"
 	noWaits  = "it would wait outside the scheduler; use a channel, or sim.Replace"
 	noOrder  = "its order is random; use a range loop"
@@ -48,16 +74,15 @@ type rule struct {
 	except    string
 }
 
-// The first rule whose path fits decides.
+// Of the paths that fit, the first decides, with all its rules.
 var rules = []rule{
 	{path: "net/url"}, {path: "net/netip"}, {path: "net/mail"},
 	{"os/exec", noSystem, "", ""},
 	{"os/user", noSystem, "", ""},
 	{"os", noFiles, "", "Getenv LookupEnv Environ Expand ExpandEnv IsExist IsNotExist IsPermission " +
-		"IsTimeout IsPathSeparator NewSyscallError TempDir Signal.* File.Write File.WriteString " +
+		"IsTimeout IsPathSeparator NewSyscallError Signal.* File.Write File.WriteString " +
 		"File.Sync File.Name File.Fd LinkError.* SyscallError.*"},
 	{"io/ioutil", noFiles, "", "ReadAll NopCloser"},
-	{"path/filepath", noFiles, "Abs EvalSymlinks Glob Walk WalkDir", ""},
 	{"archive/zip", noFiles, "OpenReader", ""},
 	{"text/template", noFiles, "ParseFiles ParseGlob Template.ParseFiles Template.ParseGlob", ""},
 	{"html/template", noFiles, "ParseFiles ParseGlob Template.ParseFiles Template.ParseGlob", ""},
@@ -66,14 +91,18 @@ var rules = []rule{
 	{"debug", noFiles, "", ""},
 	{"go", noFiles, "", ""},
 	{"net/rpc", noSockets, "", "ServerError.*"},
-	{"net/http", noSockets, "", "NewServeMux ServeMux.* Header.* StatusText NewRequest " +
-		"NewRequestWithContext"},
+	{"net/http/httptest", noSockets, "NewServer NewTLSServer NewUnstartedServer", ""},
+	{"net/http/httputil", noSockets, "ReverseProxy.ServeHTTP DumpRequestOut", ""},
+	{"net/http/pprof", noSystem, "", ""},
+	{"net/http", noFiles, "ServeFile", ""},
+	{"net/http", noWaits, "TimeoutHandler", ""},
 	{"net", noSockets, "", "JoinHostPort SplitHostPort ParseIP ParseCIDR IPv4 IP.* IPNet.* Addr.* " +
 		"TCPAddr.* Conn.* Listener.* Error.* OpError.*"},
-	{"crypto/tls", noSockets, "", ""},
+	{"crypto/tls", noFiles, "LoadX509KeyPair", ""},
+	{"crypto/tls", noSockets, "Dial DialWithDialer Listen Client Server Dialer.*", ""},
 	{"log/syslog", noSockets, "", ""},
-	{"google.golang.org/grpc", noSockets, "Dial DialContext NewClient Server.Serve", ""},
-	{"golang.org/x/net", noSockets, "", ""},
+	{path: "golang.org/x/net/context"},
+	{"golang.org/x/net", noSockets, "", "NewHandler"},
 	{"database/sql", noSystem, "", ""},
 	{"syscall", noSystem, "", "Errno.* Signal.*"},
 	{"golang.org/x/sys", noSystem, "", ""},
@@ -88,11 +117,7 @@ var rules = []rule{
 
 // nameOf returns "Dial", or "Client.Call" for a method.
 func nameOf(o types.Object) string {
-	receiver := receiverOf(o)
-	if pointer, ok := receiver.(*types.Pointer); ok {
-		receiver = pointer.Elem()
-	}
-	if named, ok := receiver.(*types.Named); ok {
+	if named, ok := pointee(receiverOf(o)).(*types.Named); ok {
 		return named.Obj().Name() + "." + o.Name()
 	}
 	return o.Name()
@@ -116,20 +141,29 @@ func has[Kind types.Type](tuple *types.Tuple) bool {
 // refusal says why rewritten code must not call this function; it is empty if it may.
 func (r *rewriter) refusal(f *types.Func) string {
 	path, name := f.Pkg().Path(), nameOf(f)
-	if typeName, _, _ := strings.Cut(name, "."); r.hasStandIn(path, typeName) {
+	typeName, _, isMethod := strings.Cut(name, ".")
+	if r.hasStandIn(path, typeName) {
 		return ""
+	} else if isMethod && r.hasStandIn(path, "Of"+typeName) {
+		return fmt.Sprintf("%s.%s is supported only as the method of a value", f.Pkg().Name(), name)
 	}
+	decides := ""
 	for _, one := range rules {
-		if !isBelow(path, one.path) {
+		if !isBelow(path, one.path) || decides != "" && one.path != decides {
 			continue
 		}
-		if one.why == "" || hasName(one.except, name) || one.only != "" && !hasName(one.only, name) {
-			break
+		decides = one.path
+		if one.why != "" && !hasName(one.except, name) && (one.only == "" || hasName(one.only, name)) {
+			why := one.why
+			if r.standIns(path)[typeName] != "" {
+				why = mixedFiles
+			}
+			return fmt.Sprintf("%s.%s is not supported: %s", f.Pkg().Name(), name, why)
 		}
-		return fmt.Sprintf("%s.%s is not supported: %s", f.Pkg().Name(), name, one.why)
 	}
 	signature := f.Type().(*types.Signature)
-	if r.isStandard(path) {
+	// The stand-in of gRPC runs the interceptors, and ignores the other functions that it gets.
+	if r.isStandard(path) || loggers.Has(path, false) || path == grpcPath {
 		return ""
 	}
 	if has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
@@ -138,59 +172,6 @@ func (r *rewriter) refusal(f *types.Func) string {
 			"own; add %s %s to the adapter", f.Pkg().Name(), name, rewriteDirective, withoutVendor(path))
 	}
 	return ""
-}
-
-// refusedMethods finds the refused methods of all types that the code has, by their names. The
-// user's own interface may hide such a type.
-func (r *rewriter) refusedMethods() map[string][]*types.Func {
-	all, isSeen := map[string][]*types.Func{}, map[*types.Named]bool{}
-	for _, kind := range r.info.Types {
-		t := kind.Type
-		if pointer, ok := t.(*types.Pointer); ok {
-			t = pointer.Elem()
-		}
-		named, ok := t.(*types.Named)
-		if !ok || isSeen[named] || r.isSource[named.Obj().Pkg()] {
-			continue
-		}
-		isSeen[named] = true
-		for i := 0; i < named.NumMethods(); i++ {
-			if m := named.Method(i); m.Exported() && r.refusal(m) != "" {
-				all[m.Name()] = append(all[m.Name()], m)
-			}
-		}
-	}
-	for _, list := range all {
-		sort.Slice(list, func(i, j int) bool { return keyOf(list[i]) < keyOf(list[j]) })
-	}
-	return all
-}
-
-// receiver returns the operand of a selector.
-func (r *rewriter) receiver(n *ast.SelectorExpr) string {
-	text := r.text(n.X)
-	f, isMethod := r.info.Uses[n.Sel].(*types.Func)
-	operand := r.info.Types[n.X]
-	if !isMethod || !operand.IsValue() || !types.IsInterface(operand.Type) {
-		return text
-	}
-	for _, m := range r.hiddenMethods[f.Name()] {
-		typeName, _, _ := strings.Cut(nameOf(m), ".")
-		text = fmt.Sprintf("__s.RefusedType(%s, %q, %q)", text, m.Pkg().Name()+"."+typeName,
-			r.refusal(m))
-	}
-	return text
-}
-
-func (r *rewriter) isStandard(path string) bool {
-	return path == simPath || r.listed[path] == nil || r.listed[path].Standard
-}
-
-func (r *rewriter) hasStandIn(path, name string) bool {
-	if r.standInNames[path] == nil {
-		r.standInNames[path] = r.standIns(path)
-	}
-	return r.standInNames[path][name]
 }
 
 // reference returns the text for a name that is not local. `plain` writes it as it stands.
@@ -206,9 +187,7 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 		text = plain()
 	case isGlobal && r.hasStandIn(path, o.Name()):
 		text = r.file.standIn(path) + "." + o.Name()
-	case isGlobal && path == "os" && o.Name() == "Stdin":
-		text = fmt.Sprintf("(*__s.RefusedValue(&%s, %q))", plain(),
-			"os.Stdin is not supported: let the adapter make the node without its console")
+		r.writesFiles = r.writesFiles || hasName(fileWriters, o.Name())
 	case isFunction && r.refusal(f) != "" && isGeneric(f):
 		fail("%s: %s", r.place(r.fset.Position(r.position)), r.refusal(f))
 	case isFunction && r.refusal(f) != "":
@@ -224,6 +203,8 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 	}
 	return text
 }
+
+const fileWriters = "Create CreateTemp OpenFile TempFile WriteFile"
 
 func isFatal(f *types.Func) bool {
 	return strings.HasPrefix(f.Name(), "Fatal") && f.Type().(*types.Signature).Results() == nil

@@ -1,10 +1,8 @@
-// Finds the user's packages, decides which of them to rewrite, and type-checks those.
+// Decides which packages to rewrite, and type-checks those.
 
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"go/ast"
 	"go/importer"
@@ -24,22 +22,7 @@ const (
 	buildTag         = "scrutineer"
 	rewriteDirective = "//scrutineer:rewrite"
 	simPath          = "scrutineer/sim"
-	debianGopath     = "/usr/share/gocode"
 )
-
-// A listedPackage has what `go list` says of a package.
-type listedPackage struct {
-	Dir, ImportPath, Name, Root               string
-	Standard                                  bool
-	GoFiles, CgoFiles, CFiles, HFiles, SFiles []string
-	EmbedFiles, Imports                       []string
-	ImportMap                                 map[string]string
-	Module                                    *struct{ Path, GoVersion string }
-	Error                                     *struct{ Pos, Err string }
-
-	path             string // in the workspace
-	startsGoroutines bool
-}
 
 // A sourcePackage is one that we rewrite.
 type sourcePackage struct {
@@ -60,55 +43,12 @@ type project struct {
 	root     *sourcePackage
 	foreign  map[string]bool // imports beyond the standard library that run as they are
 	mainPath string
+	// keepsRealFiles says that the code does not compile with the stand-in of os.File, since it mixes
+	// that type with a dependency's. The functions that open a file are then refused.
+	keepsRealFiles bool
 }
 
 func isSim(importPath string) bool { return importPath == simPath || importPath == "sim" }
-
-// version returns the minor version of the language in which the package is written.
-func (p *listedPackage) version() (minor int) {
-	if p.Module != nil {
-		_, _ = fmt.Sscanf(p.Module.GoVersion, "1.%d", &minor) // none counts as old
-	}
-	return minor
-}
-
-func (w *workspace) list(environment ...string) (all []*listedPackage, problem string) {
-	output := must(w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", buildTag))
-	for reader := json.NewDecoder(bytes.NewReader(output)); reader.More(); {
-		p := &listedPackage{}
-		check(reader.Decode(p))
-		if p.Error != nil && isSim(p.ImportPath) {
-			continue
-		}
-		if all = append(all, p); p.Error != nil && problem == "" {
-			problem = p.Error.Err
-			if p.Error.Pos != "" {
-				problem = filepath.Join(w.typed, p.Error.Pos) + ": " + problem
-			}
-		}
-	}
-	return all, problem
-}
-
-// Without a go.mod, a folder named src above the package may be its GOPATH. That is only the second
-// guess, since a GOPATH forbids relative imports.
-func (w *workspace) listPackages() []*listedPackage {
-	values := strings.Split(string(must(w.run(w.folder, nil, "env", "GOMOD", "GOPATH"))), "\n")
-	var environment []string
-	gopath := values[1] + ":" + debianGopath
-	if values[0] == "" || values[0] == os.DevNull {
-		environment = []string{"GO111MODULE=off", "GOFLAGS=", "GOPATH=" + gopath}
-	}
-	all, problem := w.list(environment...)
-	place := strings.LastIndex(w.folder, "/src/")
-	if problem != "" && environment != nil && place > 0 {
-		all, problem = w.list(append(environment, "GOPATH="+w.folder[:place]+":"+gopath)...)
-	}
-	if problem != "" {
-		fail("%s", problem)
-	}
-	return all
-}
 
 // These start goroutines or wait, on behalf of their callers.
 var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
@@ -134,6 +74,15 @@ func isBelow(importPath, top string) bool {
 	return strings.HasPrefix(withoutVendor(importPath)+"/", top+"/")
 }
 
+func isBelowAny(importPath string, tops []string) bool {
+	for _, top := range tops {
+		if isBelow(importPath, top) {
+			return true
+		}
+	}
+	return false
+}
+
 func isLocal(p *listedPackage) bool { return strings.HasPrefix(p.ImportPath, "_/") }
 
 // In a GOPATH, the user's own code has no host in its path, or lies in the root's repository.
@@ -154,21 +103,15 @@ func load(w *workspace) *project {
 	all := w.listPackages()
 	root := all[len(all)-1]
 	named := namedPackages(root)
-	isMet := map[string]bool{}
-	rewritten := map[string]bool{}
-	for i, one := range all {
-		p.listed[one.ImportPath], one.path = one, one.ImportPath
+	p.layOut(all)
+	rewritten, isMet := map[string]bool{}, map[string]bool{}
+	for _, one := range all {
 		if one.Standard {
 			continue
 		}
-		if isLocal(one) {
-			one.path = fmt.Sprintf("local/%s%d", one.Name, i)
-		}
-		isRewritten := isOwn(one, root)
-		for _, top := range append(named, alwaysRewritten...) {
-			if isBelow(one.ImportPath, top) {
-				isRewritten, isMet[top] = true, true
-			}
+		isRewritten := isOwn(one, root) || isBelowAny(one.ImportPath, append(named, alwaysRewritten...))
+		for _, top := range named {
+			isMet[top] = isMet[top] || isBelow(one.ImportPath, top)
 		}
 		for _, imported := range one.Imports {
 			isRewritten = isRewritten || rewritten[imported]
@@ -186,17 +129,41 @@ func load(w *workspace) *project {
 	return p
 }
 
+// layOut gives each package its path in the workspace. A vendored package leaves its vendor folder
+// unless another has its path, so that the stand-ins can import it too.
+func (p *project) layOut(all []*listedPackage) {
+	copies := map[string]int{}
+	for _, one := range all {
+		if !one.Standard {
+			copies[withoutVendor(one.ImportPath)]++
+		}
+	}
+	for i, one := range all {
+		one.path = one.ImportPath
+		if plain := withoutVendor(one.path); isLocal(one) {
+			one.path = fmt.Sprintf("local/%s%d", one.Name, i)
+		} else if !one.Standard && copies[plain] == 1 {
+			one.path = plain
+		}
+		p.listed[one.ImportPath], p.listed[one.path] = one, one
+	}
+}
+
 func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
 	// Our own text needs generics. Go 1.21 has them, and runs all older code as it is.
-	if version := one.version(); one.Module != nil && toolchain > 21 {
-		if version < 21 {
-			version = 21
-		}
+	version := one.version
+	if version > toolchain || version == 0 && !isRewritten && one.Module != nil { // vendored
+		version = toolchain
+	} else if version < 21 {
+		version = 21
+	}
+	if toolchain > 21 {
 		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.path, version))
 	}
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
 	if !isRewritten {
-		p.copyFiles(one, one.GoFiles, one.CgoFiles, one.CFiles)
+		p.copyFiles(one, one.CFiles)
+		p.copyDependency(one)
 		return
 	}
 	if len(one.CgoFiles) > 0 {
@@ -220,6 +187,10 @@ func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
 		source.files = append(source.files, file)
 	}
 	p.packages = append(p.packages, source)
+}
+
+func (p *project) isStandard(path string) bool {
+	return path == simPath || p.listed[path] == nil || p.listed[path].Standard
 }
 
 func (p *project) place(position token.Position) string {

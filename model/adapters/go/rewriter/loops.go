@@ -46,7 +46,7 @@ func (r *rewriter) forLoop(n *ast.ForStmt) string {
 // is older, each turn copies them.
 func (r *rewriter) renewedByHand(declared ...ast.Expr) (names []string) {
 	for _, e := range declared {
-		if r.source.version() > 21 && toolchain <= 21 && !isBlank(e) {
+		if r.source.version > 21 && toolchain <= 21 && !isBlank(e) {
 			names = append(names, r.text(e))
 		}
 	}

@@ -53,8 +53,7 @@ func main() {
 	if verb == "draft" {
 		answer = draft(p)
 	} else {
-		rewrite(p, verb == "program")
-		answer = w.build(p)
+		answer = w.build(p, verb == "program")
 	}
 	check(json.NewEncoder(os.Stdout).Encode(answer))
 }

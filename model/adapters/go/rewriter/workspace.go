@@ -25,6 +25,9 @@ type workspace struct {
 	path      string
 	flags     []string // that choose each package's version of the language
 	lock      *os.File
+
+	hasOtherVersions bool                         // see listModule
+	standInNames     map[string]map[string]string // see standIns
 }
 
 // The rewriter is built by the user's Go, so this is the user's version too: 19 for Go 1.19.
@@ -33,7 +36,8 @@ var toolchain = len(build.Default.ReleaseTags)
 func digest(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content))[:16] }
 
 func openWorkspace(goCommand, sources, typed string) *workspace {
-	w := &workspace{goCommand: goCommand, sources: sources, typed: typed}
+	w := &workspace{goCommand: goCommand, sources: sources, typed: typed,
+		standInNames: map[string]map[string]string{}}
 	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
 	const day = 24 * time.Hour
 	prune(filepath.Dir(sources), 30*day, sources)
@@ -81,8 +85,7 @@ func (w *workspace) run(folder string, environment []string, words ...string) ([
 }
 
 func (w *workspace) runInside(verb string, words ...string) ([]byte, error) {
-	environment := []string{"GO111MODULE=off", "GOFLAGS=", "GOPATH=" + w.path + ":" + w.sources}
-	return w.run(w.path, environment,
+	return w.run(w.path, inGopath(w.path, w.sources),
 		append(append([]string{verb, "-tags", buildTag}, w.flags...), words...)...)
 }
 
@@ -92,21 +95,10 @@ func (w *workspace) write(importPath, name string, content []byte) {
 	check(os.WriteFile(file, content, 0o666))
 }
 
-var (
-	// Only a GOPATH enforces such a comment.
-	importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
-	goStatement   = regexp.MustCompile(`(?m)(^|[{;])\s*go [\w.]+\(|\.AfterFunc\(`)
-)
-
 func (w *workspace) copyFiles(p *listedPackage, lists ...[]string) {
 	for _, list := range lists {
 		for _, name := range list {
-			content := must(os.ReadFile(filepath.Join(p.Dir, name)))
-			if strings.HasSuffix(name, ".go") {
-				content = importComment.ReplaceAll(content, []byte("$1"))
-				p.startsGoroutines = p.startsGoroutines || goStatement.Match(content)
-			}
-			w.write(p.path, name, content)
+			w.write(p.path, name, must(os.ReadFile(filepath.Join(p.Dir, name))))
 		}
 	}
 }
@@ -122,9 +114,14 @@ func (w *workspace) shown(file string) string {
 
 // build returns the program. Its name is its digest, since a running check may still start copies
 // of the one before.
-func (w *workspace) build(p *project) string {
+func (w *workspace) build(p *project, isProgram bool) string {
 	last := filepath.Join(w.path, "last")
-	if _, err := w.runInside("build", "-ldflags=-w", "-o", last, p.mainPath); err != nil {
+	rewrite(p, isProgram)
+	_, err := w.runInside("build", "-ldflags=-w", "-o", last, p.mainPath)
+	if err != nil && !p.keepsRealFiles && strings.Contains(err.Error(), `/standin/os".File`) {
+		p.keepsRealFiles = true
+		return w.build(p, isProgram)
+	} else if err != nil {
 		fail("%s does not compile on Scrutineer's runtime. If a lock or a timer goes to a package "+
 			"that runs as it is, add %s PACKAGE to the adapter:\n%v", w.typed, rewriteDirective, err)
 	}

@@ -9,11 +9,11 @@ import (
 
 type channel struct {
 	Mark
-	queue      []any
-	room       int
-	isClosed   bool
-	isExternal bool   // the runtime closes it, so a goroutine that waits for it is never dead
-	timer      *Timer // that sends on it
+	queue    []any
+	room     int
+	isClosed bool
+	owner    any    // the stand-in that closes it, so a goroutine that waits for it is never dead
+	timer    *Timer // that sends on it
 }
 
 func channelOf(v reflect.Value) *channel {
@@ -26,12 +26,15 @@ func channelOf(v reflect.Value) *channel {
 	return c
 }
 
-// ExternalChannel returns a channel that a stand-in will close.
-func ExternalChannel() chan struct{} {
+// OwnedChannel returns a channel that the owner will close. Whoever has it reaches the owner.
+func OwnedChannel(owner any) chan struct{} {
 	c := make(chan struct{})
-	channelOf(reflect.ValueOf(c)).isExternal = true
+	channelOf(reflect.ValueOf(c)).owner = owner
 	return c
 }
+
+// Waiter returns a goroutine that waits to receive from the channel; nil if none does.
+func Waiter(c <-chan struct{}) *Goroutine { return channelOf(reflect.ValueOf(c)).waiter(false) }
 
 // A Case is a send or a receive.
 type Case struct {

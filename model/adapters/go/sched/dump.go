@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -294,24 +293,12 @@ func (d *dumper) fields(v reflect.Value) {
 	d.close("}")
 }
 
-// What clocks, loggers and metrics keep decides nothing in an election.
-var opaque = regexp.MustCompile(`^(os|testing|regexp|reflect|flag|sync|time|math/rand(/v2)?)$|` +
-	`^internal/|(^|[/-])([gks]?log|hclog|logr|logrus|zerolog|zap|metrics|prometheus)($|[/.])`)
-
-func isOpaque(path string) bool {
-	for _, p := range Packages {
-		if p.Path == path {
-			return false
-		}
-	}
-	return opaque.MatchString(path)
-}
-
 func layoutOf(t reflect.Type) *layout {
 	l := &layout{special: specialWriter(t)}
 	for i := 0; i < t.NumField() && !isOpaque(t.PkgPath()); i++ {
 		f := t.Field(i)
-		if f.Name != "_" && f.Tag != `state:"-"` && !LeftOut[f.Name] && !LeftOut[t.Name()+"."+f.Name] {
+		isLeftOut := LeftOut[f.Name] || LeftOut[t.Name()+"."+f.Name] || IsCache(t, f.Name)
+		if f.Name != "_" && f.Tag != `state:"-"` && !isLeftOut {
 			l.fields = append(l.fields, field{i, string(AppendText(nil, f.Name)) + ":"})
 		}
 	}
@@ -325,6 +312,9 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 		return func(d *dumper, at unsafe.Pointer) {
 			d.value(reflect.NewAt(of, unsafe.Add(at, pointer.Offset)).Elem())
 		}
+	}
+	if hasCompanion[t] {
+		return func(d *dumper, at unsafe.Pointer) { d.copied(reflect.ValueOf(Live.companions[at])) }
 	}
 	switch reflect.Zero(reflect.PointerTo(t)).Interface().(type) {
 	case *Mark:

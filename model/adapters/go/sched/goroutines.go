@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"sort"
 	"strings"
+	"syscall"
 	"time"
 	"unsafe"
 )
@@ -26,6 +27,7 @@ type Life struct {
 	timers       []*Timer
 	channels     map[unsafe.Pointer]*channel
 	closures     map[unsafe.Pointer]Frame
+	companions   map[unsafe.Pointer]any
 	replacements map[string]any
 	isEnding     bool
 }
@@ -86,11 +88,14 @@ func init() { Live.all = append(Live.all, loader) }
 
 func newLife() *Life {
 	return &Life{channels: map[unsafe.Pointer]*channel{}, closures: map[unsafe.Pointer]Frame{},
-		replacements: map[string]any{}}
+		companions: map[unsafe.Pointer]any{}, replacements: map[string]any{}}
 }
 
 // Me returns the running goroutine.
 func Me() *Goroutine { return me }
+
+// IsLoading says whether Go still initialises the process, or the adapter has not called sim.Main.
+func IsLoading() bool { return me == loader }
 
 // Outside runs f, which only reads the node, between two turns or in the middle of one.
 func Outside(f func()) {
@@ -139,8 +144,11 @@ func Spawn(site *Site, f func()) *Goroutine {
 }
 
 func (t *thread) serve() {
+	ownGoroutines[realGoroutine()] = true
 	// Only runtime.Goexit leaves the loop.
 	defer func() {
+		delete(ownGoroutines, realGoroutine())
+		lastGoroutine = 0
 		t.wake = nil
 		yielded <- struct{}{}
 	}()
@@ -172,12 +180,28 @@ func notePanic(cause any) {
 	}
 	text := ""
 	Outside(func() { text = fmt.Sprint(cause) })
-	if strings.HasPrefix(text, "interface conversion: net.") &&
-		strings.Contains(text, ", not *net.") {
-		Live.Unsupported = Callers() + ": a listener or a connection has only the methods of its " +
+	Live.end("panic: " + text)
+}
+
+// Survive notes a panic that a server has recovered. Call it from the deferred function.
+func Survive(cause any) {
+	text := ""
+	Outside(func() { text = fmt.Sprint(cause) })
+	Bound("a handler panics, and its server recovers: " + text + " at " + Callers())
+}
+
+// end takes the last words of the process. They are no finding if the simulation has caused them.
+func (l *Life) end(text string) {
+	switch {
+	case strings.Contains(text, "interface conversion: net.") &&
+		strings.Contains(text, ", not *net."):
+		l.Unsupported = Callers() + ": a listener or a connection has only the methods of its " +
 			"interface here; put another function in the place of this one with sim.Replace"
-	} else {
-		Live.Panic = "panic: " + text + " at " + Callers()
+	case strings.Contains(text, syscall.EMFILE.Error()):
+		l.Unsupported = Callers() + ": code that runs as it is has asked for a real file or socket " +
+			"(" + text + "); name its package with //scrutineer:rewrite, or use sim.Replace"
+	default:
+		l.Panic = text + " at " + Callers()
 	}
 }
 
@@ -190,25 +214,25 @@ func Recovered(cause any) any {
 }
 
 // IsOver says whether the life has ended by itself.
-func (l *Life) IsOver() bool { return l.Panic != "" || l.Unsupported != "" }
+func (l *Life) IsOver() bool { return l.Panic != "" || l.Unsupported != "" || Intrusion != "" }
 
 // Exit ends the life as the end of the process would.
-func Exit(why string) { stop(&Live.Panic, why+" at "+Callers()) }
+func Exit(why string) { stop(why, Live.end) }
 
 // Refuse ends the life because the code needs something that we do not simulate.
 func Refuse(what string) {
 	if where := Callers(); where != "" {
 		what = where + ": " + what
 	}
-	stop(&Live.Unsupported, what)
+	stop(what, func(text string) { Live.Unsupported = text })
 }
 
-func stop(reason *string, text string) {
+func stop(text string, note func(string)) {
 	if me == loader {
 		failToLoad(text)
 	}
 	if !Live.IsOver() && !Live.isEnding {
-		*reason = text
+		note(text)
 	}
 	if me == outside {
 		panic(killed{})
@@ -238,6 +262,12 @@ func Park(on *Mark) {
 	if Live.isEnding {
 		panic(killed{})
 	}
+}
+
+// ParkUntil also ends when the channel is closed.
+func ParkUntil(done <-chan struct{}) {
+	me.cases = []*Case{In(done).Case}
+	Park(nil)
 }
 
 // Wake lets a waiting goroutine run again. Traces show the cause, if there is one.
@@ -346,7 +376,7 @@ func Restart() {
 	defer func(was bool) { Verbose = was }(Verbose)
 	Verbose = false
 	for _, g := range append(Live.all, Live.frozen...) {
-		if g != loader {
+		if g != loader && Intrusion == "" {
 			g.resume()
 			g.release()
 		}

@@ -1,5 +1,5 @@
-// The rewritten program as a whole: its packages, its output, and the functions that it may not
-// call as they are.
+// The rewritten program as a whole: its packages, its output, and the functions that the adapter
+// replaces.
 
 package sched
 
@@ -10,9 +10,10 @@ import (
 	"os"
 	"reflect"
 	"runtime"
-	"strings"
 	"syscall"
 	"time"
+
+	"scrutineer/loggers"
 )
 
 // The user's code may give its own meaning to string, true and nil, so rewritten code uses these.
@@ -33,6 +34,14 @@ type Package struct {
 	Types               []any          // an empty slice of each
 }
 
+// Facts describe the program.
+type Facts struct {
+	Language, Toolchain  int    // the minor versions of go.mod and of Go's library
+	Foreign              string // the imports beyond the standard library that run as they are
+	HasOtherVersions     bool   // they come from a GOPATH, and not from where go.mod says
+	HasFiles, HasServers bool   // it names the stand-ins of these
+}
+
 // A Global is a variable of a package.
 type Global struct {
 	Name    string
@@ -42,14 +51,15 @@ type Global struct {
 var (
 	// Packages has the rewritten packages, each after those that it imports.
 	Packages []Package
-	// Foreign names the imports beyond the standard library that run as they are.
-	Foreign []string
+	// Build is what the rewriter says of the whole program.
+	Build Facts
 	// Verbose says whether anybody reads what the code prints.
 	Verbose bool
 	// Output is the process's standard output. The code has another file in its place.
 	Output *os.File
 
 	realStderr = os.Stderr
+	resets     []func()
 	names      = map[reflect.Type]map[string]string{} // by type and number
 )
 
@@ -85,13 +95,17 @@ func failToLoad(why string) {
 	os.Exit(1)
 }
 
-// SetBuild takes the minor version of the language, and the paths for Foreign.
-func SetBuild(version int, foreign string) {
-	HasSynchronousTimers, Foreign = version >= 23, strings.Fields(foreign)
-}
+// SetBuild is called once, before the adapter.
+func SetBuild(facts Facts) { Build, HasSynchronousTimers = facts, facts.Language >= 23 }
+
+// AtStart lets a stand-in reset a global of its real package at the start of each life.
+func AtStart(reset func()) { resets = append(resets, reset) }
 
 // AddPackage is called once for each rewritten package.
 func AddPackage(p Package) {
+	if loggers.Has(p.Path, true) {
+		p.Globals = nil
+	}
 	Packages = append(Packages, p)
 	for value, name := range p.Constants {
 		v := reflect.ValueOf(value)
@@ -119,6 +133,9 @@ func Initialise() {
 	log.SetOutput(os.Stderr)
 	log.SetFlags(0)
 	log.SetPrefix("")
+	for _, reset := range resets {
+		reset()
+	}
 	for _, p := range Packages {
 		for _, reset := range p.Resets {
 			reset()
@@ -146,7 +163,7 @@ func runUntil(isDone func() bool) {
 	for Settle(); !isDone(); Settle() {
 		next := Earliest()
 		if Live.IsOver() {
-			failToLoad(Live.Panic + Live.Unsupported)
+			failToLoad(Live.Panic + Live.Unsupported + Intrusion)
 		} else if next == nil {
 			failToLoad("fatal error: all goroutines are asleep")
 		}
@@ -159,49 +176,13 @@ func runUntil(isDone func() bool) {
 func Run(main func()) {
 	Restart()
 	printTo(Output)
-	Verbose, os.Stderr = true, realStderr
+	Verbose, IsClockExact, os.Stderr = true, true, realStderr
 	Spawn(nowhere, func() {
 		Initialise()
 		main()
 		os.Exit(0)
 	})
 	runUntil(func() bool { return false })
-}
-
-func instead[F any](f F, call func(arguments []reflect.Value)) F {
-	return reflect.MakeFunc(reflect.TypeOf(f), func(arguments []reflect.Value) []reflect.Value {
-		call(arguments)
-		return nil // the call never returns
-	}).Interface().(F)
-}
-
-// Refused stands around a function that would reach the real system.
-func Refused[F any](f F, why string) F {
-	return instead(f, func([]reflect.Value) { Refuse(why) })
-}
-
-// RefusedType stands around an interface whose method is refused for this type.
-func RefusedType[T any](value T, name, why string) T {
-	if t := reflect.TypeOf(value); t != nil && strings.TrimPrefix(t.String(), "*") == name {
-		Refuse(why)
-	}
-	return value
-}
-
-// RefusedValue stands around a variable that would reach the real system.
-func RefusedValue[T any](value *T, why string) *T {
-	Refuse(why)
-	return value
-}
-
-// Fatal stands around a logger's function that would end the process.
-func Fatal[F any](f F, name string) F {
-	return instead(f, func(arguments []reflect.Value) {
-		for _, one := range arguments {
-			name += fmt.Sprint(" ", one)
-		}
-		Exit(name)
-	})
 }
 
 // Before the first life, these are the replacements for all lives.

@@ -155,14 +155,14 @@ func (d *dumper) liveParts(without []*Goroutine) (parts []part) {
 }
 
 func (g *Goroutine) mayWake() bool {
-	if g.Serves != "" || g.lock != nil || g.waitsForTimer() {
+	if g.Serves != "" || g.Calls != "" || g.lock != nil || g.waitsForTimer() {
 		return true
 	}
 	if g.on != nil {
 		return g.on.dump == dumps
 	}
 	for _, one := range g.cases {
-		if c := one.channel; c != nil && (c.dump == dumps || c.isExternal) {
+		if c := one.channel; c != nil && (c.dump == dumps || c.owner != nil) {
 			return true
 		}
 	}
@@ -287,6 +287,9 @@ func (d *dumper) channel(c *channel) {
 	}
 	if c.isClosed {
 		d.put(`,"closed":true`)
+	} else if c.owner != nil {
+		d.put(`,"of":`)
+		d.copied(reflect.ValueOf(c.owner))
 	}
 	d.put("}")
 }

@@ -29,6 +29,7 @@ func BeginStep(isStart bool, choice int) {
 
 // EndStep looks for a deadlock, and keeps equal goroutines from piling up.
 func EndStep(twinsMax int) {
+	letIntrudersRun()
 	if !Live.IsOver() {
 		Live.Panic = deadlock()
 	}

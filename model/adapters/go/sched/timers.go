@@ -21,7 +21,7 @@ func Now() time.Time {
 	return time.Unix(epoch, int64(Live.Now)).UTC()
 }
 
-// A Timer wakes a sleeper, sends on a channel, or starts a function.
+// A Timer wakes a sleeper, sends on a channel, starts a function, or ends a context.
 type Timer struct {
 	When, Length time.Duration
 	Site         *Site // where it was made
@@ -30,6 +30,28 @@ type Timer struct {
 	sleeper           *Goroutine
 	channel           *channel
 	f                 func()
+	context           Expiring
+}
+
+// Expiring is a context with a deadline. Its timer is in the state only while the context is.
+type Expiring interface {
+	Expire()
+	Waiter() *Goroutine // for its end; nil if there is none
+}
+
+// NewDeadline returns a running timer that ends the context.
+func NewDeadline(length time.Duration, context Expiring) *Timer {
+	t := &Timer{Site: Here(), context: context}
+	t.Reset(length)
+	return t
+}
+
+// Deadline returns when a running timer fires. With the clock `jump` it has all its time left.
+func (t *Timer) Deadline() time.Time {
+	if IsClockExact {
+		return Now().Add(t.When - Live.Now)
+	}
+	return Now().Add(t.Length)
 }
 
 // NewTimer returns a timer that does not run yet, and its channel.
@@ -84,7 +106,7 @@ func (t *Timer) Stop() bool {
 func (t *Timer) Reset(length time.Duration) bool {
 	wasActive := t.Stop()
 	if length <= 0 {
-		t.fire()
+		t.FireAlone()
 		return wasActive
 	}
 	const century = 100 * 365 * 24 * time.Hour // "for ever" must not overflow
@@ -104,7 +126,7 @@ func (t *Timer) IsDue() bool { return t.isActive && t.When <= Live.Now }
 func (t *Timer) Fire() {
 	for _, one := range append([]*Timer(nil), Live.timers...) {
 		if one.IsDue() && one.IsLike(t) {
-			one.fire()
+			one.FireAlone()
 		}
 	}
 }
@@ -114,13 +136,16 @@ func (t *Timer) IsLike(other *Timer) bool {
 	return t.Site == other.Site && t.Length == other.Length
 }
 
-func (t *Timer) fire() {
+// FireAlone fires this timer, due or not.
+func (t *Timer) FireAlone() {
 	if t.When = Live.Now + t.Length; !t.repeats {
 		t.isActive, Live.timers = false, Without(Live.timers, t)
 	}
 	g := t.waiter()
 	if t.f != nil {
 		g = Spawn(t.Site, t.f)
+	} else if t.context != nil {
+		t.context.Expire()
 	} else if t.sleeper != nil {
 		g.Wake("")
 	} else if tick := (Case{channel: t.channel, isSend: true, value: Now()}); tick.isReady() {
@@ -138,6 +163,8 @@ func (t *Timer) String() string {
 func (t *Timer) waiter() *Goroutine {
 	if t.channel != nil {
 		return t.channel.waiter(false)
+	} else if t.context != nil {
+		return t.context.Waiter()
 	}
 	return t.sleeper
 }

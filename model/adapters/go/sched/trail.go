@@ -127,6 +127,9 @@ func Callers() string {
 	for more := true; more && len(lines) < linesMax; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
+		if strings.HasSuffix(frame.File, ".pb.go") { // a generated stub
+			continue
+		}
 		for _, p := range Packages {
 			line := fmt.Sprintf("%s%s:%d", p.ShortFolder, path.Base(frame.File), frame.Line)
 			if path.Dir(frame.File) == p.Folder && (lines == nil || lines[len(lines)-1] != line) {

@@ -6,11 +6,11 @@
 package sim
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
-	"strings"
 
 	"scrutineer/sched"
 )
@@ -23,7 +23,8 @@ var ErrLost = errors.New("the call has failed")
 type message struct {
 	service, method string
 	members         map[string]any
-	call            string // the body of the call, in one spelling
+	route           map[string]any // the hidden part of a call to a port, or of its reply
+	call            string         // the body of the call, in one spelling
 	isReply         bool
 }
 
@@ -35,7 +36,8 @@ type sentMessage struct {
 type openCall struct {
 	key       string // method, peer and body
 	goroutine *sched.Goroutine
-	reply     *message // nil if the call has failed
+	context   context.Context // nil if it cannot end
+	reply     *message        // nil if the call has failed
 }
 
 func messageOf(tree any) *message {
@@ -45,7 +47,9 @@ func messageOf(tree any) *message {
 		m.isReply, call = true, repeated.(map[string]any)
 	}
 	text, _ := json.Marshal(call) // it sorts the members
-	m.service, m.method, m.call = call["service"].(string), call["type"].(string), string(text)
+	m.method, m.call = call["type"].(string), string(text)
+	m.service, _ = call["service"].(string)
+	m.route, _ = m.members["service"].(map[string]any)
 	return m
 }
 
@@ -61,6 +65,11 @@ func parseBody(body []byte) *message {
 }
 
 func (m *message) key(peer int) string { return m.method + " " + nameOf(peer) + " " + m.call }
+
+// replyWith closes the body of a reply to this call.
+func (m *message) replyWith(body []byte) []byte {
+	return append(append(append(body, `"in_reply_to":`...), m.call...), '}')
+}
 
 func hasMembers(t reflect.Type) bool {
 	for t != nil && t.Kind() == reflect.Pointer {
@@ -90,40 +99,47 @@ func (m *message) decode(into any, d decoder) {
 	}
 }
 
-// CallAsGob is Call with a habit of gob: a zero field does not overwrite what the reply has.
-func CallAsGob(peer int, method string, args, reply any) error {
-	return live.call(peer, method, args, reply, decoder{skipsZeros: true})
-}
+var waitsForReply = &sched.Site{Where: "a call", Names: []string{"context"}}
 
-func (l *life) call(peer int, method string, args, reply any, d decoder) error {
-	dot := strings.LastIndexByte(method, '.')
-	if peer < 0 || peer >= len(l.addresses) || dot < 0 {
-		sched.Refuse(fmt.Sprintf(`a call needs a node from 0 to %d and a "Service.Method"; it has %d `+
-			"and %q", len(l.addresses)-1, peer, method))
+// exchange sends a call, and waits for its end.
+func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
 	}
-	body := append(bodyOf(method[dot+1:], reflect.ValueOf(args)), `"service":`...)
-	body = append(sched.AppendText(body, method[:dot]), '}')
-	c := &openCall{key: parseBody(body).key(peer), goroutine: sched.Me()}
+	m := parseBody(body)
+	c := &openCall{key: m.key(peer), goroutine: sched.Me()}
+	if ctx.Done() != nil {
+		c.context = ctx
+		frame := sched.Enter()
+		defer frame.Leave()
+		frame.At(waitsForReply, &ctx)
+	}
 	if older := l.openCall(c.key); older != nil {
-		sched.Bound("an equal " + method[dot+1:] + " is open, so the older call never returns")
+		sched.Bound("an equal " + m.method + " is open, so the older call never returns")
 		l.calls = sched.Without(l.calls, older)
 		older.goroutine.Freeze()
 	}
 	c.goroutine.Calls, l.calls = c.key, append(l.calls, c)
+	what := ""
 	if sched.Watching {
-		sched.Did(fmt.Sprintf("calls %s at %s (%s)", method[dot+1:], nameOf(peer), sched.Caller()))
+		what = fmt.Sprintf("calls %s at %s (%s)", m.method, nameOf(peer), sched.Caller())
+		sched.Did(what)
 	}
-	l.send(peer, body)
-	sched.Park(nil)
-	c.goroutine.Calls, c.goroutine.IsFresh = "", true
-	if c.reply == nil {
-		return ErrLost
-	} else if text, hasFailed := c.reply.members["error"]; hasFailed {
-		return errors.New(textIn(text))
-	} else if reply != nil {
-		c.reply.decode(reply, d)
+	l.send(peer, body, what)
+	if c.isForcedToEnd() {
+		sched.ParkUntil(ctx.Done())
+		l.calls = sched.Without(l.calls, c)
+	} else {
+		sched.Park(nil)
 	}
-	return nil
+	// A late reply is dropped if the context has ended, so it cannot stand for a delay after it.
+	c.goroutine.Calls, c.goroutine.IsFresh = "", c.context == nil
+	if c.reply != nil {
+		return c.reply, nil
+	} else if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return nil, ErrLost
 }
 
 func (l *life) openCall(key string) *openCall {
@@ -135,22 +151,40 @@ func (l *life) openCall(key string) *openCall {
 	return nil
 }
 
+// awaitedCall returns the call that would take a reply with this key; else nil.
+func (l *life) awaitedCall(key string) *openCall {
+	if c := l.openCall(key); c != nil && c.ended() == nil {
+		return c
+	}
+	return nil
+}
+
 func (l *life) endCall(c *openCall, reply *message) {
 	c.reply, l.calls = reply, sched.Without(l.calls, c)
-	if reply == nil {
+	if err := c.ended(); err != nil {
+		c.goroutine.Wake("whose call ends with " + err.Error())
+	} else if reply == nil {
 		c.goroutine.Wake("whose call fails")
 	} else {
 		c.goroutine.Wake("with the reply")
 	}
 }
 
-func (l *life) send(dest int, body []byte) {
+func (l *life) send(dest int, body []byte, what string) {
 	if dest == sched.Node {
 		l.deliver(dest, parseBody(body))
 		return
 	}
 	l.sent = append(l.sent, sentMessage{dest, body})
-	l.noteDisk()
+	l.noteCrashPoint(what)
+}
+
+func (l *life) sendReply(dest int, call *message, body []byte) {
+	what := ""
+	if sched.Watching {
+		what = "replies"
+	}
+	l.send(dest, call.replyWith(body), what)
 }
 
 var handlers = &sched.Site{Where: "a handler", Names: []string{"reply"}}
@@ -158,88 +192,22 @@ var handlers = &sched.Site{Where: "a handler", Names: []string{"reply"}}
 // deliver returns the goroutine that serves a call; else nil.
 func (l *life) deliver(src int, m *message) *sched.Goroutine {
 	if m.isReply {
-		if c := l.openCall(m.key(src)); c != nil {
+		if c := l.awaitedCall(m.key(src)); c != nil {
 			l.endCall(c, m)
 		}
 		return nil
 	}
-	if len(l.services) == 0 {
+	if len(l.services) == 0 && m.route == nil {
 		sched.Bound("a call is lost, since its receiver has registered no service (sim.Register)")
 		return nil
 	}
-	g := sched.Spawn(handlers, func() { l.send(src, l.handle(m)) })
+	g := sched.Spawn(handlers, func() {
+		if m.route != nil {
+			l.answer(src, m)
+		} else {
+			l.sendReply(src, m, l.handle(m))
+		}
+	})
 	g.Serves = m.key(src)
 	return g
-}
-
-// handle returns the body of the reply.
-func (l *life) handle(m *message) []byte {
-	var reply reflect.Value
-	var failure any
-	if method := l.methodFor(m); !method.IsValid() {
-		sched.Bound(fmt.Sprintf("a call fails, since no service has %s.%s", m.service, m.method))
-		failure = fmt.Errorf("rpc: can't find method %s.%s", m.service, m.method)
-	} else {
-		args := reflect.New(method.Type().In(0))
-		m.decode(args.Interface(), decoder{})
-		reply = reflect.New(method.Type().In(1).Elem())
-		if t := reply.Type().Elem(); t.Kind() == reflect.Map {
-			reply.Elem().Set(reflect.MakeMap(t))
-		}
-		frame, pointer := sched.Enter(), reply.Interface()
-		frame.At(handlers, &pointer)
-		if results := method.Call([]reflect.Value{args.Elem(), reply}); len(results) > 0 {
-			failure = results[0].Interface()
-		}
-	}
-	var body []byte
-	if err, hasFailed := failure.(error); hasFailed {
-		body = sched.AppendText([]byte(`{"type":`), m.method+"Reply")
-		body = append(sched.AppendText(append(body, `,"error":`...), err.Error()), ',')
-	} else {
-		body = bodyOf(m.method+"Reply", reply)
-	}
-	return append(append(append(body, `"in_reply_to":`...), m.call...), '}')
-}
-
-// To ask a type for its methods takes longer than all the rest of a call.
-var methodPlaces = map[reflect.Type]map[string]int{}
-
-func methodsOf(t reflect.Type) map[string]int {
-	places, isKnown := methodPlaces[t]
-	if !isKnown {
-		places = map[string]int{}
-		for i := 0; i < t.NumMethod(); i++ {
-			m := t.Method(i)
-			if m.Type.NumIn() == 3 && m.Type.In(2).Kind() == reflect.Pointer && m.Type.NumOut() < 2 {
-				places[m.Name] = i
-			}
-		}
-		methodPlaces[t] = places
-	}
-	return places
-}
-
-func (l *life) methodFor(m *message) (method reflect.Value) {
-	if service, ok := l.services[m.service]; ok {
-		if place, ok := methodsOf(reflect.TypeOf(service))[m.method]; ok {
-			return reflect.ValueOf(service).Method(place)
-		}
-	}
-	return method
-}
-
-// TryRegister is RegisterName with the errors of net/rpc. An empty name stands for the type's.
-func TryRegister(name string, service any) error {
-	t := reflect.TypeOf(service)
-	if name == "" && t.Kind() == reflect.Pointer {
-		name = t.Elem().Name()
-	} else if name == "" {
-		name = t.Name()
-	}
-	if len(methodsOf(t)) == 0 {
-		return fmt.Errorf("rpc.Register: type %v has no exported methods of suitable type", t)
-	}
-	live.services[name] = service
-	return nil
 }

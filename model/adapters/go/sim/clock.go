@@ -32,6 +32,7 @@ func (l *life) passTime() {
 	}
 	last, begin := "", sched.Live.Now
 	for round := 1; ; round++ {
+		l.spareDeadlines()
 		if passRound(timersInReach(), round == 1, shows) || len(l.sent) > 0 {
 			return
 		}

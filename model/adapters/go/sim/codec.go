@@ -38,7 +38,8 @@ func fieldsOf(t reflect.Type) []field {
 		f := t.Field(i)
 		kind := f.Type.Kind()
 		isRuntime := strings.HasPrefix(f.Type.PkgPath(), "scrutineer/standin/")
-		if f.Name != "_" && kind != reflect.Chan && kind != reflect.Func && !isRuntime {
+		isData := kind != reflect.Chan && kind != reflect.Func && !sched.IsCache(t, f.Name)
+		if f.Name != "_" && isData && !isRuntime {
 			all = append(all, field{i, f.Name, f.IsExported() || encodesItself})
 		}
 	}

@@ -3,12 +3,11 @@
 package sim
 
 import (
-	"bytes"
 	"fmt"
-	"reflect"
 	"strconv"
 	"strings"
 
+	"scrutineer/disk"
 	"scrutineer/sched"
 )
 
@@ -17,6 +16,7 @@ type life struct {
 	disk      any // as the start got it
 	addresses []string
 	services  map[string]any
+	ports     map[int]*Port
 	calls     []*openCall
 	written   written
 
@@ -32,12 +32,9 @@ type written struct {
 	count int
 }
 
-type crashPoint struct {
-	sent int
-	disk []byte
-}
-
-var live = &life{services: map[string]any{}, addresses: make([]string, 7)}
+// A program that runs alone is one node on this machine.
+var live = &life{services: map[string]any{}, ports: map[int]*Port{},
+	addresses: []string{"127.0.0.1:40000"}}
 
 var (
 	starts = &sched.Site{Where: "the start"}
@@ -48,7 +45,7 @@ var (
 func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goroutine) {
 	if r.Type == "start" {
 		sched.Restart()
-		live = &life{disk: r.disk, services: map[string]any{}}
+		live = &life{disk: mount(r.disk), services: map[string]any{}, ports: map[int]*Port{}}
 	}
 	l := live
 	l.sent, l.crashPoints, l.isReplay = nil, nil, isReplay
@@ -70,6 +67,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		l.take(r.Name)
 	}
 	sched.Settle()
+	l.endDiskStep()
 	sched.EndStep(len(l.addresses) - 1)
 	if sched.Verbose = false; watches {
 		sched.Live.Trail = sched.Unwatch()
@@ -88,6 +86,7 @@ func (p *program) begin(node int) {
 	sched.Node = node
 	sched.Roots = []sched.Global{{Name: "View", Address: &l.View}, {Name: "Disk", Address: &l.Disk},
 		{Name: "Write", Address: &l.Write}, {Name: "(services)", Address: &l.services},
+		{Name: "(ports)", Address: &l.ports}, {Name: filesKey, Address: &disk.Root},
 		{Name: "(written)", Address: &l.written}}
 	hasStarted := false
 	g := sched.Spawn(starts, func() {
@@ -118,6 +117,9 @@ func (p *program) inputs(v view) []string {
 	if len(live.calls) > 0 {
 		all = append(all, "fail")
 	}
+	if live.expiringCalls() != nil {
+		all = append(all, "expire")
+	}
 	for i := range sched.Live.Held {
 		all = append(all, strings.TrimSuffix("resume_"+strconv.Itoa(i+1), "_1"))
 	}
@@ -142,6 +144,10 @@ func (l *life) take(input string) {
 		for len(l.calls) > 0 {
 			l.endCall(l.calls[0], nil)
 		}
+	case "expire":
+		if l.expire(); sched.IsClockExact { // only pauseIn asks for that
+			l.passTime()
+		}
 	case "resume":
 		place, err := strconv.Atoi(number)
 		if err != nil {
@@ -156,26 +162,4 @@ func (l *life) take(input string) {
 		value := fmt.Sprintf("w%s%c", term, 'a'+l.written.count-1)
 		sched.Spawn(writes, func() { l.Write(value) })
 	}
-}
-
-func (l *life) diskText() []byte {
-	text := []byte("null")
-	if l.Disk != nil {
-		read("Disk", func() { text = encode(nil, reflect.ValueOf(l.Disk()), true) })
-	}
-	return text
-}
-
-// A crash may come after each send too, since the write that it relies on may come later.
-func (l *life) noteDisk() {
-	if l.isReplay || l.Disk == nil {
-		return
-	}
-	point := crashPoint{len(l.sent), l.diskText()}
-	// The network may lose any message, so the later of two points with one disk stands for both.
-	last := len(l.crashPoints) - 1
-	if last >= 0 && bytes.Equal(l.crashPoints[last].disk, point.disk) {
-		l.crashPoints = l.crashPoints[:last]
-	}
-	l.crashPoints = append(l.crashPoints, point)
 }

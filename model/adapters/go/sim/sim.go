@@ -6,9 +6,7 @@ package sim
 
 import (
 	"fmt"
-	"net"
 	"reflect"
-	"strconv"
 	"strings"
 
 	"scrutineer/sched"
@@ -29,25 +27,21 @@ type Node struct {
 	// View returns "role" and "term", and perhaps "voted_for", "log", "commit" and others. It may
 	// take the node's locks, but must not wait otherwise, nor change anything.
 	View func() Object
-	// Disk returns what would survive a crash now. Host.Load reads it at the next start.
+	// Disk returns what would survive a crash now, beside the files. Host.Load reads it back.
 	Disk func() any
 	// Write is a client's request to a leader. It runs in a goroutine of its own, and may wait.
 	Write func(value string)
 }
 
 // Main answers Scrutineer's requests. `start` makes one node, and runs again after each crash.
-// `leaveOut` names fields ("count", "Stats.count") and variables that decide nothing.
+// `leaveOut` names fields ("count", "Stats.count"), variables and files ("*.txt") that decide
+// nothing.
 func Main(name string, start func(Host) Node, leaveOut ...string) {
 	for _, one := range leaveOut {
 		sched.LeftOut[one] = true
 	}
 	serve(&program{name: name, start: start, leaveOut: leaveOut})
 }
-
-var assumptions []string
-
-// Assume adds to what the report lists under "rests on". Call it before Main.
-func Assume(text string) { assumptions = append(assumptions, text) }
 
 // Role is the "role" of a view that knows only whether the node leads.
 func Role(leads bool) string {
@@ -68,70 +62,28 @@ func (Host) Load(into any) bool {
 }
 
 // CrashPoint lets a crash come here, inside a step. Call it after each write to the disk.
-func CrashPoint() { live.noteDisk() }
-
-// Addresses returns the address of each node, for net/rpc. They are "n1:7000" and so on.
-func (h Host) Addresses() (all []string) {
-	for node := 0; node < h.N; node++ {
-		all = append(all, Address(node))
+func CrashPoint() {
+	what := ""
+	if sched.Watching {
+		what = "comes to " + sched.Callers()
 	}
-	return all
+	live.noteCrashPoint(what)
 }
 
-// PeerAddresses returns them without this node's own.
-func (h Host) PeerAddresses() []string { return sched.Without(h.Addresses(), Address(h.Me)) }
-
-// SetAddresses is for code that has its addresses built in. Call it first in `start`.
-func SetAddresses(of func(node int) string) {
-	for node := range live.addresses {
-		live.addresses[node] = of(node)
-	}
-}
-
-// Address returns the address of a node.
-func Address(node int) string { return live.addresses[node] }
-
-// TCPAddress returns what the node's listener says of itself. A host's name becomes 127.0.1.N.
-func TCPAddress(node int) *net.TCPAddr {
-	host, port, _ := net.SplitHostPort(Address(node))
-	address := &net.TCPAddr{IP: net.ParseIP(host)}
-	if address.Port, _ = strconv.Atoi(port); address.IP == nil {
-		address.IP = net.IPv4(127, 0, 1, byte(node+1))
-	}
-	return address
-}
-
-// Number returns the node that has this address or this name.
-func Number(address string) int {
-	node := numberOf(address)
-	if node < 0 {
-		sched.Refuse(fmt.Sprintf("no node has the address %q; the addresses are %s. Give the code "+
-			"these, or call sim.SetAddresses", address, strings.Join(live.addresses, ", ")))
-	}
-	return node
-}
-
-func numberOf(address string) int {
-	plain := func(address string) string {
-		if host, port, _ := net.SplitHostPort(address); host == "localhost" || host == "127.0.0.1" {
-			return ":" + port
+// Field reads a field that is private to another package, for a view. The path has dots.
+func Field(of any, path string) any {
+	v := reflect.ValueOf(of)
+	for _, name := range strings.Split(path, ".") {
+		for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
+			v = v.Elem()
 		}
-		return address
-	}
-	for node, one := range live.addresses {
-		if one == address || nameOf(node) == address {
-			return node
+		if v.Kind() != reflect.Struct || !v.FieldByName(name).IsValid() {
+			sched.Refuse(fmt.Sprintf("sim.Field finds no field %s on the way %s in a %T", name, path, of))
 		}
+		v = sched.Exposed(sched.Addressable(v).FieldByName(name))
 	}
-	for node, one := range live.addresses {
-		if plain(one) == plain(address) || TCPAddress(node).String() == address {
-			return node
-		}
-	}
-	return -1
+	return v.Interface()
 }
-
-func nameOf(node int) string { return "n" + string(rune('1'+node)) }
 
 // Register lets other nodes call the service's methods as "Type.Method". Such a method takes the
 // arguments and a pointer to the reply, and may return an error. rpc.Register does the same.

@@ -3,7 +3,7 @@
 // Most replies only end their goroutine, such as a vote that comes too late. Each one would double
 // the states. But a node whose call is still open can do all that the other node can, since that
 // call need never return. So the node answers as if the reply had been lost. The same goes for a
-// call that fails, and for a handler that waits for its first lock.
+// call that fails or expires, and for a handler that waits for its first lock.
 //
 // This keeps every violation of safety. It does not keep what is still possible, so a question
 // about progress switches it off.
@@ -20,16 +20,18 @@ import (
 // of the history.
 func (p *program) step(r *request) (isKept bool) {
 	var woken []*sched.Goroutine
+	mayStayOpen := true
 	for _, c := range live.calls {
-		if r.Name == "fail" || r.message != nil && r.message.isReply && c.key == r.key {
-			woken = append(woken, c.goroutine)
+		if r.Name == "fail" || r.Name == "expire" && c.mayExpire() ||
+			r.message != nil && r.message.isReply && c.key == r.key {
+			woken, mayStayOpen = append(woken, c.goroutine), mayStayOpen && !c.isForcedToEnd()
 		}
 	}
 	// A replay leads through the same few replies again and again, and two dumps each would take
 	// most of its time. It asks for no answer, so remembering its way hides nothing.
 	way := r.after(p.way)
 	rest := ""
-	if woken != nil && p.settings.Undo && !(r.Replay && p.keptWays[way]) {
+	if woken != nil && mayStayOpen && p.settings.Undo && !(r.Replay && p.keptWays[way]) {
 		rest = sched.State(woken...)
 	}
 	handler := p.apply(r, r.Replay, p.explains && !r.Replay)

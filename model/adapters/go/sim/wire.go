@@ -7,7 +7,6 @@ package sim
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -18,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"scrutineer/disk"
 	"scrutineer/sched"
 )
 
@@ -43,8 +43,9 @@ func (r *request) after(history uint64) uint64 {
 type settings struct {
 	Clock       string
 	Undo        bool
-	MaxHandlers int `json:"max_handlers"`
-	MaxWrites   int `json:"max_writes"`
+	PowerLoss   bool `json:"power_loss"`
+	MaxHandlers int  `json:"max_handlers"`
+	MaxWrites   int  `json:"max_writes"`
 }
 
 type program struct {
@@ -122,6 +123,8 @@ func (p *program) hello(r *request) []byte {
 			"sentence": "jump: a node may pause for long; exact: its timers keep their real order"},
 		"undo": Object{"default": p.settings.Undo, "for_progress": false,
 			"sentence": "a reply that changes nothing counts as lost, which saves most states"},
+		"power_loss": Object{"default": p.settings.PowerLoss,
+			"sentence": "a crash may also drop what the files have not synced"},
 		"max_handlers": Object{"default": p.settings.MaxHandlers, "min": 1, "max": 8,
 			"sentence": "handlers that wait at one node, at most"},
 		"max_writes": Object{"default": p.settings.MaxWrites, "min": 0, "max": 8,
@@ -132,6 +135,7 @@ func (p *program) hello(r *request) []byte {
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
+	disk.LosesPower = p.settings.PowerLoss
 	if sched.IsClockExact = p.settings.Clock == "exact"; p.explains {
 		sched.ShowLogs()
 	}
@@ -141,32 +145,12 @@ func (p *program) hello(r *request) []byte {
 	return text
 }
 
-func (p *program) assumptions() []string {
-	all := append([]string(nil), assumptions...)
-	all = append(all,
-		"but for max_delays, a goroutine runs until it waits, a handler's first sleep takes no time, "+
-			"and time passes until the node sends or its view changes",
-		"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
-			"first four timers",
-		"maps are walked in the order of their keys, and random numbers are fixed",
-		"a dial succeeds, and the open calls of a node fail together",
-		"it decides nothing which slices share an array, or what a pending defer has evaluated")
-	if !sched.IsClockExact {
-		all = append(all, "a timeout is a long pause, after which short timers fire first")
-	}
-	if len(p.leaveOut) > 0 {
-		all = append(all, "what is left out decides nothing: "+strings.Join(p.leaveOut, ", "))
-	}
-	if len(sched.Foreign) > 0 {
-		all = append(all, "these packages run as they are, and use no goroutine, clock or file that "+
-			"matters: "+strings.Join(sched.Foreign, ", "))
-	}
-	return all
-}
-
 func (p *program) answer(r *request) []byte {
 	if r.Type == "hello" {
 		return p.hello(r)
+	}
+	if sched.Intrusion != "" {
+		return p.fullAnswer(r, effects{})
 	}
 	if r.Type == "start" {
 		p.history, p.way, p.exactHistory, p.isAhead = p.history[:0], 0, []*request{}, false
@@ -175,7 +159,7 @@ func (p *program) answer(r *request) []byte {
 	p.goBack()
 	var done effects
 	// A reply that no call waits for runs no code.
-	if r.message == nil || !r.message.isReply || live.openCall(r.key) != nil {
+	if r.message == nil || !r.message.isReply || live.awaitedCall(r.key) != nil {
 		done.isKept = p.step(r)
 		done.Step, p.isAhead = sched.Live.Step, !done.isKept
 	}
@@ -210,6 +194,8 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 	}
 	text := []byte("{")
 	switch {
+	case sched.Intrusion != "":
+		return append(appendMember(text, "unsupported", sched.Intrusion), '}')
 	case sched.Live.Unsupported != "":
 		return append(appendMember(text, "unsupported", sched.Live.Unsupported), '}')
 	case sched.Live.Panic != "":
@@ -236,7 +222,7 @@ func appendMember(text []byte, name string, value any) []byte {
 func (p *program) describe() {
 	p.goBack()
 	v := live.view()
-	p.disk = live.diskText()
+	p.disk = live.diskText(disk.Losses()[0])
 	sched.HasMetUnsafePointer = false
 	p.report = fmt.Appendf(nil, `"view":%s,"disk":%s,"inputs":["%s"],"state":%s`, v.text, p.disk,
 		strings.Join(p.inputs(v), `","`), sched.State())
@@ -244,7 +230,7 @@ func (p *program) describe() {
 }
 
 func (p *program) appendEffects(text []byte, done effects) []byte {
-	sent, points, step := done.sent, done.crashPoints, done.Step
+	sent, step := done.sent, done.Step
 	if p.hasGap {
 		step.Bounds = append(step.Bounds, "the state lacks what an unsafe pointer leads to")
 	}
@@ -255,22 +241,7 @@ func (p *program) appendEffects(text []byte, done effects) []byte {
 		}
 		text = closed(text, ']')
 	}
-	// A crash after the step stands for a point that has the last disk.
-	if last := len(points) - 1; last >= 0 && bytes.Equal(points[last].disk, p.disk) {
-		points = points[:last]
-	}
-	const pointsMax = 15
-	if len(points) > pointsMax {
-		points = points[:pointsMax]
-		step.Bounds = append(step.Bounds, "a step has only its first 15 crash points")
-	}
-	if len(points) > 0 {
-		text = append(text, `,"crash_points":[`...)
-		for _, one := range points {
-			text = fmt.Appendf(text, `{"sent":%d,"disk":%s},`, one.sent, one.disk)
-		}
-		text = closed(text, ']')
-	}
+	text = appendCrashPoints(text, done.crashPoints, p.disk, &step)
 	if step.Choices > 0 {
 		text = append(text, `,"choices":`+strconv.Itoa(step.Choices)...)
 	}

@@ -13,11 +13,12 @@ type scope struct {
 	context.Context
 	done       chan struct{}
 	err, cause error
-	deadline   time.Time
 	timer      *sched.Timer
+	late       error // the cause, if the timer fires
+	// The timer tells all that matters of the deadline, and a stamp would tell old calls from new.
+	deadline time.Time `state:"-"`
 	// A child knows its parent, so this list adds nothing to the state but its order and its leaks.
 	children []*scope `state:"-"`
-	then     func()   // what AfterFunc starts
 }
 
 type nearestScope struct{}
@@ -32,6 +33,8 @@ func (s *scope) Err() error {
 func (s *scope) Deadline() (time.Time, bool) {
 	if s.deadline.IsZero() {
 		return s.Context.Deadline()
+	} else if s.err == nil {
+		return s.timer.Deadline().In(s.deadline.Location()), true
 	}
 	return s.deadline, true
 }
@@ -41,6 +44,26 @@ func (s *scope) Value(key any) any {
 		return s
 	}
 	return s.Context.Value(key)
+}
+
+func (s *scope) Expire() { s.end(context.DeadlineExceeded, s.late) }
+
+func (s *scope) Waiter() *sched.Goroutine {
+	g := sched.Waiter(s.done)
+	for i := 0; g == nil && i < len(s.children); i++ {
+		g = s.children[i].Waiter()
+	}
+	return g
+}
+
+// Timers returns the timers that would end the context, the nearest first.
+func Timers(c context.Context) (all []*sched.Timer) {
+	for s := scopeOf(c); s != nil && s.err == nil; s = scopeOf(s.Context) {
+		if s.timer != nil {
+			all = append(all, s.timer)
+		}
+	}
+	return all
 }
 
 // scopeOf returns nil for a context that ends in a way of its own.
@@ -72,26 +95,32 @@ func (s *scope) end(err, cause error) {
 	if parent := scopeOf(s.Context); parent != nil {
 		parent.children = sched.Without(parent.children, s)
 	}
-	if s.then != nil {
-		sched.Go(s.then, site, &s)
-	}
 }
 
-func newScope(parent context.Context, then func()) *scope {
+// watch starts a goroutine that runs f when the context ends, unless s ends first.
+func (s *scope) watch(c context.Context, f func()) {
+	sched.Spawn(site, func() {
+		frame := sched.Enter()
+		defer frame.Leave()
+		frame.At(site, &f)
+		if sched.Select(sched.In(c.Done()).Case, sched.In(s.done).Case); s.err == nil {
+			f()
+		}
+	})
+}
+
+func newScope(parent context.Context) *scope {
 	if parent == nil {
 		panic("cannot create context from nil parent")
 	}
-	s := &scope{Context: parent, done: sched.ExternalChannel(), then: then}
+	s := &scope{Context: parent}
+	s.done = sched.OwnedChannel(s)
 	if err := parent.Err(); err != nil {
 		s.end(err, Cause(parent))
 	} else if above := scopeOf(parent); above != nil {
 		above.children = append(above.children, s)
 	} else if parent.Done() != nil {
-		sched.Spawn(site, func() {
-			if sched.Select(sched.In(parent.Done()).Case, sched.In(s.done).Case) == 0 {
-				s.end(parent.Err(), nil)
-			}
-		})
+		s.watch(parent, func() { s.end(parent.Err(), nil) })
 	}
 	return s
 }
@@ -108,29 +137,28 @@ func Cause(c context.Context) error {
 }
 
 func WithCancel(parent context.Context) (context.Context, context.CancelFunc) {
-	s := newScope(parent, nil)
+	s := newScope(parent)
 	return s, s.cancel()
 }
 
 type CancelCauseFunc func(cause error)
 
 func WithCancelCause(parent context.Context) (context.Context, CancelCauseFunc) {
-	s := newScope(parent, nil)
+	s := newScope(parent)
 	return s, sched.Closure(func(cause error) { s.end(context.Canceled, cause) }, site, &s)
 }
 
 func WithDeadlineCause(parent context.Context, deadline time.Time, cause error,
 ) (context.Context, context.CancelFunc) {
-	s := newScope(parent, nil)
+	s := newScope(parent)
 	if earlier, ok := parent.Deadline(); ok && earlier.Before(deadline) {
 		return s, s.cancel()
 	}
-	s.deadline = deadline
-	expire := sched.Closure(func() { s.end(context.DeadlineExceeded, cause) }, site, &s)
+	s.deadline, s.late = deadline, cause
 	if left := deadline.Sub(sched.Now()); left <= 0 {
-		expire()
+		s.Expire()
 	} else if s.err == nil {
-		s.timer = sched.AfterFunc(left, expire)
+		s.timer = sched.NewDeadline(left, s)
 	}
 	return s, s.cancel()
 }
@@ -149,11 +177,13 @@ func WithTimeoutCause(parent context.Context, d time.Duration, cause error,
 }
 
 func AfterFunc(c context.Context, f func()) (stop func() bool) {
-	s := newScope(c, f)
+	stopper := newScope(context.Background())
+	stopper.watch(c, f)
 	return sched.Closure(func() bool {
-		isInTime := s.err == nil
-		s.then = nil
-		s.end(context.Canceled, nil)
+		isInTime := stopper.err == nil && c.Err() == nil
+		if isInTime {
+			stopper.end(context.Canceled, nil)
+		}
 		return isInTime
-	}, site, &s)
+	}, site, &stopper)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"os"
 
 	"scrutineer/sched"
 )
@@ -17,20 +18,23 @@ func New(out io.Writer, prefix string, flags int) *log.Logger {
 	return log.New(out, prefix, flags&^timeFlags)
 }
 
+// A line to a file marks it as a log, and a trace must see the same files as the search.
+func matters() bool { return sched.Verbose || log.Writer() != io.Writer(os.Stderr) }
+
 func Print(values ...any) {
-	if sched.Verbose {
+	if matters() {
 		_ = log.Output(2, fmt.Sprint(values...))
 	}
 }
 
 func Println(values ...any) {
-	if sched.Verbose {
+	if matters() {
 		_ = log.Output(2, fmt.Sprintln(values...))
 	}
 }
 
 func Printf(format string, values ...any) {
-	if sched.Verbose {
+	if matters() {
 		_ = log.Output(2, fmt.Sprintf(format, values...))
 	}
 }

@@ -1,40 +1,75 @@
-// Package net opens no socket. Its listeners and connections only let net/rpc find its peer.
+// Package net opens no socket. Its listeners and connections only lead to a port or a peer.
 package net
 
 import (
+	"context"
 	"net"
+	"strings"
 	"time"
 
 	"scrutineer/sched"
 	"scrutineer/sim"
 )
 
+const wayRound = "let the adapter replace the function that sends (sim.Replace) by one that uses " +
+	"sim.Call"
+
 type address string
 
 func (address) Network() string  { return "tcp" }
 func (a address) String() string { return string(a) }
 
-type listener struct {
-	isClosed bool
-	mark     sched.Mark
-}
+type listener struct{ port *sim.Port }
 
-func Listen(_, _ string) (net.Listener, error) { return &listener{}, nil }
-
-func (*listener) Addr() net.Addr { return sim.TCPAddress(sched.Node) }
-
-// Calls go straight to the registered services, so no connection ever comes.
-func (l *listener) Accept() (net.Conn, error) {
-	if !l.isClosed {
-		sched.Park(&l.mark)
+func Listen(network, address string) (net.Listener, error) {
+	if !strings.HasPrefix(network, "tcp") {
+		sched.Refuse("net.Listen is simulated only for tcp; " + wayRound)
 	}
-	return nil, net.ErrClosed
+	_, _, err := net.SplitHostPort(address)
+	var port *sim.Port
+	if err == nil || address == "" {
+		port, err = sim.Listen(address)
+	}
+	if err != nil {
+		return nil, &net.OpError{Op: "listen", Net: network, Err: err}
+	}
+	return listener{port}, nil
 }
 
-func (l *listener) Close() error {
-	l.isClosed = true
-	sched.WakeAll(&l.mark)
+func (l listener) Addr() net.Addr {
+	return &net.TCPAddr{IP: sim.TCPAddress(sched.Node).IP, Port: l.port.Number}
+}
+
+// Calls go straight to the servers and services, so no connection ever comes.
+func (l listener) Accept() (net.Conn, error) {
+	l.port.Wait()
+	return nil, &net.OpError{Op: "accept", Net: "tcp", Addr: l.Addr(), Err: net.ErrClosed}
+}
+
+func (l listener) Close() error {
+	if !l.port.IsOpen() {
+		return &net.OpError{Op: "close", Net: "tcp", Addr: l.Addr(), Err: net.ErrClosed}
+	}
+	l.port.Close()
 	return nil
+}
+
+type listenConfig struct{ *net.ListenConfig }
+
+func OfListenConfig(c *net.ListenConfig) listenConfig { return listenConfig{c} }
+
+func (listenConfig) Listen(_ context.Context, network, address string) (net.Listener, error) {
+	return Listen(network, address)
+}
+
+type dialer struct{ *net.Dialer }
+
+func OfDialer(d *net.Dialer) dialer { return dialer{d} }
+
+func (dialer) Dial(network, peer string) (net.Conn, error) { return Dial(network, peer) }
+
+func (dialer) DialContext(_ context.Context, network, peer string) (net.Conn, error) {
+	return Dial(network, peer)
 }
 
 type connection struct{ peer address }
@@ -48,8 +83,7 @@ func DialTimeout(network, peer string, _ time.Duration) (net.Conn, error) {
 func (c connection) Read(bytes []byte) (int, error) { return c.Write(bytes) }
 
 func (connection) Write([]byte) (int, error) {
-	sched.Refuse("the bytes of a connection are not simulated; let the adapter replace the " +
-		"function that sends (sim.Replace) by one that uses sim.Call")
+	sched.Refuse("the bytes of a connection are not simulated; " + wayRound)
 	return 0, nil
 }
 

@@ -1,0 +1,126 @@
+// What a crash leaves.
+
+package disk
+
+import (
+	"path"
+	"strings"
+)
+
+// An Image has the text of each file by its path, and true for a log. A folder's path ends in "/".
+type Image = map[string]any
+
+// Mount makes the disk of a new life. All that has survived counts as synced.
+func Mount(image Image) {
+	Root, missedFolders = NewFolder(), nil
+	Root.add(Temporary[1:]+"/", "")
+	for name, content := range image {
+		Root.add(name, content)
+	}
+}
+
+func (n *Inode) add(name string, content any) {
+	first, rest, isFolder := strings.Cut(name, "/")
+	if isFolder && n.Entries[first] == nil {
+		n.Entries[first] = NewFolder()
+	} else if !isFolder {
+		text, isText := content.(string)
+		n.Entries[first] = &Inode{Data: text, IsLog: !isText}
+		n.Entries[first].syncContent()
+	}
+	n.syncContent()
+	if rest != "" {
+		n.Entries[first].add(rest, content)
+	}
+}
+
+func (n *Inode) syncContent() {
+	if LosesPower {
+		n.syncedData, n.syncedEntries = n.Data, nil
+		for name := range n.Entries {
+			n.syncEntry(name)
+		}
+	}
+}
+
+func (n *Inode) syncEntry(name string) {
+	if n.syncedEntries == nil {
+		n.syncedEntries = map[string]*Inode{}
+	}
+	n.syncedEntries[name] = n.Entries[name]
+}
+
+// Sync keeps the data of a file, or the names in a folder. It also keeps the way from the root to
+// this inode, as Linux's file systems do, though POSIX does not promise it.
+func (n *Inode) Sync() {
+	if LosesPower {
+		n.syncContent()
+		Root.syncWayTo(n)
+	}
+}
+
+func (n *Inode) syncWayTo(end *Inode) bool {
+	for name, one := range n.Entries {
+		if one == end || one.syncWayTo(end) {
+			n.syncEntry(name)
+			return true
+		}
+	}
+	return false
+}
+
+// A Loss says what a crash drops of all that is not synced.
+type Loss struct {
+	OfNames, OfData bool
+}
+
+// Losses returns the ways in which a crash may go, the worst first. A file system may store a new
+// name before the data behind it, and leave an empty file.
+func Losses() []Loss {
+	if LosesPower {
+		return []Loss{{true, true}, {false, true}, {false, false}}
+	}
+	return []Loss{{}}
+}
+
+// Image returns what this loss leaves.
+func (l Loss) Image() Image {
+	image := Image{}
+	l.walk(Root, "", image)
+	delete(image, Temporary[1:]+"/")
+	return image
+}
+
+func (l Loss) walk(n *Inode, name string, image Image) {
+	entries, data := n.Entries, n.Data
+	if l.OfNames {
+		entries = n.syncedEntries
+	}
+	if l.OfData {
+		data = n.syncedData
+	}
+	switch {
+	case n.IsLog:
+		image[name] = true
+	case !n.IsFolder():
+		image[name] = data
+	case len(entries) == 0 && name != "":
+		image[name+"/"] = ""
+	}
+	for below, one := range entries {
+		l.walk(one, path.Join(name, below), image)
+	}
+}
+
+// Lost returns the paths that this loss changes.
+func (l Loss) Lost() []string {
+	whole, left, lost := Loss{}.Image(), l.Image(), map[string]bool{}
+	for _, image := range []Image{whole, left} {
+		for name := range image {
+			if whole[name] != left[name] && !strings.HasSuffix(name, "/") {
+				lost[name] = true
+			}
+		}
+	}
+	return namesIn(lost)
+}

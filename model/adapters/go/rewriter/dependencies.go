@@ -1,0 +1,116 @@
+// Dependencies that run as they are. They keep their own goroutines, locks and clock. Only their
+// ways to the real system change, so that none of them fails in silence or touches a real file.
+
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// These stand-ins have the types of the real functions.
+var swapped = map[string]string{
+	"os": "ReadFile WriteFile ReadDir Stat Lstat Mkdir MkdirAll MkdirTemp Remove RemoveAll Rename " +
+		"Truncate Chmod",
+	"io/ioutil":   "ReadFile WriteFile ReadDir TempDir",
+	"net":         "Listen",
+	"net/http":    "ListenAndServe ListenAndServeTLS Serve",
+	"crypto/rand": "Read Reader",
+}
+
+var guarded = map[string]string{
+	"os":        "Open OpenFile Create CreateTemp Link Symlink",
+	"io/ioutil": "TempFile",
+	"net":       "Dial DialTimeout DialTCP DialUDP ListenTCP ListenUDP ListenPacket",
+}
+
+var (
+	// Only a GOPATH enforces such a comment.
+	importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
+	goStatement   = regexp.MustCompile(`(?m)(^|[{;])\s*go [\w.]+\(|\.AfterFunc\(`)
+	// Most files have none of these, and parsing takes long.
+	importsSystem = regexp.MustCompile(`"(os|io/ioutil|net|net/http|crypto/rand)"`)
+)
+
+func (p *project) copyDependency(one *listedPackage) {
+	for _, name := range append(one.GoFiles, one.CgoFiles...) {
+		text := string(must(os.ReadFile(filepath.Join(one.Dir, name))))
+		text = importComment.ReplaceAllString(text, "$1")
+		one.startsGoroutines = one.startsGoroutines || goStatement.MatchString(text)
+		for written, meant := range one.ImportMap { // such as a path with /v2 in a GOPATH
+			if other := p.listed[meant]; other != nil && other.path == withoutVendor(meant) {
+				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.path))
+			}
+		}
+		if importsSystem.MatchString(text) {
+			text = withoutSystem(text, withoutVendor(one.path))
+		}
+		p.write(one.path, name, []byte(text))
+	}
+}
+
+// withoutSystem keeps every line in its place.
+func withoutSystem(text, ownPath string) string {
+	parsed, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
+	if err != nil {
+		return text // the compiler says where
+	}
+	paths := map[string]string{} // by the name in this file
+	for _, spec := range parsed.Imports {
+		imported := must(strconv.Unquote(spec.Path.Value))
+		if spec.Name != nil {
+			paths[spec.Name.Name] = imported
+		} else {
+			paths[path.Base(imported)] = imported
+		}
+	}
+	nameIn := func(e ast.Expr) (importPath, name string) {
+		if s, ok := e.(*ast.SelectorExpr); ok {
+			if x, ok := s.X.(*ast.Ident); ok && x.Obj == nil {
+				return paths[x.Name], s.Sel.Name
+			}
+		}
+		return "", ""
+	}
+	raw := func(from, to token.Pos) string { return text[from-1 : to-1] }
+	f, done := &file{standIns: map[string]bool{}}, parsed.Name.End()
+	var body strings.Builder
+	put := func(n ast.Node, format string, values ...any) bool {
+		fmt.Fprintf(&body, "%s"+format, append([]any{raw(done, n.Pos())}, values...)...)
+		done = n.End()
+		return false
+	}
+	ast.Inspect(parsed, func(n ast.Node) bool {
+		if address, ok := n.(*ast.UnaryExpr); ok && address.Op == token.AND {
+			if made, ok := address.X.(*ast.CompositeLit); ok {
+				if importPath, name := nameIn(made.Type); importPath == "net/http" && name == "Transport" {
+					return put(n, "%s.Routed(%s)", f.standIn(importPath), raw(n.Pos(), n.End()))
+				}
+			}
+		}
+		e, _ := n.(ast.Expr)
+		importPath, name := nameIn(e)
+		if name != "" && hasName(swapped[importPath], name) {
+			f.extra += fmt.Sprintf("var _ = %s\n", raw(n.Pos(), n.End())) // the import stays in use
+			return put(n, "%s.%s", f.standIn(importPath), name)
+		} else if name != "" && hasName(guarded[importPath], name) {
+			return put(n, "__s.Guarded(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
+				"and calls %s.%s; add %s %s to the adapter, or use sim.Replace", ownPath,
+				path.Base(importPath), name, rewriteDirective, ownPath))
+		}
+		return true
+	})
+	if body.Len() == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s; %s%s%s\n%svar _ = __s.Me\n", text[:parsed.Name.End()-1],
+		strings.Join(f.runtimeImports(), "; "), &body, text[done-1:], f.extra)
+}

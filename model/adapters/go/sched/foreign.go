@@ -1,0 +1,140 @@
+// Where rewritten code meets packages that run as they are.
+
+package sched
+
+import (
+	"fmt"
+	"reflect"
+	"regexp"
+	"runtime"
+	"strings"
+	"unsafe"
+
+	"scrutineer/loggers"
+)
+
+func instead[F any](f F, call func(arguments []reflect.Value)) F {
+	return reflect.MakeFunc(reflect.TypeOf(f), func(arguments []reflect.Value) []reflect.Value {
+		call(arguments)
+		return nil // the call never returns
+	}).Interface().(F)
+}
+
+// Refused stands around a function that would reach the real system.
+func Refused[F any](f F, why string) F {
+	return instead(f, func([]reflect.Value) { Refuse(why) })
+}
+
+// Guarded does so inside a dependency. While Go initialises it, the function merely fails.
+func Guarded[F any](f F, why string) F {
+	if me == loader || !ownGoroutines[realGoroutine()] {
+		return f
+	}
+	return Refused(f, why)
+}
+
+// RefusedType stands around an interface whose method is refused for this type.
+func RefusedType[T any](value T, name, why string) T {
+	if t := reflect.TypeOf(value); t != nil && strings.TrimPrefix(t.String(), "*") == name {
+		Refuse(why)
+	}
+	return value
+}
+
+// Wrapped stands around an interface that may hold a real type whose methods have a stand-in.
+func Wrapped[Interface, Real, StandIn any](value Interface, wrap func(Real) StandIn) Interface {
+	if held, ok := any(value).(Real); ok {
+		if wrapped, fits := any(wrap(held)).(Interface); fits { // not so for a type parameter
+			return wrapped
+		}
+	}
+	return value
+}
+
+// Fatal stands around a logger's function that would end the process.
+func Fatal[F any](f F, name string) F {
+	return instead(f, func(arguments []reflect.Value) {
+		for _, one := range arguments {
+			name += fmt.Sprint(" ", one)
+		}
+		Exit(name)
+	})
+}
+
+var hasCompanion = map[reflect.Type]bool{}
+
+// Accompany keeps the fields of a real type out of the state. The state has its companion instead.
+func Accompany[Real any]() { hasCompanion[reflect.TypeOf((*Real)(nil)).Elem()] = true }
+
+// Companion returns what a stand-in knows of a real value, such as a server, in this life.
+func Companion[Known, Real any](of *Real) *Known {
+	known, ok := Live.companions[unsafe.Pointer(of)].(*Known)
+	if !ok {
+		known = new(Known)
+		Live.companions[unsafe.Pointer(of)] = known
+	}
+	return known
+}
+
+// What clocks and the like keep decides nothing in an election.
+var opaque = regexp.MustCompile(
+	`^(os|testing|regexp|reflect|flag|sync|time|math/rand(/v2)?)$|^internal/`)
+
+func isRewritten(path string) bool {
+	for _, p := range Packages {
+		if p.Path == path {
+			return true
+		}
+	}
+	return false
+}
+
+func isLogger(path string) bool { return loggers.Has(path, isRewritten(path)) }
+
+func isOpaque(path string) bool {
+	return isLogger(path) || !isRewritten(path) && opaque.MatchString(path)
+}
+
+// IsCache says whether a generated message of protocol buffers fills this field by itself.
+func IsCache(t reflect.Type, field string) bool {
+	_, isMessage := reflect.PointerTo(t).MethodByName("ProtoMessage")
+	return isMessage && (field == "state" || field == "sizeCache" || strings.HasPrefix(field, "XXX_"))
+}
+
+type callerKind int
+
+const (
+	otherCaller callerKind = iota + 1
+	loggerCaller
+	userCaller
+)
+
+var callerKinds = map[uintptr]callerKind{}
+
+// IsLogging says whether a logger makes the present call, and not the user's code itself.
+func IsLogging() bool {
+	var counters [32]uintptr
+	for _, counter := range counters[:runtime.Callers(2, counters[:])] {
+		if callerKinds[counter] == 0 {
+			callerKinds[counter] = kindAt(counter)
+		}
+		if kind := callerKinds[counter]; kind != otherCaller {
+			return kind == loggerCaller
+		}
+	}
+	return false
+}
+
+func kindAt(counter uintptr) callerKind {
+	frame, _ := runtime.CallersFrames([]uintptr{counter}).Next()
+	name, _, _ := strings.Cut(frame.Function, "[")
+	last := strings.LastIndexByte(name, '/') + 1
+	base, _, _ := strings.Cut(name[last:], ".")
+	path := strings.ReplaceAll(name[:last]+base, "%2e", ".")
+	if isLogger(path) {
+		return loggerCaller
+	} else if path == "main" || isRewritten(path) {
+		return userCaller
+	}
+	return otherCaller
+}

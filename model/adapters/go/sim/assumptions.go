@@ -1,0 +1,52 @@
+// What the report lists under "rests on".
+
+package sim
+
+import (
+	"strings"
+
+	"scrutineer/disk"
+	"scrutineer/loggers"
+	"scrutineer/sched"
+)
+
+var assumptions []string
+
+// Assume adds to that list. Call it before Main.
+func Assume(text string) { assumptions = append(assumptions, text) }
+
+func (p *program) assumptions() []string {
+	all, build := append([]string(nil), assumptions...), sched.Build
+	add := func(applies bool, text string) {
+		if applies {
+			all = append(all, text)
+		}
+	}
+	all = append(all,
+		"but for max_delays, a goroutine runs until it waits, a handler's first sleep takes no time, "+
+			"and time passes until the node sends or its view changes",
+		"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
+			"first four timers",
+		"maps are walked in the order of their keys, and random numbers are fixed",
+		"a dial succeeds, and the open calls of a node fail together",
+		"it decides nothing which slices share an array, or what a pending defer has evaluated")
+	add(!sched.IsClockExact, "a timeout is a long pause, after which short timers fire first")
+	add(build.HasServers,
+		"a handler does not learn that its caller has gone, and TLS refuses nobody")
+	add(build.HasFiles && !disk.LosesPower,
+		"a crash keeps all that was written to files, synced or not (power_loss=true drops that)")
+	add(disk.LosesPower, "a loss of power drops all data that is not synced or none, and no write "+
+		"is torn")
+	leftOut := p.leaveOut[:len(p.leaveOut):len(p.leaveOut)]
+	for _, one := range sched.Packages {
+		if loggers.Has(one.Path, true) {
+			leftOut = append(leftOut, "package "+one.Path)
+		}
+	}
+	add(len(leftOut) > 0, "what is left out decides nothing: "+strings.Join(leftOut, ", "))
+	add(build.Foreign != "", "these packages run as they are, and use no goroutine or clock that "+
+		"matters: "+build.Foreign)
+	add(build.HasOtherVersions, "the dependencies in the GOPATH behave as the versions in go.mod, "+
+		"which are not installed")
+	return all
+}

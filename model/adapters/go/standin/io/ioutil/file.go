@@ -1,0 +1,5 @@
+package ioutil
+
+import "scrutineer/standin/os"
+
+var TempFile = os.CreateTemp

@@ -1,0 +1,190 @@
+package http
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"scrutineer/sched"
+	"scrutineer/sim"
+	contexts "scrutineer/standin/context"
+)
+
+func init() {
+	sched.Accompany[http.Transport]()
+	usual := Routed(&http.Transport{})
+	sched.AtStart(func() { http.DefaultClient, http.DefaultTransport = &http.Client{}, usual })
+}
+
+// Routed makes the real RoundTrip of a transport come here, for packages that run as they are.
+func Routed(t *http.Transport) *http.Transport {
+	t.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{} // HTTP/2 would take https
+	t.RegisterProtocol("http", foreignTransport{})
+	t.RegisterProtocol("https", foreignTransport{})
+	return t
+}
+
+type foreignTransport struct{}
+
+// A dependency may wrap the transport of our client. But a real client would use the real clock.
+func (foreignTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Context().Value(ourClient{}) == nil {
+		sched.Admit()
+		sched.Refuse("a package that runs as it is makes an HTTP request; name it with " +
+			"//scrutineer:rewrite")
+	}
+	return roundTrip(r.Context(), r)
+}
+
+type ourClient struct{}
+
+type transport struct{ *http.Transport }
+
+func OfTransport(t *http.Transport) transport { return transport{t} }
+
+func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.ResponseHeaderTimeout <= 0 {
+		return roundTrip(r.Context(), r)
+	}
+	ctx, cancel := contexts.WithTimeout(r.Context(), t.ResponseHeaderTimeout)
+	defer cancel()
+	answer, err := roundTrip(ctx, r)
+	if err == context.DeadlineExceeded && r.Context().Err() == nil {
+		err = timeout("net/http: timeout awaiting response headers")
+	}
+	return answer, err
+}
+
+type timeout string
+
+func (t timeout) Error() string { return string(t) }
+func (timeout) Timeout() bool   { return true }
+func (timeout) Temporary() bool { return true }
+
+func (timeout) Is(other error) bool {
+	return other == context.DeadlineExceeded && sched.Build.Toolchain >= 23
+}
+
+var usualPorts = map[string]string{"http": "80", "https": "443"}
+
+func roundTrip(ctx context.Context, r *http.Request) (*http.Response, error) {
+	text, err := readAll(r.Body)
+	port := usualPorts[r.URL.Scheme]
+	if err != nil {
+		return nil, err
+	} else if port == "" {
+		return nil, fmt.Errorf("unsupported protocol scheme %q", r.URL.Scheme)
+	} else if r.URL.Host == "" {
+		return nil, errors.New("http: no Host in request URL")
+	} else if r.URL.Port() != "" {
+		port = r.URL.Port()
+	}
+	sent := request{r.Method, r.Host, r.URL.RequestURI(), r.URL.Scheme == "https", r.Header, text}
+	if sent.Method == "" {
+		sent.Method = http.MethodGet
+	}
+	if sent.Host == "" {
+		sent.Host = r.URL.Host
+	}
+	received, err := sim.Exchange(ctx, protocol, net.JoinHostPort(r.URL.Hostname(), port),
+		sim.Packet{Name: sent.name(), Shown: shown(text, sent.Method, sent.URI), Envelope: sent})
+	if err != nil {
+		return nil, err
+	}
+	var got response
+	if received.Envelope(&got); got.Status == 0 {
+		return nil, io.EOF
+	}
+	answer := &http.Response{Status: fmt.Sprint(got.Status, " ", http.StatusText(got.Status)),
+		StatusCode: got.Status, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Header: got.Header,
+		Body: &body{rest: got.Body, isCut: got.IsCut, ofResponse: true}, Request: r}
+	answer.ContentLength, err = strconv.ParseInt(got.Header.Get("Content-Length"), 10, 64)
+	if err != nil && allowsBody(got.Status) {
+		answer.ContentLength = -1
+	}
+	return answer, nil
+}
+
+type client struct{ *http.Client }
+
+func OfClient(c *http.Client) client { return client{c} }
+
+// A journey is the transport of one request and its redirects.
+type journey struct {
+	through  http.RoundTripper
+	requests int
+}
+
+func (j *journey) RoundTrip(r *http.Request) (*http.Response, error) {
+	j.requests++
+	return sched.Wrapped(j.through, OfTransport).RoundTrip(r)
+}
+
+var sending = &sched.Site{Where: "http.Client.Do", Names: []string{"journey"}}
+
+// The real client follows redirects and keeps cookies. Only its timeout would use the real clock.
+func (c client) Do(r *http.Request) (*http.Response, error) {
+	j := &journey{through: c.Transport}
+	if j.through == nil {
+		j.through = http.DefaultTransport
+	}
+	frame := sched.Enter()
+	defer frame.Leave()
+	frame.At(sending, &j)
+	ctx := r.Context()
+	if c.Timeout > 0 {
+		var cancel func()
+		ctx, cancel = contexts.WithTimeout(ctx, c.Timeout)
+		defer cancel()
+	}
+	untimed := http.Client{Transport: j, CheckRedirect: c.CheckRedirect, Jar: c.Jar}
+	answer, err := untimed.Do(r.WithContext(context.WithValue(ctx, ourClient{}, true)))
+	if failure, ok := err.(*url.Error); ok && ctx.Err() != nil && r.Context().Err() == nil {
+		failure.Err = timeout(failure.Err.Error() + " (Client.Timeout exceeded while awaiting headers)")
+	}
+	return answer, err
+}
+
+func (c client) send(method, address string, header http.Header, content io.Reader,
+) (*http.Response, error) {
+	r, err := http.NewRequest(method, address, content)
+	if err != nil {
+		return nil, err
+	}
+	r.Header = header
+	return c.Do(r)
+}
+
+func (c client) Get(address string) (*http.Response, error) {
+	return c.send(http.MethodGet, address, http.Header{}, nil)
+}
+
+func (c client) Head(address string) (*http.Response, error) {
+	return c.send(http.MethodHead, address, http.Header{}, nil)
+}
+
+func (c client) Post(address, kind string, content io.Reader) (*http.Response, error) {
+	return c.send(http.MethodPost, address, http.Header{"Content-Type": {kind}}, content)
+}
+
+func (c client) PostForm(address string, form url.Values) (*http.Response, error) {
+	return c.Post(address, "application/x-www-form-urlencoded", strings.NewReader(form.Encode()))
+}
+
+func Get(to string) (*http.Response, error)  { return client{http.DefaultClient}.Get(to) }
+func Head(to string) (*http.Response, error) { return client{http.DefaultClient}.Head(to) }
+
+func Post(address, kind string, content io.Reader) (*http.Response, error) {
+	return client{http.DefaultClient}.Post(address, kind, content)
+}
+
+func PostForm(address string, form url.Values) (*http.Response, error) {
+	return client{http.DefaultClient}.PostForm(address, form)
+}

@@ -1,0 +1,164 @@
+package http
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"scrutineer/sched"
+	"scrutineer/sim"
+	contexts "scrutineer/standin/context"
+	nets "scrutineer/standin/net"
+)
+
+func init() {
+	sched.Accompany[http.Server]()
+	sched.AtStart(func() { http.DefaultServeMux = http.NewServeMux() })
+}
+
+// running is the companion of a real server.
+type running struct {
+	sim.Serving
+	handler    http.Handler
+	base       context.Context
+	onShutdown []func()
+}
+
+type server struct{ *http.Server }
+
+func OfServer(s *http.Server) server { return server{s} }
+
+func (s server) running() *running { return sched.Companion[running](s.Server) }
+
+func (s server) Serve(listener net.Listener) error {
+	r := s.running()
+	if r.handler, r.base = s.Handler, context.Background(); r.handler == nil {
+		r.handler = http.DefaultServeMux
+	}
+	if s.BaseContext != nil {
+		r.base = s.BaseContext(listener)
+	}
+	if err := r.Serve(listener, r); err != nil {
+		return err
+	}
+	return http.ErrServerClosed
+}
+
+func (s server) listenAndServe(usual string) error {
+	if s.running().IsStopped {
+		return http.ErrServerClosed
+	} else if s.Addr != "" {
+		usual = s.Addr
+	}
+	listener, err := nets.Listen("tcp", usual)
+	if err != nil {
+		return err
+	}
+	return s.Serve(listener)
+}
+
+func (s server) ListenAndServe() error                      { return s.listenAndServe(":80") }
+func (s server) ListenAndServeTLS(_, _ string) error        { return s.listenAndServe(":443") }
+func (s server) ServeTLS(l net.Listener, _, _ string) error { return s.Serve(l) }
+
+func (s server) RegisterOnShutdown(f func()) {
+	s.running().onShutdown = append(s.running().onShutdown, f)
+}
+
+func (s server) Close() error {
+	s.running().Stop(true)
+	return nil
+}
+
+var onShutdown = &sched.Site{Where: "http.Server.Shutdown"}
+
+func (s server) Shutdown(ctx context.Context) error {
+	r := s.running()
+	r.Stop(false)
+	for _, f := range r.onShutdown {
+		sched.Spawn(onShutdown, f)
+	}
+	return r.Drain(ctx)
+}
+
+func Serve(listener net.Listener, handler http.Handler) error {
+	return server{&http.Server{Handler: handler}}.Serve(listener)
+}
+
+func ServeTLS(listener net.Listener, handler http.Handler, _, _ string) error {
+	return Serve(listener, handler)
+}
+
+func ListenAndServe(address string, handler http.Handler) error {
+	return server{&http.Server{Addr: address, Handler: handler}}.ListenAndServe()
+}
+
+func ListenAndServeTLS(address, _, _ string, handler http.Handler) error {
+	return server{&http.Server{Addr: address, Handler: handler}}.ListenAndServeTLS("", "")
+}
+
+func (*running) Protocol() string { return protocol }
+
+var handling = &sched.Site{Where: "a handler of HTTP", Names: []string{"response"}}
+
+func (r *running) Answer(call sim.Received, reply func(sim.Packet)) {
+	var got request
+	call.Envelope(&got)
+	w := &writer{header: http.Header{}, isHead: got.Method == http.MethodHead}
+	w.send = func(sent response, more any) {
+		reply(sim.Packet{Name: got.name() + "Reply", Shown: shown(sent.Body, "status", more),
+			Envelope: sent})
+	}
+	frame := sched.Enter()
+	defer frame.Leave()
+	frame.At(handling, &w)
+	ctx, cancel := contexts.WithCancel(r.base)
+	defer cancel()
+	defer func() {
+		if cause := sched.Recovered(recover()); cause != nil {
+			if cause != http.ErrAbortHandler {
+				sched.Survive(cause)
+			}
+			if !w.hasFlushed {
+				w.send(response{}, "the handler panics")
+			}
+		}
+	}()
+	r.handler.ServeHTTP(w, got.received(call.From).WithContext(ctx))
+	w.finish()
+	if w.status == http.StatusNotFound || w.status == http.StatusMethodNotAllowed {
+		sched.Bound(fmt.Sprintf("a server answers %s to %s %s%s", http.StatusText(w.status), got.Method,
+			got.URI, hintOnPatterns()))
+	}
+}
+
+func hintOnPatterns() string {
+	if sched.Build.Toolchain < 22 && sched.Build.Language >= 22 {
+		return " (a pattern with a method or a wildcard needs Go 1.22; set GO to its path)"
+	}
+	return ""
+}
+
+func (r request) received(from int) *http.Request {
+	address, _ := url.ParseRequestURI(r.URI) // the client has made it from a URL
+	made := &http.Request{Method: r.Method, URL: address, Proto: "HTTP/1.1", ProtoMajor: 1,
+		ProtoMinor: 1, Header: http.Header{"User-Agent": {"Go-http-client/1.1"}}, Body: http.NoBody,
+		Host: r.Host, RequestURI: r.URI, RemoteAddr: sim.ClientAddress(from).String()}
+	for name, values := range r.Header {
+		made.Header[http.CanonicalHeaderKey(name)] = values
+	}
+	if r.Body != "" {
+		made.Body, made.ContentLength = &body{rest: r.Body}, int64(len(r.Body))
+	}
+	if r.Body != "" || r.Method == "POST" || r.Method == "PUT" || r.Method == "PATCH" {
+		made.Header.Set("Content-Length", strconv.Itoa(len(r.Body)))
+	}
+	if r.IsTLS {
+		made.TLS = &tls.ConnectionState{HandshakeComplete: true}
+	}
+	return made
+}

@@ -1,0 +1,221 @@
+// Operations on names.
+
+package os
+
+import (
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"scrutineer/disk"
+)
+
+func failure(operation, name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &fs.PathError{Op: operation, Path: name, Err: err}
+}
+
+func Getwd() (string, error) { return "/", nil }
+func TempDir() string        { return disk.Temporary }
+
+func UserHomeDir() (string, error) { return "/", nil }
+
+type information struct {
+	name     string
+	size     int64
+	isFolder bool
+}
+
+func describe(name string, n *disk.Inode) fs.FileInfo {
+	return information{path.Base(name), int64(len(n.Data)), n.IsFolder()}
+}
+
+func (i information) Name() string     { return i.name }
+func (i information) Size() int64      { return i.size }
+func (i information) IsDir() bool      { return i.isFolder }
+func (information) ModTime() time.Time { return time.Unix(0, 0).UTC() }
+func (information) Sys() any           { return nil }
+
+func (i information) Mode() fs.FileMode {
+	if i.isFolder {
+		return fs.ModeDir | 0o700
+	}
+	return 0o600
+}
+
+func stat(operation, name string) (fs.FileInfo, error) {
+	at, err := disk.Existing(name)
+	if err != nil {
+		return nil, failure(operation, name, err)
+	}
+	return describe(name, at.Inode), nil
+}
+
+func Stat(name string) (fs.FileInfo, error)  { return stat("stat", name) }
+func Lstat(name string) (fs.FileInfo, error) { return stat("lstat", name) }
+
+func Chmod(name string, _ fs.FileMode) error {
+	_, err := stat("chmod", name)
+	return err
+}
+
+func Mkdir(name string, _ fs.FileMode) error {
+	at, err := disk.Find(name)
+	if err == nil && at.Inode != nil {
+		err = syscall.EEXIST
+	} else if err == nil {
+		at.Put(disk.NewFolder())
+		disk.Changed("makes the folder", name)
+	}
+	return failure("mkdir", name, err)
+}
+
+func MkdirAll(name string, mode fs.FileMode) error {
+	if at, err := disk.Existing(name); err == nil && at.IsFolder() {
+		return nil
+	} else if err == nil {
+		return failure("mkdir", name, syscall.ENOTDIR)
+	}
+	if above, _ := path.Split(strings.TrimRight(name, "/")); len(above) > 1 {
+		if err := MkdirAll(above[:len(above)-1], mode); err != nil {
+			return err
+		}
+	}
+	return Mkdir(name, mode)
+}
+
+// A random name would make each start a new state.
+func freeName(operation, folder, pattern string) (string, error) {
+	if strings.Contains(pattern, "/") {
+		_, err := os.MkdirTemp("", pattern) // it fails before it touches anything
+		return "", failure(operation, pattern, err.(*fs.PathError).Err)
+	}
+	if folder == "" {
+		folder = TempDir()
+	}
+	before, after := pattern, ""
+	if star := strings.LastIndexByte(pattern, '*'); star >= 0 {
+		before, after = pattern[:star], pattern[star+1:]
+	}
+	for k := 1; ; k++ {
+		name := strings.TrimSuffix(folder, "/") + "/" + before + strconv.Itoa(k) + after
+		if _, err := disk.Existing(name); err != nil {
+			return name, nil
+		}
+	}
+}
+
+func MkdirTemp(folder, pattern string) (string, error) {
+	name, err := freeName("mkdirtemp", folder, pattern)
+	if err == nil {
+		err = Mkdir(name, 0)
+	}
+	if err != nil {
+		return "", err
+	}
+	return name, nil
+}
+
+func Remove(name string) error {
+	at, err := disk.Existing(name)
+	if err == nil && (len(at.Entries) > 0 || at.Folder == nil) {
+		err = syscall.ENOTEMPTY
+	} else if err == nil {
+		at.Put(nil)
+		disk.Changed("removes", name)
+	}
+	return failure("remove", name, err)
+}
+
+// A crash may come between two of the files.
+func RemoveAll(name string) error {
+	at, err := disk.Existing(name)
+	if err == syscall.ENOENT {
+		return nil
+	}
+	for k, names := 0, at.Names(); err == nil && k < len(names); k++ {
+		err = RemoveAll(name + "/" + names[k])
+	}
+	return Remove(name)
+}
+
+func Rename(old, fresh string) error {
+	from, err := disk.Find(old)
+	to, otherErr := disk.Find(fresh)
+	switch {
+	case err != nil:
+	case otherErr != nil:
+		err = otherErr
+	case from.Inode == nil:
+		err = syscall.ENOENT
+	case to.Inode == from.Inode && (old != fresh || !to.IsFolder()):
+		return nil
+	case to.IsFolder():
+		err = syscall.EEXIST
+	case from.IsFolder() && to.Inode != nil:
+		err = syscall.ENOTDIR
+	case from.Folder == nil || strings.HasPrefix(path.Clean("/"+fresh), path.Clean("/"+old)+"/"):
+		err = syscall.EINVAL
+	default:
+		from.Put(nil)
+		to.Put(from.Inode)
+		disk.Changed("renames", old+" to "+fresh)
+		return nil
+	}
+	return &os.LinkError{Op: "rename", Old: old, New: fresh, Err: err}
+}
+
+func Truncate(name string, size int64) error {
+	at, err := disk.Existing(name)
+	if err == nil {
+		err = truncate(name, at.Inode, size)
+	}
+	return failure("truncate", name, err)
+}
+
+func ReadFile(name string) ([]byte, error) {
+	f, err := Open(name)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(f)
+}
+
+// As the real one, it truncates first and writes then.
+func WriteFile(name string, data []byte, mode fs.FileMode) error {
+	f, err := OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
+	if err == nil {
+		_, err = f.Write(data)
+	}
+	return err
+}
+
+func ReadDir(name string) ([]fs.DirEntry, error) {
+	f, err := Open(name)
+	if err != nil {
+		return nil, err
+	}
+	return f.ReadDir(-1)
+}
+
+type tree string
+
+func DirFS(folder string) fs.FS { return tree(folder) }
+
+func (t tree) Open(name string) (fs.File, error) {
+	if !fs.ValidPath(name) {
+		return nil, failure("open", name, fs.ErrInvalid)
+	}
+	f, err := Open(string(t) + "/" + name)
+	if err != nil {
+		return nil, err
+	}
+	return f, nil
+}
