@@ -187,7 +187,7 @@ if(NOT SCRUTINEER_SANITIZE)
                      ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
     list(APPEND node_tests nodes/${name})
   endforeach()
-  foreach(name linters programs new_go incident hashicorp)
+  foreach(name linters programs standins new_go incident service hashicorp)
     add_test(NAME go/${name}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/go/run.sh ${PROJECT_SOURCE_DIR}
                      $<TARGET_FILE:scrutineer_program>

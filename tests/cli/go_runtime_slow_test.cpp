@@ -8,32 +8,6 @@
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
-namespace {
-
-const std::string never_bad = R"(--holds 'a.seen ~= "bad"' )";
-
-ProgramResult check_odd(const std::string& name, const std::string& options, int servers = 1) {
-  return run_with_go(
-      fmt::format("check --go tests/go/odd --progress none --servers {} {}", servers, options),
-      fmt::format("ODD='{}'", name));
-}
-
-// Returns "odd.go:12" for the first line of a file of tests/go/odd that has this text.
-std::string odd_line(const std::string& file, const std::string& text) {
-  const auto lines = lines_of(read_file(SCRUTINEER_SOURCE_DIR "/tests/go/odd/" + file));
-  const auto found =
-      std::ranges::find_if(lines, [&](const std::string& one) { return has(one, text); });
-  REQUIRE(found != lines.end());
-  return fmt::format("{}:{}", file, found - lines.begin() + 1);
-}
-
-void expect(const ProgramResult& result, int status, std::initializer_list<std::string> parts) {
-  INFO(result.out << result.err);
-  CHECK(result.exit_status == status);
-  for (const std::string& part : parts) CHECK_MESSAGE(has(result.out + result.err, part), part);
-}
-
-}  // namespace
 
 TEST_CASE("go: each kind of race needs one delay, and its trace names the place") {
   if (!has_tool("go")) return;
@@ -72,7 +46,7 @@ TEST_CASE("go: a cycle of locks, a panic and a fatal log are findings with the u
   expect(check_odd("hands over", asked + R"( --reaches 'a.seen == "done"')"), 0, {});
   expect(check_odd("panics", asked), 1,
          {"index out of range [0] with length 0 at " + odd_line("state.go", "_ = empty[")});
-  expect(check_odd("fatal", asked), 1, {"no %s [way] at " + odd_line("state.go", "log.Fatalf")});
+  expect(check_odd("fatal", asked), 1, {"log.Fatalf: no way at " + odd_line("state.go", "log.Fatalf")});
 }
 
 TEST_CASE("go: the state has live variables, closures and loops, and each start is a fresh one") {
@@ -121,11 +95,15 @@ TEST_CASE("go: what is not simulated is refused with its line, and never runs") 
   if (!has_tool("go")) return;
   const TemporaryFolder folder;
   const std::vector<std::pair<std::string, std::string>> refusals = {
-      {"file", "os.WriteFile is not supported: files are not simulated"},
-      {"value", "os.Create is not supported"},
+      {"link", "os.Symlink is not supported: it has no stand-in for the disk in memory"},
+      {"value", "os.Symlink is not supported"},
+      {"folder", "does not exist, since the disk starts empty; let the adapter call os.MkdirAll"},
+      {"log", "log is read, but what a logger writes"},
+      {"no field", "sim.Field finds no field You on the way host.You"},
       {"process", "exec.Cmd.Run is not supported"},
       {"hidden", "exec.Cmd.Run is not supported"},
-      {"http", "http.Client.Get is not supported: only net/rpc is simulated"},
+      {"method", "http.Client.Get is supported only as the method of a value"},
+      {"udp", "net.ListenPacket is not supported: only net/rpc, HTTP and gRPC are simulated"},
       {"socket", "the bytes of a connection are not simulated"},
       {"address", R"(no node has the address "elsewhere:1")"},
       {"input", "os.Stdin is not supported"},

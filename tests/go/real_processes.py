@@ -1,4 +1,4 @@
-"""Runs three real processes of one version of the incident on loopback, and reads their logs.
+"""Runs three real processes of one example on loopback, and reads their logs.
 
     real_processes.py PROGRAM one-leader | two-leaders
 """

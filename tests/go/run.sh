@@ -1,7 +1,7 @@
 #!/bin/sh
 # Tests of ordinary Go that need more than the program.
 #
-#   run.sh SOURCE_DIR PROGRAM CACHE linters|programs|new_go|incident|hashicorp
+#   run.sh SOURCE_DIR PROGRAM CACHE linters|programs|standins|new_go|incident|service|hashicorp
 set -eu
 
 # shellcheck source=tests/skipping.sh
@@ -14,23 +14,57 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$source"
 
-# same_output GO FOLDER LEAST_COUNT: each program prints the same with and without the rewriter.
+need_library() { # import path, then Debian's package
+  [ -d "/usr/share/gocode/src/$1" ] || need_tools "$2"
+}
+
+# in_gopath FOLDER MODULE COMMAND...: runs the command in a copy that finds Debian's libraries.
+in_gopath() (
+  mkdir -p "$work/src/$2"
+  cp -R "$1/." "$work/src/$2"
+  cd "$work/src/$2"
+  shift 2
+  GO111MODULE=off GOPATH=$work:/usr/share/gocode "$@"
+)
+
+# same_output GO FOLDER LEAST_COUNT: each program prints the same with and without the rewriter, and
+# only the plain one has real files.
 same_output() {
   sources=$XDG_CACHE_HOME/sources-$(echo "$1 $2" | cksum | cut -d' ' -f1)
   rm -rf "$sources" "$work/plain"
   mkdir -p "$sources/src" "$work/plain"
   cp -R model/adapters/go "$sources/src/scrutineer"
-  (cd "$2" && "$1" build -buildvcs=false -o "$work/plain" ./...)
+  if grep -q '^require' "$2/go.mod"; then
+    in_gopath "$2" "${2##*/}" "$1" build -o "$work/plain" ./...
+  else
+    (cd "$2" && "$1" build -buildvcs=false -o "$work/plain" ./...)
+  fi
   for plain in "$work"/plain/*; do
     echo "$1: ${plain##*/}"
-    "$plain" >"$work/expected"
+    (cd "$(mktemp -d -p "$work")" && timeout 60 "$plain" >"$work/expected")
     [ -s "$work/expected" ]
     rewritten=$(GO=$1 sh "$sources/src/scrutineer/rewriter/run" program "$2/${plain##*/}")
-    timeout 60 "$(echo "$rewritten" | tr -d '"')" >"$work/found"
+    mkdir "$work/empty"
+    (cd "$work/empty" && timeout 60 "$(echo "$rewritten" | tr -d '"')" >"$work/found")
+    rmdir "$work/empty"
     diff "$work/expected" "$work/found"
   done
   [ "$(find "$work/plain" -type f | wc -l)" -ge "$3" ]
   rm -rf "$sources"
+}
+
+# finds TRANSPORT BUG TEXT OPTION...: a sweep of the service with this bug fails, and says so.
+finds() {
+  cp -R examples/go/service/internal "$work/service"
+  sed -i -f "$work/service/bugs/$2.sed" "$work"/service/internal/*/*.go
+  package=$work/service/$1 text=$3
+  shift 3
+  status=0
+  "$scrutineer" sweep --time-limit 10m --go "$package" "$@" >"$work/report" || status=$?
+  cat "$work/report"
+  [ "$status" -eq 1 ]
+  grep -q '^needs  *a crash' "$work/report"
+  grep -q "$text" "$work/report"
 }
 
 case $4 in
@@ -40,14 +74,21 @@ case $4 in
     for module in model/adapters/go examples/go/incident tests/go/programs; do
       (cd $module && go vet ./...)
     done
-    # An adapter finds its import only in a GOPATH.
-    mkdir "$work/src"
-    cp -R model/adapters/go "$work/src/scrutineer"
-    for package in examples/go/incident/correct tests/go/late_arguments tests/go/odd; do
-      (cd $package && GO111MODULE=off GOPATH=$work go vet -tags scrutineer .)
+    # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
+    need_library google.golang.org/grpc golang-google-grpc-dev
+    in_gopath model/adapters/go scrutineer go vet -tags scrutineer ./standin/...
+    in_gopath examples/go/service example.com/service go vet -tags scrutineer ./...
+    for package in examples/go/incident/correct tests/go/late_arguments tests/go/odd \
+      tests/go/standins tests/go/libraries; do
+      in_gopath $package "${package##*/}" go vet -tags scrutineer ./...
     done
     ;;
   programs) same_output go tests/go/programs 50 ;;
+  standins)
+    need_library google.golang.org/grpc golang-google-grpc-dev
+    need_library google.golang.org/protobuf golang-google-protobuf-dev
+    same_output go tests/go/standins 4
+    ;;
   new_go)
     if [ -z "${NEW_GO:-}" ]; then
       echo "SKIPPED: the newest Go needs 'test --all' and micromamba, or its path in NEW_GO"
@@ -55,7 +96,8 @@ case $4 in
     fi
     (cd model/adapters/go && "$NEW_GO" vet ./...)
     same_output "$NEW_GO" tests/go/programs 50
-    same_output "$NEW_GO" tests/go/new_programs 6
+    same_output "$NEW_GO" tests/go/new_programs 7
+    same_output "$NEW_GO" tests/go/standins 4
     GO=$NEW_GO "$scrutineer" suite examples/go/incident/suite.toml
     ;;
   incident)
@@ -65,9 +107,22 @@ case $4 in
     python3 tests/go/real_processes.py "$work/correct" one-leader
     python3 tests/go/real_processes.py "$work/split-brain" two-leaders
     ;;
+  service)
+    need_tools python3
+    need_library google.golang.org/grpc golang-google-grpc-dev
+    [ "$(wc -l <examples/go/service/http/scrutineer.go)" -le 30 ]
+    cp -R examples/go/service "$work"
+    "$scrutineer" suite "$work/service/suite.toml"
+    in_gopath examples/go/service example.com/service go build -o "$work" ./http ./grpc
+    for transport in http grpc; do
+      python3 tests/go/real_processes.py "$work/$transport" one-leader
+      finds $transport early-reply 'the crash comes right after n. replies'
+      finds $transport truncate 'right after n. truncates data/state.json (store/store.go:36)'
+      finds $transport no-sync 'nothing has synced the data of data/state.json' --set power_loss=true
+    done
+    ;;
   hashicorp)
-    [ -d /usr/share/gocode/src/github.com/hashicorp/raft ] ||
-      need_tools golang-github-hashicorp-raft-dev
+    need_library github.com/hashicorp/raft golang-github-hashicorp-raft-dev
     [ "$(grep -cv '^\s*//\|^$' examples/go/hashicorp/scrutineer.go)" -le 60 ]
     "$scrutineer" suite examples/go/hashicorp/suite.toml
     "$scrutineer" explore --go examples/go/hashicorp --max-term 4 --set max_crashes=1 \

@@ -24,5 +24,5 @@ func scrutineer() {
 		n.View = func() sim.Object { return sim.Object{"seen": n.seen} }
 		oddities[os.Getenv("ODD")](n)
 		return n.Node
-	}, "oddities", "statistics")
+	}, "oddities", "statistics", "*.csv")
 }

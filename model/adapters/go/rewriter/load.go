@@ -117,7 +117,7 @@ func load(w *workspace) *project {
 			isRewritten = isRewritten || rewritten[imported]
 		}
 		rewritten[one.ImportPath] = isRewritten
-		p.add(one, isRewritten, isOwn(one, root))
+		p.add(one, isRewritten)
 	}
 	for _, top := range named {
 		if !isMet[top] {
@@ -149,7 +149,7 @@ func (p *project) layOut(all []*listedPackage) {
 	}
 }
 
-func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
+func (p *project) add(one *listedPackage, isRewritten bool) {
 	// Our own text needs generics. Go 1.21 has them, and runs all older code as it is.
 	version := one.version
 	if version > toolchain || version == 0 && !isRewritten && one.Module != nil { // vendored
@@ -170,11 +170,14 @@ func (p *project) add(one *listedPackage, isRewritten, isOwn bool) {
 		fail("%s: cgo cannot be rewritten; put the file behind //go:build !%s",
 			p.shown(filepath.Join(one.Dir, one.CgoFiles[0])), buildTag)
 	}
-	source := &sourcePackage{listedPackage: one, shortFolder: one.Name + "/"}
-	if relative := must(filepath.Rel(p.folder, one.Dir)); relative == "." {
+	source := &sourcePackage{listedPackage: one, shortFolder: filepath.Base(one.Dir) + "/"}
+	for _, other := range p.packages {
+		if other.shortFolder == source.shortFolder {
+			source.shortFolder = one.path + "/"
+		}
+	}
+	if one.Dir == p.folder {
 		source.shortFolder = ""
-	} else if isOwn {
-		source.shortFolder = relative + "/"
 	}
 	for _, name := range one.GoFiles {
 		name = filepath.Join(one.Dir, name)

@@ -192,14 +192,10 @@ func (d *dumper) integer(v reflect.Value) {
 	} else {
 		n = int64(v.Uint())
 	}
-	// A number that is close to the clock, in seconds or a smaller unit, is a time stamp.
-	const year = 365 * 24 * 3600
-	for unit := int64(1); n >= (epoch-year)*unit && unit <= 1e9; unit *= 1000 {
-		if n/unit <= epoch+int64(Live.Now/time.Second)+year {
-			tick := time.Second / time.Duration(unit)
-			d.stamp(time.Duration(n-epoch*unit)*tick + Live.Now%tick)
-			return
-		}
+	if unit := StampUnit(n); unit > 0 {
+		tick := time.Second / time.Duration(unit)
+		d.stamp(time.Duration(n-Epoch*unit)*tick + Live.Now%tick)
+		return
 	}
 	if name := NameOf(v); name != "" {
 		d.text = AppendText(d.text, name)
@@ -348,10 +344,10 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 	case *time.Time:
 		return func(d *dumper, at unsafe.Pointer) {
 			t := (*time.Time)(at)
-			if t.Unix() < epoch/2 { // the zero time, or a fixed date
+			if t.Unix() < Epoch/2 { // the zero time, or a fixed date
 				d.put(strconv.FormatInt(t.UnixMilli(), 10))
 			} else {
-				d.stamp(t.Sub(time.Unix(epoch, 0)))
+				d.stamp(t.Sub(time.Unix(Epoch, 0)))
 			}
 		}
 	}

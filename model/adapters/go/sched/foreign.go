@@ -54,10 +54,19 @@ func Wrapped[Interface, Real, StandIn any](value Interface, wrap func(Real) Stan
 // Fatal stands around a logger's function that would end the process.
 func Fatal[F any](f F, name string) F {
 	return instead(f, func(arguments []reflect.Value) {
+		var values []any
 		for _, one := range arguments {
-			name += fmt.Sprint(" ", one)
+			if list, isVariadic := one.Interface().([]any); isVariadic {
+				values = append(values, list...)
+			} else {
+				values = append(values, one.Interface())
+			}
 		}
-		Exit(name)
+		text := strings.TrimSpace(fmt.Sprintln(values...))
+		if len(arguments) > 0 && arguments[0].Kind() == reflect.String && strings.HasSuffix(name, "f") {
+			text = fmt.Sprintf(arguments[0].String(), values[1:]...)
+		}
+		Exit(name + ": " + strings.TrimSpace(text))
 	})
 }
 

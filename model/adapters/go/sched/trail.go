@@ -55,7 +55,16 @@ func endTurn(g *Goroutine) {
 		who += ", " + g.cause
 	}
 	if len(facts) > 0 {
-		Live.Trail = append(Live.Trail, who+": "+strings.Join(facts, "; "))
+		const lineMax = 480 // Scrutineer cuts a longer line
+		line := who + ": " + facts[0]
+		for _, fact := range facts[1:] {
+			if len(line)+len(fact) > lineMax {
+				Live.Trail, line = append(Live.Trail, line+";"), "then "+fact
+			} else {
+				line += "; " + fact
+			}
+		}
+		Live.Trail = append(Live.Trail, line)
 	} else if g.cause != "" || g.Serves != "" {
 		silentTurn = who + ": changes no field"
 	}

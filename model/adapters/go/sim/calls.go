@@ -68,7 +68,7 @@ func (m *message) key(peer int) string { return m.method + " " + nameOf(peer) + 
 
 // replyWith closes the body of a reply to this call.
 func (m *message) replyWith(body []byte) []byte {
-	return append(append(append(body, `"in_reply_to":`...), m.call...), '}')
+	return append(append(append(withoutStamps(body), `"in_reply_to":`...), m.call...), '}')
 }
 
 func hasMembers(t reflect.Type) bool {
@@ -106,6 +106,7 @@ func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, e
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	body = withoutStamps(body)
 	m := parseBody(body)
 	c := &openCall{key: m.key(peer), goroutine: sched.Me()}
 	if ctx.Done() != nil {

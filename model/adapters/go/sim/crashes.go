@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"sort"
 	"strings"
+	"syscall"
 
 	"scrutineer/disk"
 	"scrutineer/sched"
@@ -23,7 +24,12 @@ type crashPoint struct {
 // With files, a disk is {"(files)":{PATH:TEXT},"Disk":...}. Without any it is what Disk returns.
 const filesKey = "(files)"
 
-func init() { disk.AfterChange = func(what string) { live.noteCrashPoint(what) } }
+func init() {
+	disk.AfterChange = func(what string) {
+		live.hasWritten = true
+		live.noteCrashPoint(what)
+	}
+}
 
 // mount takes a parsed disk, and returns the part that Host.Load reads.
 func mount(tree any) any {
@@ -95,6 +101,13 @@ func withoutDisk(points []crashPoint, text []byte) (others []crashPoint) {
 	return others
 }
 
+// A first start that dies for want of a file, such as its settings, would have it on a real machine.
+func refuseMissingFile() {
+	if l := sched.Live; strings.Contains(l.Panic, syscall.ENOENT.Error()) {
+		l.Panic, l.Unsupported = "", l.Panic+"; the disk starts empty, so let the adapter write that file"
+	}
+}
+
 // The wire has one disk for a crash between two steps, so the milder losses are crash points.
 func (l *life) endDiskStep() {
 	if disk.EndStep(); !disk.LosesPower || sched.Live.IsOver() {
@@ -103,11 +116,19 @@ func (l *life) endDiskStep() {
 	what := ""
 	if sched.Watching {
 		what = "has ended the step"
-		if lost := disk.Losses()[0].Lost(); lost != nil {
-			sched.Say("a loss of power would undo the changes of " + strings.Join(lost, ", "))
-		}
+		l.tellUnsynced()
 	}
 	l.noteCrashPoint(what)
+}
+
+func (l *life) tellUnsynced() {
+	if !l.hasWritten {
+		return
+	} else if lost := (disk.Loss{OfData: true}).Lost(); lost != nil {
+		sched.Say("nothing has synced the data of " + strings.Join(lost, ", "))
+	} else if lost := (disk.Loss{OfNames: true}).Lost(); lost != nil {
+		sched.Say("nothing has synced the folder that names " + strings.Join(lost, ", "))
+	}
 }
 
 // appendCrashPoints takes the disk after the step: a crash there stands for a point that has it.

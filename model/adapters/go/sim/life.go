@@ -23,6 +23,7 @@ type life struct {
 	// Of the current step.
 	sent        []sentMessage
 	crashPoints []crashPoint
+	hasWritten  bool
 	isReplay    bool
 }
 
@@ -48,7 +49,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		live = &life{disk: mount(r.disk), services: map[string]any{}, ports: map[int]*Port{}}
 	}
 	l := live
-	l.sent, l.crashPoints, l.isReplay = nil, nil, isReplay
+	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
 	sched.BeginStep(r.Type == "start", r.Choice)
 	if sched.Live.IsOver() {
 		return nil
@@ -61,6 +62,9 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	switch r.Type {
 	case "start":
 		p.begin(r.node)
+		if r.disk == nil {
+			refuseMissingFile()
+		}
 	case "deliver":
 		handler = l.deliver(r.node, r.message)
 	default:

@@ -36,7 +36,8 @@ func (r request) name() string {
 	parts := strings.Split(path, "/")
 	for k := len(parts) - 1; k >= 0; k-- {
 		if parts[k] != "" && strings.IndexFunc(parts[k], unicode.IsDigit) < 0 {
-			return strings.NewReplacer("-", "_", ".", "_").Replace(parts[k])
+			word := strings.ReplaceAll(strings.ReplaceAll(parts[k], "-", "_"), ".", "_")
+			return strings.ToUpper(word[:1]) + word[1:]
 		}
 	}
 	return r.Method
