@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <filesystem>
+#include <regex>
 
 #include "tests/cli/go_run.h"
 #include "tests/cli/node_run.h"
@@ -177,6 +178,28 @@ func Make(peers []*wires.End, me int, store *Store) *Node {
     CHECK_MESSAGE(has(result.out, "VIOLATED: election_safety in 6 steps"),
                   result.out << result.err);
   }
+}
+
+TEST_CASE("go: the draft for a service runs its main, and finds the node in another package") {
+  if (!has_tool("go")) return;
+  const TemporaryFolder folder;
+  fs::copy(fs::path(SCRUTINEER_SOURCE_DIR) / "examples/go/service", folder.path(),
+           fs::copy_options::recursive);
+  const std::string package = folder.path() + "/http";
+  fs::remove(package + "/scrutineer.go");
+  REQUIRE(has(run_with_go("init go " + package).out, "Replace each sim.FillIn"));
+  const std::string adapter = read_file(package + "/scrutineer.go");
+  CHECK(lines_of(adapter).size() <= 30);
+  const auto check = [&](const std::string& address) {
+    folder.write("http/scrutineer.go",
+                 std::regex_replace(
+                     adapter, std::regex("sim.FillIn.*"),
+                     R"(append([]string{"", "data", )" + address + "}, h.PeerAddresses()...)"));
+    return run_with_go("check --max-term 1 --go " + package);
+  };
+  expect(check("sim.Address(h.Me)"), 0, {"vote_once"});
+  // With the wrong port nobody is elected, and that is not green.
+  expect(check(R"(sim.Address(h.Me) + "1")"), 3, {"serves no HTTP on port 7000"});
 }
 
 TEST_CASE("go: files name a package, and a written suite finds it from its own folder") {

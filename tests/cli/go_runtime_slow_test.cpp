@@ -46,7 +46,8 @@ TEST_CASE("go: a cycle of locks, a panic and a fatal log are findings with the u
   expect(check_odd("hands over", asked + R"( --reaches 'a.seen == "done"')"), 0, {});
   expect(check_odd("panics", asked), 1,
          {"index out of range [0] with length 0 at " + odd_line("state.go", "_ = empty[")});
-  expect(check_odd("fatal", asked), 1, {"log.Fatalf: no way at " + odd_line("state.go", "log.Fatalf")});
+  expect(check_odd("fatal", asked), 1,
+         {"log.Fatalf: no way at " + odd_line("state.go", "log.Fatalf")});
 }
 
 TEST_CASE("go: the state has live variables, closures and loops, and each start is a fresh one") {

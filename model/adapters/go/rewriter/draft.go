@@ -31,103 +31,21 @@ func isBasic(t types.Type, kind types.BasicInfo) bool {
 	return ok && basic.Info()&kind != 0
 }
 
-func (d *drafter) typeText(t types.Type) string {
-	return types.TypeString(t, func(other *types.Package) string {
-		if other == d.root.types {
-			return ""
-		}
-		// A relative import has to be written as the package's own files write it.
-		path := other.Path()
-		for written := range d.root.ImportMap {
-			if d.resolve(d.root, written) == path {
-				path = written
-			}
-		}
-		d.imports[path] = true
-		return other.Name()
-	})
-}
+func (d *drafter) typeText(t types.Type) string { return types.TypeString(t, d.qualifier) }
 
-// field returns the first field of the node, embedded ones too, that fits.
-func field(t types.Type, pattern string, kind types.BasicInfo) *types.Var {
-	structure, _ := t.Underlying().(*types.Struct)
-	for i := 0; structure != nil && i < structure.NumFields(); i++ {
-		f := structure.Field(i)
-		if matches(pattern, f.Name()) && isBasic(f.Type(), kind) {
-			return f
-		} else if !f.Embedded() {
-			continue
-		} else if inner := field(f.Type(), pattern, kind); inner != nil {
-			return inner
+func (d *drafter) qualifier(other *types.Package) string {
+	if other == d.root.types {
+		return ""
+	}
+	// A relative import has to be written as the package's own files write it.
+	path := other.Path()
+	for written := range d.root.ImportMap {
+		if d.resolve(d.root, written) == path {
+			path = written
 		}
 	}
-	return nil
-}
-
-func method(t types.Type, fits func(string, *types.Signature) bool) *types.Func {
-	methods := types.NewMethodSet(t)
-	for i := 0; i < methods.Len(); i++ {
-		if m := methods.At(i).Obj().(*types.Func); fits(m.Name(), m.Type().(*types.Signature)) {
-			return m
-		}
-	}
-	return nil
-}
-
-const (
-	termNames = "(current|curr?)?_?(term|epoch)"
-	roleNames = "(current|curr?|raft|server|node)?_?(role|state|status|identity|mode)"
-	voteNames = "voted?_?for"
-)
-
-func (d *drafter) stateMethod(t types.Type) *types.Func {
-	return method(types.NewPointer(t), func(name string, s *types.Signature) bool {
-		return matches("(get)?state", name) && s.Params().Len() == 0 && s.Results().Len() == 2 &&
-			isBasic(s.Results().At(0).Type(), types.IsInteger) &&
-			isBasic(s.Results().At(1).Type(), types.IsBoolean)
-	})
-}
-
-// constructor returns the function with the most parameters that returns this type, or the one with
-// none.
-func constructor(scope *types.Scope, t types.Type, hasParameters bool) (best *types.Func) {
-	most := -1
-	for _, name := range scope.Names() {
-		f, ok := scope.Lookup(name).(*types.Func)
-		if !ok {
-			continue
-		}
-		s := f.Type().(*types.Signature)
-		if s.Results().Len() > 0 && types.Identical(s.Results().At(0).Type(), t) &&
-			s.Params().Len() > most && (hasParameters || s.Params().Len()+s.Results().Len() == 1) {
-			best, most = f, s.Params().Len()
-		}
-	}
-	return best
-}
-
-// The node is the struct that looks most like one.
-func (d *drafter) findNode() {
-	best := 0
-	for _, name := range d.scope.Names() {
-		_, isType := d.scope.Lookup(name).(*types.TypeName)
-		t, ok := d.scope.Lookup(name).Type().(*types.Named)
-		if !isType || !ok || !is[*types.Struct](t) || t.TypeParams() != nil {
-			continue
-		}
-		score := 0
-		for _, sign := range []bool{
-			field(t, termNames, types.IsInteger) != nil, d.stateMethod(t) != nil,
-			field(t, roleNames+"|(is)?leader|leads", ^types.IsUntyped) != nil, t.NumMethods() > 2,
-			field(t, voteNames, ^types.IsUntyped) != nil} {
-			if sign {
-				score++
-			}
-		}
-		if score > best && t.NumMethods() > 0 {
-			d.node, best = t, score
-		}
-	}
+	d.imports[path] = true
+	return other.Name()
 }
 
 func (d *drafter) fillIn(t types.Type, what string) string {
@@ -192,6 +110,53 @@ func (d *drafter) argument(parameter *types.Var) string {
 	return d.fillIn(t, "the argument "+name)
 }
 
+// hasServer says whether the nodes talk HTTP or gRPC. HTTP beside net/rpc mostly carries that.
+func (d *drafter) hasServer() bool {
+	imported := map[string]bool{}
+	for _, one := range d.packages {
+		for _, path := range one.Imports {
+			imported[withoutVendor(path)] = true
+		}
+	}
+	return imported[grpcPath] || imported["net/http"] && !imported["net/rpc"]
+}
+
+// runMain lets the program wire its own server, and catches the node at its constructor.
+func (d *drafter) runMain() {
+	pointer := types.NewPointer(d.node)
+	d.lines = append(d.lines, "var node "+d.typeText(pointer))
+	if f := constructor(d.scope, pointer, true); f == nil || !d.isVisible(f) {
+		d.lines = append(d.lines, "node = "+d.fillIn(pointer, "the node that main makes"))
+	} else {
+		s := f.Type().(*types.Signature)
+		var parameters, arguments, results []string
+		for i := 0; i < s.Params().Len(); i++ {
+			name, kind := fmt.Sprint("p", i), d.typeText(s.Params().At(i).Type())
+			argument := name
+			if s.Variadic() && i == s.Params().Len()-1 {
+				kind, argument = "..."+kind[len("[]"):], name+"..."
+			}
+			parameters, arguments = append(parameters, name+" "+kind), append(arguments, argument)
+		}
+		values := []string{"node"}
+		for i := 0; i < s.Results().Len(); i++ {
+			name := "_"
+			if i > 0 {
+				name = fmt.Sprint("result", i)
+				values = append(values, name)
+			}
+			results = append(results, name+" "+d.typeText(s.Results().At(i).Type()))
+		}
+		list := strings.Join
+		d.lines = append(d.lines, fmt.Sprintf("sim.Replace(%s, func(%s) (%s) {\n%s = %[1]s(%[5]s)\n"+
+			"return %[4]s\n})", d.nameText(f), list(parameters, ", "), list(results, ", "),
+			list(values, ", "), list(arguments, ", ")))
+	}
+	d.imports["os"] = true
+	d.lines = append(d.lines, "os.Args = sim.FillIn[[]string](\"the command line of a node at "+
+		"sim.Address(h.Me), with h.PeerAddresses()\")", "go main()")
+}
+
 func (d *drafter) makeNode() {
 	pointer := types.NewPointer(d.node)
 	f := constructor(d.scope, pointer, true)
@@ -206,7 +171,9 @@ func (d *drafter) makeNode() {
 		d.lines = append(d.lines, fmt.Sprintf("node%s := %s(%s)",
 			strings.Repeat(", _", s.Results().Len()-1), f.Name(), strings.Join(arguments, ", ")))
 	}
-	if method(pointer, func(name string, s *types.Signature) bool {
+	if d.hasServer() {
+		d.lines = append(d.lines, `go sim.FillIn[func()]("what serves the node at sim.Address(h.Me)")()`)
+	} else if method(pointer, func(name string, s *types.Signature) bool {
 		return token.IsExported(name) && s.Params().Len() == 2 &&
 			is[*types.Pointer](s.Params().At(1).Type())
 	}) != nil {
@@ -220,51 +187,29 @@ func (d *drafter) makeNode() {
 	}
 }
 
-func (d *drafter) role() string {
-	if f := field(d.node, "(is)?leader|leads", types.IsBoolean); f != nil {
-		return "sim.Role(node." + f.Name() + ")"
-	}
-	f := field(d.node, roleNames, types.IsInteger|types.IsString)
-	for _, name := range d.scope.Names() {
-		c, ok := d.scope.Lookup(name).(*types.Const)
-		if !ok || f == nil || !matches("(role|state|status)?_?leader", name) {
-			continue
-		}
-		if _, hasOwnType := c.Type().(*types.Named); hasOwnType && c.Type() == f.Type() {
-			return "node." + f.Name()
-		}
-		return fmt.Sprintf("sim.Role(node.%s == %s)", f.Name(), name)
-	}
-	return "sim.Role(" + d.fillIn(types.Typ[types.Bool], "whether the node leads") + ")"
-}
-
-func (d *drafter) view() string {
-	first, role, term := "", d.role(), d.fillIn(types.Typ[types.Int], "the node's term")
-	if f := field(d.node, termNames, types.IsInteger); f != nil {
-		term = "node." + f.Name()
-	}
-	if m := d.stateMethod(d.node); m != nil && strings.Contains(role+term, "FillIn") {
-		first, role, term = "term, leads := node."+m.Name()+"()\n", "sim.Role(leads)", "term"
-	}
-	vote := ""
-	if f := field(d.node, voteNames, types.IsInteger|types.IsString); f != nil {
-		vote = `, "voted_for": node.` + f.Name()
-	}
-	return fmt.Sprintf(`%sreturn sim.Object{"role": %s, "term": %s%s}`, first, role, term, vote)
-}
-
 func draft(p *project) string {
 	d := &drafter{project: p, scope: p.root.types.Scope(), imports: map[string]bool{simPath: true}}
-	if d.findNode(); d.node == nil {
+	runsMain := p.root.Name == "main" && d.hasServer()
+	best := d.findNode(d.scope, 0)
+	for _, one := range p.packages {
+		if runsMain {
+			best = d.findNode(one.types.Scope(), best)
+		}
+	}
+	if d.node == nil {
 		fail("%s has no struct with methods and a term or a role; accepted: the package of the "+
 			"election itself. docs/ordinary-go.md shows an adapter to write by hand", p.typed)
 	}
-	d.makeNode()
+	if runsMain {
+		d.runMain()
+	} else {
+		d.makeNode()
+	}
 	members := "View: func() sim.Object {\n" + d.view() + "\n},\n"
 	if d.disk != "" {
 		members += "Disk: func() any { return disk },\n"
 	} else {
-		members += "// For crashes, add Disk: func() any, and read it back with h.Load above.\n"
+		members += "// Files survive a crash. For another store, add Disk, and read it with h.Load.\n"
 	}
 	var imports []string
 	for _, path := range sortedKeys(d.imports) {

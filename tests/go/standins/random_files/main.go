@@ -31,7 +31,7 @@ func show(values ...any) {
 			values[i] = fmt.Sprintf("%T %v %v %v", err, err, os.IsNotExist(err), os.IsExist(err))
 		}
 	}
-	fmt.Printf("%q\n", fmt.Sprint(values))
+	fmt.Printf("%q\n", fmt.Sprintln(values...))
 }
 
 func describe(i fs.FileInfo, err error) any {
