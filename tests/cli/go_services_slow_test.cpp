@@ -145,6 +145,13 @@ TEST_CASE("go: Debian's loggers, metrics, routers and stubs run as they are") {
          {"left out decides nothing: oddities, package libraries/metrics",
           "these packages run as they are", "go.uber.org/zap",
           "the dependencies in the GOPATH behave as the versions in go.mod"});
+  // A trace replays steps to judge their timing, and that must not repeat their logs.
+  const std::string full =
+      run_with_go(R"(check --go tests/go/libraries --servers 1 --holds 'a.seen == ""' --full)",
+                  "ODD=loggers")
+          .out;
+  CHECK_MESSAGE(has(full, R"("msg":"tick")"), full);
+  CHECK(full.find(R"("msg":"tick")") == full.rfind(R"("msg":"tick")"));
   expect(check("router"), 0, {});
   expect(check("stubs"), 0, {});
   expect(check("stream"), 65,

@@ -22,13 +22,15 @@ type listedPackage struct {
 	GoFiles, CgoFiles, CFiles, HFiles, SFiles []string
 	EmbedFiles, Imports                       []string
 	ImportMap                                 map[string]string
-	Module                                    *struct{ Path string }
+	Module                                    *module
 	Error                                     *struct{ Pos, Err string }
 
 	path             string // in the workspace
 	version          int    // the minor version of the language in its go.mod; 0 if there is none
 	startsGoroutines bool
 }
+
+type module struct{ Path, GoVersion string }
 
 // list returns the first problem too. `target` is an import path, or "." for the user's folder.
 func (w *workspace) list(target string, environment ...string,
@@ -53,7 +55,7 @@ func (w *workspace) list(target string, environment ...string,
 			}
 		}
 		if folder, err := filepath.EvalSymlinks(p.Dir); err == nil && !p.Standard {
-			p.Dir, p.version = folder, versionIn(nearestGoMod(folder))
+			p.Dir, p.version = folder, p.versionIn(nearestGoMod(folder))
 		}
 	}
 	return all, problem
@@ -71,8 +73,11 @@ func nearestGoMod(folder string) string {
 
 var goDirective = regexp.MustCompile(`(?m)^go +1\.(\d+)`)
 
-func versionIn(goMod string) (minor int) {
+func (p *listedPackage) versionIn(goMod string) (minor int) {
 	text, _ := os.ReadFile(goMod) // none counts as old
+	if p.Module != nil {
+		text = []byte("go " + p.Module.GoVersion)
+	}
 	if match := goDirective.FindSubmatch(text); match != nil {
 		minor = must(strconv.Atoi(string(match[1])))
 	}
@@ -112,8 +117,8 @@ func (w *workspace) listModule(goMod, gopath string) []*listedPackage {
 	} else if !lacksModule.MatchString(problem) {
 		fail("%s", problem)
 	}
-	module, links := w.linkModule(goMod)
-	all, other := w.list(path.Join(module, must(filepath.Rel(filepath.Dir(goMod), w.folder))),
+	name, links := w.linkModule(goMod)
+	all, other := w.list(path.Join(name, must(filepath.Rel(filepath.Dir(goMod), w.folder))),
 		inGopath(links, gopath)...)
 	if other != "" {
 		other, _, _ = strings.Cut(other, " in any of")
@@ -122,7 +127,7 @@ func (w *workspace) listModule(goMod, gopath string) []*listedPackage {
 	}
 	for _, one := range all {
 		if nearestGoMod(one.Dir) == goMod {
-			one.Module = &struct{ Path string }{module}
+			one.Module = &module{Path: name}
 		}
 	}
 	w.hasOtherVersions = true
@@ -130,11 +135,11 @@ func (w *workspace) listModule(goMod, gopath string) []*listedPackage {
 }
 
 // linkModule makes a GOPATH with the module and the folders that replace others in it.
-func (w *workspace) linkModule(goMod string) (module, gopath string) {
-	type name struct{ Path, Version string }
+func (w *workspace) linkModule(goMod string) (name, gopath string) {
+	type version struct{ Path, Version string }
 	var file struct {
-		Module  name
-		Replace []struct{ Old, New name }
+		Module  version
+		Replace []struct{ Old, New version }
 	}
 	check(json.Unmarshal(must(w.run(w.folder, nil, "mod", "edit", "-json")), &file))
 	folders := map[string]string{file.Module.Path: filepath.Dir(goMod)}

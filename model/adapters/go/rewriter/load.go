@@ -150,15 +150,10 @@ func (p *project) layOut(all []*listedPackage) {
 }
 
 func (p *project) add(one *listedPackage, isRewritten bool) {
-	// Our own text needs generics. Go 1.21 has them, and runs all older code as it is.
-	version := one.version
-	if version > toolchain || version == 0 && !isRewritten && one.Module != nil { // vendored
-		version = toolchain
-	} else if version < 21 {
-		version = 21
-	}
-	if toolchain > 21 {
-		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.path, version))
+	// A GOPATH has the newest language, whose loops differ. Go 1.21 runs all older code as it is, and
+	// has the generics that our own text needs. Each flag slows every command of Go.
+	if toolchain > 21 && one.version <= 21 && (one.Module != nil || isRewritten && one.version > 0) {
+		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.21", one.path))
 	}
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
 	if !isRewritten {

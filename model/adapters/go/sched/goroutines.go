@@ -373,8 +373,6 @@ func (g *Goroutine) Freeze() {
 // Restart ends all goroutines, and begins a new life in which no package is initialised yet.
 func Restart() {
 	Live.isEnding = true
-	defer func(was bool) { Verbose = was }(Verbose)
-	Verbose = false
 	for _, g := range append(Live.all, Live.frozen...) {
 		if g != loader && Intrusion == "" {
 			g.resume()

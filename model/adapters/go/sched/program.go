@@ -59,6 +59,7 @@ var (
 	Output *os.File
 
 	realStderr = os.Stderr
+	devNull    *os.File
 	resets     []func()
 	names      = map[reflect.Type]map[string]string{} // by type and number
 )
@@ -71,7 +72,8 @@ func init() {
 		failToLoad(fmt.Sprint("the output cannot be redirected: ", err, nullErr))
 	}
 	Output, os.Stderr = os.NewFile(uintptr(copied), "output"), os.Stdout
-	printTo(null)
+	devNull = null
+	printTo(devNull)
 	log.SetOutput(os.Stdout)
 	// Whatever gets past the rewriter can open no file, socket or pipe to a process. Go's timers need
 	// a file of their own, which the first sleep opens.
@@ -87,8 +89,16 @@ func printTo(file *os.File) {
 	}
 }
 
-// ShowLogs sends what the code prints to standard error.
-func ShowLogs() { printTo(realStderr) }
+// SetVerbose sends what the code prints to standard error, or nowhere. Most loggers have no stand-in
+// that could look at Verbose.
+func SetVerbose(is bool) {
+	if is && !Verbose {
+		printTo(realStderr)
+	} else if !is && Verbose {
+		printTo(devNull)
+	}
+	Verbose = is
+}
 
 func failToLoad(why string) {
 	fmt.Fprintln(realStderr, why)

@@ -137,7 +137,11 @@ func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, e
 	c.goroutine.Calls, c.goroutine.IsFresh = "", c.context == nil
 	if c.reply != nil {
 		return c.reply, nil
-	} else if err := ctx.Err(); err != nil {
+	}
+	if sched.Watching {
+		sched.Did(fmt.Sprintf("gets no reply to %s from %s", m.method, nameOf(peer)))
+	}
+	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	return nil, ErrLost

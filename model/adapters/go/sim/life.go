@@ -54,7 +54,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	if sched.Live.IsOver() {
 		return nil
 	}
-	sched.Verbose = watches
+	sched.SetVerbose(watches)
 	if watches = watches && r.Type != "start"; watches {
 		l.watchView()
 		sched.Watch()
@@ -73,7 +73,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	sched.Settle()
 	l.endDiskStep()
 	sched.EndStep(len(l.addresses) - 1)
-	if sched.Verbose = false; watches {
+	if sched.SetVerbose(false); watches {
 		sched.Live.Trail = sched.Unwatch()
 	}
 	return handler

@@ -135,10 +135,7 @@ func (p *program) hello(r *request) []byte {
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
-	disk.LosesPower = p.settings.PowerLoss
-	if sched.IsClockExact = p.settings.Clock == "exact"; p.explains {
-		sched.ShowLogs()
-	}
+	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	text, _ := json.Marshal(Object{"version": 1, "name": p.name, "sentence": "ordinary Go",
 		"settings": declared, "assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
 		"reports_pauses": true})
