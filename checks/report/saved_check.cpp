@@ -8,6 +8,7 @@
 
 #include "checks/report/records.h"
 #include "checks/subject/subject.h"
+#include "properties/catalogue.h"
 #include "properties/lua/question_text.h"
 
 namespace scrutineer {
@@ -63,7 +64,7 @@ std::string saved_check_json(const SavedCheck& saved) {
 }
 
 SavedCheck saved_check_of(const std::string& text, const ProtocolFinder& find) {
-  const auto json = nlohmann::ordered_json::parse(text);
+  auto json = nlohmann::ordered_json::parse(text);
   const auto& model = json.at("model");
   const Subject* const named = model.is_string() ? find(model.get<std::string>()) : nullptr;
   if (named == nullptr) {
@@ -79,6 +80,12 @@ SavedCheck saved_check_of(const std::string& text, const ProtocolFinder& find) {
   saved.check.protocol = &protocol;
   saved.check.settings = Settings(protocol.settings);
   saved.check.properties = choose_properties(protocol.properties, names, protocol.questions);
+  // A node program may have gained a setting since then, which keeps its usual value.
+  if (protocol.reference == program_reference) {
+    nlohmann::ordered_json settings = write_record(saved.check.settings);
+    settings.update(json.at("settings"));
+    json["settings"] = std::move(settings);
+  }
   read_record(json, saved);
   ReductionNames& in_force = saved.check.reductions.in_force;
   in_force = protocol.choose_reductions(in_force);

@@ -175,6 +175,19 @@ TEST_CASE("node commands: resume needs the program, and ends with the counts of 
   CHECK(counts_line(resumed) == counts_line(run_line("check raft --no-reduction")));
 }
 
+TEST_CASE("node commands: resume takes a budget, and a program that has gained a setting") {
+  const TemporaryFolder folder;
+  const std::string options =
+      "--servers 2 --no-reduction --holds 'a.late < 9' --set max_delays=1 --set max_inputs.go=1";
+  const std::string checkpoint = folder.path() + "/checkpoint";
+  REQUIRE(check_node("chooses.py", options + " --max-states 2 --checkpoint " + checkpoint)
+              .exit_status == 2);
+  const ProgramResult resumed =
+      run_on_node("resume " + checkpoint + " --max-states none", "chooses.py grown");
+  REQUIRE_MESSAGE(resumed.exit_status == 0, resumed.err);
+  CHECK(counts_line(resumed) == counts_line(check_node("chooses.py", options)));
+}
+
 TEST_CASE("node commands: replay names the step at which a repaired program does otherwise") {
   const TemporaryFolder folder;
   const std::string trace = folder.path() + "/trace.json";

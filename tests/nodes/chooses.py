@@ -28,4 +28,5 @@ class Node:
                 "inputs": [] if self.has_sent or self.host.name != "n1" else ["go"]}
 
 
-serve(Program(name="chooses", start=Node))
+serve(Program(name="chooses", start=Node,
+              settings={"new": {"default": False}} if "grown" in sys.argv else {}))

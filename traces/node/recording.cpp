@@ -163,7 +163,10 @@ std::set<std::string> setting_keys(const json& document) {
   std::set<std::string> keys;
   const json settings = document.is_object() ? document.value("settings", json()) : json();
   for (const auto& [group, members] : settings.items()) {
-    if (!members.is_object()) continue;
+    if (!members.is_object()) {  // a checkpoint has no groups
+      keys.insert(group);
+      continue;
+    }
     for (const auto& [name, value] : members.items())
       keys.insert(fmt::format("{}.{}", group, name));
   }
