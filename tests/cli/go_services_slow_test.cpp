@@ -129,9 +129,9 @@ TEST_CASE("go: a time stamp in a message leaves the search an end, and gets a re
 
 TEST_CASE("go: Debian's loggers, metrics, routers and stubs run as they are") {
   if (!has_tool("go")) return;
-  for (const char* library :
-       {"github.com/gorilla/mux", "github.com/prometheus/client_golang",
-        "github.com/sirupsen/logrus", "go.uber.org/zap", "google.golang.org/grpc"}) {
+  for (const char* library : {"github.com/gorilla/mux", "github.com/prometheus/client_golang",
+                              "github.com/sirupsen/logrus", "github.com/spf13/pflag",
+                              "go.uber.org/zap", "google.golang.org/grpc"}) {
     if (!std::filesystem::exists(std::string("/usr/share/gocode/src/") + library)) {
       return report_missing(library);
     }
@@ -155,7 +155,7 @@ TEST_CASE("go: Debian's loggers, metrics, routers and stubs run as they are") {
   expect(check("router"), 0, {});
   expect(check("stubs"), 0, {});
   expect(check("stream"), 65,
-         {"scrutineer.go:74: the stream /grpc.health.v1.Health/Watch is not simulated",
+         {"scrutineer.go:", ": the stream /grpc.health.v1.Health/Watch is not simulated",
           "sim.Replace"});
 }
 

@@ -76,6 +76,7 @@ case $4 in
     done
     # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
     need_library google.golang.org/grpc golang-google-grpc-dev
+    need_library github.com/prometheus/client_golang golang-github-prometheus-client-golang-dev
     in_gopath model/adapters/go scrutineer go vet -tags scrutineer ./standin/...
     in_gopath examples/go/service example.com/service go vet -tags scrutineer ./...
     for package in examples/go/incident/correct tests/go/late_arguments tests/go/odd \

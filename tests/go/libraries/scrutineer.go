@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/sirupsen/logrus"
+	"github.com/spf13/pflag"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/health"
@@ -25,6 +26,12 @@ import (
 )
 
 var ticks = prometheus.NewCounter(prometheus.CounterOpts{Name: "ticks"})
+
+// Each life needs its own.
+var (
+	router = mux.NewRouter()
+	word   = pflag.String("word", "", "what a node says")
+)
 
 func init() { prometheus.MustRegister(ticks) }
 
@@ -51,12 +58,12 @@ var oddities = map[string]func(*node){
 		}()
 	},
 	"router": func(n *node) {
-		router := mux.NewRouter()
+		_ = pflag.CommandLine.Parse([]string{"--word=done"})
 		router.HandleFunc("/say/{word}", func(_ http.ResponseWriter, r *http.Request) {
 			n.seen = mux.Vars(r)["word"]
 		})
 		go func() { panic(http.ListenAndServe(":7000", router)) }()
-		time.AfterFunc(time.Second, func() { _, _ = http.Get("http://n2:7000/say/done") })
+		time.AfterFunc(time.Second, func() { _, _ = http.Get("http://n2:7000/say/" + *word) })
 	},
 	// These stubs and their service lie in a package that runs as it is.
 	"stubs": func(n *node) {

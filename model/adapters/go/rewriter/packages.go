@@ -197,13 +197,22 @@ func hasEmbed(comments ...*ast.CommentGroup) bool {
 }
 
 // A package that runs as it is may refuse to register a name twice, and a pattern takes long to
-// compile. So such an initial value is made only once.
+// compile. But a router or a logger must be new in each life, or it would keep the old handlers.
+func (r *rewriter) mayRepeat(f *types.Func) bool {
+	path, name := f.Pkg().Path(), f.Name()
+	if r.isStandard(path) {
+		return path != "regexp"
+	}
+	isConstructor := strings.HasPrefix(name, "New") || name == "Default" || receiverOf(f) != nil
+	return isConstructor && !strings.Contains(path, "metrics") || len(r.standIns(path)) > 0
+}
+
+// isMadeOnce says whether a global keeps its initial value from life to life.
 func (r *rewriter) isMadeOnce(value ast.Expr) (is bool) {
 	ast.Inspect(value, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {
 			if f, ok := r.named(call.Fun).(*types.Func); ok && f.Pkg() != nil && !r.isSource[f.Pkg()] {
-				path := f.Pkg().Path()
-				is = is || !r.isStandard(path) && !r.hasStandIn(path, f.Name()) || path == "regexp"
+				is = is || !r.mayRepeat(f)
 			}
 		}
 		_, isLater := n.(*ast.FuncLit)
