@@ -40,6 +40,8 @@ target_compile_definitions(scrutineer_test_needs INTERFACE
   SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
   SCRUTINEER_SANITIZED=${is_sanitized})
+# A CHECK without a try block of its own compiles faster. An exception in it fails the whole case.
+target_compile_definitions(scrutineer_test_needs INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
 
 # ---- the tests of the engine
 # They instantiate searches of their own, so they are optimised and instrumented as the product is.
