@@ -9,6 +9,7 @@
 #include "tests/election/variants.h"
 #include "tests/explorer/checkpoint_runs.h"
 #include "tests/model/packed_election.h"
+#include "tests/sanitized.h"
 #include "tests/sizes.h"
 
 namespace scrutineer {
@@ -17,6 +18,9 @@ namespace {
 using raft::Settings;
 
 constexpr std::uint64_t states_max = 60'000;
+
+// A sanitizer watches the engine, which is the same for all settings, so it needs fewer of them.
+constexpr std::size_t thinning = test::is_sanitized ? 5 : 1;
 
 // Compares everything that a search tells: counts, actions, findings, paths, the order of levels.
 template <std::size_t Count>
@@ -40,7 +44,7 @@ std::uint64_t compare(const raft::Settings& settings, bool goes_on, unsigned thr
 }  // namespace
 
 TEST_CASE("sleep sets: searches with and without are the same for every guard and variant") {
-  test::Sample sample(2);
+  test::Sample sample(2 * thinning);
   for (const std::string& guard : test::guard_keys()) {
     for (const char* network : {"duplicating", "at-most-once", "rpc"}) {
       if (sample.skips()) continue;
@@ -63,7 +67,9 @@ TEST_CASE("sleep sets: searches with and without are the same for every guard an
 }
 
 TEST_CASE("sleep sets: searches with and without are the same over random configurations") {
+  test::Sample sample(thinning);
   for (unsigned seed = 0; seed < 120; ++seed) {
+    if (sample.skips()) continue;
     CAPTURE(seed);
     CHECK(compare<2>(test::random_settings(seed), seed % 2 == 0, seed % 3 + 1) >= 8);
   }
