@@ -68,7 +68,8 @@ func init() {
 			n.expect(r.FormValue("id") == "12345678901")
 		}, func() {
 			for now := range time.Tick(time.Second) {
-				_, _ = http.Get(fmt.Sprint("http://n2:7000/raft/7/vote?id=12345678901&at=", now.UnixMilli()))
+				query := fmt.Sprint("?id=12345678901&at=", now.UnixMilli())
+				_, _ = http.Get("http://n2:7000/raft/7/vote" + query)
 			}
 		})
 	}

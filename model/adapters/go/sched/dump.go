@@ -120,7 +120,7 @@ func (d *dumper) value(v reflect.Value) {
 	case kind <= reflect.Complex128:
 		d.put(`"` + fmt.Sprint(v) + `"`) // JSON has no NaN
 	case kind == reflect.String:
-		d.text = AppendText(d.text, v.String())
+		d.words(v.String())
 	case kind == reflect.Struct:
 		d.fields(v)
 	case kind == reflect.Array || kind == reflect.Slice && v.Len() == 0 && !v.IsNil():
@@ -192,9 +192,9 @@ func (d *dumper) integer(v reflect.Value) {
 	} else {
 		n = int64(v.Uint())
 	}
-	if unit := StampUnit(n); unit > 0 {
+	if unit := stampUnit(n); unit > 0 {
 		tick := time.Second / time.Duration(unit)
-		d.stamp(time.Duration(n-Epoch*unit)*tick + Live.Now%tick)
+		d.stamp(time.Duration(n-epoch*unit)*tick + Live.Now%tick)
 		return
 	}
 	if name := NameOf(v); name != "" {
@@ -206,9 +206,14 @@ func (d *dumper) integer(v reflect.Value) {
 	}
 }
 
+func (d *dumper) words(text string) {
+	text, _ = WithoutStamps(text)
+	d.text = AppendText(d.text, text)
+}
+
 func (d *dumper) elements(v reflect.Value) {
 	if v.Type().Elem().Kind() == reflect.Uint8 {
-		d.text = AppendText(d.text, string(v.Slice(0, v.Len()).Bytes()))
+		d.words(string(v.Slice(0, v.Len()).Bytes()))
 		return
 	}
 	d.put("[")
@@ -344,10 +349,10 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 	case *time.Time:
 		return func(d *dumper, at unsafe.Pointer) {
 			t := (*time.Time)(at)
-			if t.Unix() < Epoch/2 { // the zero time, or a fixed date
+			if t.Unix() < epoch/2 { // the zero time, or a fixed date
 				d.put(strconv.FormatInt(t.UnixMilli(), 10))
 			} else {
-				d.stamp(t.Sub(time.Unix(Epoch, 0)))
+				d.stamp(t.Sub(time.Unix(epoch, 0)))
 			}
 		}
 	}

@@ -9,28 +9,16 @@ import (
 	"time"
 )
 
-// Epoch is when the clock starts: so late that no counter or constant looks like a time stamp.
-const Epoch = 5_000_000_000 // seconds
+// The clock starts so late that no counter or constant looks like a time stamp, in any unit.
+const epoch = 5_000_000_000 // seconds
 
 // HasSynchronousTimers is set if go.mod says 1.23 or later: Stop and Reset empty the channel.
 var HasSynchronousTimers bool
 
-// StampUnit returns in which part of a second a number is close to the clock: 1, 1000 and so on. It
-// returns 0 if the number is no time stamp.
-func StampUnit(n int64) int64 {
-	const year = 365 * 24 * 3600
-	for unit := int64(1); unit <= 1e9 && n >= (Epoch-year)*unit; unit *= 1000 {
-		if n/unit <= Epoch+int64(Live.Now/time.Second)+year {
-			return unit
-		}
-	}
-	return 0
-}
-
 // Now returns the time of the node.
 func Now() time.Time {
 	Poll()
-	return time.Unix(Epoch, int64(Live.Now)).UTC()
+	return time.Unix(epoch, int64(Live.Now)).UTC()
 }
 
 // A Timer wakes a sleeper, sends on a channel, starts a function, or ends a context.

@@ -66,6 +66,15 @@ func parseBody(body []byte) *message {
 
 func (m *message) key(peer int) string { return m.method + " " + nameOf(peer) + " " + m.call }
 
+func withoutStamps(body []byte) []byte {
+	text, hasAny := sched.WithoutStamps(string(body))
+	if !hasAny {
+		return body
+	}
+	sched.Bound("a time stamp in a message always says the time of the start")
+	return []byte(text)
+}
+
 // replyWith closes the body of a reply to this call.
 func (m *message) replyWith(body []byte) []byte {
 	return append(append(append(withoutStamps(body), `"in_reply_to":`...), m.call...), '}')
