@@ -19,7 +19,7 @@ import (
 // These stand-ins have the types of the real functions.
 var swapped = map[string]string{
 	"os": "ReadFile WriteFile ReadDir Stat Lstat Mkdir MkdirAll MkdirTemp Remove RemoveAll Rename " +
-		"Truncate Chmod",
+		"Truncate Chmod Exit",
 	"io/ioutil":   "ReadFile WriteFile ReadDir TempDir",
 	"net":         "Listen",
 	"net/http":    "ListenAndServe ListenAndServeTLS Serve",

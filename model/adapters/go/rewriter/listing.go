@@ -71,7 +71,7 @@ func nearestGoMod(folder string) string {
 	return ""
 }
 
-var goDirective = regexp.MustCompile(`(?m)^go +1\.(\d+)`)
+var goDirective = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)
 
 func (p *listedPackage) versionIn(goMod string) (minor int) {
 	text, _ := os.ReadFile(goMod) // none counts as old
