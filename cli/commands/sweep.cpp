@@ -157,13 +157,13 @@ class SweepCommand final : public Command {
     all.program = program_name();
     all.target = target_words(target_);
     if (!check.protocol->is_program()) return all;
-    const auto& program =
+    auto& program =
         *static_cast<const served::KitSubject&>(*check.protocol).rulebook().described.program;
     for (const Setting& row : program.own_settings()) {
       if (std::ranges::count(varied_, row.key) > 0) continue;
       all.not_varied.emplace_back(row.key, value_text(row, check.settings[row.key]));
     }
-    all.assumptions = node::texts_in(node::object_in(program.greeting()), "assumes");
+    all.assumptions = program.program_for(check.settings)->evidence().assumptions;
     return all;
   }
 

@@ -12,6 +12,7 @@
 // its history. So it has the same number in every thread, rank and run.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -159,7 +160,9 @@ class Program {
   [[nodiscard]] bool lacks_state() const { return !has_state() && rows_.local_count() > 0; }
   /// Whether any answer so far has had a `disk`; `choices`; a state with this member, at any depth.
   [[nodiscard]] bool has_disk() const {
-    return answers_.any_of([](const Answer& one) { return one.disk != 0; });
+    return answers_.any_of([](const Answer& one) {
+      return one.disk != 0 || std::ranges::any_of(one.crash_points, &CrashPoint::disk);
+    });
   }
   [[nodiscard]] bool has_choices() const {
     return answers_.any_of([](const Answer& one) { return one.choices > 0; });
