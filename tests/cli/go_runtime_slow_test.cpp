@@ -82,6 +82,7 @@ TEST_CASE("go: each bound that a run meets is a remark, and what is fixed is an 
 TEST_CASE("go: calls carry what gob would, may fail, and may come before a write") {
   if (!has_tool("go")) return;
   expect(check_odd("as gob", never_bad + R"(--reaches 'a.seen == "done"')", 2), 0, {});
+  expect(check_odd("socket file", R"(--property no_panic --reaches 'a.seen == "no"')", 2), 0, {});
   expect(check_odd("call fails", never_bad, 2), 1, {"fail(n1)", "whose call fails"});
   const std::string is_saved = R"(--holds 'a.id == b.id or a.seen ~= "acknowledged" or b.saved' )";
   expect(check_odd("saves late", is_saved, 2), 0, {});

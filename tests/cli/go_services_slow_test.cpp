@@ -121,6 +121,23 @@ TEST_CASE("go: a call ends by its timeout or its context, and the undo loses non
   }
 }
 
+TEST_CASE("go: the undo keeps the crash points of a reply, and a call may fail alone") {
+  if (!has_tool("go")) return;
+  expect(check_odd("saves again", R"(--holds 'a.seen ~= "<>"' --set max_crashes=1)", 2), 1,
+         {"the crash comes right after n1 truncates a"});
+  const Words all = {"1 false", "1 true", "2 true"};
+  CHECK(seen_by("one call fails", all, "--set undo=false", 2) == all);
+  CHECK(seen_by("one call fails", all, "--set max_delays=1", 2) == all);
+}
+
+TEST_CASE("go: a sweep with a loss of power tries crashes, though nothing is ever synced") {
+  if (!has_tool("go")) return;
+  expect(
+      run_with_go(R"(sweep --go tests/go/odd --holds 'a.seen ~= "<>none"' --set power_loss=true)",
+                  "ODD=renames"),
+      1, {"needs        a crash", "a loss of power drops all data"});
+}
+
 TEST_CASE("go: a time stamp in a message leaves the search an end, and gets a remark") {
   if (!has_tool("go")) return;
   expect(check_odd("sends the time", never_bad + R"(--reaches 'a.seen == "done"')", 2), 0,

@@ -5,6 +5,7 @@ package odd
 import (
 	"errors"
 	"fmt"
+	"net"
 	"net/rpc"
 	"reflect"
 	"time"
@@ -72,6 +73,11 @@ type peer struct{ id int }
 func (*peer) send(string) error { panic("the real transport") }
 
 func init() {
+	oddities["socket file"] = func(n *node) {
+		listener, _ := net.Listen("unix", "/tmp/socket")
+		go rpc.Accept(listener)
+		n.client(func(c *rpc.Client) { n.seen = fmt.Sprint(c.Call("Service.Refuse", 0, &Reply{})) })
+	}
 	oddities["as gob"] = func(n *node) {
 		n.client(func(c *rpc.Client) {
 			reply := Reply{Second: 2}

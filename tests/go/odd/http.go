@@ -42,7 +42,9 @@ func init() {
 	for _, flushes := range []bool{false, true} {
 		flushes := flushes
 		oddities[fmt.Sprint("flushes ", flushes)] = func(n *node) {
-			n.View = func() sim.Object { return sim.Object{"seen": n.seen, "saved": textOf("a") != "none"} }
+			n.View = func() sim.Object {
+				return sim.Object{"seen": n.seen, "saved": textOf("a") != "none"}
+			}
 			n.asks("n2:7000", func(w http.ResponseWriter, _ *http.Request) {
 				if fmt.Fprint(w, `{"granted":true}`); flushes {
 					w.(http.Flusher).Flush()
@@ -72,6 +74,29 @@ func init() {
 				_, _ = http.Get("http://n2:7000/raft/7/vote" + query)
 			}
 		})
+	}
+	oddities["saves again"] = func(n *node) {
+		if n.seen = textOf("a"); n.seen == "none" {
+			_ = os.WriteFile("a", []byte("1"), 0o600)
+			n.overHTTP(silent, func() {
+				if _, err := vote(context.Background(), http.DefaultClient, "n2:7000"); err == nil {
+					_ = os.WriteFile("a", []byte("1"), 0o600)
+				}
+			})
+		}
+	}
+	oddities["one call fails"] = func(n *node) {
+		count, lastFailed := 0, false
+		n.overHTTP(silent, func() {
+			for _, query := range []string{"?first", "?last"} {
+				go func(query string) {
+					if _, err := http.Get("http://n2:7000/raft/7/vote" + query); err != nil {
+						count, lastFailed = count+1, lastFailed || query == "?last"
+					}
+				}(query)
+			}
+		})
+		n.View = func() sim.Object { return sim.Object{"seen": fmt.Sprint(count, lastFailed)} }
 	}
 	oddities["times out"] = func(n *node) {
 		n.overHTTP(silent, func() {

@@ -128,29 +128,15 @@ func (d *drafter) runMain() {
 	if f := constructor(d.scope, pointer, true); f == nil || !d.isVisible(f) {
 		d.lines = append(d.lines, "node = "+d.fillIn(pointer, "the node that main makes"))
 	} else {
-		s := f.Type().(*types.Signature)
-		var parameters, arguments, results []string
-		for i := 0; i < s.Params().Len(); i++ {
-			name, kind := fmt.Sprint("p", i), d.typeText(s.Params().At(i).Type())
-			argument := name
-			if s.Variadic() && i == s.Params().Len()-1 {
-				kind, argument = "..."+kind[len("[]"):], name+"..."
-			}
-			parameters, arguments = append(parameters, name+" "+kind), append(arguments, argument)
+		parameters, arguments, results := signatureText(f.Type().(*types.Signature), d.qualifier)
+		values := "node"
+		for i := range results[1:] {
+			values += fmt.Sprint(", result", i+1)
+			results[i+1] = fmt.Sprint("result", i+1, " ", results[i+1])
 		}
-		values := []string{"node"}
-		for i := 0; i < s.Results().Len(); i++ {
-			name := "_"
-			if i > 0 {
-				name = fmt.Sprint("result", i)
-				values = append(values, name)
-			}
-			results = append(results, name+" "+d.typeText(s.Results().At(i).Type()))
-		}
-		list := strings.Join
-		d.lines = append(d.lines, fmt.Sprintf("sim.Replace(%s, func(%s) (%s) {\n%s = %[1]s(%[5]s)\n"+
-			"return %[4]s\n})", d.nameText(f), list(parameters, ", "), list(results, ", "),
-			list(values, ", "), list(arguments, ", ")))
+		d.lines = append(d.lines, fmt.Sprintf("sim.Replace(%s, func(%s) (_ %s) {\n%s = %[1]s(%[5]s)\n"+
+			"return %[4]s\n})", d.nameText(f), parameters, strings.Join(results, ", "), values,
+			arguments))
 	}
 	d.imports["os"] = true
 	d.lines = append(d.lines, "os.Args = sim.FillIn[[]string](\"the command line of a node at "+
@@ -172,7 +158,8 @@ func (d *drafter) makeNode() {
 			strings.Repeat(", _", s.Results().Len()-1), f.Name(), strings.Join(arguments, ", ")))
 	}
 	if d.hasServer() {
-		d.lines = append(d.lines, `go sim.FillIn[func()]("what serves the node at sim.Address(h.Me)")()`)
+		d.lines = append(d.lines,
+			`go sim.FillIn[func()]("what serves the node at sim.Address(h.Me)")()`)
 	} else if method(pointer, func(name string, s *types.Signature) bool {
 		return token.IsExported(name) && s.Params().Len() == 2 &&
 			is[*types.Pointer](s.Params().At(1).Type())

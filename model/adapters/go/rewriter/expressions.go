@@ -107,7 +107,8 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 		}
 	}
 	for _, text := range hidden {
-		add("("+strings.Trim(strings.Split(text, ".")[0], "*_0123456789")+")", text, false)
+		name, _, _ := strings.Cut(strings.Replace(text, "__s.Held(", "receiver.", 1), ".")
+		add("("+strings.Trim(name, "*_0123456789")+")", text, false)
 	}
 	position := r.fset.PositionFor(at, false)
 	where := fmt.Sprint(r.source.shortFolder, filepath.Base(position.Filename), ":", position.Line)
@@ -159,6 +160,10 @@ func (r *rewriter) text(n ast.Node) string {
 	case *ast.SelectorExpr:
 		text := r.selector(n)
 		if s := r.info.Selections[n]; s != nil && s.Kind() == types.MethodVal {
+			if bound := r.boundReceiver(n); bound != "" {
+				site := r.site(n.Pos(), nil, "", "*__s.Held("+bound+")")
+				return fmt.Sprintf("__s.Closure(%s, %s)", text, site)
+			}
 			return r.closure(text, n)
 		}
 		return text
@@ -169,6 +174,8 @@ func (r *rewriter) text(n ast.Node) string {
 	case *ast.UnaryExpr:
 		if n.Op == token.ARROW {
 			return r.received("__s.Receive("+r.moved(n.X)+")", n)
+		} else if r.makesTransport(n) {
+			return r.file.standIn("net/http") + ".Routed(" + r.splice(n, r.text) + ")"
 		}
 	case ast.Stmt:
 		return r.statementAlone(n)

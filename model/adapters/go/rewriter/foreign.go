@@ -21,8 +21,8 @@ const (
 	grpcPath    = "google.golang.org/grpc"
 )
 
-// standIns returns the names that the stand-in of a package exports, each with its file, and "init"
-// if it has such a function.
+// standIns returns the names that the stand-in of a package exports, each with its file. It adds
+// "init" if there is such a function, and ".Name" for each method.
 func (w *workspace) standIns(importPath string) map[string]string {
 	names, isKnown := w.standInNames[importPath]
 	if isKnown {
@@ -41,7 +41,9 @@ func (w *workspace) standIns(importPath string) map[string]string {
 			}
 		}
 		for _, declaration := range file.Decls {
-			if f, ok := declaration.(*ast.FuncDecl); ok && f.Name.Name == "init" {
+			if f, ok := declaration.(*ast.FuncDecl); ok && f.Recv != nil && f.Name.IsExported() {
+				names["."+f.Name.Name] = name
+			} else if ok && f.Name.Name == "init" {
 				names["init"] = name
 			}
 		}
@@ -52,7 +54,7 @@ func (w *workspace) standIns(importPath string) map[string]string {
 
 func (p *project) hasStandIn(path, name string) bool {
 	file := p.standIns(path)[name]
-	return file != "" && !(p.keepsRealFiles && file == "file.go")
+	return file != "" && !(p.fileConflict != "" && file == "file.go")
 }
 
 const (
@@ -61,7 +63,7 @@ const (
 	noSockets = "only net/rpc, HTTP and gRPC are simulated; let the adapter pass in a transport " +
 		"that uses sim.Call, or put one in the place of yours with sim.Replace"
 	mixedFiles = "the code shares a *os.File with a package that runs as it is, so only ReadFile " +
-		"and WriteFile work; put that code behind //go:build !" + buildTag
+		"and WriteFile work; put this code behind //go:build !" + buildTag + ": "
 	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"
 	noWaits  = "it would wait outside the scheduler; use a channel, or sim.Replace"
 	noOrder  = "its order is random; use a range loop"
@@ -145,7 +147,7 @@ func (r *rewriter) refusal(f *types.Func) string {
 	typeName, _, isMethod := strings.Cut(name, ".")
 	if r.hasStandIn(path, typeName) {
 		return ""
-	} else if isMethod && r.hasStandIn(path, "Of"+typeName) {
+	} else if isMethod && r.isWrapped(path, typeName, f.Name()) {
 		return fmt.Sprintf("%s.%s is supported only as the method of a value", f.Pkg().Name(), name)
 	}
 	decides := ""
@@ -157,7 +159,7 @@ func (r *rewriter) refusal(f *types.Func) string {
 		if one.why != "" && !hasName(one.except, name) && (one.only == "" || hasName(one.only, name)) {
 			why := one.why
 			if r.standIns(path)[typeName] != "" {
-				why = mixedFiles
+				why = mixedFiles + r.fileConflict
 			}
 			return fmt.Sprintf("%s.%s is not supported: %s", f.Pkg().Name(), name, why)
 		}

@@ -43,9 +43,9 @@ type project struct {
 	root     *sourcePackage
 	foreign  map[string]bool // imports beyond the standard library that run as they are
 	mainPath string
-	// keepsRealFiles says that the code does not compile with the stand-in of os.File, since it mixes
-	// that type with a dependency's. The functions that open a file are then refused.
-	keepsRealFiles bool
+	// fileConflict is a line that does not compile with the stand-in of os.File, since it mixes that
+	// type with a dependency's. The code then keeps the real type, and may open no file.
+	fileConflict string
 }
 
 func isSim(importPath string) bool { return importPath == simPath || importPath == "sim" }

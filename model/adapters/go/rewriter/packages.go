@@ -71,6 +71,7 @@ func rewrite(p *project, isProgram bool) {
 		for i, parsed := range one.files {
 			p.write(one.path, one.GoFiles[i], []byte(r.fileText(parsed, steps)))
 		}
+		p.write(one.path, "zz_scrutineer_methods.go", []byte(r.forwarders()))
 		text := r.packageText(steps)
 		if one == p.root {
 			text += "func ScrutineerMain() { " + entry + " }\n"

@@ -205,6 +205,11 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 		(!isDeclared || receiverOf(f) != nil) {
 		first, function = "__function := "+r.callee(call.Fun)+"; ", "__function"
 	}
+	variables := r.captured(call.Fun)
+	if bound := r.boundReceiver(call.Fun); bound != "" {
+		first += "__receiver := " + bound + "; "
+		variables, hidden = nil, []string{"__receiver"}
+	}
 	argument := func(c ast.Node) string {
 		kind := r.info.Types[c.(ast.Expr)]
 		if tuple, ok := kind.Type.(*types.Tuple); ok {
@@ -223,7 +228,7 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 		more += ", Unlocks: __s.Yes"
 	}
 	return fmt.Sprintf("{ %s__s.Go(func() { %s%s }, %s) }", first, r.line(n.Pos()), text,
-		r.site(n.Pos(), r.captured(call.Fun), more, hidden...))
+		r.site(n.Pos(), variables, more, hidden...))
 }
 
 // typeFromUse names the type that a comparison or a shift gets from the parameter; else "".

@@ -112,14 +112,17 @@ func (w *workspace) shown(file string) string {
 	return filepath.Join(w.typed, relative)
 }
 
+var conflictingLine = regexp.MustCompile(`([^/\s]+\.go:\d+):.*/standin/os"\.File`)
+
 // build returns the program. Its name is its digest, since a running check may still start copies
 // of the one before.
 func (w *workspace) build(p *project, isProgram bool) string {
 	last := filepath.Join(w.path, "last")
 	rewrite(p, isProgram)
 	_, err := w.runInside("build", "-ldflags=-w", "-o", last, p.mainPath)
-	if err != nil && !p.keepsRealFiles && strings.Contains(err.Error(), `/standin/os".File`) {
-		p.keepsRealFiles = true
+	line := conflictingLine.FindStringSubmatch(fmt.Sprint(err))
+	if line != nil && p.fileConflict == "" {
+		p.fileConflict = line[1]
 		return w.build(p, isProgram)
 	} else if err != nil {
 		fail("%s does not compile on Scrutineer's runtime. If a lock or a timer goes to a package "+

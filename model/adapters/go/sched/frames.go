@@ -70,6 +70,9 @@ func (g *Goroutine) site() *Site {
 	return g.born
 }
 
+// Held gives a copy of a method's receiver an address.
+func Held[T any](receiver T) *T { return &receiver }
+
 // Closure notes what a function captures, which reflection cannot see.
 func Closure[F any](f F, site *Site, variables ...any) F {
 	Live.closures[*(*unsafe.Pointer)(unsafe.Pointer(&f))] = Frame{site, variables}

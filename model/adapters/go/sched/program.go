@@ -89,8 +89,8 @@ func printTo(file *os.File) {
 	}
 }
 
-// SetVerbose sends what the code prints to standard error, or nowhere. Most loggers have no stand-in
-// that could look at Verbose.
+// SetVerbose sends what the code prints to standard error, or nowhere. Most loggers have no
+// stand-in that could look at Verbose.
 func SetVerbose(is bool) {
 	if is && !Verbose {
 		printTo(realStderr)

@@ -28,15 +28,15 @@ func (p *program) assumptions() []string {
 		"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
 			"first four timers",
 		"maps are walked in the order of their keys, and random numbers are fixed",
-		"a dial succeeds, and the open calls of a node fail together",
+		"a dial succeeds, and but for max_delays, the open calls of a node fail together",
 		"it decides nothing which slices share an array, or what a pending defer has evaluated")
 	add(!sched.IsClockExact, "a timeout is a long pause, after which short timers fire first")
 	add(build.HasServers,
 		"a handler does not learn that its caller has gone, and TLS refuses nobody")
 	add(build.HasFiles && !disk.LosesPower,
 		"a crash keeps all that was written to files, synced or not (power_loss=true drops that)")
-	add(disk.LosesPower, "a loss of power drops all data that is not synced or none, and no write "+
-		"is torn")
+	add(disk.LosesPower, "a loss of power drops all data that is not synced or none, no write is "+
+		"torn, and what a restart finds counts as synced")
 	leftOut := p.leaveOut[:len(p.leaveOut):len(p.leaveOut)]
 	for _, one := range sched.Packages {
 		if loggers.Has(one.Path, true) {

@@ -101,10 +101,10 @@ func withoutDisk(points []crashPoint, text []byte) (others []crashPoint) {
 	return others
 }
 
-// A first start that dies for want of a file, such as its settings, would have it on a real machine.
+// A first start that dies for want of a file, such as its settings, is no finding.
 func refuseMissingFile() {
 	if l := sched.Live; strings.Contains(l.Panic, syscall.ENOENT.Error()) {
-		l.Panic, l.Unsupported = "", l.Panic+"; the disk starts empty, so let the adapter write that file"
+		l.Unsupported = l.Panic + "; the disk starts empty, so let the adapter write that file"
 	}
 }
 

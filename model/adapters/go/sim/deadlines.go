@@ -1,6 +1,6 @@
-// Calls that have a context.
+// How a call ends without a reply.
 //
-// With the exact clock, such a call ends with its context. With `jump`, the search decides when:
+// With the exact clock, a call ends with its context. With `jump`, the search decides when:
 // the input `expire` lets the deadlines of open calls pass, and ends the calls whose context has
 // ended. No other input forces a call to end, so an open call may still never return. The undo
 // needs that. With either clock, a reply that comes after the context has ended is dropped.
@@ -8,6 +8,8 @@
 package sim
 
 import (
+	"sort"
+
 	"scrutineer/sched"
 	"scrutineer/standin/context"
 )
@@ -33,34 +35,52 @@ func (c *openCall) mayExpire() bool {
 
 func (c *openCall) isForcedToEnd() bool { return sched.IsClockExact && c.context != nil }
 
-func (l *life) expiringCalls() (all []*openCall) {
+// endedBy returns the calls that this input ends, in an order that follows from the state.
+func (l *life) endedBy(input string) (all []*openCall) {
 	for _, c := range l.calls {
-		if c.mayExpire() {
+		if input == "fail" || input == "expire" && c.mayExpire() {
 			all = append(all, c)
 		}
+	}
+	if len(all) > 1 {
+		sort.Slice(all, func(i, j int) bool { return all[i].key < all[j].key })
 	}
 	return all
 }
 
-func (l *life) expire() {
-	for _, c := range l.expiringCalls() {
-		var first *sched.Timer
-		for _, t := range c.timers() {
-			if first == nil || t.Length < first.Length {
-				first = t
-			}
+// The calls end together, unless a choice takes one alone.
+func (l *life) endCalls(input string) {
+	all := l.endedBy(input)
+	if len(all) > 1 {
+		if k := sched.Choose(len(all) + 1); k > 0 {
+			sched.Say("only one of the open calls ends")
+			all = all[k-1 : k]
 		}
-		if first != nil {
-			first.FireAlone()
+	}
+	for _, c := range all {
+		if input == "expire" {
+			c.passDeadline()
 		}
 		l.endCall(c, nil)
+	}
+}
+
+func (c *openCall) passDeadline() {
+	var first *sched.Timer
+	for _, t := range c.timers() {
+		if first == nil || t.Length < first.Length {
+			first = t
+		}
+	}
+	if first != nil {
+		first.FireAlone()
 	}
 }
 
 // spareDeadlines comes before the clock jumps. It leaves to `expire` each timer that nothing but an
 // open call waits for.
 func (l *life) spareDeadlines() {
-	for _, c := range l.expiringCalls() {
+	for _, c := range l.endedBy("expire") {
 		for _, t := range c.timers() {
 			if !t.IsAwaited() {
 				t.When = sched.Live.Now + longestTimer + t.Length

@@ -118,11 +118,10 @@ func (p *program) inputs(v view) []string {
 	if v.leads() {
 		all[0] = "heartbeat"
 	}
-	if len(live.calls) > 0 {
-		all = append(all, "fail")
-	}
-	if live.expiringCalls() != nil {
-		all = append(all, "expire")
+	for _, input := range []string{"fail", "expire"} {
+		if live.endedBy(input) != nil {
+			all = append(all, input)
+		}
 	}
 	for i := range sched.Live.Held {
 		all = append(all, strings.TrimSuffix("resume_"+strconv.Itoa(i+1), "_1"))
@@ -144,12 +143,9 @@ func (l *life) take(input string) {
 	switch name, number, _ := strings.Cut(input, "_"); name {
 	case "timeout", "heartbeat":
 		l.passTime()
-	case "fail":
-		for len(l.calls) > 0 {
-			l.endCall(l.calls[0], nil)
-		}
-	case "expire":
-		if l.expire(); sched.IsClockExact { // only pauseIn asks for that
+	case "fail", "expire":
+		l.endCalls(name)
+		if name == "expire" && sched.IsClockExact { // only pauseIn asks for that
 			l.passTime()
 		}
 	case "resume":

@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"scrutineer/sched"
+	contexts "scrutineer/standin/context"
 )
 
 // A Packet is a request or a response that is to be sent.
@@ -38,13 +39,14 @@ func (r Received) Envelope(into any) { decoder{}.into(into, r.message.route["wit
 type Server interface {
 	serving() *Serving
 	Protocol() string
-	Answer(call Received, reply func(Packet))
+	Answer(ctx context.Context, call Received, reply func(Packet))
 }
 
 // A Port is open from its Listen to its Close.
 type Port struct {
 	Number int
 	server Server
+	base   context.Context // of its handlers
 	mark   sched.Mark
 }
 
@@ -52,14 +54,20 @@ type Port struct {
 func Listen(address string) (*Port, error) {
 	_, number := split(address)
 	if number == 0 {
-		for _, number = split(Address(sched.Node)); number == 0 || live.ports[number] != nil; {
-			number++
-		}
+		_, number = split(Address(sched.Node))
 	} else if live.ports[number] != nil {
 		return nil, os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
+	return ListenFrom(number), nil
+}
+
+// ListenFrom opens the first free port from this number on.
+func ListenFrom(number int) *Port {
+	for live.ports[number] != nil {
+		number++
+	}
 	live.ports[number] = &Port{Number: number}
-	return live.ports[number], nil
+	return live.ports[number]
 }
 
 // IsOpen is false after Close.
@@ -83,21 +91,21 @@ type Serving struct {
 	IsStopped bool
 	isCut     bool // the replies of running handlers reach nobody
 	listeners []net.Listener
-	handlers  int `state:"-"` // their goroutines are in the state
+	handlers  []*context.CancelFunc `state:"-"` // their goroutines are in the state
 	drained   chan struct{}
 }
 
 func (s *Serving) serving() *Serving { return s }
 
 // Serve gives the listener's calls to the server. It returns nil after Stop.
-func (s *Serving) Serve(listener net.Listener, server Server) error {
+func (s *Serving) Serve(base context.Context, listener net.Listener, server Server) error {
 	defer listener.Close()
 	if s.IsStopped {
 		return nil
 	}
 	s.listeners = append(s.listeners, listener)
 	if _, number := split(listener.Addr().String()); live.ports[number] != nil {
-		live.ports[number].server = server
+		live.ports[number].server, live.ports[number].base = server, base
 		sched.WakeAll(&live.ports[number].mark)
 	}
 	connection, err := listener.Accept()
@@ -115,11 +123,14 @@ func (s *Serving) Stop(cuts bool) {
 	for _, one := range s.listeners {
 		_ = one.Close() // it may be closed already
 	}
+	for i := 0; cuts && i < len(s.handlers); i++ {
+		(*s.handlers[i])()
+	}
 }
 
 // Drain waits until no handler runs.
 func (s *Serving) Drain(ctx context.Context) error {
-	if s.handlers == 0 {
+	if len(s.handlers) == 0 {
 		return nil
 	} else if s.drained == nil {
 		s.drained = make(chan struct{})
@@ -180,12 +191,14 @@ func (l *life) answer(src int, m *message) {
 		return
 	}
 	s := port.server.serving()
-	s.handlers++
+	ctx, cancel := contexts.WithCancel(port.base)
+	defer cancel()
+	s.handlers = append(s.handlers, &cancel)
 	var own *openCall
 	if src == sched.Node {
 		own = l.openCall(m.key(src))
 	}
-	port.server.Answer(Received{src, m}, func(p Packet) {
+	port.server.Answer(ctx, Received{src, m}, func(p Packet) {
 		if s.isCut {
 			l.sendReply(src, m, failure(`"cut":true,`, "connection reset"))
 		} else if own != nil && own.reply != nil { // no network loses the rest of a flushed reply
@@ -194,7 +207,7 @@ func (l *life) answer(src int, m *message) {
 			l.sendReply(src, m, p.body(""))
 		}
 	})
-	if s.handlers--; s.handlers == 0 && s.drained != nil {
+	if s.handlers = sched.Without(s.handlers, &cancel); len(s.handlers) == 0 && s.drained != nil {
 		sched.Close(s.drained)
 	}
 }

@@ -5,8 +5,8 @@
 // call need never return. So the node answers as if the reply had been lost. The same goes for a
 // call that fails or expires, and for a handler that waits for its first lock.
 //
-// This keeps every violation of safety. It does not keep what is still possible, so a question
-// about progress switches it off.
+// This keeps every violation of safety, but one may now need the choice by which another call fails
+// alone. It does not keep what is still possible, so a question about progress switches it off.
 
 package sim
 
@@ -21,11 +21,14 @@ import (
 func (p *program) step(r *request) (isKept bool) {
 	var woken []*sched.Goroutine
 	mayStayOpen := true
-	for _, c := range live.calls {
-		if r.Name == "fail" || r.Name == "expire" && c.mayExpire() ||
-			r.message != nil && r.message.isReply && c.key == r.key {
-			woken, mayStayOpen = append(woken, c.goroutine), mayStayOpen && !c.isForcedToEnd()
-		}
+	ending := live.endedBy(r.Name)
+	if r.message != nil && r.message.isReply {
+		ending = []*openCall{live.openCall(r.key)}
+	} else if r.Choice > 0 && r.Choice <= len(ending) && len(ending) > 1 {
+		ending = ending[r.Choice-1 : r.Choice]
+	}
+	for _, c := range ending {
+		woken, mayStayOpen = append(woken, c.goroutine), mayStayOpen && !c.isForcedToEnd()
 	}
 	// A replay leads through the same few replies again and again, and two dumps each would take
 	// most of its time. It asks for no answer, so remembering its way hides nothing.
@@ -49,10 +52,10 @@ func (p *program) step(r *request) (isKept bool) {
 
 func (p *program) keepsHandler(r *request, handler *sched.Goroutine) bool {
 	if p.settings.Undo && handler.WaitsForFirstLock() && len(live.sent) == 0 {
-		rest, step := sched.State(handler), sched.Live.Step
+		rest, step, points := sched.State(handler), sched.Live.Step, live.crashPoints
 		p.replay(p.history)
 		if sched.State() == rest {
-			sched.Live.Step = step
+			sched.Live.Step, live.crashPoints = step, points
 			return false
 		}
 		handler = p.apply(r, r.Replay, p.explains && !r.Replay)

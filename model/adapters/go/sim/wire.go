@@ -159,10 +159,16 @@ func (p *program) answer(r *request) []byte {
 	if r.message == nil || !r.message.isReply || live.awaitedCall(r.key) != nil {
 		done.isKept = p.step(r)
 		done.Step, p.isAhead = sched.Live.Step, !done.isKept
+		// A step that is taken back may have written a file twice, and a crash may come in between.
+		for _, point := range live.crashPoints {
+			if done.isKept || point.sent == 0 {
+				done.crashPoints = append(done.crashPoints, point)
+			}
+		}
 	}
 	if done.isKept {
 		p.history, p.way, p.report = append(p.history, r), r.after(p.way), nil
-		done.sent, done.crashPoints = live.sent, live.crashPoints
+		done.sent = live.sent
 	}
 	if r.Replay {
 		return []byte("{}")

@@ -69,4 +69,15 @@ func stops() {
 		show((&http.Client{Transport: &http.Transport{}}).Get(base))
 	}
 	fmt.Println(http.ListenAndServe("7000", nil))
+
+	begun, ended := make(chan bool), make(chan error)
+	server, base, _ := serve(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		close(begun)
+		<-r.Context().Done()
+		ended <- r.Context().Err()
+	}))
+	go http.Get(base)
+	<-begun
+	fmt.Println(server.Close())
+	fmt.Println(<-ended)
 }

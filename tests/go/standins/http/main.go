@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"regexp"
 	"strings"
 	"syscall"
@@ -49,6 +50,7 @@ func echo(w http.ResponseWriter, r *http.Request) {
 	r.Header.Del("Accept-Encoding")
 	host, _, _ := net.SplitHostPort(r.RemoteAddr)
 	fmt.Fprintln(w, r.Method, r.URL, r.RequestURI, value, string(text), err, r.ContentLength, host)
+	fmt.Fprintf(w, "%T", r.Context().Value(http.LocalAddrContextKey))
 	w.Header().Set("Late", "is lost")
 	fmt.Println(port.ReplaceAllString(fmt.Sprint(r.Header, r.Host), "HOST"))
 }
@@ -94,6 +96,10 @@ func (s signing) RoundTrip(r *http.Request) (*http.Response, error) {
 
 type embedding struct{ http.Client }
 
+type embeddingTransport struct{ *http.Transport }
+
+type embeddingServer struct{ *http.Server }
+
 func main() {
 	http.HandleFunc("/echo", echo)
 	for path, handler := range handlers {
@@ -113,7 +119,7 @@ func main() {
 	show(http.Get("http:///vote"))
 
 	for _, next := range []http.RoundTripper{http.DefaultTransport, &http.Transport{},
-		http.DefaultTransport.(*http.Transport).Clone()} {
+		http.DefaultTransport.(*http.Transport).Clone(), embeddingTransport{&http.Transport{}}} {
 		var client interface {
 			Get(string) (*http.Response, error)
 		} = &http.Client{Transport: signing{next}}
@@ -123,6 +129,18 @@ func main() {
 	own.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	get := own.Get
 	show(get(base + "/moved"))
+	var hidden interface {
+		Get(string) (*http.Response, error)
+	} = &own
+	show(hidden.Get(base + "/moved"))
+
+	fmt.Println(os.WriteFile("snapshot", []byte("data"), 0o600))
+	files, other, _ := serve(http.FileServer(http.Dir(".")))
+	for _, name := range []string{"/snapshot", "/absent"} {
+		r, err := http.Get(other + name)
+		fmt.Println(r.Status, r.ContentLength, err, r.Body.Close())
+	}
+	fmt.Println(io.Closer(embeddingServer{files}).Close(), files.ListenAndServe())
 	timeouts()
 	stops()
 }

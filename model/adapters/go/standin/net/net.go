@@ -11,9 +11,6 @@ import (
 	"scrutineer/sim"
 )
 
-const wayRound = "let the adapter replace the function that sends (sim.Replace) by one that uses " +
-	"sim.Call"
-
 type address string
 
 func (address) Network() string  { return "tcp" }
@@ -22,12 +19,12 @@ func (a address) String() string { return string(a) }
 type listener struct{ port *sim.Port }
 
 func Listen(network, address string) (net.Listener, error) {
-	if !strings.HasPrefix(network, "tcp") {
-		sched.Refuse("net.Listen is simulated only for tcp; " + wayRound)
+	if !strings.HasPrefix(network, "tcp") { // a socket in a file serves only net/rpc
+		return listener{sim.ListenFrom(60000)}, nil
 	}
 	_, _, err := net.SplitHostPort(address)
 	var port *sim.Port
-	if err == nil || address == "" {
+	if err == nil || address == "" || address == sim.Address(sched.Node) {
 		port, err = sim.Listen(address)
 	}
 	if err != nil {
@@ -83,7 +80,8 @@ func DialTimeout(network, peer string, _ time.Duration) (net.Conn, error) {
 func (c connection) Read(bytes []byte) (int, error) { return c.Write(bytes) }
 
 func (connection) Write([]byte) (int, error) {
-	sched.Refuse("the bytes of a connection are not simulated; " + wayRound)
+	sched.Refuse("the bytes of a connection are not simulated; let the adapter replace the " +
+		"function that sends (sim.Replace) by one that uses sim.Call")
 	return 0, nil
 }
 

@@ -1,4 +1,4 @@
-// Open files. Only files named file.go export names that need our type File (see keepsRealFiles).
+// Open files. Only files named file.go export names that need our type File (see fileConflict).
 
 package os
 
@@ -47,6 +47,15 @@ func Real(f *File) *os.File {
 	}
 	return os.Stderr
 }
+
+func refuse(name string) {
+	sched.Refuse(name + " is not supported; put another function in its place with sim.Replace")
+}
+
+func NewFile(uintptr, string) *File                     { refuse("os.NewFile"); return nil }
+func Pipe() (_, _ *File, _ error)                       { refuse("os.Pipe"); return }
+func (*File) Chdir() error                              { refuse("os.File.Chdir"); return nil }
+func (*File) SyscallConn() (_ syscall.RawConn, _ error) { refuse("os.File.SyscallConn"); return }
 
 func Open(name string) (*File, error) { return OpenFile(name, os.O_RDONLY, 0) }
 
@@ -309,6 +318,7 @@ func (f *File) Readdir(count int) ([]fs.FileInfo, error) {
 func (f *File) ReadFrom(r io.Reader) (int64, error) { return io.Copy(struct{ io.Writer }{f}, r) }
 func (f *File) WriteTo(w io.Writer) (int64, error)  { return io.Copy(w, struct{ io.Reader }{f}) }
 func (f *File) Chmod(fs.FileMode) error             { return f.check("chmod", anyAccess) }
+func (f *File) Chown(_, _ int) error                { return f.check("chown", anyAccess) }
 func (*File) SetDeadline(time.Time) error           { return os.ErrNoDeadline }
 func (*File) SetReadDeadline(time.Time) error       { return os.ErrNoDeadline }
 func (*File) SetWriteDeadline(time.Time) error      { return os.ErrNoDeadline }

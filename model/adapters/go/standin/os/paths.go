@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"scrutineer/disk"
+	"scrutineer/sched"
 )
 
 func failure(operation, name string, err error) error {
@@ -37,11 +38,15 @@ func describe(name string, n *disk.Inode) fs.FileInfo {
 	return information{path.Base(name), int64(len(n.Data)), n.IsFolder()}
 }
 
-func (i information) Name() string     { return i.name }
-func (i information) Size() int64      { return i.size }
-func (i information) IsDir() bool      { return i.isFolder }
-func (information) ModTime() time.Time { return time.Unix(0, 0).UTC() }
-func (information) Sys() any           { return nil }
+func (i information) Name() string { return i.name }
+func (i information) Size() int64  { return i.size }
+func (i information) IsDir() bool  { return i.isFolder }
+func (information) Sys() any       { return nil }
+
+func (information) ModTime() time.Time {
+	sched.Bound("the code reads the time of a file, which is always 1970")
+	return time.Unix(0, 0).UTC()
+}
 
 func (i information) Mode() fs.FileMode {
 	if i.isFolder {

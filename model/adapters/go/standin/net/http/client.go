@@ -37,8 +37,9 @@ type foreignTransport struct{}
 func (foreignTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Context().Value(ourClient{}) == nil {
 		sched.Admit()
-		sched.Refuse("a package that runs as it is makes an HTTP request; name it with " +
-			"//scrutineer:rewrite")
+		sched.Refuse("a package that runs as it is makes an HTTP request for " + r.URL.String() +
+			". Name a dependency with //scrutineer:rewrite; for a reverse proxy, or a client behind a " +
+			"type parameter, use sim.Replace")
 	}
 	return roundTrip(r.Context(), r)
 }

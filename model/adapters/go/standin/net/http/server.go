@@ -7,12 +7,13 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"path"
 	"strconv"
 
 	"scrutineer/sched"
 	"scrutineer/sim"
-	contexts "scrutineer/standin/context"
 	nets "scrutineer/standin/net"
+	"scrutineer/standin/os"
 )
 
 func init() {
@@ -24,7 +25,6 @@ func init() {
 type running struct {
 	sim.Serving
 	handler    http.Handler
-	base       context.Context
 	onShutdown []func()
 }
 
@@ -36,13 +36,16 @@ func (s server) running() *running { return sched.Companion[running](s.Server) }
 
 func (s server) Serve(listener net.Listener) error {
 	r := s.running()
-	if r.handler, r.base = s.Handler, context.Background(); r.handler == nil {
+	if r.handler = s.Handler; r.handler == nil {
 		r.handler = http.DefaultServeMux
 	}
+	base := context.Background()
 	if s.BaseContext != nil {
-		r.base = s.BaseContext(listener)
+		base = s.BaseContext(listener)
 	}
-	if err := r.Serve(listener, r); err != nil {
+	base = context.WithValue(base, http.ServerContextKey, s.Server)
+	base = context.WithValue(base, http.LocalAddrContextKey, listener.Addr())
+	if err := r.Serve(base, listener, r); err != nil {
 		return err
 	}
 	return http.ErrServerClosed
@@ -101,11 +104,18 @@ func ListenAndServeTLS(address, _, _ string, handler http.Handler) error {
 	return server{&http.Server{Addr: address, Handler: handler}}.ListenAndServeTLS("", "")
 }
 
+// Dir lets a file server see the disk in memory.
+type Dir string
+
+func (d Dir) Open(name string) (http.File, error) {
+	return http.FS(os.DirFS(path.Join(".", string(d)))).Open(path.Clean("/" + name))
+}
+
 func (*running) Protocol() string { return protocol }
 
 var handling = &sched.Site{Where: "a handler of HTTP", Names: []string{"response"}}
 
-func (r *running) Answer(call sim.Received, reply func(sim.Packet)) {
+func (r *running) Answer(ctx context.Context, call sim.Received, reply func(sim.Packet)) {
 	var got request
 	call.Envelope(&got)
 	w := &writer{header: http.Header{}, isHead: got.Method == http.MethodHead}
@@ -116,8 +126,6 @@ func (r *running) Answer(call sim.Received, reply func(sim.Packet)) {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(handling, &w)
-	ctx, cancel := contexts.WithCancel(r.base)
-	defer cancel()
 	defer func() {
 		if cause := sched.Recovered(recover()); cause != nil {
 			if cause != http.ErrAbortHandler {
