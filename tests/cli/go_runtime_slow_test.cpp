@@ -52,7 +52,7 @@ TEST_CASE("go: a cycle of locks, a panic and a fatal log are findings with the u
 
 TEST_CASE("go: the state has live variables, closures and loops, and each start is a fresh one") {
   if (!has_tool("go")) return;
-  for (const char* name : {"local", "closure", "range", "atomic"}) {
+  for (const char* name : {"local", "closure", "method value", "range", "atomic"}) {
     CAPTURE(name);
     expect(check_odd(name, never_bad), 1, {"in 3 steps"});
     // Only a search that ends has spot checks.

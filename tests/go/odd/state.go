@@ -15,6 +15,10 @@ var (
 	statistics int
 )
 
+type counter int
+
+func (c counter) next() counter { return (c + 1) % 3 }
+
 // Each counts to three in a place that only the rewriter can show. With a state that lacked it, a
 // check would be refused, or would hold.
 func init() {
@@ -33,6 +37,17 @@ func init() {
 		go func() {
 			for range time.Tick(time.Second) {
 				n.tick(next() == 0)
+			}
+		}()
+	}
+	oddities["method value"] = func(n *node) {
+		var count counter
+		next := count.next
+		go func() {
+			for range time.Tick(time.Second) {
+				count = next()
+				n.tick(count == 0)
+				next, count = count.next, 0
 			}
 		}()
 	}
