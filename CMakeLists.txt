@@ -191,10 +191,6 @@ macro(add_part name how_often)
   set_target_properties(scrutineer_${name} PROPERTIES
     POSITION_INDEPENDENT_CODE ON UNITY_BUILD_BATCH_SIZE 0)
   target_compile_options(scrutineer_${name} PRIVATE "$<$<CONFIG:Release>:${${how_often}}>")
-  # Instrumented code takes far longer to optimise, and this part runs too seldom to repay that.
-  if(SCRUTINEER_SANITIZE MATCHES "undefined" AND "${how_often}" STREQUAL each_run)
-    target_compile_options(scrutineer_${name} PRIVATE -O0)
-  endif()
   target_link_libraries(scrutineer_${name} PRIVATE scrutineer_needs)
   list(APPEND parts_of_${how_often} $<TARGET_OBJECTS:scrutineer_${name}>)
 endmacro()
