@@ -26,13 +26,14 @@ enum Column : std::uint8_t {
 
 // Servers; terms and entries beyond the first state; crashes; the budget of an endless input; the
 // room of a queue beyond the target's own; delays, where a row has any. A row with delays follows
-// its twin without them, so a target that has no choices loses only these rows.
+// its twin without them, so a target that has no choices loses only these rows. Two
+// terms with a crash come early: that one proof saves the spot checks of the two rows before it.
 // clang-format off
 constexpr std::array<std::array<int, 7>, 32> table = {{
     {3, 1, 1, 0,  2, 0}, {2, 2, 2, 0,  4, 1}, {3, 1, 1, 1,  2, 0}, {3, 2, 1, 0,  3, 0},
-    {3, 1, 1, 0,  2, 0, 1},
+    {3, 2, 1, 1,  3, 0}, {3, 1, 1, 0,  2, 0, 1},
     {4, 1, 1, 0,  2, 0}, {5, 1, 1, 0,  2, 0}, {3, 1, 1, 0,  2, 2}, {2, 3, 2, 1,  8, 0},
-    {3, 2, 2, 0,  4, 0}, {3, 2, 1, 1,  3, 0}, {3, 3, 1, 0,  4, 0},
+    {3, 2, 2, 0,  4, 0}, {3, 3, 1, 0,  4, 0},
     {3, 2, 1, 0,  3, 0, 1},
     {3, 1, 3, 1, 12, 1},
     {4, 2, 1, 0,  3, 0}, {3, 2, 2, 0, 24, 1}, {3, 4, 1, 0,  6, 0}, {3, 3, 2, 0,  6, 0},
