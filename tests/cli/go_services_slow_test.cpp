@@ -10,18 +10,18 @@
 namespace scrutineer::test {
 namespace {
 
-using Words = std::set<std::string>;
+using Sights = std::set<std::string>;
 
 // Returns those of the words that the view's `seen` can become.
-Words seen_by(const std::string& name, const Words& words, const std::string& options,
-              int servers = 1) {
+Sights seen_by(const std::string& name, const Sights& words, const std::string& options,
+               int servers = 1) {
   std::string questions = " --continue --json - --property no_panic";
   for (const std::string& word : words) {
     questions += fmt::format(R"( --reaches 'a.seen == "{}"')", word);
   }
   const nlohmann::json result = result_in(check_odd(name, options + questions, servers));
   REQUIRE(result["properties"].size() == words.size() + 1);
-  Words seen;
+  Sights seen;
   auto word = words.begin();
   for (const nlohmann::json& one : result["properties"]) {
     REQUIRE(one["verdict"] != "undecided");
@@ -36,18 +36,18 @@ Words seen_by(const std::string& name, const Words& words, const std::string& op
 
 TEST_CASE("go: a crash may come between two writes, and a loss of power drops what is not synced") {
   if (!has_tool("go")) return;
-  const Words all = {"<>none", "<1>none", "<1><>", "<1><1>", "<><>"};
+  const Sights all = {"<>none", "<1>none", "<1><>", "<1><1>", "<><>"};
   const auto left = [&](const std::string& name, bool loses_power) {
     return seen_by(name, all, fmt::format("--set max_crashes=1 --set power_loss={}", loses_power));
   };
-  CHECK(left("two files", false) == Words{"<>none", "<1>none", "<1><>", "<1><1>"});
+  CHECK(left("two files", false) == Sights{"<>none", "<1>none", "<1><>", "<1><1>"});
   CHECK(left("two files", true) == all);
-  CHECK(left("renames", false) == Words{"<1>none"});
-  CHECK(left("renames", true) == Words{"<>none", "<1>none"});
-  CHECK(left("syncs folder", true) == Words{"<>none", "<1>none"});
-  CHECK(left("syncs both", true) == Words{"<1>none"});
+  CHECK(left("renames", false) == Sights{"<1>none"});
+  CHECK(left("renames", true) == Sights{"<>none", "<1>none"});
+  CHECK(left("syncs folder", true) == Sights{"<>none", "<1>none"});
+  CHECK(left("syncs both", true) == Sights{"<1>none"});
   CHECK(seen_by("disk and file", {"nonenone-", "<1>none-", "<1>none\\\\"}, "--set max_crashes=1") ==
-        Words{"nonenone-", "<1>none\\\\"});
+        Sights{"nonenone-", "<1>none\\\\"});
 }
 
 TEST_CASE("go: a write is safe from a loss of power only after the syncs that it needs") {
@@ -65,7 +65,7 @@ TEST_CASE("go: a write is safe from a loss of power only after the syncs that it
     const std::string out = after_crash(name).out;
     INFO(std::string(name) << out);
     CHECK(has(out, "Restart(n1)"));
-    CHECK(has(out, "<1>none") == Words{"syncs both", "opens synced"}.contains(name));
+    CHECK(has(out, "<1>none") == Sights{"syncs both", "opens synced"}.contains(name));
   }
   const std::string is_whole = R"(--holds 'a.seen ~= "<>none"' --set max_crashes=1 )";
   expect(check_odd("syncs folder", is_whole), 0, {"synced or not", "(power_loss=true drops that)"});
@@ -116,7 +116,7 @@ TEST_CASE("go: a call ends by its timeout or its context, and the undo loses non
       const std::string options = fmt::format("--set clock={} --set undo={}", clock, undoes);
       CAPTURE(options);
       CHECK(seen_by("is cancelled", {"bad", "cancelled long ago", "noticed"}, options, 2) ==
-            Words{"cancelled long ago", "noticed"});
+            Sights{"cancelled long ago", "noticed"});
     }
   }
 }
@@ -125,7 +125,7 @@ TEST_CASE("go: the undo keeps the crash points of a reply, and a call may fail a
   if (!has_tool("go")) return;
   expect(check_odd("saves again", R"(--holds 'a.seen ~= "<>"' --set max_crashes=1)", 2), 1,
          {"the crash comes right after n1 truncates a"});
-  const Words all = {"1 false", "1 true", "2 true"};
+  const Sights all = {"1 false", "1 true", "2 true"};
   CHECK(seen_by("one call fails", all, "--set undo=false", 2) == all);
   CHECK(seen_by("one call fails", all, "--set max_delays=1", 2) == all);
 }
