@@ -287,7 +287,8 @@ inline Findings check_marks(const SourceFile& file) {
 inline Findings check_name(const SourceFile& file) {
   Findings found;
   const std::string folder = folder_of(file.path);
-  if (!is_layer(folder)) return found;
+  // A stand-in must lie at the path of its real package.
+  if (!is_layer(folder) || file.path.starts_with("model/adapters/go/standin/")) return found;
   std::string name = file.path.substr(folder.size());
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
   std::transform(name.begin(), name.end(), name.begin(), lower);

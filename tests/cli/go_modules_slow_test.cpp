@@ -126,10 +126,8 @@ TEST_CASE("go: code that shares a real file with a dependency still builds") {
   if (!has_tool("go")) return;
   const Module module;
   const std::string shares = "var _ *os.File = lib.Console(); ";
-  expect(
-      module.check(
-          R"(_, _ = os.Create("a"); done = lib.Colour(os.Stdout) || lib.Colour(os.NewFile(3, "")))"),
-      0, {});
+  const std::string passes = R"(done = lib.Colour(os.Stdout) || lib.Colour(os.NewFile(3, "")))";
+  expect(module.check(R"(_, _ = os.Create("a"); )" + passes), 0, {});
   expect(module.check(R"(f, _ := os.Create("a"); lib.Colour(f))"), 65, {"cannot take a"});
   expect(module.check(shares + R"(done = os.WriteFile("a", nil, 0) == nil)"), 0, {});
   expect(module.check(shares + R"(_, _ = os.Create("a"))"), 65,

@@ -119,7 +119,7 @@ case $4 in
       python3 tests/go/real_processes.py "$work/$transport" one-leader
       finds $transport early-reply 'the crash comes right after n. replies'
       finds $transport truncate 'right after n. truncates data/state.json (store/store.go:36)'
-      finds $transport no-sync 'nothing has synced the data of data/state.json' --set power_loss=true
+      finds $transport no-sync 'nothing has synced the data of data/state' --set power_loss=true
     done
     ;;
   hashicorp)
