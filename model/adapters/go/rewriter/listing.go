@@ -55,7 +55,7 @@ func (w *workspace) list(target string, environment ...string,
 			}
 		}
 		if folder, err := filepath.EvalSymlinks(p.Dir); err == nil && !p.Standard {
-			p.Dir, p.version = folder, p.versionIn(nearestGoMod(folder))
+			p.Dir, p.version = folder, p.versionIn(folder)
 		}
 	}
 	return all, problem
@@ -73,10 +73,12 @@ func nearestGoMod(folder string) string {
 
 var goDirective = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)
 
-func (p *listedPackage) versionIn(goMod string) (minor int) {
-	text, _ := os.ReadFile(goMod) // none counts as old
+func (p *listedPackage) versionIn(folder string) (minor int) {
+	var text []byte
 	if p.Module != nil {
 		text = []byte("go " + p.Module.GoVersion)
+	} else {
+		text, _ = os.ReadFile(nearestGoMod(folder)) // none counts as old
 	}
 	if match := goDirective.FindSubmatch(text); match != nil {
 		minor = must(strconv.Atoi(string(match[1])))

@@ -178,16 +178,18 @@ func notePanic(cause any) {
 	if _, isOurs := cause.(killed); isOurs || Live.isEnding || Live.IsOver() {
 		return
 	}
-	text := ""
+	Live.end("panic: " + textOfPanic(cause))
+}
+
+// The cause's own Error or String method may take a lock.
+func textOfPanic(cause any) (text string) {
 	Outside(func() { text = fmt.Sprint(cause) })
-	Live.end("panic: " + text)
+	return text
 }
 
 // Survive notes a panic that a server has recovered. Call it from the deferred function.
 func Survive(cause any) {
-	text := ""
-	Outside(func() { text = fmt.Sprint(cause) })
-	Bound("a handler panics, and its server recovers: " + text + " at " + Callers())
+	Bound("a handler panics, and its server recovers: " + textOfPanic(cause) + " at " + Callers())
 }
 
 // end takes the last words of the process. They are no finding if the simulation has caused them.
