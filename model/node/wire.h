@@ -137,7 +137,7 @@ struct Dialect {
 /// The answer's `note` or `pause`, as lines that are safe to print. Only traces read these, so they
 /// are no part of the effect.
 [[nodiscard]] std::string note_in(const Answer& answer, const char* name);
-/// The same for the `note` of a crash point, from 1 on. It is empty for the point 0.
+/// The `note` of a crash point, as such lines. Points count from 1, and the point 0 has no note.
 [[nodiscard]] std::string note_on_crash(const Answer& answer, std::size_t point);
 /// The same hello, which also asks for what only traces read.
 [[nodiscard]] std::string explaining(std::string hello);
