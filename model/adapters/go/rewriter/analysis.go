@@ -19,12 +19,13 @@ type analysis struct {
 	changes    map[types.Object]bool // variables that are written after their declaration
 	isShadowed map[token.Pos]bool    // local variables, by their declaration
 	isReplaced map[types.Object]bool // by sim.Replace
+	usesStore  bool
 }
 
 func analyse(p *project) *analysis {
 	a := &analysis{p, map[*types.Package]bool{}, map[types.Object]bool{},
 		map[types.Object]*ast.BlockStmt{}, map[types.Object]bool{}, map[token.Pos]bool{},
-		map[types.Object]bool{}}
+		map[types.Object]bool{}, false}
 	for _, one := range p.packages {
 		a.isSource[one.types] = true
 		for _, file := range one.files {
@@ -58,6 +59,7 @@ func (a *analysis) survey(n ast.Node) bool {
 			a.bodies[a.info.Defs[n.Name]] = n.Body
 		}
 	case *ast.CallExpr:
+		a.usesStore = a.usesStore || a.isOfSim(n.Fun, "UseStore")
 		if a.isOfSim(n.Fun, "Replace") {
 			a.isReplaced[a.replacedBy(n)], a.mayWait[a.replacedBy(n)] = true, true
 		}
@@ -283,7 +285,7 @@ var waitingNames = map[string]string{
 	"net/rpc": " Call Accept ",
 	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
 		"Do Get Head Post PostForm RoundTrip ",
-	simPath: " Call ",
+	simPath: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire SetFenced ",
 }
 
 // A loop may be a busy wait unless its condition reads what its last clause counts.

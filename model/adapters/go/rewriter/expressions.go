@@ -177,6 +177,10 @@ func (r *rewriter) text(n ast.Node) string {
 		} else if r.makesTransport(n) {
 			return r.file.standIn("net/http") + ".Routed(" + r.splice(n, r.text) + ")"
 		}
+	case *ast.BinaryExpr:
+		if text := r.comparedDurations(n); text != "" {
+			return text
+		}
 	case ast.Stmt:
 		return r.statementAlone(n)
 	}

@@ -339,9 +339,9 @@ func (r *rewriter) writeMain() {
 		}
 	}
 	facts := fmt.Sprintf("Language: %d, Toolchain: %d, Foreign: %q, HasOtherVersions: %s, "+
-		"HasFiles: %s, HasServers: %s", r.root.version, toolchain,
+		"HasFiles: %s, HasServers: %s, Durations: __s.Durations{%s}", r.root.version, toolchain,
 		strings.Join(sortedKeys(r.foreign), ", "), truth(r.hasOtherVersions), truth(r.writesFiles),
-		truth(r.usedStandIns["net/http"] || r.usedStandIns[grpcPath]))
+		truth(r.usedStandIns["net/http"] || r.usedStandIns[grpcPath]), r.durations())
 	text += fmt.Sprintf("func main() { __s.SetBuild(__s.Facts{%s}); %s }\n", facts, entry)
 	r.write(r.mainPath, "zz_scrutineer_main.go", []byte(text))
 }

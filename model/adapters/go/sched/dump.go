@@ -20,10 +20,12 @@ type dumper struct {
 	numbers   map[target]int
 	targets   []target // by number
 	stamps    []time.Duration
-	marks     int  // what it writes into the marks that it reaches; 0: nothing
-	isShallow bool // it follows no pointer
-	depth     int  // of pointers
-	depthMax  int  // 0: none
+	marks     int     // what it writes into the marks that it reaches; 0: nothing
+	isShallow bool    // it follows no pointer
+	depth     int     // of pointers
+	depthMax  int     // 0: none
+	survey    *Survey // nil unless it takes one
+	hidesBlur bool    // see StateAtLeastAges
 }
 
 type target struct {
@@ -72,6 +74,9 @@ func (d *dumper) forget(kept int) {
 // alone returns what `write` would add, and leaves no trace of it but marks.
 func (d *dumper) alone(write func()) string {
 	size, targets, stamps := len(d.text), len(d.targets), len(d.stamps)
+	if d.survey != nil {
+		defer func(before Survey) { *d.survey = before }(*d.survey)
+	}
 	write()
 	text := string(d.text[size:])
 	d.text, d.stamps = d.text[:size], d.stamps[:stamps]
@@ -155,7 +160,7 @@ func (d *dumper) reference(v reflect.Value) {
 		if t, isType := inner.Interface().(reflect.Type); isType {
 			inner = reflect.ValueOf(t.String())
 		}
-		d.copied(inner)
+		d.contained(inner, v, reflect.Value{})
 		d.put("}")
 	case reflect.Slice:
 		d.elements(v)
@@ -193,8 +198,11 @@ func (d *dumper) integer(v reflect.Value) {
 		n = int64(v.Uint())
 	}
 	if unit := stampUnit(n); unit > 0 {
-		tick := time.Second / time.Duration(unit)
-		d.stamp(time.Duration(n-epoch*unit)*tick + Live.Now%tick)
+		if step := time.Second / time.Duration(unit); Tick > 0 {
+			d.agingNumber(v, n, step)
+		} else {
+			d.stamp(time.Duration(n-epoch*unit)*step + Live.Now%step)
+		}
 		return
 	}
 	if name := NameOf(v); name != "" {
@@ -207,6 +215,10 @@ func (d *dumper) integer(v reflect.Value) {
 }
 
 func (d *dumper) words(text string) {
+	if d.survey != nil && HasStamp(text) {
+		d.survey.Refusal = "the text in " + d.lastKey() + " has a time stamp, which cannot age " +
+			"there; keep a time.Time, or name the field in sim.Main to leave it out"
+	}
 	text, _ = WithoutStamps(text)
 	d.text = AppendText(d.text, text)
 }
@@ -226,7 +238,7 @@ func (d *dumper) elements(v reflect.Value) {
 
 func (d *dumper) entries(m reflect.Value) {
 	all := entriesOf(m)
-	d.sortEntries(all)
+	d.sortEntries(m, all)
 	kind := m.Type().Key().Kind()
 	isObject := kind == reflect.String || kind == reflect.Int
 	for _, one := range all {
@@ -235,7 +247,7 @@ func (d *dumper) entries(m reflect.Value) {
 	if !isObject {
 		d.put("[")
 		for _, one := range all {
-			d.entry(one)
+			d.entry(m, one)
 			d.put(",")
 		}
 		d.close("]")
@@ -248,17 +260,17 @@ func (d *dumper) entries(m reflect.Value) {
 		} else {
 			d.key(one.key.String())
 		}
-		d.copied(one.value)
+		d.contained(one.value, m, one.key)
 		d.put(",")
 	}
 	d.close("}")
 }
 
-func (d *dumper) entry(one entry) {
+func (d *dumper) entry(m reflect.Value, one entry) {
 	d.put("[")
 	d.copied(one.key)
 	d.put(",")
-	d.copied(one.value)
+	d.contained(one.value, m, one.key)
 	d.put("]")
 }
 
@@ -351,6 +363,8 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 			t := (*time.Time)(at)
 			if t.Unix() < epoch/2 { // the zero time, or a fixed date
 				d.put(strconv.FormatInt(t.UnixMilli(), 10))
+			} else if was := *t; Tick > 0 {
+				d.agingStamp(t.Sub(time.Unix(epoch, 0)), func(by time.Duration) { *t = was.Add(by) })
 			} else {
 				d.stamp(t.Sub(time.Unix(epoch, 0)))
 			}

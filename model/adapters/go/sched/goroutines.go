@@ -20,6 +20,7 @@ type Life struct {
 	Panic       string        // if one of these two is set, nothing runs any more
 	Unsupported string
 	Held        []*Goroutine // the delayed goroutines, oldest first
+	BoundOfView string       // what Compared has met outside a step
 	Step
 
 	all          []*Goroutine // by the place of their birth, then by age

@@ -36,11 +36,15 @@ type Package struct {
 
 // Facts describe the program.
 type Facts struct {
-	Language, Toolchain  int    // the minor versions of go.mod and of Go's library
-	Foreign              string // the imports beyond the standard library that run as they are
-	HasOtherVersions     bool   // they come from a GOPATH, and not from where go.mod says
-	HasFiles, HasServers bool   // it names the stand-ins of these
+	Language, Toolchain  int       // the minor versions of go.mod and of Go's library
+	Foreign              string    // the imports beyond the standard library that run as they are
+	HasOtherVersions     bool      // they come from a GOPATH, and not from where go.mod says
+	HasFiles, HasServers bool      // it names the stand-ins of these
+	Durations            Durations // its constants, if it uses a store
 }
+
+// Durations are in nanoseconds.
+type Durations []time.Duration
 
 // A Global is a variable of a package.
 type Global struct {

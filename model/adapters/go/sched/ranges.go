@@ -82,12 +82,12 @@ func entriesOf(m reflect.Value) []entry {
 
 func sortedEntries(m reflect.Value) []entry {
 	all := entriesOf(m)
-	new(dumper).sortEntries(all)
+	new(dumper).sortEntries(m, all)
 	return all
 }
 
 // Keys that are neither numbers nor strings are sorted by their dumps, with those of their values.
-func (d *dumper) sortEntries(all []entry) {
+func (d *dumper) sortEntries(m reflect.Value, all []entry) {
 	if len(all) < 2 {
 		return
 	}
@@ -100,7 +100,7 @@ func (d *dumper) sortEntries(all []entry) {
 	case key.Kind() != reflect.String:
 		texts := map[entry]string{}
 		for _, one := range all {
-			texts[one] = d.alone(func() { d.entry(one) })
+			texts[one] = d.alone(func() { d.entry(m, one) })
 		}
 		sort.Slice(all, func(i, j int) bool { return texts[all[i]] < texts[all[j]] })
 		return

@@ -10,6 +10,7 @@ package sched
 import (
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -38,6 +39,15 @@ func mayHaveStamp(text string) bool {
 		}
 	}
 	return digits == 10
+}
+
+// Our clock starts in June 2128. This finds that month in the other usual layouts.
+var dateLike = regexp.MustCompile(`2128[-/]06[-/]\d\d|Jun [\d :]*(UTC )?2128`)
+
+// HasStamp says whether the text has a time of the node's clock.
+func HasStamp(text string) bool {
+	_, hasAny := WithoutStamps(text)
+	return hasAny || strings.Contains(text, "2128") && dateLike.MatchString(text)
 }
 
 // WithoutStamps sets each stamp in the text to the start, and says whether it has any.

@@ -263,7 +263,9 @@ func (d *dumper) timer(t *Timer) {
 		return
 	}
 	text := t.Site.Where + " " + t.Length.String()
-	if IsClockExact {
+	if Tick > 0 {
+		text += ", " + d.timeLeft(t)
+	} else if IsClockExact {
 		text += ", due in " + (t.When - Live.Now).String()
 	}
 	d.text = AppendText(d.text, text)
@@ -281,6 +283,10 @@ func (d *dumper) channel(c *channel) {
 	if c.timer != nil {
 		d.put(`{"ticks":` + strconv.Itoa(len(c.queue)) + `,"timer":`)
 		d.timer(c.timer)
+		if Tick > 0 { // a tick that waits in the channel says when it was sent
+			d.put(`,"queue":`)
+			d.elements(reflect.ValueOf(c.queue))
+		}
 	} else {
 		d.put(`{"room":` + strconv.Itoa(c.room) + `,"queue":`)
 		d.elements(reflect.ValueOf(c.queue))
@@ -303,17 +309,21 @@ func (d *dumper) mark(m *Mark) {
 // Each timeout lets more time pass than any timer lasts. So of a stamp in the past, only its order
 // among the others matters.
 func (d *dumper) stamp(t time.Duration) {
-	switch age := Live.Now - t; {
-	case age == 0:
-		d.put(`"now"`)
-	case age < 0:
-		d.put(`"now + ` + (-age).String() + `"`)
-	case IsClockExact && age < ExactMemory:
-		d.put(`"now - ` + age.String() + `"`)
-	default:
+	if age := Live.Now - t; age <= 0 || IsClockExact && age < ExactMemory {
+		d.put(`"` + distanceFromNow(age) + `"`)
+	} else {
 		d.put(`"past"`)
 		d.stamps = append(d.stamps, t)
 	}
+}
+
+func distanceFromNow(age time.Duration) string {
+	if age < 0 {
+		return "now + " + (-age).String()
+	} else if age > 0 {
+		return "now - " + age.String()
+	}
+	return "now"
 }
 
 func (d *dumper) ranks() {

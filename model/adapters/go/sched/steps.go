@@ -125,7 +125,11 @@ func Spins() bool {
 func Rest() {
 	g := me
 	g.isResting = true
-	sleep(time.Millisecond)
+	if Tick > 0 {
+		sleep(Tick)
+	} else {
+		sleep(time.Millisecond)
+	}
 	g.isResting = false
 }
 

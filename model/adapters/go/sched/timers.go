@@ -73,7 +73,7 @@ func AfterFunc(length time.Duration, f func()) *Timer {
 func Sleep(length time.Duration) {
 	// A handler that sleeps before all else mostly plays a slow network. But it may have read
 	// something without a lock, so it is a choice that the sleep lasts.
-	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0
+	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0 && Tick == 0
 	if length <= 0 || isFirst && choose(2, me.site()) == 0 {
 		Poll()
 		return
@@ -113,9 +113,19 @@ func (t *Timer) Reset(length time.Duration) bool {
 	if length > century {
 		length = century
 	}
+	if length <= LongestTimer {
+		RequireWholeTicks("a timer lasts", length)
+	} else if Tick > 0 {
+		Bound(t.NeverFires())
+	}
 	t.Length, t.When, t.isActive = length, Live.Now+length, true
 	Live.timers = append(Live.timers, t)
 	return wasActive
+}
+
+// NeverFires is the remark on a timer that is longer than LongestTimer.
+func (t *Timer) NeverFires() string {
+	return "the timer of " + t.Site.Where + " lasts over an hour, and never fires"
 }
 
 // IsDue says whether the timer runs, and its time has come.
@@ -138,7 +148,11 @@ func (t *Timer) IsLike(other *Timer) bool {
 
 // FireAlone fires this timer, due or not.
 func (t *Timer) FireAlone() {
-	if t.When = Live.Now + t.Length; !t.repeats {
+	next := Live.Now + t.Length
+	if Tick > 0 && t.repeats { // a late ticker keeps its beat
+		next -= (Live.Now - t.When) % t.Length
+	}
+	if t.When = next; !t.repeats {
 		t.isActive, Live.timers = false, Without(Live.timers, t)
 	}
 	g := t.waiter()

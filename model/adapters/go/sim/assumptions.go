@@ -22,11 +22,18 @@ func (p *program) assumptions() []string {
 			all = append(all, text)
 		}
 	}
+	if hasTicks() {
+		all = append(all, "but for max_delays, a goroutine runs until it waits",
+			"a step has one delay at most, at a goroutine's first two visits of a line",
+			"the code reads its clock only at whole ticks of "+tickText(),
+			"the store takes each call in one step, never loses a write, and drops a key on time")
+	} else {
+		all = append(all, "but for max_delays, a goroutine runs until it waits, a handler's first "+
+			"sleep takes no time, and time passes until the node sends or its view changes",
+			"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
+				"first four timers")
+	}
 	all = append(all,
-		"but for max_delays, a goroutine runs until it waits, a handler's first sleep takes no time, "+
-			"and time passes until the node sends or its view changes",
-		"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
-			"first four timers",
 		"maps are walked in the order of their keys, and random numbers are fixed",
 		"a dial succeeds, and but for max_delays, the open calls of a node fail together",
 		"it decides nothing which slices share an array, or what a pending defer has evaluated")

@@ -31,6 +31,7 @@ type message struct {
 type sentMessage struct {
 	dest int
 	body []byte
+	call string // its name, if it goes to the store
 }
 
 type openCall struct {
@@ -67,6 +68,10 @@ func parseBody(body []byte) *message {
 func (m *message) key(peer int) string { return m.method + " " + nameOf(peer) + " " + m.call }
 
 func withoutStamps(body []byte) []byte {
+	if hasTicks() && sched.HasStamp(string(body)) {
+		sched.Refuse("a time stamp goes to another node, but each node has a clock of its own; " +
+			"send a duration, or let the adapter leave the stamp out")
+	}
 	text, hasAny := sched.WithoutStamps(string(body))
 	if !hasAny {
 		return body
@@ -189,7 +194,7 @@ func (l *life) send(dest int, body []byte, what string) {
 		l.deliver(dest, parseBody(body))
 		return
 	}
-	l.sent = append(l.sent, sentMessage{dest, body})
+	l.sent = append(l.sent, sentMessage{dest: dest, body: body})
 	l.noteCrashPoint(what)
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	longestTimer = time.Hour
+	longestTimer = sched.LongestTimer
 	roundsMax    = 512   // code may count hundreds of ticks to one timeout
 	stopsMax     = 4     // timers before which a step may end
 	firingsMax   = 50000 // in one round of the exact clock
@@ -54,7 +54,7 @@ func timersInReach() []*sched.Timer {
 	all := sched.Timers()
 	for len(all) > 0 && all[len(all)-1].Length > longestTimer {
 		if t := all[len(all)-1]; t.IsAwaited() {
-			sched.Bound("the timer of " + t.Site.Where + " lasts over an hour, and never fires")
+			sched.Bound(t.NeverFires())
 		}
 		all = all[:len(all)-1]
 	}

@@ -22,7 +22,8 @@ type crashPoint struct {
 }
 
 // With files, a disk is {"(files)":{PATH:TEXT},"Disk":...}. Without any it is what Disk returns.
-const filesKey = "(files)"
+// If there is a disk, the node's grants of the lease are on it too, as the code's token may be.
+const filesKey, grantsKey = "(files)", "(grants)"
 
 func init() {
 	disk.AfterChange = func(what string) {
@@ -31,8 +32,8 @@ func init() {
 	}
 }
 
-// mount takes a parsed disk, and returns the part that Host.Load reads.
-func mount(tree any) any {
+// mount takes a parsed disk, and keeps the part that Host.Load reads.
+func (l *life) mount(tree any) {
 	whole, _ := tree.(map[string]any)
 	files, hasFiles := whole[filesKey].(map[string]any)
 	image := disk.Image{}
@@ -41,10 +42,15 @@ func mount(tree any) any {
 			image[name] = textIn(content)
 		}
 	}
-	if disk.Mount(image); hasFiles {
-		return whole["Disk"]
+	disk.Mount(image)
+	l.disk, l.isFirst = tree, tree == nil
+	saved, hasGrants := whole[grantsKey]
+	if hasGrants {
+		decoder{}.into(&l.grants, saved)
 	}
-	return tree
+	if hasFiles {
+		l.disk = whole["Disk"]
+	}
 }
 
 func (l *life) diskText(loss disk.Loss) []byte {
@@ -62,11 +68,14 @@ func (l *life) diskText(loss disk.Loss) []byte {
 		}
 		files = append(files, string(append(appendKey(nil, name), value...)))
 	}
-	if files == nil {
+	if files == nil && (l.grants.Latest == 0 || string(own) == "null") {
 		return own
 	}
 	sort.Strings(files)
 	text := fmt.Appendf(nil, `{"%s":{%s},`, filesKey, strings.Join(files, ","))
+	if l.grants.Latest > 0 {
+		text = append(encode(appendKey(text, grantsKey), reflect.ValueOf(l.grants), true), ',')
+	}
 	if string(own) != "null" {
 		text = append(append(text, `"Disk":`...), own...)
 	}

@@ -13,18 +13,24 @@ import (
 
 type life struct {
 	Node
-	disk      any // as the start got it
-	addresses []string
-	services  map[string]any
-	ports     map[int]*Port
-	calls     []*openCall
-	written   written
+	disk       any  // as the start got it
+	isFirst    bool // the start got no disk
+	addresses  []string
+	services   map[string]any
+	ports      map[int]*Port
+	calls      []*openCall
+	written    written
+	hasBegun   bool                      // beside a store, a node begins at any time after its start
+	storeCalls map[string]*openStoreCall // by name
+	grants     grants
 
 	// Of the current step.
 	sent        []sentMessage
 	crashPoints []crashPoint
 	hasWritten  bool
 	isReplay    bool
+	isTrial     bool           // see stepWithTrial
+	due         []*sched.Timer // as it begins
 }
 
 // A leader gets a few writes in each term.
@@ -46,26 +52,37 @@ var (
 func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goroutine) {
 	if r.Type == "start" {
 		sched.Restart()
-		live = &life{disk: mount(r.disk), services: map[string]any{}, ports: map[int]*Port{}}
+		sched.Node = r.node
+		live = &life{services: map[string]any{}, ports: map[int]*Port{},
+			storeCalls: map[string]*openStoreCall{}}
+		live.mount(r.disk)
 	}
 	l := live
 	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
-	sched.BeginStep(r.Type == "start", r.Choice)
-	if sched.Live.IsOver() {
+	begins := !l.hasBegun && (r.Type == "start" && !hasTicks() || r.Name == "begin")
+	sched.BeginStep(begins, r.Choice)
+	if sched.Live.IsOver() || !l.hasBegun && !begins {
 		return nil
+	} else if r.Type == "tick" {
+		sched.Live.Now += sched.Tick
+		return nil
+	} else if hasTicks() && !begins {
+		l.prepareStep()
 	}
 	sched.SetVerbose(watches)
 	if watches = watches && r.Type != "start"; watches {
 		l.watchView()
 		sched.Watch()
 	}
-	switch r.Type {
-	case "start":
-		p.begin(r.node)
-		if r.disk == nil {
+	switch {
+	case begins:
+		p.begin(sched.Node)
+		if l.isFirst {
 			refuseMissingFile()
 		}
-	case "deliver":
+	case r.Src == storeName:
+		l.takeStoreReply(r.Call, r.Body)
+	case r.Type == "deliver":
 		handler = l.deliver(r.node, r.message)
 	default:
 		l.take(r.Name)
@@ -87,11 +104,14 @@ func (p *program) begin(node int) {
 			host.Peers = append(host.Peers, other)
 		}
 	}
-	sched.Node = node
+	l.hasBegun = true
 	sched.Roots = []sched.Global{{Name: "View", Address: &l.View}, {Name: "Disk", Address: &l.Disk},
 		{Name: "Write", Address: &l.Write}, {Name: "(services)", Address: &l.services},
 		{Name: "(ports)", Address: &l.ports}, {Name: filesKey, Address: &disk.Root},
 		{Name: "(written)", Address: &l.written}}
+	if storeOptions.hasFencing() {
+		sched.Roots = append(sched.Roots, sched.Global{Name: grantsKey, Address: &l.grants})
+	}
 	hasStarted := false
 	g := sched.Spawn(starts, func() {
 		sched.Initialise()
@@ -99,7 +119,7 @@ func (p *program) begin(node int) {
 	})
 	sched.Settle()
 	for k := 0; !hasStarted && g.Calls == "" && !sched.Live.IsOver() && k < roundsMax; k++ {
-		if t := sched.Earliest(); t != nil { // a constructor may sleep
+		if t := sched.Earliest(); t != nil && !hasTicks() { // a constructor may sleep
 			sched.Live.Now = t.When
 			t.Fire()
 			sched.Settle()
@@ -115,7 +135,9 @@ func (p *program) begin(node int) {
 
 func (p *program) inputs(v view) []string {
 	all := []string{"timeout"}
-	if v.leads() {
+	if hasTicks() {
+		all = []string{}
+	} else if v.leads() {
 		all[0] = "heartbeat"
 	}
 	for _, input := range []string{"fail", "expire"} {
@@ -123,13 +145,17 @@ func (p *program) inputs(v view) []string {
 			all = append(all, input)
 		}
 	}
-	for i := range sched.Live.Held {
-		all = append(all, strings.TrimSuffix("resume_"+strconv.Itoa(i+1), "_1"))
+	for i := 0; i < len(sched.Live.Held) && !hasTicks(); i++ { // with ticks, these are due
+		all = append(all, numbered("resume", i))
 	}
 	if live.Write != nil && v.leads() && live.writtenIn(v.term) < p.settings.MaxWrites {
 		all = append(all, "write")
 	}
 	return all
+}
+
+func numbered(input string, place int) string {
+	return strings.TrimSuffix(input+"_"+strconv.Itoa(place+1), "_1")
 }
 
 func (l *life) writtenIn(term string) int {
@@ -140,7 +166,12 @@ func (l *life) writtenIn(term string) int {
 }
 
 func (l *life) take(input string) {
-	switch name, number, _ := strings.Cut(input, "_"); name {
+	name, number, _ := strings.Cut(input, "_")
+	place, err := strconv.Atoi(number)
+	if err != nil {
+		place = 1
+	}
+	switch name {
 	case "timeout", "heartbeat":
 		l.passTime()
 	case "fail", "expire":
@@ -148,11 +179,11 @@ func (l *life) take(input string) {
 		if name == "expire" && sched.IsClockExact { // only pauseIn asks for that
 			l.passTime()
 		}
-	case "resume":
-		place, err := strconv.Atoi(number)
-		if err != nil {
-			place = 1
+	case "wake":
+		if place <= len(l.due) {
+			l.due[place-1].FireAlone()
 		}
+	case "resume":
 		if place <= len(sched.Live.Held) {
 			sched.Live.Held[place-1].Release()
 		}

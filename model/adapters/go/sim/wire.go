@@ -22,11 +22,11 @@ import (
 )
 
 type request struct {
-	Type, Node, Name, Src string
-	Nodes                 []string
-	Settings, Disk, Body  json.RawMessage
-	Choice                int
-	Replay, Explain       bool
+	Type, Node, Name, Src, Call string
+	Nodes                       []string
+	Settings, Disk, Body        json.RawMessage
+	Choice                      int
+	Replay, Explain             bool
 
 	node    int // that starts, or has sent
 	disk    any
@@ -56,13 +56,14 @@ type program struct {
 	servers  int
 	settings settings
 	explains bool
+	store    *keyStore // nil while the program plays a node
 
 	history      []*request // since the start, without the steps that were taken back
 	way          uint64     // its hash
 	isAhead      bool       // the live node has taken a step that the history lacks
 	report       []byte     // the members of an answer that describe the node; nil if unknown
 	disk         []byte
-	hasGap       bool // the state of the report lacks something
+	reportBounds []string // what the report has cut
 	keptWays     map[uint64]bool
 	exactHistory []*request // see pauseIn; nil after a pause
 }
@@ -106,12 +107,12 @@ func parseRequest(line []byte) *request {
 	if r.Disk != nil {
 		r.disk = parse(r.Disk)
 	}
-	if r.Body != nil {
+	if r.Body != nil && r.Src != storeName {
 		r.message = parseBody(r.Body)
 		r.key = r.message.key(r.node)
 	}
 	hash := fnv.New64a()
-	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Choice, string(r.Disk), string(r.Body))
+	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, r.Choice, string(r.Disk), string(r.Body))
 	r.hash = hash.Sum64()
 	return r
 }
@@ -129,6 +130,11 @@ func (p *program) hello(r *request) []byte {
 			"sentence": "handlers that wait at one node, at most"},
 		"max_writes": Object{"default": p.settings.MaxWrites, "min": 0, "max": 8,
 			"sentence": "writes of a client to the leader of one term, at most"}}
+	if hasTicks() { // time is the same for all, and the undo would keep calls open in vain
+		p.settings.Clock, p.settings.Undo = "exact", false
+		delete(declared, "clock")
+		delete(declared, "undo")
+	}
 	if r.Settings != nil {
 		if err := json.Unmarshal(r.Settings, &p.settings); err != nil {
 			panic(err)
@@ -136,9 +142,14 @@ func (p *program) hello(r *request) []byte {
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
-	text, _ := json.Marshal(Object{"version": 1, "name": p.name, "sentence": "ordinary Go",
-		"settings": declared, "assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
-		"reports_pauses": true})
+	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
+		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"}}
+	if hasTicks() {
+		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), Object{"servers": 2}
+	} else {
+		answer["reports_pauses"] = true
+	}
+	text, _ := json.Marshal(answer)
 	return text
 }
 
@@ -151,13 +162,18 @@ func (p *program) answer(r *request) []byte {
 	}
 	if r.Type == "start" {
 		p.history, p.way, p.exactHistory, p.isAhead = p.history[:0], 0, []*request{}, false
-		live.calls = nil
+		if live.calls, p.store = nil, nil; r.Node == storeName {
+			p.store = &keyStore{Keys: map[string]storedValue{}}
+		}
+	}
+	if p.store != nil {
+		return p.store.answer(r)
 	}
 	p.goBack()
 	var done effects
 	// A reply that no call waits for runs no code.
 	if r.message == nil || !r.message.isReply || live.awaitedCall(r.key) != nil {
-		done.isKept = p.step(r)
+		done.isKept = p.stepWithTrial(r)
 		done.Step, p.isAhead = sched.Live.Step, !done.isKept
 		// A step that is taken back may have written a file twice, and a crash may come in between.
 		for _, point := range live.crashPoints {
@@ -224,23 +240,45 @@ func appendMember(text []byte, name string, value any) []byte {
 
 func (p *program) describe() {
 	p.goBack()
-	v := live.view()
+	if p.reportBounds = nil; !live.hasBegun {
+		p.disk = live.diskText(disk.Losses()[0])
+		p.report = fmt.Appendf(nil, `"view":{"role":"waiting"},"disk":%s,"inputs":["begin"],`+
+			`"state":{"(disk)":%[1]s}`, p.disk)
+		return
+	}
+	sched.Live.BoundOfView = ""
+	v, survey := live.surveyedView()
 	p.disk = live.diskText(disk.Losses()[0])
 	sched.HasMetUnsafePointer = false
-	p.report = fmt.Appendf(nil, `"view":%s,"disk":%s,"inputs":["%s"],"state":%s`, v.text, p.disk,
-		strings.Join(p.inputs(v), `","`), sched.State())
-	p.hasGap = sched.HasMetUnsafePointer
+	p.report = fmt.Appendf(nil, `"view":%s,"disk":%s,`, v.text, p.disk)
+	p.report = appendMember(p.report, "inputs", p.inputs(v))
+	p.report = append(append(p.report, `,"state":`...), sched.State()...)
+	if sched.HasMetUnsafePointer {
+		p.reportBounds = append(p.reportBounds, "the state lacks what an unsafe pointer leads to")
+	}
+	if sched.Live.BoundOfView != "" {
+		p.reportBounds = append(p.reportBounds, sched.Live.BoundOfView)
+	}
+	if hasTicks() {
+		p.describeTime(v, survey)
+	}
 }
 
 func (p *program) appendEffects(text []byte, done effects) []byte {
 	sent, step := done.sent, done.Step
-	if p.hasGap {
-		step.Bounds = append(step.Bounds, "the state lacks what an unsafe pointer leads to")
+	step.Bounds = append([]string(nil), step.Bounds...)
+	for _, one := range p.reportBounds {
+		step.Bounds = append(sched.Without(step.Bounds, one), one)
 	}
 	if len(sent) > 0 {
 		text = append(text, `,"send":[`...)
 		for _, one := range sent {
-			text = fmt.Appendf(text, `{"dest":"%s","body":%s},`, nameOf(one.dest), one.body)
+			if one.dest == theStore {
+				text = fmt.Appendf(text, `{"dest":"%s","call":"%s",`, storeName, one.call)
+			} else {
+				text = fmt.Appendf(text, `{"dest":"%s",`, nameOf(one.dest))
+			}
+			text = fmt.Appendf(text, `"body":%s},`, one.body)
 		}
 		text = closed(text, ']')
 	}

@@ -1,0 +1,38 @@
+// What the clock of a store needs to know of the code's durations.
+
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"strings"
+)
+
+func (a *analysis) isDuration(e ast.Expr) bool {
+	t := a.info.TypeOf(e)
+	return t != nil && t.String() == "time.Duration"
+}
+
+// durations returns the constant ones, as the elements of a list.
+func (a *analysis) durations() string {
+	found := map[string]bool{}
+	for e, known := range a.info.Types {
+		if a.usesStore && known.Value != nil && a.isDuration(e) {
+			found[known.Value.ExactString()] = true
+		}
+	}
+	return strings.Join(sortedKeys(found), ", ")
+}
+
+// comparedDurations lets the runtime see both sides of a comparison. It returns "" for any other
+// expression.
+func (r *rewriter) comparedDurations(n *ast.BinaryExpr) string {
+	isOrder := n.Op == token.LSS || n.Op == token.LEQ || n.Op == token.GTR || n.Op == token.GEQ
+	if !r.usesStore || !isOrder || r.info.Types[n].Value != nil || !r.isDuration(n.X) {
+		return ""
+	}
+	return r.splice(n, func(side ast.Node) string {
+		return fmt.Sprintf("__s.Compared(%s)", r.text(side))
+	})
+}

@@ -1,0 +1,162 @@
+// The store itself, which is the service of the wire. It runs none of the user's code.
+
+package sim
+
+import (
+	"encoding/json"
+	"regexp"
+	"sort"
+	"strings"
+	"time"
+
+	"scrutineer/sched"
+)
+
+const (
+	storeName = "store"
+	theStore  = -1 // in the place of a node's number
+)
+
+type storeCall struct {
+	Type  string `json:"type"`
+	Key   string `json:"key"`
+	Old   string `json:"old,omitempty"`
+	Value string `json:"value,omitempty"`
+	TTL   string `json:"ttl,omitempty"`
+	Token int64  `json:"token,omitempty"`
+	Grant int64  `json:"grant,omitempty"` // under which a protected key is written
+}
+
+type storeReply struct {
+	Type  string `json:"type"` // Yes, No, Found or Absent
+	Value string `json:"value,omitempty"`
+	Grant int64  `json:"grant,omitempty"` // if the caller holds the lease
+}
+
+type storedValue struct {
+	Value     string `json:"value"`
+	TicksLeft int64  `json:"ticks_left,omitempty"` // 0 if it never expires
+}
+
+type keyStore struct {
+	Keys  map[string]storedValue `json:"keys"`
+	Token int64                  `json:"token,omitempty"` // the highest that SetFenced has accepted
+
+	// Only with fencing.
+	Holder    string `json:"holder,omitempty"`     // the node that has written the lease
+	Term      int64  `json:"term,omitempty"`       // how often the lease has been granted
+	WriteTerm int64  `json:"write_term,omitempty"` // the grant of the last protected write
+}
+
+func (s *keyStore) answer(r *request) []byte {
+	answer := Object{}
+	switch r.Type {
+	case "tick":
+		s.tick()
+	case "deliver":
+		var call storeCall
+		if err := json.Unmarshal(r.Body, &call); err != nil {
+			panic(err)
+		}
+		answer["send"] = []Object{{"dest": r.Src, "body": s.serve(r.Src, call)}}
+	}
+	if r.Replay {
+		return []byte("{}")
+	}
+	answer["state"], answer["view"] = s, s.view()
+	text, _ := json.Marshal(answer) // texts and numbers
+	return text
+}
+
+// A key is gone at the very tick at which its ttl ends. One tick more would hide a client that
+// trusts its lease for too long.
+func (s *keyStore) tick() {
+	for key, stored := range s.Keys {
+		if stored.TicksLeft == 1 {
+			s.remove(key)
+		} else if stored.TicksLeft > 1 {
+			s.Keys[key] = storedValue{stored.Value, stored.TicksLeft - 1}
+		}
+	}
+}
+
+func (s *keyStore) remove(key string) {
+	if delete(s.Keys, key); storeOptions.isLease(key) {
+		s.Holder = ""
+	}
+}
+
+func (s *keyStore) serve(src string, call storeCall) storeReply {
+	stored, isThere := s.Keys[call.Key]
+	reply := storeReply{Type: "Yes"}
+	switch {
+	case call.Type == "Get" && !isThere:
+		return storeReply{Type: "Absent"}
+	case call.Type == "Get":
+		reply = storeReply{Type: "Found", Value: stored.Value}
+	case !s.accepts(call):
+		return storeReply{Type: "No"}
+	default:
+		s.write(src, call)
+	}
+	if storeOptions.isLease(call.Key) && s.Holder == src {
+		reply.Grant = s.Term
+	}
+	return reply
+}
+
+func (s *keyStore) accepts(write storeCall) bool {
+	stored, isThere := s.Keys[write.Key]
+	switch write.Type {
+	case "Set", "Delete":
+		return true
+	case "Expire":
+		return isThere
+	case "SetFenced":
+		return write.Token >= s.Token
+	}
+	return stored.Value == write.Old
+}
+
+func (s *keyStore) write(src string, call storeCall) {
+	if call.Type == "SetFenced" {
+		s.Token = call.Token
+	}
+	if storeOptions.protects(call.Key) {
+		s.WriteTerm = call.Grant
+	}
+	if call.Type == "Expire" {
+		call.Value = s.Keys[call.Key].Value
+	} else if storeOptions.isLease(call.Key) && call.Value != "" && s.Holder != src {
+		s.Holder, s.Term = src, s.Term+1
+	}
+	ttl, _ := time.ParseDuration(call.TTL) // 0 if there is none
+	if s.Keys[call.Key] = (storedValue{call.Value, int64(ttl / sched.Tick)}); call.Value == "" {
+		s.remove(call.Key)
+	}
+}
+
+var notInNames = regexp.MustCompile(`^[^A-Za-z]+|[^A-Za-z0-9]+`)
+
+// view names each key so that a question can read it: /locks/leader becomes locks_leader.
+func (s *keyStore) view() Object {
+	view := Object{}
+	if storeOptions.hasFencing() {
+		view["term"], view["write_term"] = s.Term, s.WriteTerm
+	}
+	keys := make([]string, 0, len(s.Keys))
+	for key := range s.Keys {
+		keys = append(keys, key)
+	}
+	sort.Strings(keys)
+	for _, key := range keys {
+		name := strings.Trim(notInNames.ReplaceAllString(key, "_"), "_")
+		for name == "" || name == "term" || name == "write_term" || view[name] != nil {
+			name = "key_" + name
+		}
+		if view[name] = s.Keys[key].Value; s.Keys[key].TicksLeft > 0 {
+			view[name+"_ttl"] = s.Keys[key].TicksLeft
+		}
+	}
+	return view
+}

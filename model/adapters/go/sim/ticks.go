@@ -1,0 +1,128 @@
+// Time beside a store. Scrutineer sends ticks, and each timer that has run out is a due input.
+//
+// A time stamp that is older than the memory gets a huge age (see sched/ages.go). That is right
+// only if the code treats all its possible ages alike. So each step and each view is also tried
+// with the least age, and the check is refused if that makes a difference.
+
+package sim
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"scrutineer/sched"
+)
+
+func hasTicks() bool { return sched.Tick > 0 }
+
+// The code mostly compares an age with one of its constants. A very long one is rarely meant for
+// that, and would cost many states.
+func usualMemory() (longest time.Duration) {
+	const ticksMax = 30
+	for _, length := range sched.Build.Durations {
+		if length > longest && length <= ticksMax*sched.Tick {
+			longest = length
+		}
+	}
+	return (longest + sched.Tick - 1) / sched.Tick * sched.Tick
+}
+
+func tickText() string {
+	if sched.Tick%time.Second == 0 {
+		return fmt.Sprint(int64(sched.Tick/time.Second), "s")
+	}
+	return fmt.Sprint(sched.Tick.Milliseconds(), "ms")
+}
+
+// dueInputs returns what a node does at once, unless it pauses.
+func dueInputs(survey *sched.Survey) []string {
+	all := []string{}
+	for i := range survey.Due {
+		all = append(all, numbered("wake", i))
+	}
+	for i := range sched.Live.Held {
+		all = append(all, numbered("resume", i))
+	}
+	return all
+}
+
+// surveyedView blurs the old stamps, and then reads the view. Without ticks there is no survey.
+func (l *life) surveyedView() (view, *sched.Survey) {
+	if !hasTicks() {
+		return l.view(), nil
+	}
+	survey := sched.TakeSurvey()
+	if len(survey.Old) == 0 {
+		return l.view(), survey
+	}
+	survey.MakeYoungest()
+	youngest := l.view()
+	survey.Blur()
+	v := l.view()
+	if v != youngest && survey.Refusal == "" {
+		survey.Refusal = memoryIsTooShort(survey)
+	}
+	return v, survey
+}
+
+// describeTime adds to the report of a node that has begun.
+func (p *program) describeTime(v view, survey *sched.Survey) {
+	p.report = appendMember(append(p.report, ','), "due", dueInputs(survey))
+	switch l := sched.Live; {
+	case l.IsOver():
+	case sched.HasStamp(v.text):
+		l.Unsupported = "the view has a time stamp, so no state would repeat: " + v.text
+	case sched.HasStamp(string(p.disk)):
+		l.Unsupported = "the disk has a time stamp, but the clock begins anew after a crash; leave " +
+			"it out of Disk, or name its file in sim.Main: " + string(p.disk)
+	default:
+		l.Unsupported = survey.Refusal
+	}
+}
+
+// prepareStep comes before any code runs.
+func (l *life) prepareStep() {
+	survey := sched.TakeSurvey()
+	if l.due = survey.Due; l.isTrial {
+		survey.MakeYoungest()
+	} else {
+		survey.Blur()
+	}
+}
+
+// stepWithTrial is `step`, but first takes the step on trial with the least ages.
+func (p *program) stepWithTrial(r *request) (isKept bool) {
+	if !hasTicks() || r.Replay || r.Type == "start" || r.Type == "tick" || !live.hasBegun {
+		return p.step(r)
+	}
+	survey := sched.TakeSurvey()
+	if len(survey.Old) == 0 {
+		return p.step(r)
+	}
+	live.isTrial = true
+	p.apply(r, true, false)
+	youngest := live.outcome()
+	p.replay(p.history)
+	if isKept = p.step(r); live.outcome() != youngest && sched.Live.Unsupported == "" {
+		sched.Live.Unsupported = memoryIsTooShort(survey)
+	}
+	return isKept
+}
+
+func (l *life) outcome() string {
+	if sched.Live.IsOver() {
+		return "the life is over"
+	}
+	return fmt.Sprint(l.sent, sched.StateAtLeastAges())
+}
+
+func memoryIsTooShort(survey *sched.Survey) string {
+	var names []string
+	for _, one := range survey.Old {
+		names = append(sched.Without(names, one.Name), one.Name)
+	}
+	return fmt.Sprintf("the state forgets ages above %v, but the code still depends on the age of "+
+		"%s; give sim.UseStore a longer Memory, or leave out the field that keeps this age",
+		sched.Memory, strings.Join(names, " or "))
+}
