@@ -361,7 +361,9 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 	case *time.Time:
 		return func(d *dumper, at unsafe.Pointer) {
 			t := (*time.Time)(at)
-			if t.Unix() < epoch/2 { // the zero time, or a fixed date
+			if Tick > 0 && t.IsZero() {
+				d.put(`"the zero time"`)
+			} else if t.Unix() < epoch/2 { // the zero time, or a fixed date
 				d.put(strconv.FormatInt(t.UnixMilli(), 10))
 			} else if was := *t; Tick > 0 {
 				d.agingStamp(t.Sub(time.Unix(epoch, 0)), func(by time.Duration) { *t = was.Add(by) })

@@ -98,8 +98,8 @@ func wrote(target string, values func() Values, isCaptured bool) {
 			d.copied(reflect.ValueOf(value))
 			texts = append(texts, plain(string(d.text)))
 		}
-		// The code resets a timer at most steps, and the time itself means nothing.
-		if len(texts) > 1 || !strings.HasPrefix(texts[0], "now") {
+		// The code resets a timer at most steps, and without ticks the time itself means nothing.
+		if Tick > 0 || len(texts) > 1 || !strings.HasPrefix(texts[0], "now") {
 			fact = fmt.Sprintf("%s = %s (%s)", target, strings.Join(texts, ", "), Caller())
 		}
 		meaning = AfterWrite()

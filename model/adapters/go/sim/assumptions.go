@@ -26,6 +26,8 @@ func (p *program) assumptions() []string {
 		all = append(all, "but for max_delays, a goroutine runs until it waits",
 			"a step has one delay at most, at a goroutine's first two visits of a line",
 			"the code reads its clock only at whole ticks of "+tickText(),
+			"it decides nothing how the sum of a duration and a time stamp older than "+
+				sched.Memory.String()+" compares with a later stamp, once both are that old",
 			"the store takes each call in one step, never loses a write, and drops a key on time")
 	} else {
 		all = append(all, "but for max_delays, a goroutine runs until it waits, a handler's first "+
