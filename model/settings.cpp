@@ -90,7 +90,7 @@ int checked_value(const Setting& setting, long long value) {
 }
 
 int value_of_text(const Setting& setting, std::string_view text) {
-  if (text == "none" && setting.may_be_none) return no_bound;
+  if ((text == "none" || text == "any") && setting.may_be_none) return no_bound;
   if (setting.type == SettingType::text) {
     const std::optional<std::string> spelled = setting.spelled(text);
     if (!spelled) reject(setting, fmt::format("'{}'", text));
@@ -116,7 +116,7 @@ void assign_text(Settings& settings, std::string_view key, std::string_view text
 }
 
 std::string value_text(const Setting& setting, int value) {
-  if (setting.may_be_none && value == no_bound) return "none";
+  if (setting.may_be_none && value == no_bound) return setting.says_any ? "any" : "none";
   if (setting.type == SettingType::integer) return fmt::format("{}", value);
   if (setting.type == SettingType::text) return texts().text_of(value);
   return std::string(names_of(setting)[static_cast<std::size_t>(value)]);
@@ -125,7 +125,8 @@ std::string value_text(const Setting& setting, int value) {
 std::string accepted_values(const Setting& setting) {
   switch (setting.type) {
     case SettingType::integer:
-      return fmt::format("an integer from {} to {}", setting.min, setting.max);
+      return fmt::format("an integer from {} to {}{}", setting.min, setting.max,
+                         setting.says_any ? ", or any" : "");
     case SettingType::boolean: return "true or false";
     case SettingType::text: return std::string(setting.form);
     case SettingType::choice: break;

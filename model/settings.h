@@ -49,9 +49,10 @@ struct Setting {
   /// Of a text: which are accepted, in words; and its usual spelling, or nothing if it is not.
   std::string_view form = {};
   std::optional<std::string> (*spelled)(std::string_view) = nullptr;
+  bool says_any = false;  // `no_bound` is an assumption that reports show, and is written `any`
 };
 
-/// The value of a bound that is not set. It is written `none`.
+/// The value of a bound that is not set. It is read from `none` and from `any`.
 inline constexpr int no_bound = -1;
 
 /// An integer from `min` to `max`; `usual` unless it is set.
@@ -63,6 +64,14 @@ inline constexpr int no_bound = -1;
 /// A bound from 0 to 255, which is not set at first.
 [[nodiscard]] inline Setting bound_setting(std::string_view key, std::string_view sentence) {
   return {key, SettingType::integer, 0, 255, {}, sentence, no_bound, true, {}, true};
+}
+
+/// A bound from 0 to 255, or `any`.
+[[nodiscard]] inline Setting any_setting(std::string_view key, int usual,
+                                         std::string_view sentence) {
+  Setting row = integer_setting(key, 0, 255, usual, sentence);
+  row.may_be_none = row.says_any = true;
+  return row;
 }
 
 /// What the keys of guards begin with.

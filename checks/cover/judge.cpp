@@ -137,7 +137,7 @@ class Renamings {
     const kit::Protocol& rules = machine_.protocol();
     const kit::NewNames& to = cover_.names[g];
     if (images.size() == count() && images[0] == node &&
-        (rules.is_opaque() ? rules.shows_renamed(node, images[g], to)
+        (rules.is_opaque() ? rules.shows_renamed(rules.node_fields(), node, images[g], to)
                            : images[g] == kit::renamed(rules.node_fields(), node, to))) {
       return;
     }

@@ -326,7 +326,7 @@ std::vector<Row> Rows::rows_of(std::size_t part, std::span<Reply> replies) {
     ids.push_back(is_one_part_ ? core_id(*replies[g].world)
                                : local_id(to[part + 1] - 1U, there.node));
     if (g > 0 && ids[0] >= known_locals &&
-        !(rules_.is_opaque() ? rules_.shows_renamed(here.node, there.node, to)
+        !(rules_.is_opaque() ? rules_.shows_renamed(rules_.node_fields(), here.node, there.node, to)
                              : there.node == kit::renamed(rules_.node_fields(), here.node, to))) {
       tell_asymmetry();
     }

@@ -16,6 +16,7 @@
 #include "checks/vacuity/vacuity.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "properties/lua/questions.h"
+#include "properties/node/lease_properties.h"
 #include "traces/kit/phrases.h"
 
 namespace scrutineer::served {
@@ -232,7 +233,7 @@ std::vector<CheckedProperty> KitSubject::with_traces(
 
 CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choice,
                                const CheckOptions& options, const ReductionNames& in_force) const {
-  return search(&KitSubject::check_once, values, choice, options, in_force);
+  return search(&KitSubject::check_in_stages, values, choice, options, in_force);
 }
 
 CheckOutcome KitSubject::cover(const Values& values, const PropertyChoice& choice,
@@ -254,6 +255,45 @@ CheckOutcome KitSubject::search(SearchOnce once, const Values& values, const Pro
     return outcome;
   };
   return node::with_all_words(rulebook_, values, attempt, options.search);
+}
+
+// To remember who has led would multiply all states, and rule symmetry out. So a handover has a
+// search of its own, which ends at the first one.
+CheckOutcome KitSubject::check_in_stages(const Values& values, const PropertyChoice& choice,
+                                         const CheckOptions& options,
+                                         const ReductionNames& in_force) const {
+  PropertyChoice first = choice;
+  const std::size_t later = std::erase_if(first.names, node::needs_leaders) +
+                            std::erase_if(first.witnesses, node::needs_leaders);
+  if (!rulebook_.described.service_fields || later == 0 || first.names.empty()) {
+    return check_once(values, choice, options, in_force);
+  }
+  const auto begin = std::chrono::steady_clock::now();
+  CheckOutcome outcome = check_once(values, first, options, in_force);
+  CheckOutcome second;
+  if (outcome.stop == StopReason::exhausted || outcome.stop == StopReason::witnessed ||
+      outcome.stop == StopReason::constraint) {
+    CheckOptions left = options.left_since(begin);
+    left.search.checkpoint = nullptr;
+    left.graph_states_max.reset();
+    PropertyChoice alone;
+    alone.names = {node::handover};
+    second = check_once(values, alone, left, {});
+    if (is_limit(second.stop)) outcome.stop = second.stop;
+  }
+  const bool is_cut_short = is_limit(second.stop) && second.stop != StopReason::constraint;
+  const std::vector<CheckedProperty> known = std::exchange(outcome.properties, {});
+  for (const auto& one : rulebook_.chosen(choice, rulebook_.configured(values))) {
+    CheckedProperty& told = outcome.properties.emplace_back(CheckedProperty{summary_of(one)});
+    if (!node::needs_leaders(one.name)) {
+      told = *std::ranges::find(known, one.name, &CheckedProperty::name);
+    } else if (!second.properties.empty()) {
+      told = second.properties[0];
+      told.name = one.name;
+    }
+    if (is_cut_short && !told.trace) told.verdict = PropertyVerdict::undecided;
+  }
+  return outcome;
 }
 
 CheckOutcome KitSubject::check_once(const Values& values, const PropertyChoice& choice,

@@ -98,6 +98,9 @@ class KitSubject final : public Subject {
   [[nodiscard]] CheckOutcome check_once(const Values& values, const PropertyChoice& choice,
                                         const CheckOptions& options,
                                         const ReductionNames& in_force) const;
+  [[nodiscard]] CheckOutcome check_in_stages(const Values& values, const PropertyChoice& choice,
+                                             const CheckOptions& options,
+                                             const ReductionNames& in_force) const;
   [[nodiscard]] CheckOutcome cover_once(const Values& values, const PropertyChoice& choice,
                                         const CheckOptions& options,
                                         const ReductionNames& in_force) const;

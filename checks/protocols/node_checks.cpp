@@ -13,6 +13,7 @@
 #include "checks/subject/evidence.h"
 #include "model/node/spot_checks.h"
 #include "model/user_text.h"
+#include "properties/lua/question_text.h"
 #include "properties/node/view_properties.h"
 #include "traces/text/amounts.h"
 
@@ -37,7 +38,15 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
          true});
     remarks.back().is_final = true;  // without a term, the search may have no end
   }
-  if (const std::string why = obstacle_to(words, "election_safety"); !why.empty()) {
+  if (words.has_service && !words.has("role") && misses.empty()) {
+    remarks.push_back({"view",
+                       "single_leader is off: the view has no role; add it, or name what to check "
+                       "with --property",
+                       true});
+    remarks.back().is_final = true;
+  }
+  if (const std::string why = obstacle_to(words, "election_safety");
+      !why.empty() && !words.has_service) {
     const bool needs_advice = (words.has("role") || words.has("term")) && misses.empty();
     const std::string advice =
         words.has("role") ? fmt::format("; add it, or ask for --property {}", without_terms)
@@ -90,8 +99,11 @@ void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Rem
            fmt::format("nobody has looked whether {} was put to the test: {}", name, why)});
     }
   }
+  const auto is_users = [&](std::string_view name) {
+    return is_question(asked_as(check.protocol->properties, name));
+  };
   for (const std::string member : {"id", "up"}) {
-    if (!words.has(member) || std::ranges::none_of(asked, is_users_question)) continue;
+    if (!words.has(member) || std::ranges::none_of(asked, is_users)) continue;
     remarks.push_back(
         {"view",
          fmt::format("the view's {0} is view_{0} to a question; {0} is Scrutineer's own", member)});
@@ -109,12 +121,15 @@ void remark_on_delays(const Rules& rules, const Check& check, CheckOutcome& outc
 void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& outcome) {
   std::vector<Remark>& remarks = outcome.remarks;
   for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
-    if (name == kit::delay_budget) continue;
-    const Setting& row = setting_named(check.settings.table(), "max_inputs." + name);
+    const Setting& row = setting_named(check.settings.table(), kit::budget_key(name));
+    if (!row.key.starts_with(kit::budget_prefix)) continue;
     if (rules.words().inputs.contains(name) || most == row.usual) continue;
     remarks.push_back({"max_inputs",
                        fmt::format("{} bounds nothing: no node has offered this input", row.key),
                        true});
+  }
+  if (rules.environment().has_service() && !rules.environment().has_time()) {
+    remarks.push_back(notice("bound", "nothing expires: the answer to hello has no tick"));
   }
   for (const std::string& name : rules.program().dialect.left_out) {
     const std::string key = fmt::format("{}{}", leave_out_prefix, printable(name));
@@ -211,29 +226,33 @@ void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutc
 std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values) {
   constexpr std::size_t steps_max = 4;
   const served::Settings here = rulebook.configured(values);
-  // An input, then deliveries that change something, as long as there are any.
+  CheckedProgram& program = *rulebook.described.program;
+  // An input, then calls and deliveries that change something, as long as there are any.
   Path<served::Model> path{{here.machine->initial(), {}}};
   while (path.steps.size() < steps_max) {
     const kit::World now = end_of(path);
     std::optional<std::pair<kit::Action, kit::World>> step;
     const kit::ActionKinds& kinds = here.machine->kinds();
+    const auto rank_of = [&](const kit::Action& action) {
+      if (kinds.is_delivery(action.kind)) return action.kind + 1;
+      if (!kinds.is_input(action.kind)) return 0U;
+      const Meaning::Step what =
+          program.rules(values)->meaning_of(kinds.input_of(action.kind)).step;
+      return what == Meaning::Step::serve || what == Meaning::Step::reply ? kinds.count + 1 : 0U;
+    };
     (void)kit::fault_in([&] {
       here.machine->for_each_step(now, [&](const kit::Action& action, const kit::World& next) {
         if (next == now || kinds.is_fault(action.kind)) return;
-        const bool is_better =
-            !step || (kinds.is_delivery(action.kind) &&
-                      (!kinds.is_delivery(step->first.kind) || action.kind > step->first.kind));
-        if (is_better) step.emplace(action, next);
+        if (!step || rank_of(action) > rank_of(step->first)) step.emplace(action, next);
       });
     });
     if (!step) break;
     path.steps.push_back(*std::move(step));
   }
-  CheckedProgram& program = *rulebook.described.program;
   std::string text = "the first exchanges; each node has a process of its own\n";
   text += exchange_text(program.hello_for(values), program.greeting());
   for (const Exchange& one : run_of(here, path)) {
-    if (one.step > 0) text += fmt::format("  n{}:\n", one.server);
+    if (one.step > 0) text += fmt::format("  {}:\n", program.environment().name_of(one.server));
     text += exchange_text(one.text(), one.answer->line());
   }
   const Vocabulary& words = program.rules(values)->words();
@@ -253,7 +272,9 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
   std::array<const Answer*, servers_max + 1> last{};
   std::optional<Departure> found;
   const auto depart = [&](const Exchange& one, const std::string& text) {
-    if (!found && !text.empty()) found = {one.step, fmt::format("n{} {}", one.server, text)};
+    if (!found && !text.empty()) {
+      found = {one.step, program.dialect.environment.name_of(one.server) + " " + text};
+    }
   };
   const auto prepare = [&](Exchange& one) {
     if (one.request.kind == Request::Kind::start) one.request.what = disks[at(one.server)];

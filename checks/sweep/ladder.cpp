@@ -66,6 +66,9 @@ class LadderMaker {
     const auto* const subject = dynamic_cast<const served::KitSubject*>(check.protocol);
     if (subject == nullptr) throw kit::RuleFault("a sweep needs a protocol of nodes and messages");
     const auto& program = subject->rulebook().described.program;
+    if (program != nullptr && program->environment().has_service()) {
+      return make_for_service(check, *program);
+    }
     if (!add(check, "servers", of_servers)) {
       ladder_.axes.push_back({{"servers"}, {check.settings["servers"]}, of_servers});
       firsts_.push_back(0);
@@ -98,6 +101,36 @@ class LadderMaker {
     std::erase_if(more, [&](const auto& one) { return fixed_.contains(one.first); });
     more.insert(more.begin(), ladder_.varied.begin(), ladder_.varied.end());
     return target_.check_with(more);
+  }
+
+  Ladder make_for_service(const Check& usual, node::CheckedProgram& program) {
+    const auto add_side = [&](const std::string& key, std::vector<int> values) {
+      if (!fixed_.contains(key)) ladder_.axes.push_back({{key}, std::move(values), 0});
+    };
+    add_side("servers", {2, 3});
+    if (ladder_.axes.empty()) ladder_.axes.push_back({{"servers"}, {usual.settings["servers"]}, 0});
+    for (const std::string key : {"max_delay", "max_pause", "max_drift"}) {
+      const bool is_varied = fixed_.contains(key) && !target_.fixed.contains(key);
+      if (!program.environment().has_time() || is_varied) continue;
+      Axis& axis = ladder_.axes.emplace_back(Axis{{key}, {}, 0, true});
+      for (int ticks = 0; ticks <= setting_named(usual.settings.table(), key).max; ++ticks) {
+        axis.values.push_back(ticks);
+      }
+      axis.values.push_back(no_bound);
+    }
+    add_side("max_orphans", {0, 1});
+    add_side("max_crashes", {0, 1});
+    if (program.program_for(usual.settings)->has_choices()) add_side("max_delays", {0, 1});
+    ladder_.rungs = {Rung(ladder_.axes.size())};
+    ladder_.has_margins = true;
+    const Check first = target_.check_with(ladder_.settings_of(ladder_.rungs[0], target_));
+    if (const std::string growth = program.growth(first.settings).text; !growth.empty()) {
+      ladder_.notes.push_back("nothing ends the growth of " + growth);
+    }
+    const node::Vocabulary& words = program.rules(first.settings)->words();
+    if (words.has("term") || words.service_members.contains("term")) fixed_.insert("max_term");
+    list_fixed(usual);
+    return std::move(ladder_);
   }
 
   // Returns false if the user has set this bound, or if there is none.
@@ -174,7 +207,7 @@ class LadderMaker {
       const bool is_varied =
           std::ranges::count(ladder_.varied, key, &Assignments::value_type::first) > 0;
       const bool matters =
-          key == "network" || key == "max_cuts" || key == "timeouts" ||
+          key == "network" || key == "max_cuts" || key == "timeouts" || row.says_any ||
           (key.starts_with("max_") && fixed_.contains(key)) ||
           (key.starts_with(kit::budget_prefix) && check.settings.get(row) != no_bound);
       if (!matters || is_varied || std::ranges::any_of(ladder_.axes, has_it)) continue;
@@ -224,8 +257,8 @@ Assignments Ladder::settings_of(const Rung& rung, const Target& target) const {
   for (std::size_t a = 0; a < axes.size(); ++a) {
     for (const std::string& key : axes[a].keys) {
       const bool is_varied = std::ranges::count(varied, key, &Assignments::value_type::first) > 0;
-      if (is_varied || target.fixed.contains(key)) continue;
-      all.emplace_back(key, std::to_string(axes[a].values[rung[a]]));
+      if (is_varied || (target.fixed.contains(key) && !axes[a].is_of_time)) continue;
+      all.emplace_back(key, axes[a].text_at(rung[a]));
     }
   }
   return all;

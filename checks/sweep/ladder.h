@@ -37,6 +37,12 @@ struct Axis {
   std::vector<std::string> keys;  // several budgets rise together
   std::vector<int> values;
   std::size_t column;  // of the table of rungs
+  /// A bound on time, whose last value is `no_bound`. The sweep goes beyond what the user has set.
+  bool is_of_time = false;
+
+  [[nodiscard]] std::string text_at(std::size_t place) const {
+    return values[place] == no_bound ? "any" : std::to_string(values[place]);
+  }
 };
 
 /// For each axis, a place among its values.
@@ -54,6 +60,7 @@ struct Ladder {
   bool is_blind = false;                // nobody could tell whether it elects
   bool has_covers = true;               // else its proofs are plain checks
   std::vector<std::string> notes = {};  // what it has decided for the user
+  bool has_margins = false;             // it has one rung, and `margins.h` adds the others
 
   /// The varied settings and the bounds, without the keys that the user has set.
   [[nodiscard]] Assignments settings_of(const Rung& rung, const Target& target) const;

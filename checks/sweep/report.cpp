@@ -58,7 +58,7 @@ std::string rows_text(const Climb& climb) {
     std::ranges::sort(rows, {}, &RungResult::rung);
     for (const RungResult* one : rows) {
       const auto value = [&](std::size_t a, const std::string&) {
-        return axes[a].values[one->rung[a]];
+        return axes[a].text_at(one->rung[a]);
       };
       const bool has_cost = status != Status::not_tried;
       text += line(name_of(status), value, has_cost ? count_text(one->states) : "",
@@ -109,6 +109,18 @@ std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses)
   return names;
 }
 
+std::string flags_of(const Assignments& settings) {
+  std::vector<std::string> flags;
+  for (const auto& [key, value] : settings) flags.push_back(fmt::format("--set {}={}", key, value));
+  return fmt::format("{}", fmt::join(flags, " "));
+}
+
+std::string command_text_of(const Finding& finding, const Invocation& invocation) {
+  std::vector<std::string> command = command_for(finding, invocation);
+  for (std::string& word : command) word = shell_word(word);
+  return fmt::format("{}", fmt::join(command, " "));
+}
+
 Json object_of(const Assignments& settings) {
   Json json = Json::object();
   for (const auto& [key, value] : settings) {
@@ -126,6 +138,11 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
                                     check.method == Method::hunt ? "hunt" : "check"};
   words.insert(words.end(), invocation.target.begin(), invocation.target.end());
   for (const auto& [key, value] : finding.attempt.settings) {
+    // A margin lies beyond the user's own bound.
+    const auto typed = std::ranges::adjacent_find(words, [&key = key](auto& flag, auto& word) {
+      return flag == "--set" && word.starts_with(key + "=");
+    });
+    if (typed != words.end()) words.erase(typed, typed + 2);
     words.insert(words.end(), {"--set", fmt::format("{}={}", key, value)});
   }
   words.insert(words.end(),
@@ -154,9 +171,11 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
     text += fmt::format("fixed        {}\n", text_of(climb.ladder.fixed));
     for (const std::string& note : notes_of(climb))
       text += fmt::format("note         {}\n", printable(note));
+    for (const Margin& one : climb.margins) text += fmt::format("margin       {}\n", one.text);
+    if (!climb.passing.empty()) text += fmt::format("passes with  {}\n", flags_of(climb.passing));
   }
   const auto has_proof = [](const Climb& one) {
-    return std::ranges::any_of(one.rungs, &RungResult::is_judged);
+    return !one.ladder.has_margins && std::ranges::any_of(one.rungs, &RungResult::is_judged);
   };
   if (!result.findings.empty() && std::ranges::any_of(result.climbs, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
@@ -208,18 +227,29 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
                                {"seconds", one.seconds}});
     }
     for (const std::string& note : notes_of(climb)) json["notes"].push_back(note);
+    for (const Margin& one : climb.margins) {
+      const Json held = !one.held ? Json() : *one.held == no_bound ? Json("any") : Json(*one.held);
+      json["margins"].push_back(
+          {{"setting", one.key},
+           {"varied", object_of(climb.ladder.varied)},
+           {"holds", held},
+           {"text", one.text},
+           {"command", one.finding ? Json(command_text_of(*one.finding, invocation)) : Json()}});
+    }
+    if (climb.passing.empty()) continue;
+    Assignments passing = climb.ladder.varied;
+    passing.insert(passing.end(), climb.passing.begin(), climb.passing.end());
+    json["passes_with"].push_back(object_of(passing));
   }
   for (const Finding& one : result.findings) {
     const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;
-    std::vector<std::string> command = command_for(one, invocation);
-    for (std::string& word : command) word = shell_word(word);
     json["findings"].push_back(
         {{"property", one.property().name},
          {"length", one.property().length()},
          {"shortest", one.is_shortest},
          {"needs", one.needs},
          {"unsure", one.unsure},
-         {"command", fmt::format("{}", fmt::join(command, " "))},
+         {"command", command_text_of(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
   }
   json["not_varied"] = object_of(invocation.not_varied);
@@ -263,6 +293,7 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
         return &other != &one && other.is_judged && includes(other.rung, one.rung);
       };
       if (!one.is_judged || std::ranges::any_of(climb.rungs, is_larger)) continue;
+      if (climb.ladder.has_margins && one.status != Status::proved) continue;
       all.push_back({run_of(*one.proof, climb.doubts), &*one.proof});
     }
   }

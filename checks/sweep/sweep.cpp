@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
+#include "checks/sweep/margins.h"
 #include "checks/sweep/verdict.h"
 #include "properties/node/view_properties.h"
 
@@ -26,7 +27,7 @@ constexpr double side_slice = 0.1;
 constexpr double urgent_slice = 0.8;
 constexpr std::uint64_t states_of_short_hunt = 3000;
 
-struct Ended {};  // by a finding
+struct Ended {};  // by a finding, or with the last margin
 
 class Sweep {
  public:
@@ -36,6 +37,10 @@ class Sweep {
   SweepResult run(const std::vector<Assignments>& variations) {
     try {
       for (const Assignments& varied : variations) add_climb(varied);
+      if (result_.climbs[0].ladder.has_margins) {
+        in_turns(end_of_hunts, &Sweep::seek_margins);
+        throw Ended();
+      }
       in_turns(end_of_short_hunts, &Sweep::hunt_briefly);
       in_turns(end_of_proofs, &Sweep::prove);
       in_turns(end_of_hunts, &Sweep::hunt_longer);
@@ -145,6 +150,12 @@ class Sweep {
     options_.on_finding(result_.findings.emplace_back(
         refined(std::move(attempt), climb.ladder, rung, searches_, whole_ * slice_of_need)));
     if (!options_.continues || !is_any_open) throw Ended();
+  }
+
+  void seek_margins(Climb& climb, Clock::time_point end) {
+    find_margins(climb, searches_, end, [&](const Finding& finding) {
+      options_.on_finding(result_.findings.emplace_back(finding));
+    });
   }
 
   // ---- hunts

@@ -33,6 +33,14 @@ struct RungResult {
   std::string refusal = {};  // a sentence, if the rules are unfit for it
 };
 
+/// How far one bound of a lease may rise.
+struct Margin {
+  std::string key;
+  std::optional<int> held = {};         // the greatest value that is proved; `no_bound` for any
+  std::optional<Finding> finding = {};  // at the least value that is known to fail
+  std::string text = {};                // "holds while a call takes at most 1 s; at 2 s, ..."
+};
+
 /// What has become of one ladder.
 struct Climb {
   Ladder ladder;
@@ -40,6 +48,10 @@ struct Climb {
   std::set<std::string> doubts = {};      // the subjects of remarks that no proof has cleared
   Verdict verdict = Verdict::incomplete;  // without the findings
   std::string reason = {};                // why it does not hold
+  bool is_concluded = false;              // the search for margins has set these two
+  std::vector<Margin> margins = {};
+  Assignments passing =
+      {};  // after a finding: bounds under which the sweep holds, if there are any
 };
 
 struct SweepResult {

@@ -157,7 +157,7 @@ void conclude(SweepResult& result, std::size_t planned) {
   result.verdict = result.climbs.size() == planned ? Verdict::holds : Verdict::incomplete;
   if (result.verdict != Verdict::holds) result.reason = "some varied settings were not tried";
   for (Climb& climb : result.climbs) {
-    conclude(climb);
+    if (!climb.is_concluded) conclude(climb);
     if (climb.verdict == Verdict::holds || result.verdict == Verdict::expectation_not_met) continue;
     result.verdict = climb.verdict;
     const Assignments& varied = climb.ladder.varied;

@@ -156,8 +156,7 @@ class CutSearch {
   }
 
   [[nodiscard]] std::string budget_key(unsigned kind) const {
-    return fmt::format("{}{}", kit::budget_prefix,
-                       machine_.bounds().max_inputs[machine_.budgets_of(kind).front()].first);
+    return kit::budget_key(machine_.bounds().max_inputs[machine_.budgets_of(kind).front()].first);
   }
 
   // ---- words
@@ -205,8 +204,8 @@ class CutSearch {
 }  // namespace
 
 bool may_cut_behaviour(std::string_view key) {
-  return key == "max_term" || key == "max_entries" || key == "max_queue" ||
-         key.starts_with(kit::budget_prefix);
+  return key == "max_term" || key == "max_entries" || key == "max_queue" || key == "max_failures" ||
+         key == "max_ticks" || key.starts_with(kit::budget_prefix);
 }
 
 std::vector<Remark> remarks_on_cuts(const kit::Machine& machine, const kit::World& start,

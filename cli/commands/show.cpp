@@ -75,9 +75,10 @@ class ShowCommand : public Command {
     const served::Settings settings = node::settings_of(trace);
     const int servers = settings.rules->servers();
     const ServerId server = node::server_named(view_.servers, servers);
-    if (server == no_server) {
-      throw UsageError(
-          fmt::format("--format requests needs one --server, from n1 to n{}", servers));
+    const node::Environment& more = settings.rulebook->described.program->environment();
+    if (server == no_server && !(more.has_service() && view_.servers == more.service)) {
+      throw UsageError(fmt::format("--format requests needs one --server, from n1 to n{}{}",
+                                   servers, more.has_service() ? ", or " + more.service : ""));
     }
     node::Run run = node::run_of(settings, served::kit_path(trace.path));
     const std::size_t last = parse_step("--to", view_.to, shown_name(trace_), trace.length());

@@ -33,7 +33,8 @@ constexpr CommandHelp sweep_help = {
     .summary = "Find a bug without knowing its bounds, and prove what time allows",
     .notes = R"(
 The sweep goes through rungs of servers, terms, entries and crashes: short hunts on all, then
-proofs, then longer hunts. A bound that you set stays fixed.)",
+proofs, then longer hunts. A bound that you set stays fixed. For a node program with a service,
+it finds how much delay, pause and drift the lease survives.)",
     .examples = R"(
   {0} sweep --time-limit 10s --trace found.json
   {0} sweep --time-limit 10s --write-suite proved.toml)",
@@ -91,7 +92,12 @@ class SweepCommand final : public Command {
 
   [[nodiscard]] Check usual_check(const sweep::Assignments& more, const Streams& streams) const {
     Target target = target_;
-    for (const auto& [key, value] : more) target.assignments.push_back(key + "=" + value);
+    for (const auto& [key, value] : more) {
+      // A margin lies beyond the user's own bound.
+      const std::string begin = key + "=";
+      std::erase_if(target.assignments, [&](const auto& one) { return one.starts_with(begin); });
+      target.assignments.push_back(begin + value);
+    }
     Check check = check_of_target(target, streams);
     take_properties(properties_, check);
     check.allowed.merge(allowed_words(allowed_));

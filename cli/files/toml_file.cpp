@@ -75,7 +75,7 @@ void apply_setting(Settings& settings, const std::string& path, const std::strin
       settings.set(setting, checked_value(setting, node.as_integer()->get()));
     } else if (setting.type == SettingType::boolean && node.is_boolean()) {
       settings.set(setting, node.as_boolean()->get() ? 1 : 0);
-    } else if (is_word && node.is_string()) {
+    } else if ((is_word || setting.may_be_none) && node.is_string()) {
       assign_text(settings, key, node.as_string()->get());
     } else {
       reject_node(path, node,

@@ -22,6 +22,10 @@ Setting optional(Setting setting) {
   return setting;
 }
 
+bool is_own_budget(std::string_view name) {
+  return name == delay_budget || name == failure_budget || name == tick_budget;
+}
+
 int value_or_0(const Settings& settings, std::string_view key) {
   return find_setting(settings.table(), key) == nullptr ? 0 : settings[key];
 }
@@ -34,8 +38,12 @@ Setting max_queue_setting() {
 Setting budget_setting(std::string_view key) {
   return bound_setting(key, "how often this input happens in a run, at all nodes together");
 }
+std::string budget_key(std::string_view name) {
+  return is_own_budget(name) ? fmt::format("max_{}", name.substr(1, name.size() - 2))
+                             : fmt::format("{}{}", budget_prefix, name);
+}
 std::string budget_text(const std::string& name) {
-  return name == delay_budget ? "delays" : "inputs " + name;
+  return is_own_budget(name) ? name.substr(1, name.size() - 2) : "inputs " + name;
 }
 Setting max_delays_setting() {
   return optional(integer_setting(
@@ -127,8 +135,11 @@ Bounds bounds_of(const Settings& settings) {
     bounds.max_inputs.emplace_back(name, settings.get(row));
   };
   for (const Setting& row : settings.table()) {
-    if (!row.key.starts_with(budget_prefix) || settings.get(row) == no_bound) continue;
-    add_budget(row, row.key.substr(budget_prefix.size()));
+    if (settings.get(row) == no_bound) continue;
+    if (row.key.starts_with(budget_prefix)) add_budget(row, row.key.substr(budget_prefix.size()));
+    for (const std::string_view name : {failure_budget, tick_budget}) {
+      if (row.says_any && row.key == budget_key(name)) add_budget(row, name);
+    }
   }
   // A protocol may have a setting of its own with this name, and such a row is never optional.
   const Setting* const delays = find_setting(settings.table(), max_delays_setting().key);

@@ -29,8 +29,11 @@ enum class CutKind : std::uint8_t { groups, links };
 /// What a failed link does to the messages it carries.
 enum class CutMessages : std::uint8_t { lost, held };
 
-/// The budget that `max_delays` sets, among the budgets of inputs. No input has such a name.
+/// The budgets that `max_delays`, `max_failures` and `max_ticks` set, among the budgets of inputs.
+/// No input has such a name.
 inline constexpr std::string_view delay_budget = "(delays)";
+inline constexpr std::string_view failure_budget = "(failures)";
+inline constexpr std::string_view tick_budget = "(ticks)";
 
 struct Bounds {
   int servers = 0;
@@ -75,6 +78,8 @@ inline constexpr std::size_t budgets_max = 8;
 using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// The row of an input's budget. `key` begins with the prefix, and must outlive the row.
 [[nodiscard]] Setting budget_setting(std::string_view key);
+/// The key of a budget's setting: "max_inputs.timeout", or "max_delays".
+[[nodiscard]] std::string budget_key(std::string_view name);
 /// What a budget counts: "inputs timeout", or "delays".
 [[nodiscard]] std::string budget_text(const std::string& name);
 /// For protocols whose steps have choices (Protocol::choices).

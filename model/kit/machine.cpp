@@ -372,7 +372,7 @@ int Machine::service_in(const NodeEvent& what) const {
   }
   if (event.kind != Event::Kind::input) return -1;
   const InputText& input = protocol_->inputs()[event.number];
-  return input.is_common && what.node != no_server ? -1 : input.service;
+  return what.node == no_server ? input.service : input.service_of_node();
 }
 
 bool Machine::is_allowed(const World& world, const Action& action) const {

@@ -117,7 +117,10 @@ struct InputText {
   std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
   bool is_no_help = false;           // a request from outside: progress has to do without it
   bool is_delay = false;             // it takes a choice, which counts against max_delays
+  bool shows_service = false;        // of a common one: the nodes read the service as it was before
 
+  /// The service that a node's turn has; -1 for none.
+  [[nodiscard]] int service_of_node() const { return is_common && !shows_service ? -1 : service; }
   [[nodiscard]] bool is_alone() const {
     return service < 0 && !has_peer && amounts == 0 && !is_common;
   }
@@ -261,9 +264,10 @@ class Protocol {
   /// Whether values have more in them than their members say, as those of a node program do. Then
   /// only turns can make a value, or tell what a renaming does to it (`model/packed/images.h`).
   [[nodiscard]] virtual bool is_opaque() const { return false; }
-  /// Of an opaque protocol: whether all that properties see of `image` is `node` under the new
-  /// names; and the messages that its turns have sent so far.
-  [[nodiscard]] virtual bool shows_renamed(Value /*node*/, Value /*image*/,
+  /// Of an opaque protocol: whether all that properties see of `image` is `value` under the new
+  /// names, where both have these members; and the messages that its turns have sent so far.
+  [[nodiscard]] virtual bool shows_renamed(std::span<const FieldPlace> /*fields*/, Value /*value*/,
+                                           Value /*image*/,
                                            std::span<const std::uint8_t> /*to*/) const {
     return false;
   }

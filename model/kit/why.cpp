@@ -177,19 +177,20 @@ ActionConditions of_node(const Machine& machine, const World& world,
   ActionConditions all;
   if (event.kind == Event::Kind::restart) return {{opposite(is_up(machine, world, i))}, {}};
   if (is_delivery) all.enabling.push_back(is_next(machine, world, event.message));
-  all.enabling.push_back(is_up(machine, world, i));
+  const bool is_input = event.kind == Event::Kind::input;
+  const bool is_for_all = is_input && protocol.inputs()[event.number].is_for_all;
+  if (!is_for_all) all.enabling.push_back(is_up(machine, world, i));
   if (is_delivery) {
     all.enabling.push_back(link_works(world, protocol.envelope(event.message).from, i));
   }
   // Whoever is down would not say why not, nor what it would do.
-  const Value node = protocol.is_up(world.node[at(i)])
+  const Value node = is_for_all || protocol.is_up(world.node[at(i)])
                          ? world.node[at(i)]
                          : protocol.turn(i, world.node[at(i)], {Event::Kind::restart}).node;
   TurnNotes notes;
   const Outcome outcome = protocol.turn(i, node, event, &notes);
   all.enabling.insert(all.enabling.end(), notes.needs.begin(), notes.needs.end());
   all.decisions = std::move(notes.decisions);
-  const bool is_input = event.kind == Event::Kind::input;
   add_loss_of_sent(machine, world, i, !is_input, outcome, all.decisions);
   if (!is_input || !machine.bounds().needs_suspicion || !protocol.is_up(world.node[at(i)])) {
     return all;
@@ -264,9 +265,13 @@ ActionConditions conditions_of(const Machine& machine, const World& world, const
     }
     for (const std::size_t k : machine.budgets_of(action.kind)) {
       const auto& [name, most] = machine.bounds().max_inputs[k];
+      std::string_view key = "max_inputs";  // a condition keeps only a view of it
+      for (const std::string_view own : {"max_delays", "max_failures", "max_ticks"}) {
+        if (own == budget_key(name)) key = own;
+      }
       all.enabling.push_back(
           below(fmt::format("{} so far ({}) are", budget_text(name), world.spent[k]),
-                world.spent[k], name == delay_budget ? "max_delays" : "max_inputs", most));
+                world.spent[k], key, most));
     }
     return all;
   }

@@ -167,6 +167,7 @@ Declarations declarations_of(const Interpreter& interpreter) {
     input.is_common = said.flag("is_common");
     input.is_no_help = said.flag("is_no_help");
     if (input.is_common) input.chosen = "late";
+    input.shows_service = true;
     all.inputs.push_back(input);
   });
   said.each("types", [&] {

@@ -224,8 +224,8 @@ local function find_others(input)
   end
   local form = table.concat(input, ", ", 2, debug.getinfo(input.run, "u").nparams)
   if form ~= "" and form ~= "peer" and form ~= "late" and form ~= "service"
-     and form ~= "service, peer" then
-    fail("after `me` an input may take a service, `peer`, both in this order, or `late`")
+     and form ~= "service, peer" and form ~= "service, late" then
+    fail("after `me` an input may take a service, then `peer` or `late`; accepted: this order")
   end
 end
 

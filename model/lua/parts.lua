@@ -87,7 +87,7 @@ local function new_compound(kind, parts, fill, write_table)
   end
   fill(Compound, value_of_numbers)
   compounds[shape] = setmetatable({
-    kind = 0, parts = parts,
+    kind = 0, parts = parts, depth = Compound.depth,
     read = value_of_numbers,
     write = function(value, numbers, place)
       value = Compound.value_of(value)
@@ -191,7 +191,7 @@ function env.list_of(type, most)
     for k = 1, #given do type.write(given[k], numbers, place_of(k)) end
   end
   return new_compound("a list of at most " .. most, parts, function(List, value_of_numbers)
-    List.capacity = most
+    List.capacity, List.depth = most, 1 + (rawget(type, "depth") or 0)
     List.__len = function(list) return number_of[list][1] end
     List.__call = function() fail("a loop over a list is: for _, one in ipairs(LIST) do") end
     local function require_list(list)
@@ -199,30 +199,53 @@ function env.list_of(type, most)
         fail("call the methods of a list with a colon: list:after(k)")
       end
     end
-    local function part_of(list, first, last, one)  -- as another list, with `one` behind it
+    local function elements_of(list, first, last)
       if math.type(first) ~= "integer" or math.type(last) ~= "integer"
          or first < 1 or last > #list or first > last + 1 then
         fail(#list == 0 and "the list has no elements" or "the list has elements 1 to " .. #list)
       end
-      local elements, numbers = {}, {}
-      for k = first, last do elements[#elements + 1] = list[k] end
-      elements[#elements + 1] = one
+      return table.move(list, first, last, 1, {})
+    end
+    local function list_with(elements)
+      local numbers = {}
       write_list(elements, numbers)
       return value_of_numbers(numbers)
+    end
+    -- In a list of lists, `+` appends what has the depth of an element.
+    local function is_joined(one)
+      local meta = getmetatable(one)
+      return meta and rawget(meta, "depth") == List.depth
     end
     List.__add = function(list, one)
       if getmetatable(list) ~= List then fail("write list + element, in this order") end
       if one == nil then fail("a list cannot contain nil") end
-      return part_of(list, 1, #list, one)
+      local elements = elements_of(list, 1, #list)
+      local more = is_joined(one) and one or { one }
+      return list_with(table.move(more, 1, #more, #list + 1, elements))
     end
     local methods = {
       first = function(list, k)
         require_list(list)
-        return part_of(list, 1, k)
+        return list_with(elements_of(list, 1, k))
       end,
       after = function(list, k)
         require_list(list)
-        return part_of(list, math.type(k) == "integer" and k + 1 or k, #list)
+        return list_with(elements_of(list, math.type(k) == "integer" and k + 1 or k, #list))
+      end,
+      with = function(list, k, one)
+        require_list(list)
+        elements_of(list, k, k)
+        if one == nil then fail("a list cannot contain nil; accepted: list:without(k)") end
+        local elements = elements_of(list, 1, #list)
+        elements[k] = one
+        return list_with(elements)
+      end,
+      without = function(list, k)
+        require_list(list)
+        elements_of(list, k, k)
+        local elements = elements_of(list, 1, #list)
+        table.remove(elements, k)
+        return list_with(elements)
       end,
     }
     List.__index = function(list, key)
@@ -231,7 +254,7 @@ function env.list_of(type, most)
         if key > #list then return nil end
         return type.read(number_of[list], place_of(key))
       end
-      return methods[key] or fail_unknown("member of a list", key, { "first", "after" })
+      return methods[key] or fail_unknown("member of a list", key, { "first", "after", "with", "without" })
     end
     List.show = function(list)
       local texts = {}

@@ -153,6 +153,14 @@ kit::Outcome ScriptedProtocol::turn(ServerId me, kit::Value node, const kit::Eve
   kit::Outcome outcome;
   outcome.service = event.service;
   const bool is_input = event.kind == kit::Event::Kind::input;
+  if (me == no_server) {
+    outcome = own_turn(event);
+    if (notes == nullptr) return outcome;
+    const std::string_view name = services_[at(said_.inputs[event.number].service)].name;
+    notes->wants.push_back(kit::told(fmt::format("{} changes", name),
+                                     fmt::format("{} stays as it is", name), outcome.is_wanted));
+    return outcome;
+  }
   if (is_input && said_.inputs[event.number].is_common && !is_up(node)) {  // it takes no part
     outcome.is_possible = !event.chosen.is_me;
     outcome.node = node;
@@ -165,8 +173,42 @@ kit::Outcome ScriptedProtocol::turn(ServerId me, kit::Value node, const kit::Eve
     outcome.node = kit::ValueEditor(node).set(node_.back(), 1).value();
     return outcome;
   }
-  if (notes != nullptr) return run(me, node, event, notes);
-  return remembered_.turn(me, node, event, [&] { return run(me, node, event, nullptr); });
+  const auto take = [&] {
+    kit::Outcome taken = run(me, node, event, notes);
+    if (!taken.is_possible || !is_input || !said_.inputs[event.number].is_common ||
+        service_in(event).empty()) {
+      return taken;
+    }
+    const kit::Outcome own = own_turn(event);
+    if (own.is_possible && own.service == taken.service) return taken;
+    throw kit::RuleFault(fmt::format(
+        "{}: all nodes take {} together, so it changes {} once; accepted: a change that depends on "
+        "neither `me` nor `late` ({})",
+        interpreters_.borrow()->script().places.file, said_.inputs[event.number].name,
+        services_[at(said_.inputs[event.number].service)].name, told(me, node, event)));
+  };
+  return notes != nullptr ? take() : remembered_.turn(me, node, event, take);
+}
+
+// What an input of all nodes does to its service. That is a use for the input, like `wants`.
+kit::Outcome ScriptedProtocol::own_turn(const kit::Event& given) const {
+  const kit::Event event{.kind = given.kind, .number = given.number, .service = given.service};
+  return remembered_.turn(no_server, 0, event, [&] {
+    const InterpreterPool::Loan lua = interpreters_.borrow();
+    lua_State* const state = lua->state();
+    lua_pushboolean(state, 0);
+    lua_setfield(state, 1, "notes");
+    push_numbers(state, service_in(event), event.service);
+    lua->push("take_own_turn");
+    lua_pushinteger(state, event.number + 1);
+    push_numbers(state, node_, 0);
+    lua_pushvalue(state, -4);
+    kit::Outcome outcome;
+    outcome.is_possible = lua->call(3, 0);
+    if (outcome.is_possible) outcome.service = packed(state, service_in(event));
+    outcome.is_wanted = outcome.service != event.service;
+    return outcome;
+  });
 }
 
 kit::Outcome ScriptedProtocol::run(ServerId me, kit::Value node, const kit::Event& event,

@@ -94,6 +94,7 @@ class ScriptedProtocol final : public kit::Protocol {
     std::string fault;
   };
 
+  [[nodiscard]] kit::Outcome own_turn(const kit::Event& given) const;
   [[nodiscard]] kit::Outcome run(ServerId me, kit::Value node, const kit::Event& event,
                                  kit::TurnNotes* notes) const;
   [[nodiscard]] bool run_handler(Interpreter& lua, ServerId me, kit::Value node,

@@ -90,7 +90,7 @@ end
 local function begin(id, raw)
   me_number, of_me.id, of_me.raw, sent, records = id, id, raw, {}, 0
   run.is_wanted, run.is_turn, run.is_receiving, run.is_common = false, false, false, false
-  run.is_asking = false
+  run.is_asking, run.is_own_turn = false, false
   if run.notes then asked, atoms = {}, {} end
   rounds, run.sent, run.turn = 0, sent, run.turn + 1
 end
@@ -111,6 +111,21 @@ function run.take_input(place, id, raw, peer, is_late, service)
   run.heed_last_term()
   return records
 end
+-- The service's own part in an input of all nodes. The function runs for a node as it begins, which
+-- needs nothing, and which forgets what it is given.
+local bystander = setmetatable({}, {
+  kind = "the node itself (me.id is its name)",
+  __index = function(_, name) return me[name] end,
+  __newindex = function() end,
+})
+function run.take_own_turn(place, raw, service)
+  begin(1, raw)
+  run.is_turn, run.is_common, run.is_own_turn = true, true, true
+  local input = said.inputs[place]
+  services[input.service].raw = service
+  input.run(bystander, services[input.service].record, false)
+  return 0
+end
 function run.take_message(id, raw, message, hears)
   begin(id, raw)
   run.is_turn, run.is_receiving = true, true
@@ -120,6 +135,7 @@ function run.take_message(id, raw, message, hears)
   return records
 end
 function env.reset(node)  -- its volatile members as they began
+  if node == bystander then return end
   if node ~= me then fail("reset takes `me`, not %s", kind_of(node)) end
   for place, one in ipairs(said.node) do
     if not one.is_kept then of_me.raw[place] = 0 end

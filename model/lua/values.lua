@@ -526,6 +526,6 @@ end
 function env.needs(value)
   run.require_turn("needs")
   if run.notes then note(0) end
-  if not value then run.withhold() end
+  if not value and not run.is_own_turn then run.withhold() end
 end
 

@@ -81,6 +81,13 @@ std::string Copies::greet(Process& process, const std::string& hello, Deadline l
         R"(the node program answered hello with {}; accepted: {{"version": 1, "name": ...}})",
         quoted_line(heard.lines[0])));
   }
+  if (!first_greeting.empty() &&
+      Environment::of(answer) != Environment::of(object_in(first_greeting))) {
+    throw kit::ProgramFault(fmt::format(
+        "the node program answered {} with another service, tick or ages than its first hello; "
+        "accepted: the same under all settings",
+        quoted_line(hello)));
+  }
   require_no_more(process, heard, 1);
   process.greeting = hello;
   (void)process.take_log();  // what it printed so far belongs to no step

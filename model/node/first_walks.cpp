@@ -16,7 +16,8 @@ namespace {
 
 // Goes down into the member that has the most values, as long as there are objects, or lists of
 // them.
-std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect) {
+std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect,
+                           bool has_advice = true) {
   if (!answers.back()->state) {
     return "its history, since the program has no state; each delivery of a copy adds to it, so "
            "choose another network, and give each input a budget (max_inputs.NAME)";
@@ -47,6 +48,8 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
     path += (path.empty() ? "" : ".") + name;
     for (nlohmann::json& one : values) one = part_of(one, name);
   }
+  if (path.empty()) path = "state";
+  if (!has_advice) return printable("the member " + path);
   const std::size_t dot = path.rfind('.');
   // What the view shows, under whatever name, is part of the state that properties judge.
   std::set<std::map<std::string, std::uint64_t>> views;
@@ -59,8 +62,7 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
                         last.find_first_of(":(") != std::string::npos;
   const bool may_go = path.starts_with("state.") && !is_shown && !is_place;
   return printable(fmt::format(
-      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}",
-      path.empty() ? "state" : path,
+      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}", path,
       may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", last) : ""));
 }
 
@@ -94,11 +96,37 @@ struct Seen {
   static constexpr std::size_t usual_states_max = 160;
   static constexpr std::size_t repetitions_max = 1000;  // of a counter that has an end
 
-  std::set<kit::Value> locals;
+  std::map<std::uint64_t, std::size_t> locals;  // with their places among the answers
   std::vector<const Answer*> answers;
   std::map<unsigned, std::size_t> inputs;  // how many of the local states each one has brought
   std::size_t states_max = usual_states_max;
+  std::size_t returned_at = 0;  // how many answers there were at the last return to an old state
+
+  // Time takes a node through many more local states, but it keeps coming back to old ones. A clock
+  // or a version that counts up never does.
+  void note_return(std::uint64_t local) {
+    if (locals.at(local) + usual_states_max / 8 < answers.size()) returned_at = answers.size();
+  }
+  [[nodiscard]] bool goes_round() const { return 4 * returned_at > answers.size(); }
 };
+
+// The input of the program that an action is, if any.
+std::optional<unsigned> own_input(const kit::Machine& machine, const kit::Action& action) {
+  const kit::ActionKinds& kinds = machine.kinds();
+  if (!kinds.is_input(action.kind) || kinds.is_fault(action.kind)) return std::nullopt;
+  const unsigned input = kinds.input_of(action.kind);
+  const Meaning& meaning = dynamic_cast<const Rules&>(machine.protocol()).meaning_of(input);
+  return meaning.step == Meaning::Step::input ? std::optional(input) : std::nullopt;
+}
+
+// `seen` has its full number of local states, and the program has time or a service.
+Growth growth_in_time(const Seen& seen, ServerId party, const Rules& rules) {
+  if (seen.goes_round()) return {};
+  return {fmt::format("{}, at {}; keep times and versions relative, or bound the run with {}",
+                      fastest_member(seen.answers, rules.program().dialect, false),
+                      rules.environment().name_of(party),
+                      rules.environment().has_time() ? "max_ticks" : "max_inputs.NAME")};
+}
 
 // The inputs that have brought a large share of the local states.
 std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
@@ -107,7 +135,7 @@ std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
   std::vector<std::string> names;
   for (const auto& [input, count] : seen.inputs) {
     if (4 * count >= most && 16 * count >= seen.answers.size())
-      names.push_back(rules.name_of_input(input));
+      names.push_back(rules.meaning_of(input).name);
   }
   return names;
 }
@@ -117,10 +145,8 @@ Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Va
                  Seen& seen, bool is_log_bounded) {
   const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
   const Dialect& dialect = rules.program().dialect;
-  const Answer* const answer = seen.answers.emplace_back(rules.answer_in(node));
-  const kit::ActionKinds& kinds = machine.kinds();
-  const bool is_input = kinds.is_input(action.kind) && !kinds.is_fault(action.kind);
-  if (is_input) ++seen.inputs[kinds.input_of(action.kind)];
+  const Answer* const answer = seen.answers.back();
+  if (const auto input = own_input(machine, action)) ++seen.inputs[*input];
   const std::uint64_t first = rules.log_length(*seen.answers.front());
   if (!is_log_bounded && rules.log_length(*answer) >= first + endless_log(machine.bounds())) {
     return {"the log; bound it with max_entries", true};
@@ -147,15 +173,28 @@ Growth growth_on_trial(const kit::Machine& machine, const kit::Action& action, k
                        const Seen& seen) {
   constexpr std::size_t few = 8;
   const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
-  const kit::ActionKinds& kinds = machine.kinds();
-  if (!kinds.is_input(action.kind) || kinds.is_fault(action.kind)) return {};
-  const unsigned input = kinds.input_of(action.kind);
-  if (seen.inputs.at(input) != few || !machine.budgets_of(action.kind).empty() ||
-      rules.repetitions(node, input, Seen::repetitions_max) < Seen::repetitions_max) {
+  const auto input = own_input(machine, action);
+  if (!input || seen.inputs.at(*input) != few || !machine.budgets_of(action.kind).empty() ||
+      rules.repetitions(node, *input, Seen::repetitions_max) < Seen::repetitions_max) {
     return {};
   }
-  return {
-      fastest_member(seen.answers, rules.program().dialect), false, {rules.name_of_input(input)}};
+  return {fastest_member(seen.answers, rules.program().dialect),
+          false,
+          {rules.meaning_of(*input).name}};
+}
+
+// A step by chance that changes the state.
+std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& machine,
+                                                            const kit::World& world,
+                                                            std::mt19937_64& random) {
+  const Program& program = dynamic_cast<const Rules&>(machine.protocol()).program();
+  std::vector<kit::Action> actions = machine.actions_to_try(world);
+  for (; !actions.empty() && !program.is_late(); actions.pop_back()) {
+    std::swap(actions[random() % actions.size()], actions.back());
+    std::optional<kit::World> next = machine.after(world, actions.back());
+    if (next && *next != world) return std::pair(actions.back(), *std::move(next));
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -166,28 +205,35 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
   const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
   std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
   const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
+  const bool is_timed = rules.environment() != Environment{};
+  const bool has_horizon = std::ranges::count(machine.bounds().max_inputs, kit::tick_budget,
+                                              &std::pair<std::string, int>::first) > 0;
   Growth tried;  // a whole walk says more
   for (int walk = 0; walk < walks && goes_on(); ++walk) {
     kit::World world = machine.initial();
     std::array<Seen, servers_max + 1> seen;
     for (int idle = 0; idle < patience && goes_on(); ++idle) {
-      std::vector<kit::Action> actions = machine.actions_to_try(world);
-      std::optional<kit::World> next;
-      kit::Action action;
-      while (!actions.empty() && (!next || *next == world) && !rules.program().is_late()) {
-        std::swap(actions[random() % actions.size()], actions.back());
-        next = machine.after(world, action = actions.back());
-        actions.pop_back();
-      }
-      if (!next || *next == world) break;
-      world = *std::move(next);
-      for (ServerId i = 1; i <= rules.servers(); ++i) {
-        const kit::Value node = world.node[at(i)];
-        if (rules.answer_in(node) == nullptr || !seen[at(i)].locals.insert(node).second) continue;
+      const auto step = step_from(machine, world, random);
+      if (!step) break;
+      world = step->second;
+      for (ServerId i = rules.services().empty() ? 1 : no_server; i <= rules.servers(); ++i) {
+        const kit::Value value = i == no_server ? world.service[0] : world.node[at(i)];
+        const History* const now = rules.history_in(i, value);
+        Seen& here = seen[at(i)];
+        if (now == nullptr) continue;
+        if (!here.locals.emplace(now->local, here.answers.size()).second) {
+          here.note_return(now->local);
+          continue;
+        }
         idle = 0;
-        Growth growth = growth_at(machine, action, node, seen[at(i)], is_log_bounded);
+        here.answers.push_back(now->answer);
+        if (is_timed) {
+          if (here.answers.size() < Seen::usual_states_max) continue;
+          return has_horizon ? Growth() : growth_in_time(here, i, rules);
+        }
+        Growth growth = growth_at(machine, step->first, value, here, is_log_bounded);
         if (!growth.text.empty()) return growth;
-        if (tried.text.empty()) tried = growth_on_trial(machine, action, node, seen[at(i)]);
+        if (tried.text.empty()) tried = growth_on_trial(machine, step->first, value, here);
       }
     }
   }

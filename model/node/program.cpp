@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <new>
+#include <tuple>
 #include <unordered_set>
 #include <utility>
 
@@ -49,9 +50,10 @@ std::string history_text(std::span<const Request> requests) {
     const kit::Datum& what = kit::datum_of(one.what);
     std::string& text = texts.emplace_back(what.text);
     if (one.kind == Request::Kind::deliver)
-      text = fmt::format("from n{} {}", one.server, what.json);
+      text = fmt::format("from {} {}", one.party(), what.json);
+    if (one.kind == Request::Kind::tick) text = "a tick";
     if (one.kind == Request::Kind::start) {
-      text = fmt::format("start n{}", one.server);
+      text = "start " + one.party();
       if (one.what != 0) text += " with the disk " + what.json;
     }
     if (one.choice > 0) text += fmt::format(" with choice {}", one.choice);
@@ -221,7 +223,8 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
 // A copy of what the node has just taken in is idle, and so is what was idle a step ago.
 bool Program::seems_idle(const Call& call) const {
   using Guess = kit::ComingTurn::Guess;
-  if (call.request.choice > 0) return false;
+  // After a wrong guess the node would get a reply that it no longer awaits.
+  if (call.request.choice > 0 || call.request.call != 0) return false;
   if (call.guess != Guess::none) return call.guess == Guess::idle;
   int steps_back = 4;
   for (const History* way = call.from; way->before != nullptr && steps_back-- > 0;
@@ -333,12 +336,11 @@ void Program::ask(std::vector<Call> calls, FunctionRef<void()> poll) {
 // ---- tests of the program
 
 void Program::require_same_view(const History& first, const History& second) const {
-  if (first.answer->view == second.answer->view && first.answer->inputs == second.answer->inputs) {
-    return;
-  }
+  const auto offered = [](const Answer& one) { return std::tie(one.view, one.inputs, one.due); };
+  if (offered(*first.answer) == offered(*second.answer)) return;
   const auto shown = [&](const Answer& one) {
     nlohmann::json all = defined_part(one, dialect);
-    return nlohmann::json{{"view", all["view"]}, {"inputs", all["inputs"]}};
+    return nlohmann::json{{"view", all["view"]}, {"inputs", all["inputs"]}, {"due", all["due"]}};
   };
   throw kit::ProgramFault(fmt::format(
       "the node program has one state and disk, but two views or two lists of inputs: {}. The "

@@ -42,7 +42,7 @@ struct Evidence {
   std::vector<std::string> assumptions = {};
 };
 
-/// One request of a run at one of its nodes.
+/// One request of a run at one of its nodes, or at its service.
 struct Exchange {
   std::size_t step = 0;
   ServerId server = no_server;

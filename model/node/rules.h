@@ -4,23 +4,25 @@
 // read it as any other. One hidden member names the local state, or the disk of a node that is
 // down. A message is its envelope and its body.
 //
-// The kit wants to know all inputs, types of messages and members beforehand, and a program
-// declares none. So a few seeded walks collect them: the *vocabulary*. A step that needs a word
-// beyond it fails like a handler. If a run reaches such a step, the vocabulary grows, and the
-// search begins again. That is cheap, since the program keeps its rows.
+// A service (`service.h`), the calls of it (`calls.h`) and time add five kinds of inputs: Serve,
+// Return, Fail, Drop and Tick. `docs/leases.md` has their meaning.
 #pragma once
 
 #include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "model/kit/machine.h"
+#include "model/node/calls.h"
 #include "model/node/program.h"
+#include "model/node/service.h"
+#include "model/node/vocabulary.h"
 
 namespace scrutineer::kit {
 class Remembered;
@@ -28,35 +30,25 @@ class Remembered;
 
 namespace scrutineer::node {
 
-struct Vocabulary {
-  // By name: the most crash points that such a step has.
-  std::map<std::string, std::size_t> inputs, types;
-  std::size_t start_points = 0;
-  std::set<std::string> members, roles;
-  bool leads_in_term_0 = false;
-  /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads,
-  /// every member of an entry counts, and `log_start` means nothing.
-  bool is_literal = false;
-  /// By input: the most choices that it has. The empty name stands for all deliveries.
-  std::map<std::string, std::size_t> choices = {};
-
-  bool operator==(const Vocabulary&) const = default;
-  [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
-  [[nodiscard]] bool leads(std::string_view role) const;
-  [[nodiscard]] bool compacts() const { return !is_literal && has("log_start"); }
-};
-
-/// The words that steps have needed, for all rules that share them. Any thread.
-struct NeededWords {
-  std::mutex mutex;
-  Vocabulary words;
-};
-
 /// What withholds a step.
 struct StepBounds {
   kit::Bounds around;
   int max_term = 0;
   int max_entries = -1;  // none
+  CallBounds calls = {};
+  bool keeps_leaders = false;  // states remember who has ever led, as sights
+};
+
+/// What an input of the kit is to the program.
+struct Meaning {
+  enum class Step : std::uint8_t { input, restart, serve, reply, fail, drop, tick };
+  Step step = Step::input;
+  std::string name = {};  // of an input, as the program knows it
+  std::size_t slot = 0;   // of a call
+  std::size_t crash_point = 0;
+  std::size_t choice = 0;
+  std::uint64_t datum = 0;             // of the name
+  std::string_view spent_budget = {};  // the key of its budget, if that is 0
 };
 
 /// Turns throw kit::RuleFault and kit::ProgramFault. Any thread.
@@ -69,6 +61,11 @@ class Rules final : public kit::Protocol {
 
   [[nodiscard]] Program& program() const { return *program_; }
   [[nodiscard]] const Vocabulary& words() const { return words_; }
+  [[nodiscard]] const Environment& environment() const { return program_->dialect.environment; }
+  [[nodiscard]] const CallRules& calls() const { return calls_; }
+  [[nodiscard]] Pending pending_in(kit::Value node) const { return calls_.read(node_, node); }
+  /// The shortest history of a node that runs, or for `no_server` of the service; else null.
+  [[nodiscard]] const History* history_in(ServerId party, kit::Value value) const;
   /// The same rules for one story: with another source of answers, and other texts of bodies.
   [[nodiscard]] std::shared_ptr<const Rules> with(
       std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
@@ -86,20 +83,22 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] kit::CallCounts call_counts() const override { return program_->counts(); }
   /// Returns how often in a row this input of the kit changes the node, up to `most`.
   [[nodiscard]] std::size_t repetitions(kit::Value node, unsigned input, std::size_t most) const;
-  /// The input's name as the program knows it; empty for a restart.
-  [[nodiscard]] const std::string& name_of_input(unsigned input) const {
-    return meanings_[input].name;
-  }
+  [[nodiscard]] const Meaning& meaning_of(unsigned input) const { return meanings_[input]; }
   /// How many entries the log has, with the ones that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
-  [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
+  /// Most turns with a service ask the program nothing, so there may be more.
+  [[nodiscard]] std::size_t turns_max() const override {
+    return std::size_t{1} << (service_ ? 20U : 17U);
+  }
   [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
   [[nodiscard]] std::uint64_t bytes() const override { return program_->bytes(); }
   [[nodiscard]] std::optional<std::set<kit::Cut>> known_cuts() const override;
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
   [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return inputs_; }
-  [[nodiscard]] std::span<const kit::ServiceText> services() const override { return {}; }
+  [[nodiscard]] std::span<const kit::ServiceText> services() const override {
+    return service_ ? std::span(&service_->text(), 1) : std::span<const kit::ServiceText>();
+  }
   [[nodiscard]] std::span<const std::string_view> types() const override { return types_; }
   [[nodiscard]] int service_of(unsigned) const override { return -1; }
   [[nodiscard]] unsigned orders() const override { return 0; }
@@ -107,8 +106,8 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] std::string_view record_name() const override { return "elected"; }
   [[nodiscard]] std::string record_text(unsigned k) const override;
   [[nodiscard]] int term_of_record(unsigned k) const override;
-  [[nodiscard]] std::span<const std::string_view> sights() const override { return {}; }
-  [[nodiscard]] unsigned seen_in(std::span<const int>) const override { return 0; }
+  [[nodiscard]] std::span<const std::string_view> sights() const override { return sights_; }
+  [[nodiscard]] unsigned seen_in(std::span<const int> signals) const override;
   [[nodiscard]] std::span<const kit::FieldPlace> mark_fields() const override { return mark_; }
   [[nodiscard]] std::string_view mark_name() const override { return "decided"; }
   [[nodiscard]] std::span<const kit::FieldPlace> node_fields() const override { return node_; }
@@ -134,57 +133,54 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] int company(kit::Value) const override { return 0; }
   [[nodiscard]] bool tears(unsigned type) const override { return torn_types_[type]; }
   [[nodiscard]] std::size_t crash_points() const override { return delivery_points_; }
-  [[nodiscard]] std::size_t choices() const override { return choices_of(""); }
+  [[nodiscard]] std::size_t choices() const override { return words_.choices_of(""); }
   [[nodiscard]] std::string_view torn_name() const override { return "CrashInReceive"; }
   [[nodiscard]] bool is_used(unsigned) const override { return true; }
   [[nodiscard]] bool is_opaque() const override { return true; }
-  [[nodiscard]] bool shows_renamed(kit::Value node, kit::Value image,
+  [[nodiscard]] bool shows_renamed(std::span<const kit::FieldPlace> fields, kit::Value value,
+                                   kit::Value image,
                                    std::span<const std::uint8_t> to) const override;
 
  private:
-  // What an input of the kit is to the program.
-  struct Meaning {
-    std::string name;  // empty for a restart
-    std::uint64_t datum = 0;
-    std::size_t crash_point = 0;
-    std::size_t choice = 0;
-    std::string_view spent_budget = {};  // the key of its budget, if that is 0
-  };
+  class Turn;  // in `turns.cpp`, with all else that takes a step
+  enum MessageMember : std::uint8_t { of_type, of_term, of_from, of_to, of_body };
 
-  [[nodiscard]] std::size_t choices_of(const std::string& input) const;
+  [[nodiscard]] Vocabulary with_first_words(Vocabulary words);
   [[nodiscard]] std::string bound_in(const Answer& answer) const;
+  void add_input(Meaning meaning, std::string called, std::string_view budget);
   void list_inputs();
   void list_members();
   [[nodiscard]] const kit::FieldPlace& panic() const { return node_.end()[-3]; }
   [[nodiscard]] const kit::FieldPlace& up() const { return node_.end()[-2]; }
   [[nodiscard]] const kit::FieldPlace& hidden() const { return node_.back(); }
-  [[nodiscard]] Exchange exchange_of(ServerId me, kit::Value node, const kit::Event& event) const;
-  [[nodiscard]] const History* row_of(const Exchange& asked, kit::Value node) const;
-  [[nodiscard]] kit::Outcome run(ServerId me, kit::Value node, const kit::Event& event,
-                                 kit::TurnNotes* notes) const;
+  [[nodiscard]] Request first_request(ServerId party) const;
   [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;
   [[nodiscard]] bool is_beyond_entries(const Answer& answer) const;
-  [[nodiscard]] kit::Outcome outcome_of(const History& row, kit::Value node) const;
+  [[nodiscard]] kit::Outcome outcome_of(const History& row, kit::Value node, Pending pending) const;
   void add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const;
-  [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk) const;
+  [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk,
+                                       Pending pending) const;
   [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
+  [[nodiscard]] kit::Value with_pending(kit::ValueEditor node, const Pending& pending) const;
+  void add_calls(const History& row, std::size_t count, Pending& pending) const;
   void add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const;
-  void add_words(const History& row, Vocabulary& words) const;
-  void add_choices(const History& row, Vocabulary& words) const;
-  using WordsOf = void (Rules::*)(const History&, Vocabulary&) const;
-  void require_words(const History& row, WordsOf add = &Rules::add_words) const;
+  using AddWords = void (Vocabulary::*)(const History&, const kit::Bounds&);
+  void require_words(const History& row, AddWords add = &Vocabulary::add) const;
 
   std::shared_ptr<Program> program_;
   StepBounds bounds_;
   std::shared_ptr<NeededWords> needed_;
-  Vocabulary words_;
   std::uint64_t settings_;
   kit::Extent extent_;
+  std::uint64_t service_name_;  // a datum
+  Vocabulary words_;
+  CallRules calls_;
+  std::optional<Service> service_;
 
   std::deque<std::string> texts_;  // of the views below
   std::vector<kit::InputText> inputs_;
   std::vector<Meaning> meanings_;  // by input
-  std::vector<std::string_view> types_, roles_;
+  std::vector<std::string_view> types_, roles_, sights_;
   std::vector<bool> torn_types_, leading_roles_;
   std::size_t delivery_points_ = 0;
   std::vector<std::string> members_;  // by member of a node: its name in the view

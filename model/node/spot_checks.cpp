@@ -226,7 +226,8 @@ class SpotChecks {
     std::string& name = names_[request.what];
     if (!name.empty()) return name;
     const std::string& text = kit::datum_of(request.what).json;
-    return name = request.kind == Request::Kind::input ? text : type_of_body(object_in(text));
+    const bool has_body = request.kind == Request::Kind::deliver && request.what != 0;
+    return name = has_body ? type_of_body(object_in(text)) : text;
   }
 
   // The shortest ways first: they have the plainest values.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/format.h>
@@ -46,10 +47,38 @@ const json& list_in(const json& object, const char* name) {
   return list;
 }
 
-ServerId server_in(const json& value, std::string_view where, int servers) {
+ServerId server_in(const json& value, std::string_view where, int servers,
+                   const std::string& service = "") {
   const ServerId i = value.is_string() ? server_named(value.get<std::string>(), servers) : 0;
-  if (i == no_server) reject(where, value, fmt::format("a name from \"n1\" to \"n{}\"", servers));
-  return i;
+  if (i != no_server || (!service.empty() && value == service)) return i;
+  reject(where, value,
+         fmt::format(R"(a name from "n1" to "n{}"{})", servers,
+                     service.empty() ? "" : fmt::format(R"(, or "{}")", service)));
+}
+
+std::set<std::string> names_in(const json& all, const char* list) {
+  std::set<std::string> names;
+  for (const json& name : list_in(all, list)) {
+    if (!name.is_string() || name == json(""))
+      reject(fmt::format("one of {}", list), name, "a name");
+    names.insert(name.get<std::string>());
+  }
+  return names;
+}
+
+Sent message_in(const json& one, const Dialect& dialect) {
+  if (!one.is_object() || !member_of(one, "body").is_object()) {
+    reject("a message of send", one, R"({"dest": NAME, "body": {...}})");
+  }
+  Sent sent = sent_of(server_in(member_of(one, "dest"), "a dest of send", dialect.servers,
+                                dialect.environment.service),
+                      one["body"]);
+  sent.body = number_of_json(one["body"]);
+  if (const json& call = member_of(one, "call"); sent.to == no_server && !call.is_null()) {
+    if (!call.is_string()) reject("a call of send", call, "a name");
+    sent.call = call.get<std::string>();
+  }
+  return sent;
 }
 
 std::uint64_t count_in(const json& value, std::string_view where) {
@@ -119,17 +148,14 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
     answer.choices = count_in(choices, "choices");
   }
   read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);
-  for (const json& one : list_in(all, "send")) {
-    if (!one.is_object() || !member_of(one, "body").is_object()) {
-      reject("a message of send", one, R"({"dest": NAME, "body": {...}})");
-    }
-    const ServerId to = server_in(member_of(one, "dest"), "a dest of send", dialect.servers);
-    answer.sent.emplace_back(sent_of(to, one["body"])).body = number_of_json(one["body"]);
+  for (const json& one : list_in(all, "send")) answer.sent.push_back(message_in(one, dialect));
+  answer.inputs = names_in(all, "inputs");
+  // Any other program may have its own use for this name.
+  if (dialect.environment != Environment{}) answer.due = names_in(all, "due");
+  if (!answer.due.empty() && !dialect.environment.has_time()) {
+    reject("due", all["due"], R"(only after "tick": "1s" in the answer to hello)");
   }
-  for (const json& name : list_in(all, "inputs")) {
-    if (!name.is_string() || name == json("")) reject("one of inputs", name, "a name");
-    answer.inputs.insert(name.get<std::string>());
-  }
+  answer.inputs.insert(answer.due.begin(), answer.due.end());
   answer.disk = number_of_json(member_of(all, "disk"));
   for (const json& point : list_in(all, "crash_points")) {
     if (!point.is_object()) reject("a crash point", point, R"({"sent": NUMBER, "disk": ...})");
@@ -151,7 +177,8 @@ std::uint64_t hash_of(const Answer& answer) {
       fmt::format("{} {} {} {} {} {}", answer.panic.has_value(), answer.fault,
                   answer.state.value_or(0), answer.disk, answer.inputs, answer.bound);
   for (const auto& [name, value] : answer.view) text += fmt::format(" {}={}", name, value);
-  for (const Sent& one : answer.sent) text += fmt::format(" {}<{}", one.to, one.body);
+  for (const Sent& one : answer.sent) text += fmt::format(" {}<{}{}", one.to, one.body, one.call);
+  if (!answer.due.empty()) text += fmt::format(" {}", answer.due);
   if (answer.choices > 0) text += fmt::format(" ?{}", answer.choices);
   for (const CrashPoint& one : answer.crash_points)
     text += fmt::format(" {}!{}", one.sent, one.disk);
@@ -212,25 +239,80 @@ std::string quoted_line(std::string_view line) {
   return fmt::format("'{}'", printable(beginning_of(line.substr(0, line.find('\n')), 200)));
 }
 
+Environment Environment::of(const json& greeting) {
+  const auto refuse = [&](const char* name, std::string_view accepted) {
+    throw kit::ProgramFault(
+        fmt::format("the node program's answer to hello is wrong: {} is {}; accepted: {}", name,
+                    printable(beginning_of(text_of_json(greeting[name]), 80)), accepted));
+  };
+  Environment all;
+  const json& service = member_of(greeting, "service");
+  const json& tick = member_of(greeting, "tick");
+  const json& ages = member_of(greeting, "ages");
+  if (tick.is_string()) all.tick = printable(beginning_of(tick.get<std::string>(), 40));
+  if (!service.is_string()) return all;
+  all.service = service;
+  if (identifier_of(all.service) != all.service || server_named(all.service) != no_server) {
+    refuse("service", R"(a name of letters, digits and _ that no node has, such as "store")");
+  }
+  if (!tick.is_null() && !all.has_time()) refuse("tick", R"(a text such as "1s" or "500ms")");
+  if (!ages.is_null() && !ages.is_boolean() && !(ages.is_number_unsigned() && ages <= 255)) {
+    refuse("ages", "true, false, or the greatest age that matters, up to 255");
+  }
+  if (ages == true) all.age_max = exact_ages;
+  if (ages.is_number()) all.age_max = ages;
+  return all;
+}
+
+std::string Environment::name_of(ServerId party) const {
+  return party == no_server ? service : fmt::format("n{}", party);
+}
+
+std::string Environment::time_text(std::size_t ticks) const {
+  const std::size_t digits = tick.find_first_not_of("0123456789.");
+  const std::size_t unit = tick.find_first_not_of(' ', digits);
+  if (digits == 0 || unit == tick.npos || tick.find_first_of("0123456789", unit) != tick.npos) {
+    return fmt::format("{} tick{}", ticks, ticks == 1 ? "" : "s");
+  }
+  return fmt::format("{:.9g} {}", std::strtod(tick.c_str(), nullptr) * static_cast<double>(ticks),
+                     tick.substr(unit));
+}
+
+std::string Request::party() const {
+  return service == 0 ? fmt::format("n{}", server)
+                      : json::parse(kit::datum_of(service).json).get<std::string>();
+}
+
 std::string Request::line(bool is_replay, std::string_view text) const {
   if (text.empty()) text = kit::datum_of(what).json;
   std::string end = is_replay ? R"(,"replay":true})" : "}";
   if (choice > 0) end.insert(0, fmt::format(R"(,"choice":{})", choice));
+  if (age != 0) end.insert(0, fmt::format(R"(,"age":{})", age));
+  if (kind == Kind::tick) return R"({"type":"tick")" + end;
   if (kind == Kind::input) return fmt::format(R"({{"type":"input","name":{}{})", text, end);
+  std::string who = service == 0 ? fmt::format(R"("n{}")", server) : kit::datum_of(service).json;
+  if (call != 0) who += R"(,"call":)" + kit::datum_of(call).json;
   return kind == Kind::start
-             ? fmt::format(R"({{"type":"start","node":"n{}","disk":{}{})", server, text, end)
-             : fmt::format(R"({{"type":"deliver","src":"n{}","body":{}{})", server, text, end);
+             ? fmt::format(R"({{"type":"start","node":{},"disk":{}{})", who, text, end)
+             : fmt::format(R"({{"type":"deliver","src":{},"body":{}{})", who, text, end);
 }
 
 Request Request::of(const json& all) {
   const std::size_t choice = all.value("choice", std::size_t{0});
+  if (all.at("type") == "tick") return {Kind::tick};
   if (all.at("type") == "input") {
     return {Kind::input, no_server, number_of_json(all.at("name")), choice};
   }
   const bool is_start = all.at("type") == "start";
+  const json& who = all.at(is_start ? "node" : "src");
+  const ServerId server = server_named(who.get<std::string>());
   return {is_start ? Kind::start : Kind::deliver,
-          server_named(all.at(is_start ? "node" : "src").get<std::string>()),
-          number_of_json(all.at(is_start ? "disk" : "body")), choice};
+          server,
+          number_of_json(all.at(is_start ? "disk" : "body")),
+          choice,
+          server == no_server ? number_of_json(who) : 0,
+          number_of_json(member_of(all, "call")),
+          all.value("age", 0)};
 }
 
 const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal) {
@@ -332,6 +414,7 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
   if (!answer.bound.empty()) part["bound"] = answer.bound;
   if (answer.choices > 0) part["choices"] = answer.choices;
   part["inputs"] = answer.inputs;
+  if (!answer.due.empty()) part["due"] = answer.due;
   return part;
 }
 
@@ -363,10 +446,11 @@ std::string visible_difference(const Answer& now, const Answer& old, bool only_v
       if (other.view.contains(name)) part["view"][name] = all["view"][name];
     }
     if (only_view) return part;
+    part["due"] = one.due;
     std::vector<Sent> sent = one.sent;
     std::ranges::stable_sort(sent, {}, &Sent::to);
     for (const Sent& message : sent) {
-      part["send"].push_back({{"dest", fmt::format("n{}", message.to)},
+      part["send"].push_back({{"dest", Environment{"the service"}.name_of(message.to)},
                               {"body", json::parse(kit::datum_of(message.body).json)}});
     }
     return part;

@@ -37,13 +37,38 @@ void leave_out(nlohmann::json& value, const std::set<std::string>& names);
 /// The beginning of a line, in quotes, and safe to print.
 [[nodiscard]] std::string quoted_line(std::string_view line);
 
+/// What the answer to hello adds to the nodes. The service has the number `no_server`.
+struct Environment {
+  std::string service = {};  // its name; empty if there is none
+  std::string tick = {};     // how long one takes, as a text; empty if there is no time
+  int age_max = 0;           // greater ages count as this one; 0 if nobody asks for ages
+
+  /// A call cannot grow older within any finite `max_delay` and `max_drift`.
+  static constexpr int exact_ages = 511;
+
+  /// Throws kit::ProgramFault.
+  [[nodiscard]] static Environment of(const nlohmann::json& greeting);
+  [[nodiscard]] bool has_service() const { return !service.empty(); }
+  [[nodiscard]] bool has_time() const { return !tick.empty(); }
+  /// "n2", or the name of the service.
+  [[nodiscard]] std::string name_of(ServerId party) const;
+  /// So many ticks in the program's unit: "1500 ms".
+  [[nodiscard]] std::string time_text(std::size_t ticks) const;
+  bool operator==(const Environment&) const = default;
+};
+
 struct Request {
-  enum class Kind : std::uint8_t { start, input, deliver };
+  enum class Kind : std::uint8_t { start, input, deliver, tick };
   Kind kind = Kind::start;
   ServerId server = no_server;  // who starts, or who has sent
   std::uint64_t what = 0;       // a datum: the disk, the name of the input, or the body
   std::size_t choice = 0;       // from 1 on: which other way the step takes
+  std::uint64_t service = 0;    // the datum of its name, if it starts or has sent
+  std::uint64_t call = 0;       // of a reply: the datum of the call's name
+  int age = 0;                  // of a call or a reply
 
+  /// The name of whoever starts, or has sent.
+  [[nodiscard]] std::string party() const;
   /// Without the end of the line. `text` is `what` as the program wrote it, if that is known.
   [[nodiscard]] std::string line(bool is_replay = false, std::string_view text = {}) const;
   /// The inverse of `line`. Throws nlohmann's exceptions.
@@ -52,10 +77,11 @@ struct Request {
 };
 
 struct Sent {
-  ServerId to = no_server;
+  ServerId to = no_server;  // `no_server` for a call of the service
   std::uint64_t body = 0;
   std::string type = {};   // an identifier
   std::uint64_t term = 0;  // of the body, if it has one that is small
+  std::string call = {};   // the name of a call
 };
 
 struct CrashPoint {
@@ -97,8 +123,9 @@ struct Answer {
 
   std::optional<std::uint64_t> state = {};         // a hash
   std::map<std::string, std::uint64_t> view = {};  // data
-  std::vector<Sent> sent = {};  // by receiver, unless crash points give their order a meaning
-  std::set<std::string> inputs = {};
+  std::vector<Sent> sent = {};        // by receiver, unless crash points give their order a meaning
+  std::set<std::string> inputs = {};  // with the ones that are due
+  std::set<std::string> due = {};
   std::uint64_t disk = 0;
   std::vector<CrashPoint> crash_points = {};
   std::size_t choices = 0;  // in how many other ways the step could have gone
@@ -115,6 +142,11 @@ struct Answer {
   std::uint64_t whole_state = 0;  // a hash of `state` with the members that are left out, if any
 
   [[nodiscard]] std::string line() const;
+  /// The datum of this member of the view; 0 if it is absent.
+  [[nodiscard]] std::uint64_t shown(const std::string& member) const {
+    const auto found = view.find(member);
+    return found == view.end() ? 0 : found->second;
+  }
   [[nodiscard]] bool goes_on() const { return !panic && fault.empty(); }
 };
 
@@ -123,6 +155,7 @@ struct Dialect {
   int servers = 0;
   std::set<std::string> left_out = {};  // names of members that are no part of `state`
   bool has_hashes = false;              // `state` is its hash already, as in a trace file
+  Environment environment = {};
 };
 
 /// Throws kit::ProgramFault, which quotes the line, unless it is a JSON object.

@@ -319,18 +319,22 @@ class Tables::Survey {
     return !row.is_possible() && row.gain == kind.gain;
   }
 
+  [[nodiscard]] ComingTurn turn_of(const Call& call) const {
+    const Group& group = *call.group;
+    ComingTurn turn{group.what.node, found_locals(group.what.node)[call.local], group.what.event};
+    if (group.service >= 0) turn.event.service = service_values(group.service)[call.service_state];
+    return turn;
+  }
+
   void make_calls() {
     // Limits are heeded between pieces, and one interpreted call may take up to a second.
     const std::size_t piece = protocol_.turns_max() <= slow_turns ? 1 : 32;
     const auto call_piece = [&](std::size_t p) {
       for (std::size_t k = p * piece; k < std::min(calls_.size(), (p + 1) * piece); ++k) {
         Call& call = calls_[k];
-        const ServerId i = call.group->what.node;
-        Event event = call.group->what.event;
-        const int service = call.group->service;
-        if (service >= 0) event.service = service_values(service)[call.service_state];
-        const Value before = found_locals(i)[call.local];
-        call.has_failed = fails([&] { outcomes_[k] = protocol_.turn(i, before, event); });
+        const ComingTurn one = turn_of(call);
+        call.has_failed =
+            fails([&] { outcomes_[k] = protocol_.turn(one.me, one.node, one.event); });
         if (call.has_failed || protocol_.is_opaque()) require_few_runaways(protocol_);
       }
     };
@@ -339,10 +343,7 @@ class Tables::Survey {
     TableWork* const work = TableWork::current();
     if (work != nullptr && protocol_.is_opaque()) {
       std::vector<ComingTurn> turns;
-      for (const Call& call : calls_) {
-        const auto& [i, event] = call.group->what;
-        turns.push_back({i, found_locals(i)[call.local], event});
-      }
+      for (const Call& call : calls_) turns.push_back(turn_of(call));
       work->prepare(protocol_, std::move(turns));
     }
     if (work != nullptr) {

@@ -27,7 +27,10 @@ void require_few_rows(const Known& known, std::size_t rows_max) {
 Images::Images(const Machine& machine, const Known& known, const NewNames& to)
     : machine_(machine), rules_(machine.protocol()), to_(to) {
   if (!rules_.is_opaque()) return;
-  are_found_ = follow(known) && is_one_to_one(messages_, known.messages.size()) &&
+  // What the nodes have shown together names them, and nobody renames that.
+  are_found_ = (rules_.sights().empty() || std::ranges::is_sorted(to)) && follow(known) &&
+               is_one_to_one(service_, known.services[0].size()) &&
+               is_one_to_one(messages_, known.messages.size()) &&
                is_one_to_one(marks_, known.marks.size());
   for (ServerId i = 1; i <= rules_.servers(); ++i) {
     are_found_ = are_found_ && is_one_to_one(locals_[at(i)], known.locals[at(i)].size());
@@ -36,6 +39,9 @@ Images::Images(const Machine& machine, const Known& known, const NewNames& to)
 
 Value Images::of_node(ServerId i, Value node) const {
   return rules_.is_opaque() ? locals_[at(i)].at(node) : renamed(rules_.node_fields(), node, to_);
+}
+Value Images::of_service(std::size_t k, Value state) const {
+  return rules_.is_opaque() ? service_.at(state) : renamed(rules_.services()[k].fields, state, to_);
 }
 Value Images::of_message(Value message) const {
   return rules_.is_opaque() ? messages_.at(message)
@@ -51,25 +57,36 @@ bool Images::add_to(Known& known) const {
     for (const auto& [value, image] : map) is_any_new |= set.insert(image).second;
   };
   for (std::size_t i = 1; i < locals_.size(); ++i) add(locals_[i], known.locals[to_[i]]);
+  add(service_, known.services[0]);
   add(messages_, known.messages);
   add(marks_, known.marks);
   return is_any_new;
 }
 
-// Returns false as soon as a turn has no image.
-bool Images::follow(const Known& known) {
+// The events with the service come with each of its states.
+void Images::list_events() {
+  met_[no_server].emplace_back(0, 0);
   for (ServerId i = 1; i <= rules_.servers(); ++i) {
     for (unsigned k = 0; k < rules_.inputs().size(); ++k) {
+      if (rules_.inputs()[k].service_of_node() >= 0) continue;
       events_[at(i)].push_back({Event::Kind::input, k});
+      if (!rules_.inputs()[k].is_common) continue;
+      events_[at(i)].emplace_back(Event{Event::Kind::input, k}).chosen.is_me = true;
     }
     if (machine_.bounds().max_crashes > 0) events_[at(i)].push_back({Event::Kind::crash});
     events_[at(i)].push_back({Event::Kind::restart});
   }
+}
+
+// Returns false as soon as a turn has no image.
+bool Images::follow(const Known& known) {
+  list_events();
+  if (!rules_.services().empty() && !pair_up_service(known, 0, 0)) return false;
   for (ServerId i = 1; i <= rules_.servers(); ++i) {
     if (!pair_up(known, i, rules_.begin(i), rules_.begin(to_[at(i)]))) return false;
   }
   TableWork* const work = TableWork::current();
-  for (int resting = 0, i = 1; resting < rules_.servers(); i = i % rules_.servers() + 1) {
+  for (int resting = 0, i = 1; resting <= rules_.servers(); i = (i + 1) % (rules_.servers() + 1)) {
     std::vector<Turn> turns = open_turns(i);
     resting = turns.empty() ? resting + 1 : 0;
     const auto take = [&](std::size_t k) {
@@ -91,9 +108,12 @@ bool Images::follow(const Known& known) {
       if (one.event.kind == Event::Kind::delivery || one.event.kind == Event::Kind::torn) {
         one.event.message = of_message(one.event.message);
       }
+      if (has_service(one)) one.event.service = of_service(0, one.event.service);
+      const Value before = i == no_server ? 0 : of_node(i, one.before);
       Outcome there;
-      if (fails([&] { there = rules_.turn(to_[at(i)], of_node(i, one.before), one.event); }) ||
-          !there.is_possible || !pair_up(known, i, one.outcome, there)) {
+      if (fails([&] { there = rules_.turn(to_[at(i)], before, one.event); }) ||
+          !there.is_possible || (i != no_server && !pair_up(known, i, one.outcome, there)) ||
+          (has_service(one) && !pair_up_service(known, one.outcome.service, there.service))) {
         return false;
       }
     }
@@ -117,8 +137,21 @@ bool Images::brings_any(const Known& known, const Turn& turn) const {
   const Outcome& outcome = turn.outcome;
   return outcome.is_possible &&
          (is_open(known.locals[at(turn.node)], locals_[at(turn.node)])(outcome.node) ||
+          (has_service(turn) && is_open(known.services[0], service_)(outcome.service)) ||
           std::ranges::any_of(outcome.sent, is_open(known.messages, messages_)) ||
           std::ranges::any_of(outcome.marks, is_open(known.marks, marks_)));
+}
+
+bool Images::pair_up_service(const Known& known, Value here, Value there) {
+  if (!known.services[0].contains(here) || !service_.emplace(here, there).second) return true;
+  for (unsigned k = 0; k < rules_.inputs().size(); ++k) {
+    const Event event{.kind = Event::Kind::input, .number = k, .service = here};
+    for (ServerId i = no_server; i <= rules_.servers(); ++i) {
+      const bool takes_part = i != no_server || rules_.inputs()[k].is_common;
+      if (takes_part && machine_.service_in({i, event}) >= 0) events_[at(i)].push_back(event);
+    }
+  }
+  return rules_.shows_renamed(rules_.services()[0].fields, here, there, to_);
 }
 
 bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcome there) {
@@ -126,7 +159,7 @@ bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcom
     return false;
   if (known.locals[at(i)].contains(here.node) &&
       locals_[at(i)].emplace(here.node, there.node).second) {
-    if (!rules_.shows_renamed(here.node, there.node, to_)) return false;
+    if (!rules_.shows_renamed(rules_.node_fields(), here.node, there.node, to_)) return false;
     met_[at(i)].emplace_back(here.node, 0);
   }
   for (const Value message : here.sent) {

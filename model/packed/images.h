@@ -1,9 +1,10 @@
-// What a renaming of the servers makes of local states, messages and marks.
+// What a renaming of the servers makes of local states, states of services, messages and marks.
 //
 // For most protocols that follows from the kinds of the members. A node program keeps its state to
 // itself, so there it follows by induction. The image of a local state is the state that the
 // renamed node reaches by the renamed history. The image of a message is what the renamed turn
-// sends to the renamed receiver; the messages to one receiver pair up in order.
+// sends to the renamed receiver; the messages to one receiver pair up in order. A node program
+// has at most one service, whose images follow in the same way.
 //
 // One way to each value is enough for that. Whether all other turns agree is for `Symmetry` to say.
 #pragma once
@@ -28,6 +29,7 @@ class Images {
   [[nodiscard]] bool are_found() const { return are_found_; }
   // REQUIRES of these: are_found().
   [[nodiscard]] Value of_node(ServerId i, Value node) const;
+  [[nodiscard]] Value of_service(std::size_t k, Value state) const;
   [[nodiscard]] Value of_message(Value message) const;
   [[nodiscard]] Value of_mark(Value mark) const;
   /// Returns whether any image is new there.
@@ -42,19 +44,24 @@ class Images {
   };
   using Map = std::map<Value, Value>;
 
+  void list_events();
   bool follow(const Known& known);
   [[nodiscard]] std::vector<Turn> open_turns(ServerId i);
   [[nodiscard]] bool brings_any(const Known& known, const Turn& turn) const;
   bool pair_up(const Known& known, ServerId i, const Outcome& here, Outcome there);
+  bool pair_up_service(const Known& known, Value here, Value there);
+  [[nodiscard]] bool has_service(const Turn& turn) const {
+    return machine_.service_in({turn.node, turn.event}) >= 0;
+  }
 
   const Machine& machine_;
   const Protocol& rules_;
   NewNames to_;
   bool are_found_ = true;
   std::array<Map, servers_max + 1> locals_;
-  Map messages_, marks_;
+  Map service_, messages_, marks_;
   // By node, in the order in which they got their images: its local states, each with the number
-  // of events that it has met, and its events.
+  // of events that it has met, and its events. The service takes its own turns as `no_server`.
   std::array<std::vector<std::pair<Value, std::size_t>>, servers_max + 1> met_;
   std::array<std::vector<Event>, servers_max + 1> events_;
 };

@@ -162,6 +162,11 @@ class PackedModel {
   void steps_from(unsigned kind, const State& s, const Parent& p, Sink& sink) const;
   /// Events in which others take part. These and the following are few, so they are compiled once.
   void shared_inputs(unsigned first, const State& s, const Parent& p, AnySink sink) const;
+  /// The number of the service's state that a node's turn in this input has; 0 without one.
+  [[nodiscard]] std::size_t service_for(const InputText& text, const State& s) const {
+    const int service = text.service_of_node();
+    return service < 0 ? 0 : tables_->layout().service[at(service)].read(s);
+  }
   void shared(const State& s, const Parent& p, std::size_t i, int service,
               const SharedEffects& effects, const Action& action, AnySink sink) const;
   void common_input(const State& s, const Parent& p, unsigned input, AnySink sink) const;
@@ -573,8 +578,7 @@ void PackedModel<Count>::shared_inputs(unsigned first, const State& s, const Par
       common_input(s, p, input, sink);
       continue;
     }
-    const std::size_t service =
-        text.service < 0 ? 0 : tables_->layout().service[at(text.service)].read(s);
+    const std::size_t service = service_for(text, s);
     for (std::size_t i = 1; i <= servers_; ++i) {
       if ((may_share_[i][p.local[i]] & bit_of_input(kind)) == 0) continue;
       const std::span<const SharedEffects> all = tables_->of_shared(input, id(i));
@@ -614,12 +618,13 @@ void PackedModel<Count>::common_input(const State& s, const Parent& p, unsigned 
   // Whoever may be chosen, and who has to be.
   std::uint64_t may = 0;
   std::uint64_t must = 0;
+  const std::size_t shown = service_for(text, s);
   for (std::size_t i = 1; i <= servers_; ++i) {
     const std::span<const SharedEffects> all = tables_->of_shared(input, id(i));
     const std::uint64_t bit = std::uint64_t{1} << (i - 1);
     const bool tries_all = tables_->has_marks();  // as the machine does, so that both meet the same
-    if (!text.chosen.empty() && (tries_all || all[1][0][p.local[i]].is_possible())) may |= bit;
-    if (!tries_all && !all[0][0][p.local[i]].is_possible()) must |= bit;
+    if (!text.chosen.empty() && (tries_all || all[1][shown][p.local[i]].is_possible())) may |= bit;
+    if (!tries_all && !all[0][shown][p.local[i]].is_possible()) must |= bit;
   }
   for (std::uint64_t chosen = 0;; chosen = (chosen - may) & may) {
     if ((must & ~chosen) == 0) {
@@ -634,9 +639,10 @@ void PackedModel<Count>::taken_by_all(const State& s, const Parent& p, unsigned 
                                       ServerSet chosen, int signal, AnySink sink) const {
   State next = s;
   bool is_wanted = false;
+  const std::size_t shown = service_for(input_texts_[input], s);
   for (std::size_t i = 1; i <= servers_; ++i) {
     const std::size_t way = Tables::place_of({chosen.contains(id(i)), signal, 0});
-    const SharedEffect& effect = tables_->of_shared(input, id(i))[way][0][p.local[i]];
+    const SharedEffect& effect = tables_->of_shared(input, id(i))[way][shown][p.local[i]];
     if (!may_take(effect, s)) return;
     is_wanted = is_wanted || effect.is_wanted;
     next = moved(next, i, p.local[i], effect, p.lost);

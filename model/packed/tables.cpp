@@ -191,6 +191,9 @@ Known Tables::known() const {
   for (ServerId i = 1; i <= bounds().servers; ++i) {
     all.locals[at(i)].insert(locals(i).begin(), locals(i).end());
   }
+  for (std::size_t k = 0; k < services_max; ++k) {
+    all.services[k].insert(services_[k].values.begin(), services_[k].values.end());
+  }
   for (const Letter& letter : messages_) all.messages.insert(letter.value);
   all.marks.insert(marks_.begin(), marks_.end());
   return all;
@@ -199,6 +202,9 @@ Known Tables::known() const {
 std::uint64_t Tables::digest() const {
   std::uint64_t hash = 0;
   const auto add = [&](std::uint64_t word) { hash = scrambled(hash + 1) ^ word; };
+  const auto add_shared = [&](const std::vector<SharedEffect>& rows) {
+    for (const SharedEffect& row : rows) add(std::uint64_t{row.service} << 32U | row.next);
+  };
   for (const Letter& letter : messages_) add(letter.value);
   std::ranges::for_each(marks_, add);
   for (const Node& one : nodes_) {
@@ -209,7 +215,12 @@ std::uint64_t Tables::digest() const {
       std::ranges::for_each(gains_[row.gain].sent, add);
       std::ranges::for_each(gains_[row.gain].marks, add);
     }
+    for (const std::vector<SharedEffects>& ways : one.shared) {
+      for (const SharedEffects& by_service : ways) std::ranges::for_each(by_service, add_shared);
+    }
   }
+  for (const Numbered& service : services_) std::ranges::for_each(service.values, add);
+  for (const SharedEffects& by_place : service_turns_) std::ranges::for_each(by_place, add_shared);
   return hash;
 }
 

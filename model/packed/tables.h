@@ -153,9 +153,9 @@ class Tables {
   /// thread's TableWork throws.
   void poll(std::uint64_t more_bytes = 0) const;
 
-  /// All values that the tables cover, but for the states of services.
+  /// All values that the tables cover.
   [[nodiscard]] Known known() const;
-  /// A hash of these values and of the rows of all events that are a node's alone.
+  /// A hash of these values and of their rows, but for deliveries to services.
   [[nodiscard]] std::uint64_t digest() const;
 
   /// Notes that a marked row was reached in this packed state. The state may be empty.

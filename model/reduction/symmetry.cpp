@@ -261,8 +261,7 @@ class Exchange {
     for (std::size_t k = 0; k < protocol().services().size(); ++k) {
       const auto states = tables_.service_states(k);
       for (std::size_t s = 0; s < states.size(); ++s) {
-        const Value other = renamed(protocol().services()[k].fields, states[s], renaming_.to);
-        const auto number = tables_.service_state_of(k, other);
+        const auto number = tables_.service_state_of(k, images.of_service(k, states[s]));
         if (!number) return false;
         renaming_.service[k][s] = *number;
       }
@@ -371,8 +370,7 @@ class Exchange {
     const std::span<const SharedEffects> others = tables_.of_shared(input, to(i));
     for (std::size_t way = 0; way < all.size(); ++way) {
       const std::size_t other = text.has_peer ? at(to(static_cast<ServerId>(way) + 1)) - 1 : way;
-      const int service = text.is_common ? -1 : text.service;
-      if (!keeps_shared(i, service, all[way], others[other])) return false;
+      if (!keeps_shared(i, text.service_of_node(), all[way], others[other])) return false;
     }
     return i != 1 || !text.is_common || text.service < 0 || keeps_service_turns(input);
   }

@@ -42,7 +42,7 @@ Answers::Answers(const std::shared_ptr<const Script>& script, const kit::Extent&
       message_(places ? places_among(places->message, said_.message)
                       : places_of(said_.message, extent)) {
   for (const Declarations::Service& service : said_.services) {
-    services_.push_back(places_of(service.fields, extent));
+    services_.push_back(places ? places->service : places_of(service.fields, extent));
   }
   for (const OwnProperty& property : said_.properties) {
     read_.push_back(read_of(property));

@@ -28,10 +28,11 @@
 namespace scrutineer::script {
 
 /// Where the members that a script declares are in the values of a protocol that is not the
-/// script's: of a node, and last `up`; of a message, by their names.
+/// script's: of a node, and last `up`; of a message, by their names; of the one service.
 struct MemberPlaces {
   std::vector<kit::FieldPlace> node;
   std::vector<kit::FieldPlace> message = {};
+  std::vector<kit::FieldPlace> service = {};
 };
 
 /// Any thread. Questions throw kit::RuleFault.

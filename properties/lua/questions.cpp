@@ -183,18 +183,22 @@ std::string messages_text(const MessageMembers& messages) {
   return text;
 }
 
-// A protocol file that has nothing but the members of the nodes, and of messages.
-std::string members_text(const ServedProtocol& protocol, const std::vector<kit::FieldPlace>& fields,
-                         const std::string& messages) {
+std::string fields_text(const std::vector<kit::FieldPlace>& fields) {
   std::vector<std::string> members;
   for (const kit::FieldPlace& field : fields) {
     if (field.name != "up") members.push_back(fmt::format("{} = {}", field.name, kind_text(field)));
   }
+  return fmt::format("{{ {} }}", fmt::join(members, ", "));
+}
+
+// A protocol file that has nothing but the members of the nodes, and these other declarations.
+std::string members_text(const ServedProtocol& protocol, const std::vector<kit::FieldPlace>& fields,
+                         const std::string& others) {
   const std::string history =
       protocol.history.empty() ? "" : fmt::format("history(\"{}\") ", protocol.history);
   return fmt::format(
-      "protocol(\"questions\", \"-\") volatile {{ {} }} {}{}function input.Nothing(me) {} end\n",
-      fmt::join(members, ", "), history, messages, history.empty() ? "" : "record(term_0)");
+      "protocol(\"questions\", \"-\") volatile {} {}{}function input.Nothing(me) {} end\n",
+      fields_text(fields), history, others, history.empty() ? "" : "record(term_0)");
 }
 
 // Those of the script that are questions, by the names that they have here.
@@ -225,11 +229,16 @@ std::shared_ptr<const script::Answers> answers_for(const ServedProtocol& protoco
   const auto up = std::find_if(node.begin(), node.end(),
                                [](const kit::FieldPlace& field) { return field.name == "up"; });
   std::rotate(up, up + 1, node.end());  // last, as in a protocol file
-  const std::string declared = messages ? messages_text(*messages) : "";
-  auto script = script::read_script(questions.front().called,
-                                    members_text(protocol, node, declared), questions);
   script::MemberPlaces places{std::move(node)};
+  std::string declared = messages ? messages_text(*messages) : "";
   if (messages) places.message = messages->places;
+  if (protocol.service_fields) {
+    places.service = protocol.service_fields(extent);
+    declared +=
+        fmt::format("service \"{}\" {} ", protocol.service_names[0], fields_text(places.service));
+  }
+  auto script = script::read_script(questions.front().called,
+                                    members_text(protocol, places.node, declared), questions);
   return std::make_shared<const script::Answers>(std::move(script), extent, std::move(places),
                                                  has_truths);
 }

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
+#include "properties/node/lease_properties.h"
 #include "properties/node/view_properties.h"
 #include "properties/ready_premises.h"
 
@@ -28,6 +29,12 @@ std::string hello_with(int servers, const json& settings) {
   for (ServerId i = 1; i <= servers; ++i) names.push_back(fmt::format("n{}", i));
   return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}}})",
                      text_of_json(names), text_of_json(settings));
+}
+
+std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> fields) {
+  std::vector<kit::FieldPlace> shown;
+  std::ranges::remove_copy_if(fields, std::back_inserter(shown), &kit::FieldPlace::is_hidden);
+  return shown;
 }
 
 // All settings but max_term.
@@ -53,6 +60,7 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   };
   described_.name = text_in("name", "node");
   described_.sentence = text_in("sentence", "a node program");
+  environment_ = Environment::of(hello);
   reports_pauses_ = hello.value("reports_pauses", json()) == true;
   // Traces of release de478f2 may have any value under this name.
   if (is_live() || hello.value("hides", json()).is_array()) {
@@ -118,6 +126,7 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
     rows.push_back({kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
   }
   for (Setting& row : std::span(rows).subspan(declared_)) row.is_optional = true;
+  std::ranges::move(CallBounds::rows(environment_), std::back_inserter(rows));
 }
 
 std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Copies>& copies,
@@ -137,9 +146,11 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.surroundings = surroundings;
   served.history = "elected";
   served.ready_members = all_ready_members;
-  served.property_texts = listed_view_properties();
-  served.rules = [program](const Settings& values, std::span<const std::string_view>, unsigned) {
-    return program->rules(values);
+  served.property_texts = listed_view_properties(program->environment_.has_service());
+  served.rules = [program](const Settings& values, std::span<const std::string_view> asked,
+                           unsigned) {
+    return program->rules(
+        values, program->environment_.has_service() && std::ranges::any_of(asked, needs_leaders));
   };
   served.properties = [program](const kit::Extent& extent) {
     return view_properties(program->rules_of(extent));
@@ -147,10 +158,15 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.witnesses = [program](const Settings&, const kit::Extent& extent) {
     return view_witnesses(program->rules_of(extent));
   };
-  served.node_fields = [program](const kit::Extent& extent) -> std::vector<kit::FieldPlace> {
-    const auto fields = program->rules_of(extent)->node_fields();
-    return {fields.begin(), fields.end() - 1};  // the last is hidden
+  served.node_fields = [program](const kit::Extent& extent) {
+    return shown_fields(program->rules_of(extent)->node_fields());
   };
+  if (program->environment_.has_service()) {
+    served.service_names = {program->environment_.service};
+    served.service_fields = [program](const kit::Extent& extent) {
+      return shown_fields(program->rules_of(extent)->services()[0].fields);
+    };
+  }
   served.is_default = [program](const Settings& values, std::string_view name) {
     return is_default_property(program->rules(values)->words(), values, name);
   };
@@ -185,7 +201,7 @@ void CheckedProgram::require_sensible(const Settings& values) {
     const auto is_usual = [&, &name = name](const auto& one) {
       return one.first.ends_with("." + name);
     };
-    if (words.inputs.contains(name) || name == kit::delay_budget ||
+    if (words.inputs.contains(name) || !kit::budget_key(name).starts_with(kit::budget_prefix) ||
         nearest_name(name, names).empty() ||
         std::ranges::any_of(described_.usual.settings, is_usual)) {
       continue;
@@ -215,7 +231,7 @@ std::string CheckedProgram::hello_for(const Settings& values) const {
 
 const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& values) {
   const std::lock_guard lock(mutex_);
-  Dialect dialect{values["servers"]};
+  Dialect dialect{values["servers"], {}, false, environment_};
   for (const Setting& row : values.table()) {
     if (!row.key.starts_with(leave_out_prefix) || values.get(row) == 0) continue;
     dialect.left_out.emplace(row.key.substr(leave_out_prefix.size()));
@@ -228,8 +244,10 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
   return program;
 }
 
-std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family) {
-  const StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"]};
+std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family,
+                                                        bool keeps_leaders) {
+  const StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"],
+                          CallBounds::of(values, environment_), keeps_leaders};
   const Program::FirstCalls limited(*program_for(values));
   auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed,
                                             family.words, kit::hash_of_text(family_key(values)));
@@ -237,19 +255,20 @@ std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, 
   return by_parts_[made->extent().parts] = made;
 }
 
-std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values) {
+std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool keeps_leaders) {
   const std::lock_guard lock(mutex_);
   Family& family = families_[family_key(values)];
   const int terms = values["max_term"];
+  const std::pair key(terms, keeps_leaders);
   // Only the first of a family walks: later ones must keep its words, or states would not fit both.
-  while (family.rules[terms] == nullptr) {
+  while (family.rules[key] == nullptr) {
     if (!is_live()) family.words = recorded_words_;
-    const auto made = family.rules[terms] = make_rules(values, family);
+    const auto made = family.rules[key] = make_rules(values, family, keeps_leaders);
     if (!is_live() || !family.growth.empty()) break;
     const Growth growth = walk(made, values, family);
     if (!learn_words(values)) family.growth[terms] = growth;
   }
-  return family.rules[terms];
+  return family.rules[key];
 }
 
 // The search tells of a fault or a limit, so that only its own run of a suite fails. It may not

@@ -39,6 +39,7 @@ class CheckedProgram {
   /// REQUIRES: is_live().
   [[nodiscard]] const Command& command() const { return copies_->command; }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
+  [[nodiscard]] const Environment& environment() const { return environment_; }
   /// The members of bodies that traces do not show.
   [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
   /// Whether a step without `pause` is known to need none.
@@ -47,7 +48,8 @@ class CheckedProgram {
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
 
   /// Throws kit::RuleFault for a program that cannot even start under these settings.
-  [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values);
+  [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values,
+                                                   bool keeps_leaders = false);
   /// Whether steps have needed words that the rules under these settings lack.
   [[nodiscard]] bool lacks_words(const Settings& values);
   /// Takes in the words that steps have needed under these settings. Returns whether there are any.
@@ -83,8 +85,9 @@ class CheckedProgram {
   // What configurations share that differ in max_term alone, so that a state fits them all.
   struct Family {
     std::shared_ptr<NeededWords> needed = std::make_shared<NeededWords>();
-    Vocabulary words = {};                                   // of the rules
-    std::map<int, std::shared_ptr<const Rules>> rules = {};  // by max_term
+    Vocabulary words = {};  // of the rules
+    std::map<std::pair<int, bool>, std::shared_ptr<const Rules>> rules =
+        {};  // by max_term, and leaders
     std::map<int, Growth> growth = {};
     std::string refusal = {};
   };
@@ -94,7 +97,8 @@ class CheckedProgram {
   [[nodiscard]] std::string_view kept(std::string text) {
     return texts_.emplace_back(std::move(text));
   }
-  [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family);
+  [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family,
+                                                        bool keeps_leaders);
   [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
   [[nodiscard]] static Growth walk(const std::shared_ptr<const Rules>& rules,
                                    const Settings& values, Family& family);
@@ -102,6 +106,7 @@ class CheckedProgram {
 
   std::shared_ptr<Copies> copies_;
   std::string greeting_;
+  Environment environment_;
   std::set<std::string> hidden_;
   bool reports_pauses_ = false;
   std::map<std::string_view, int> for_progress_;  // by setting

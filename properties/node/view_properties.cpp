@@ -8,6 +8,7 @@
 
 #include "model/raft/world_view.h"
 #include "model/user_text.h"
+#include "properties/node/lease_properties.h"
 #include "properties/raft/property_list.h"
 #include "properties/ready_premises.h"
 
@@ -251,6 +252,13 @@ void add_witnesses(const std::shared_ptr<const Rules>& rules, std::vector<Cluste
   }
 }
 
+std::vector<ClusterProperty> with_leases(std::vector<ClusterProperty> all,
+                                         const std::shared_ptr<const Rules>& rules,
+                                         bool are_premises) {
+  std::ranges::move(lease_properties(rules, are_premises), std::back_inserter(all));
+  return all;
+}
+
 // Code that keeps a dummy in front of its entries has a commit *index*, and we would read it as a
 // count: one entry too few. Nothing tells the two apart for sure.
 void require_no_dummy(const Rules& rules, std::string_view property) {
@@ -275,11 +283,12 @@ void require_no_dummy(const Rules& rules, std::string_view property) {
 
 }  // namespace
 
-std::vector<ClusterProperty> listed_view_properties() {
+std::vector<ClusterProperty> listed_view_properties(bool has_service) {
   std::vector<ClusterProperty> all;
   for (const Offered& one : offered) all.push_back(view_property(one, nullptr));
   add_witnesses(nullptr, all);
-  return all;
+  if (!has_service) return all;
+  return with_leases(with_leases(std::move(all), nullptr, false), nullptr, true);
 }
 
 std::vector<ClusterProperty> view_properties(const std::shared_ptr<const Rules>& rules) {
@@ -287,13 +296,13 @@ std::vector<ClusterProperty> view_properties(const std::shared_ptr<const Rules>&
   for (const Offered& one : offered) {
     if (obstacle_to(rules->words(), one.name).empty()) all.push_back(view_property(one, rules));
   }
-  return all;
+  return with_leases(std::move(all), rules, false);
 }
 
 std::vector<ClusterProperty> view_witnesses(const std::shared_ptr<const Rules>& rules) {
   std::vector<ClusterProperty> all;
   add_witnesses(rules, all);
-  return all;
+  return with_leases(std::move(all), rules, true);
 }
 
 std::string obstacle_to(const Vocabulary& words, std::string_view name) {
@@ -304,7 +313,7 @@ std::string obstacle_to(const Vocabulary& words, std::string_view name) {
       {"cut", {}},
       {"panic", {}}};
   const raft::PropertyText* const text = text_named(name);
-  if (text == nullptr) return "";
+  if (text == nullptr) return lease_obstacle_to(words, name);
   for (const std::string_view read : text->reads) {
     const auto parts = made_of.find(read);
     for (const std::string& member :
@@ -318,21 +327,20 @@ std::string obstacle_to(const Vocabulary& words, std::string_view name) {
 }
 
 bool is_default_property(const Vocabulary& words, const Settings& values, std::string_view name) {
-  const auto one = std::ranges::find(offered, name, &Offered::name);
-  if (one == offered.end()) return false;
-  const bool is_wanted = one->is_default || (name == "entry_decided" && values["max_entries"] > 0);
-  return is_wanted && obstacle_to(words, name).empty();
+  return default_properties(words, values).contains(name);
 }
 
 std::set<std::string_view> default_properties(const Vocabulary& words, const Settings& values) {
   std::set<std::string_view> names;
   for (const Offered& one : offered) {
-    if (is_default_property(words, values, one.name)) names.insert(one.name);
+    if (one.is_default || (one.name == "entry_decided" && values["max_entries"] > 0)) {
+      names.insert(one.name);
+    }
   }
+  if (words.has_service) names = {no_panic, without_terms, handover, fencing};
+  std::erase_if(names, [&](std::string_view name) { return !obstacle_to(words, name).empty(); });
   return names;
 }
-
-bool is_users_question(std::string_view name) { return text_named(name) == nullptr; }
 
 std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabulary& words) {
   static const std::map<std::string_view, std::vector<std::string_view>> spellings = {
@@ -354,7 +362,8 @@ std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabula
           meant == "commit" && words.has("log") &&
           (letters.find("commit") != std::string::npos || letters.starts_with("decided"));
       const bool is_near = is_of_commit || std::ranges::count(others, letters) > 0;
-      if (is_near && !words.has(std::string(meant))) all.emplace_back(member, meant);
+      const bool matters = meant == "role" || !words.has_service;
+      if (is_near && matters && !words.has(std::string(meant))) all.emplace_back(member, meant);
     }
   }
   return all;

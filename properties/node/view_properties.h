@@ -1,5 +1,5 @@
 // The properties that a node program gets for free: `no_panic`, and Raft's where its view has what
-// they read.
+// they read. `lease_properties.h` has more for a program with a service.
 //
 // The election's properties are the built-in Raft's own functions. A log of real code has entries
 // of any value and number, so the properties of logs keep their texts and have functions here.
@@ -25,7 +25,7 @@ inline constexpr std::string_view someone_elected = "leader_elected";
 inline constexpr std::string_view without_terms = "single_leader";
 
 /// All properties and premises that any program may have, without their functions.
-[[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties();
+[[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties(bool has_service);
 /// The properties that the view of these rules can express.
 [[nodiscard]] std::vector<Property<kit::Cluster>> view_properties(
     const std::shared_ptr<const Rules>& rules);
@@ -37,8 +37,6 @@ inline constexpr std::string_view without_terms = "single_leader";
                                        std::string_view name);
 [[nodiscard]] std::set<std::string_view> default_properties(const Vocabulary& words,
                                                             const Settings& values);
-/// Whether this is none of the properties that a view can switch on.
-[[nodiscard]] bool is_users_question(std::string_view name);
 /// Says why the view cannot express this property or premise; empty if it can.
 [[nodiscard]] std::string obstacle_to(const Vocabulary& words, std::string_view name);
 /// Returns each member of the view that looks like a missing one with a meaning, and that one's

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -105,8 +106,14 @@ std::vector<TableRow> table_rows(const Story& story, const RenderOptions& option
                                  std::string_view message_arrow) {
   const Rows rows(story, options, message_arrow);
   std::vector<TableRow> all;
+  std::size_t folded = 0;
   for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
+    if (story.moments[k].is_folded && !options.is_full && !all.empty() && k < options.last(story)) {
+      ++folded;
+      continue;
+    }
     all.push_back(rows.row(k));
+    if (folded > 0) all.back().action += fmt::format(" ({} ticks)", std::exchange(folded, 0) + 1);
   }
   return all;
 }

@@ -133,6 +133,10 @@ bool is_left_out(const Setting& setting, const Settings& settings) {
   return setting.is_optional && settings.get(setting) == setting.usual;
 }
 
+bool is_any(const Setting& setting, const Settings& settings) {
+  return setting.says_any && settings.get(setting) == no_bound;
+}
+
 }  // namespace
 
 Json settings_json(const Settings& settings) {
@@ -141,7 +145,9 @@ Json settings_json(const Settings& settings) {
     if (is_left_out(setting, settings)) continue;
     Json value;
     switch (setting.type) {
-      case SettingType::integer: value = settings.get(setting); break;
+      case SettingType::integer:
+        value = is_any(setting, settings) ? Json("any") : Json(settings.get(setting));
+        break;
       case SettingType::boolean: value = settings.get(setting) != 0; break;
       case SettingType::text:
       case SettingType::choice: value = value_text(setting, settings); break;
@@ -185,8 +191,10 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
     if (setting.is_optional && value.is_missing()) continue;
     switch (setting.type) {
       case SettingType::integer:
-        settings.set(setting,
-                     value.integer(setting.may_be_none ? no_bound : setting.min, setting.max));
+        settings.set(setting, setting.says_any && value.is_string() && value.string() == "any"
+                                  ? no_bound
+                                  : value.integer(setting.may_be_none ? no_bound : setting.min,
+                                                  setting.max));
         break;
       case SettingType::boolean: settings.set(setting, value.boolean() ? 1 : 0); break;
       case SettingType::choice:
@@ -207,7 +215,10 @@ std::vector<NamedValue> setting_values(const Settings& settings) {
     if (is_left_out(setting, settings)) continue;
     Value value;
     switch (setting.type) {
-      case SettingType::integer: value = {std::int64_t{settings.get(setting)}}; break;
+      case SettingType::integer:
+        value = is_any(setting, settings) ? Value{std::string("any")}
+                                          : Value{std::int64_t{settings.get(setting)}};
+        break;
       case SettingType::boolean: value = {settings.get(setting) != 0}; break;
       case SettingType::text:
       case SettingType::choice: value = {value_text(setting, settings)}; break;

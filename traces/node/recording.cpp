@@ -13,6 +13,7 @@
 #include "traces/explain/wording.h"
 #include "traces/json/place.h"
 #include "traces/kit/uses.h"
+#include "traces/node/lease_story.h"
 #include "traces/text/amounts.h"
 #include "traces/text/decoding.h"
 
@@ -39,12 +40,18 @@ void teach(Program& program, Run& run, const std::vector<std::string>& answers) 
   }
 }
 
-json words_json(const Vocabulary& words) {
+json words_json(const Vocabulary& words, bool is_timed) {
   json all = {{"inputs", words.inputs},        {"types", words.types},
               {"members", words.members},      {"start_points", words.start_points},
               {"roles", words.roles},          {"leads_in_term_0", words.leads_in_term_0},
               {"is_literal", words.is_literal}};
   if (!words.choices.empty()) all["choices"] = words.choices;
+  if (!is_timed) return all;
+  all["service"] = {{"is_there", words.has_service},
+                    {"calls", words.calls},
+                    {"members", words.service_members},
+                    {"reply_points", words.reply_points},
+                    {"reply_choices", words.reply_choices}};
   return all;
 }
 
@@ -53,10 +60,19 @@ Vocabulary words_in(const json& all) {
       all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
       all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
   words.choices = all.value("choices", words.choices);
-  for (const auto& [name, most] : words.choices) {
-    if (most > choices_max) throw std::invalid_argument("it has too many choices");
+  if (const auto service = all.find("service"); service != all.end()) {
+    words.has_service = service->at("is_there");
+    words.calls = service->at("calls");
+    words.service_members = service->at("members");
+    words.reply_points = service->at("reply_points");
+    words.reply_choices = service->at("reply_choices");
   }
-  std::size_t points = words.start_points;
+  std::size_t choices = words.reply_choices;
+  for (const auto& [name, most] : words.choices) choices = std::max(choices, most);
+  if (choices > choices_max) throw std::invalid_argument("it has too many choices");
+  if (words.calls.size() > Vocabulary::calls_max)
+    throw std::invalid_argument("it has too many calls");
+  std::size_t points = std::max(words.start_points, words.reply_points);
   for (const auto* some : {&words.inputs, &words.types}) {
     for (const auto& [name, most] : *some) points = std::max(points, most);
   }
@@ -152,9 +168,10 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
     if (!one.pause.empty()) told["pause"] = one.pause;
     if (!one.changes.empty()) told["changes"] = one.changes;
   }
+  const Rules& rules = rules_in(settings);
   const json all = {{"wire", 1},
                     {"hello", json::parse(settings.rulebook->described.program->greeting())},
-                    {"words", words_json(rules_in(settings).words())},
+                    {"words", words_json(rules.words(), rules.environment() != Environment{})},
                     {"exchanges", std::move(exchanges)}};
   return nlohmann::ordered_json::parse(text_of_json(all));
 }
@@ -183,19 +200,28 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
     if (recordings.empty()) throw std::invalid_argument("there is none, so the file has no trace");
     const int servers =
         JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
-    auto checked = std::make_shared<CheckedProgram>(
-        nullptr, text_of_json(recordings[0].at("hello")), setting_keys(document));
-    const auto program = std::make_shared<Program>(nullptr, "", Dialect{servers, {}, true});
+    json hello = recordings[0].at("hello");
+    // An earlier release has ignored these members.
+    if (!recordings[0].at("words").contains("service")) {
+      for (const char* name : {"service", "tick"}) hello.erase(name);
+    }
+    auto checked =
+        std::make_shared<CheckedProgram>(nullptr, text_of_json(hello), setting_keys(document));
+    const Environment& environment = checked->environment();
+    const auto program =
+        std::make_shared<Program>(nullptr, "", Dialect{servers, {}, true, environment});
     for (const json& recording : recordings) {
       if (recording.at("wire") != 1) throw std::invalid_argument("its wire is not 1");
       Run run;
       std::vector<std::string> answers;
       for (const json& one : recording.at("exchanges")) {
-        run.push_back({one.at("step"), JsonPlace(one).member("server").integer(1, servers),
-                       Request::of(one.at("request")), one.value("is_preview", false),
-                       one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
-                       one.value("line", ""), one.value("note", ""),
-                       one.value("changes", std::vector<std::string>()), one.value("pause", "")});
+        run.push_back(
+            {one.at("step"),
+             JsonPlace(one).member("server").integer(environment.has_service() ? 0 : 1, servers),
+             Request::of(one.at("request")), one.value("is_preview", false),
+             one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
+             one.value("line", ""), one.value("note", ""),
+             one.value("changes", std::vector<std::string>()), one.value("pause", "")});
         answers.push_back(text_of_json(one.at("answer")));
       }
       teach(*program, run, answers);
@@ -215,7 +241,8 @@ Story story_of(served::KitTrace trace) {
   const Run run = run_of(trace.settings, trace.path);
   const Rules& rules = rules_in(trace.settings);
   const Dialect& dialect = rules.program().dialect;
-  const auto program = std::make_shared<Program>(nullptr, "", Dialect{dialect.servers, {}, true});
+  const auto program = std::make_shared<Program>(
+      nullptr, "", Dialect{dialect.servers, {}, true, dialect.environment});
   std::vector<std::string> answers;
   std::set<std::uint64_t> bodies;
   for (const Exchange& one : run) {
@@ -234,11 +261,12 @@ Story story_of(served::KitTrace trace) {
   }
   for (const Exchange& one : run) {
     Moment& moment = story.moments.at(one.step);
-    for (const std::string& change : one.changes) moment.changes.push_back(printable(change));
+    const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
+    const std::string who = is_of_all ? dialect.environment.name_of(one.server) + ": " : "";
+    for (const std::string& change : one.changes) moment.changes.push_back(who + printable(change));
     if (one.is_preview) continue;
-    const std::string who = one.step == 0 ? fmt::format("n{}: ", one.server) : "";
     for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
-    const auto place = one.step == 0 ? moment.remarks.end() : moment.remarks.begin();
+    const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
     std::vector<std::string> notes = lines_in(one.note);
     if (!one.pause.empty()) notes.push_back("this step needs a pause: " + printable(one.pause));
     for (std::string& line : notes) line.insert(0, who);
@@ -250,6 +278,10 @@ Story story_of(served::KitTrace trace) {
         fmt::format("n{} crashes inside this step, after {} of its {}; its disk {}", one.server,
                     point.sent, count_text(one.answer->sent.size(), "message", "messages"),
                     point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
+  }
+  if (dialect.environment != Environment{}) {
+    tell_lease(story, trace, run);
+    return story;
   }
   const bool says_needs = trace.settings.rulebook->described.program->reports_pauses() ||
                           !rules.words().choices.empty();

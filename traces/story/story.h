@@ -75,6 +75,7 @@ struct Moment {
   std::vector<NamedValue> parameters;
   std::optional<std::size_t> actor;  // lane; none for what happens to the network
   bool is_fault = false;             // crash, restart, partition
+  bool is_folded = false;            // an idle tick, which the row of the next one may include
   std::vector<LaneState> lanes;      // one a lane
   // Indices into Story::transits: in flight after the step; and what the step did.
   std::vector<std::size_t> in_flight;

@@ -42,7 +42,7 @@ std::string settings_text(const Settings& settings,
     if (row.key.starts_with(guard_prefix)) {
       has_guards = true;
       if (settings.get(row) != row.usual) off.push_back(row.key.substr(guard_prefix.size()));
-    } else if (settings.get(row) != no_bound || !row.may_be_none) {
+    } else if (settings.get(row) != no_bound || !row.may_be_none || row.says_any) {
       std::string text = fmt::format("{} {}", row.key, value_text(row, settings));
       if (reword) text = reword(row, std::move(text));
       auto& list = row.type == SettingType::integer ? numbers : choices;
