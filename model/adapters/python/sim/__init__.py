@@ -1,0 +1,27 @@
+"""Runs ordinary Python as a node program: its threads, tasks and clocks, and its calls to a store.
+
+Import this package before the code under test, because the import replaces `time`, `threading` and
+more. docs/ordinary-python.md is the manual. Read server.py first, then parties.py and scheduler.py.
+"""
+import os
+import sys
+
+# Several copies of the program must walk a set of strings in the same order.
+if "PYTHONHASHSEED" not in os.environ:
+    os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
+
+from .frames import is_supported
+
+if not is_supported():
+    sys.exit("sim: it reads the frames of CPython 3.11 to 3.13, in the usual build for 64 bits; "
+             f"this is {sys.version}")
+
+from . import patches
+from .parties import Host, Node
+from .program import main
+from .scheduler import pick, wait_for
+from .store import CallFailed, Store, acall, call
+
+__all__ = ["CallFailed", "Host", "Node", "Store", "acall", "call", "main", "pick", "wait_for"]
+
+patches.install()

@@ -1,0 +1,164 @@
+"""An event loop for asyncio that waits on the scheduler, and has no sockets."""
+import asyncio
+import bisect
+import collections
+import contextlib
+import contextvars
+from collections.abc import Callable
+from typing import Any
+
+from .clock import monotonic
+from .places import Stop, panic
+from .scheduler import (Alarm, Scheduler, Strand, alarms_after, block, count_turn, lowest_free,
+                        spawn, wake)
+
+# These bases are Any, because the code needs private members that their stubs lack.
+BaseLoop: Any = asyncio.BaseEventLoop
+PythonTask: Any = getattr(asyncio.tasks, "_PyTask")  # the dump can read it
+PythonFuture: Any = getattr(asyncio.futures, "_PyFuture")
+
+
+class Task(PythonTask):  # type: ignore[misc]
+    _log_destroy_pending = False
+    number: int
+
+    def __init__(self, coroutine: Any, loop: "Loop", name: str | None, **options: Any) -> None:
+        self.number = lowest_free(task.number for task in loop.tasks)
+        # The usual name has a counter in it.
+        name = name or getattr(coroutine, "__name__", "task")
+        super().__init__(coroutine, loop=loop, name=name, **options)
+
+    def __hash__(self) -> int:
+        return self.number  # an address would give a set of tasks another order in each process
+
+
+class Loop(BaseLoop):  # type: ignore[misc]
+    _ready: collections.deque[Any]
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.set_debug(False)
+        self.alarms: list[Alarm] = []
+        self.tasks: list[Task] = []
+        self.idle: Strand | None = None  # the loop's strand, while it has nothing to run
+        self._thread_id: int | None = None
+        self._stopping = False
+        Scheduler.cleanups.append(self.drop_tasks)
+
+    def __del__(self) -> None:
+        """There is nothing to close."""
+
+    def drop_tasks(self) -> None:
+        for task in self.tasks:
+            with contextlib.suppress(BaseException):
+                task.get_coro().close()
+
+    def time(self) -> float:
+        return monotonic()
+
+    def create_future(self) -> Any:
+        return PythonFuture(loop=self)
+
+    def create_task(self, coroutine: Any, *, name: str | None = None, **options: Any) -> Task:
+        task = Task(coroutine, self, name, **options)
+        self.tasks.append(task)
+        return task
+
+    def call_at(self, when: float, callback: Callable[..., object], *args: Any,
+                context: contextvars.Context | None = None) -> asyncio.TimerHandle:
+        loop: Any = self
+        handle = asyncio.TimerHandle(when, callback, args, loop, context)
+        for alarm in alarms_after(when - self.time(), handle):
+            bisect.insort(self.alarms, alarm, key=lambda one: float(one.handle.when()))
+        return handle
+
+    def _timer_handle_cancelled(self, handle: asyncio.TimerHandle) -> None:
+        self.alarms[:] = [alarm for alarm in self.alarms if alarm.handle is not handle]
+
+    def _call_soon(self, *args: Any) -> Any:
+        self._write_to_self()
+        return super()._call_soon(*args)
+
+    def _write_to_self(self) -> None:
+        if self.idle:
+            wake(self.idle)
+
+    def run_forever(self) -> None:
+        if Scheduler.is_dropping:
+            raise Stop
+        self._check_closed()
+        self._check_running()
+        self._thread_id = Scheduler.current.number
+        loop: Any = self
+        asyncio._set_running_loop(loop)
+        try:
+            while True:
+                self.run_round()
+                if self._stopping:
+                    break
+        finally:
+            self._stopping, self._thread_id = False, None
+            asyncio._set_running_loop(None)
+
+    def run_round(self) -> None:
+        if not self._ready and not self._stopping:
+            self.forget_ended_tasks()
+            self.idle = Scheduler.current
+            alarm = block(self.alarms)
+            self.idle = None
+            if alarm in self.alarms:
+                self.alarms.remove(alarm)
+                self._ready.append(alarm.handle)
+        for _ in range(len(self._ready)):
+            handle = self._ready.popleft()
+            if not handle.cancelled():
+                count_turn()
+                if isinstance(task := getattr(handle._callback, "__self__", None), Task):
+                    Scheduler.ran.append(task)
+                handle._run()
+
+    def forget_ended_tasks(self) -> None:
+        for task in self.tasks:
+            if task.done() and task._log_traceback:  # nobody has asked for its exception
+                panic(task.exception())
+        self.tasks = [task for task in self.tasks if not task.done()]
+
+    def call_exception_handler(self, context: dict[str, Any]) -> None:
+        if "handle" in context and not Scheduler.is_dropping:  # the rest comes from finalizers
+            panic(context["exception"])
+
+    def run_in_executor(self, executor: object, work: Callable[..., object], *args: Any) -> Any:
+        if executor is not None:
+            return super().run_in_executor(executor, work, *args)
+        future = self.create_future()
+
+        def run() -> None:
+            try:
+                result = work(*args)
+            except Exception as error:
+                if not future.done():
+                    future.set_exception(error)
+            else:
+                if not future.done():
+                    future.set_result(result)
+
+        spawn(run, "executor")
+        return future
+
+    def add_signal_handler(self, *_: object) -> None:
+        """No signal ever comes."""
+
+    def remove_signal_handler(self, _: int) -> bool:
+        return False
+
+
+class Policy(asyncio.DefaultEventLoopPolicy):
+    def new_event_loop(self) -> Any:
+        return Loop()
+
+    def set_event_loop(self, loop: Any) -> None:
+        Scheduler.current.loop = loop
+
+    def get_event_loop(self) -> Any:
+        Scheduler.current.loop = Scheduler.current.loop or Loop()
+        return Scheduler.current.loop

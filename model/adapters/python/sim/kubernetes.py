@@ -1,0 +1,209 @@
+"""Kubernetes' ConfigMaps and Leases as the store. Importing this file connects the client to it.
+
+A resourceVersion counts up for ever, and a counter modulo n would accept a stale write. So the
+store keeps one bit for each client: that client's name for the current version. A write clears all
+bits. A client's next call gets the opposite of the bit that it holds, so a lost reply does no harm.
+The client's side turns each new bit into a made-up version, and only its newest can be current.
+
+That is exact while a node makes one call at a time, and a second call is refused. An orphan has an
+outdated bit, so it may succeed where Kubernetes would refuse it. That adds runs and removes none.
+"""
+import functools
+import json
+import re
+from typing import Any
+
+import urllib3
+from kubernetes import client, config
+from kubernetes.client.rest import ApiException
+
+from wire import Json
+
+from . import store
+from .places import refuse
+from .scheduler import Scheduler, pick
+from .state import DATE, make_opaque
+from .store import Calls
+
+CODES = {"OK": 200, "NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Timeout": 504}
+HOLDER = re.compile(r'holder_?identity\\*": \\*"([^"\\]+)', re.IGNORECASE)
+ANY_DATE = re.compile(DATE + r"|\(made-up date \d+\)")
+LEFT_OUT = "(date)"
+CONFIGURATION = client.Configuration()  # each object would make its own, which is slow
+
+
+class Store(store.Store):
+    """With `stamps`, the times of a Lease travel. Dates in texts never do."""
+
+    numbers_dates = True
+    hides = ("record", "bit", "name")
+
+    def __init__(self, stamps: bool = False, connection_errors: bool = True) -> None:
+        self.has_stamps = stamps
+        self.settings = {"connection_errors": {"default": connection_errors}}
+
+    def assumes(self, settings: Json) -> list[str]:
+        return ["clients compare versions, and dates in texts, only for equality",
+                "each write changes the version, and all dates in texts that others read",
+                "a stale version is refused, except that an orphan's may be accepted",
+                *([] if settings["connection_errors"] else
+                  ["a failed call is an HTTP error, never a connection error (connection_errors)"])]
+
+    def start(self) -> None:
+        self.data = {}
+
+    def serve(self, src: str, body: Json) -> Json:
+        found = self.data.get(body["name"])
+        if (found is None) != (body["type"] == "Create"):
+            return {"type": "AlreadyExists" if found else "NotFound"}
+        if body.get("version") == "stale" or (body.get("version") == "last seen"
+                                              and found["bits"].get(src) != body["bit"]):
+            return {"type": "Conflict"}
+        if body["type"] != "Read":
+            found = self.data[body["name"]] = {"record": body["record"], "bits": {}}
+        return {"type": "OK", "holder": holder_in(found["record"]), "record": found["record"],
+                "bit": found["bits"].setdefault(src, int(not body["bit"]))}
+
+    def view(self) -> Json:
+        holders = (holder_in(found["record"]) for _, found in sorted(self.data.items()))
+        return {"holder": next(filter(None, holders), None)}
+
+
+def holder_in(record: Json) -> str | None:
+    match = HOLDER.search(json.dumps(record, default=str))
+    return match[1] if match else None
+
+
+def with_texts(value: Any, change: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: with_texts(part, change) for key, part in value.items()}
+    return change(value) if isinstance(value, str) else value
+
+
+def member(value: Any, name: str) -> Any:
+    """Reads a model of the client, or a dict with the API's names."""
+    if not isinstance(value, dict):
+        return getattr(value, name, None)
+    return value.get(re.sub("_(.)", lambda match: match[1].upper(), name), value.get(name))
+
+
+def record_of(kind: str, body: Any) -> Json:
+    record = {name: member(member(body, "metadata"), name) for name in ("annotations", "labels")}
+    if kind == "ConfigMap":
+        record["data"] = member(body, "data")
+    else:
+        record["spec"] = {name: member(member(body, "spec"), name)
+                          for name in client.V1LeaseSpec.attribute_map}
+        if any(isinstance(record["spec"][name], str) for name in ("acquire_time", "renew_time")):
+            refuse("a Lease has its times as texts", "pass them as datetime")
+    copy: Json = with_texts({name: one for name, one in record.items() if one}, str)
+    return copy
+
+
+def model_of(kind: str, namespace: str, name: str, seen: Json) -> Any:
+    record, shared = with_texts(seen["record"], str), {"local_vars_configuration": CONFIGURATION}
+    metadata = client.V1ObjectMeta(
+        name=name, namespace=namespace, resource_version=seen["version"],
+        annotations=record.get("annotations"), labels=record.get("labels"), **shared)
+    if kind == "ConfigMap":
+        return client.V1ConfigMap(metadata=metadata, data=record.get("data"), **shared)
+    return client.V1Lease(metadata=metadata, spec=client.V1LeaseSpec(**record["spec"], **shared),
+                          **shared)
+
+
+class MadeUp:
+    """The state has only which made-up texts are equal, so this counter is no part of it."""
+
+    count = 0
+
+    @classmethod
+    def text(cls, what: str) -> str:
+        cls.count += 1
+        return f"(made-up {what} {cls.count})"
+
+
+def exchange(request: Json, timeout: Any) -> Json:
+    """Returns a reply of the type OK, or raises what the real client raises."""
+    if Calls.open:
+        refuse("a node makes two calls to Kubernetes at once", "the fake's versions allow only one")
+    try:
+        reply = store.call(request, timeout[-1] if isinstance(timeout, tuple) else timeout)
+    except TimeoutError:
+        raise urllib3.exceptions.ReadTimeoutError(None, "store", "Read timed out.") from None
+    except store.CallFailed:
+        reply = None
+    if reply is None:
+        if (Scheduler.host.settings["connection_errors"]
+                and pick("http_error", "connection_error") == "connection_error"):
+            raise urllib3.exceptions.MaxRetryError(None, "store")
+        reply = {"type": "Timeout"}
+    if reply["type"] != "OK":
+        error = ApiException(CODES[reply["type"]], reply["type"])
+        error.body = json.dumps({"kind": "Status", "code": error.status, "reason": error.reason})
+        raise error
+    return reply
+
+
+def access(verb: str, kind: str, namespace: str, name: str, body: Any, options: Json) -> Any:
+    store.need_store(Store)
+    key, record = f"{kind} {namespace}/{name}", None
+    seen = Calls.kept.get(key, {"bit": None, "version": None})
+    request: Json = {"type": verb, "name": key, "bit": seen["bit"]}
+    if verb != "Read":
+        record = record_of(kind, body)
+        request["record"] = with_texts(record, lambda text: ANY_DATE.sub(LEFT_OUT, text))
+        request["holder"] = holder_in(record)
+    if verb == "Replace":
+        version = member(member(body, "metadata"), "resource_version")
+        is_newest = version == seen["version"]
+        request["version"] = "none" if not version else "last seen" if is_newest else "stale"
+    reply = exchange(request, options.get("_request_timeout"))
+    if key not in Calls.kept or reply["bit"] != Calls.kept[key]["bit"]:
+        date = MadeUp.text("date")  # it cannot be parsed, so code that tries to fails visibly
+        Calls.kept[key] = {
+            "bit": reply["bit"], "version": MadeUp.text("version"),
+            "record": record or with_texts(reply["record"], lambda s: s.replace(LEFT_OUT, date))}
+    return model_of(kind, namespace, name, Calls.kept[key])
+
+
+def read(kind: str, _: object, name: str, namespace: str, **options: Any) -> Any:
+    return access("Read", kind, namespace, name, None, options)
+
+
+def create(kind: str, _: object, namespace: str, body: Any, **options: Any) -> Any:
+    name = member(member(body, "metadata"), "name")
+    return access("Create", kind, namespace, name, body, options)
+
+
+def replace(kind: str, _: object, name: str, namespace: str, body: Any, **options: Any) -> Any:
+    return access("Replace", kind, namespace, name, body, options)
+
+
+def refuse_call(_: object, path: str, method: str, *__: object, **___: object) -> None:
+    refuse(f"{method} {path} is called",
+           "the fake can read, create and replace a ConfigMap or a Lease")
+
+
+def connect_clients() -> None:
+    def method_of(function: Any, kind: str) -> Any:
+        return functools.wraps(function)(lambda *args, **more: function(kind, *args, **more))
+
+    def make_client(self: Any, *_: object, **__: object) -> None:
+        self.configuration, self.client_side_validation, self._pool = CONFIGURATION, True, None
+
+    def copy_configuration(self: Any, *_: object, **__: object) -> None:
+        self.__dict__.update(vars(CONFIGURATION))
+
+    for api, kind, word in ((client.CoreV1Api, "ConfigMap", "config_map"),
+                            (client.CoordinationV1Api, "Lease", "lease")):
+        for function in (read, create, replace):
+            setattr(api, f"{function.__name__}_namespaced_{word}", method_of(function, kind))
+    client.ApiClient.__init__, client.ApiClient.call_api = make_client, refuse_call
+    for name in ("load_config", "load_kube_config", "load_incluster_config"):
+        setattr(config, name, lambda *_, **__: None)
+    client.Configuration.__init__ = copy_configuration
+    client.Configuration.get_default_copy = client.Configuration
+    make_opaque(client.ApiClient, client.Configuration)
+
+
+connect_clients()

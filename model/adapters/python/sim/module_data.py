@@ -1,0 +1,68 @@
+"""The globals and class attributes of the user's modules: each start gets a fresh copy."""
+import copy
+import enum
+import sys
+import types
+from typing import Any
+
+import wire
+
+from .patches import user_modules
+from .places import refuse
+from .state import shape_of
+
+MISSING = object()
+
+
+def is_data(name: str, value: Any) -> bool:
+    kind: Any = type(value)
+    return not (name.startswith(("__", "_abc_")) or isinstance(value, (type, types.ModuleType))
+                or hasattr(kind, "__get__") or shape_of(kind) == "opaque"
+                or kind.__module__ in ("typing", "types", "__future__")
+                and not isinstance(value, types.SimpleNamespace))
+
+
+class ModuleData:
+    def __init__(self) -> None:
+        self.modules = user_modules()
+        self.module_count = len(sys.modules)
+        classes = [one for module in self.modules for one in vars(module).values()
+                   if isinstance(one, type) and one.__module__ == module.__name__
+                   and not issubclass(one, enum.Enum)]
+        owners: list[Any] = [*self.modules, *dict.fromkeys(classes)]
+        self.originals = [(owner, dict(vars(owner))) for owner in owners]
+        self.mutable: list[tuple[Any, str, Any]] = []
+        self.shared: list[tuple[Any, str]] = []  # they cannot be copied, so all starts share them
+        for owner, values in self.originals:
+            for name, value in values.items():
+                try:
+                    if is_data(name, value) and copy.deepcopy(value) is not value:
+                        self.mutable.append((owner, name, value))
+                except Exception:
+                    self.shared.append((owner, name))
+
+    def changed(self) -> list[tuple[Any, str, Any]]:
+        """Returns the names that are new or rebound, each with its original value."""
+        return [(owner, name, values.get(name, MISSING)) for owner, values in self.originals
+                for name, value in vars(owner).items()
+                if values.get(name, MISSING) is not value and not name.startswith("__")]
+
+    def reset(self) -> None:
+        for owner, name, original in self.changed():
+            if original is MISSING:
+                delattr(owner, name)
+            else:
+                setattr(owner, name, original)
+        copies: dict[int, Any] = {}
+        for owner, name, original in self.mutable:
+            setattr(owner, name, copy.deepcopy(original, copies))
+
+    def state(self) -> wire.Json:
+        if len(sys.modules) != self.module_count:
+            for module in user_modules():
+                if module not in self.modules:
+                    refuse(f"{module.__name__} is imported while a node runs",
+                           "import it in the adapter, so that each start resets its globals")
+            self.module_count = len(sys.modules)
+        names = [(owner, name) for owner, name, _ in self.changed()] + self.shared
+        return {f"{owner.__name__}.{name}": vars(owner)[name] for owner, name in names}

@@ -1,0 +1,88 @@
+"""Puts the stand-ins into Python's library, and refuses what would reach the real world."""
+import asyncio
+import concurrent.futures
+import os
+import select
+import sys
+from types import ModuleType
+from typing import Any
+
+from . import chance, clock, threads
+from .event_loop import Loop, Policy
+from .places import owner_of, refuse
+
+NETWORK = ("a real socket is used", "reach a store through a fake, and peers through host.send")
+PROCESS = ("a process is started", "replace the function that starts it")
+THREAD = ("a real thread is started", "use threading.Thread")
+FILE = ("a file is changed", "keep what must survive a crash with host.store")
+ALWAYS_REFUSED = dict.fromkeys(
+    ["socket.connect", "socket.sendto", "socket.sendmsg", "socket.getaddrinfo",
+     "socket.gethostbyname", "socket.gethostbyaddr"], NETWORK)
+# Libraries do these things while they are imported, to see what the machine has.
+REFUSED_IN_NODES = {
+    **dict.fromkeys(["socket.__new__", "socket.bind"], NETWORK),
+    **dict.fromkeys(["subprocess.Popen", "os.system", "os.fork", "os.forkpty", "os.exec",
+                     "os.posix_spawn", "os.kill"], PROCESS),
+    **dict.fromkeys(["_thread.start_new_thread", "_thread.start_joinable_thread"], THREAD),
+    **dict.fromkeys(["open", "os.remove", "os.rename", "os.mkdir", "os.rmdir", "os.truncate",
+                     "os.link", "os.symlink", "fcntl.flock", "fcntl.lockf"], FILE),
+    "sqlite3.connect": ("a real database is opened", "import sim.sql, and give main its Store"),
+}
+refused = dict(ALWAYS_REFUSED)
+
+
+def audit(event: str, arguments: tuple[Any, ...]) -> None:
+    if event in refused:
+        if event == "open" and (isinstance(arguments[0], int)
+                                or not arguments[2] & (os.O_WRONLY | os.O_RDWR | os.O_CREAT)):
+            return
+        refuse(*refused[event])
+
+
+def refuse_network(*_: object, **__: object) -> None:
+    refuse(*NETWORK)
+
+
+def refuse_process(*_: object, **__: object) -> None:
+    refuse(*PROCESS)
+
+
+def user_modules() -> list[ModuleType]:
+    files = [(module, vars(module).get("__file__")) for module in list(sys.modules.values())
+             if isinstance(module, ModuleType)]
+    return [module for module, file in files if file and owner_of(file) == "user"]
+
+
+def install() -> None:
+    early = [module.__name__ for module in user_modules()
+             if module.__name__ not in ("__main__", "sitecustomize", "usercustomize")]
+    if early:
+        sys.exit(f"sim: import sim before {early[0]}, which has got the real clock and threads")
+    readers = {}
+    for owner, name, stand_in in clock.stand_ins() + threads.stand_ins() + chance.stand_ins():
+        if isinstance(owner, ModuleType) and name not in ("get_ident", "_allocate_lock", "Lock"):
+            readers[id(getattr(owner, name))] = getattr(owner, name), stand_in
+        setattr(owner, name, stand_in)
+    # Modules that are loaded already may have said `from time import monotonic`.
+    for name, module in list(sys.modules.items()):
+        if isinstance(module, ModuleType) and name.split(".")[0] != __package__ and (
+                name == "__main__" or not name.startswith("_")):
+            for key, value in list(vars(module).items()):
+                if id(value) in readers:
+                    setattr(module, key, readers[id(value)][1])
+    asyncio.set_event_loop_policy(Policy())
+    for name in ("getaddrinfo", "create_connection", "create_server", "create_datagram_endpoint",
+                 "create_unix_connection", "create_unix_server", "add_reader", "add_writer"):
+        setattr(Loop, name, refuse_network)
+    for name in ("subprocess_exec", "subprocess_shell"):
+        setattr(Loop, name, refuse_process)
+    # The names of a pool's threads would count the pools of all starts.
+    setattr(concurrent.futures.ThreadPoolExecutor, "_counter", staticmethod(lambda: 0))
+    sys.addaudithook(audit)
+
+
+def close_the_world() -> None:
+    """Ends the time of imports."""
+    sys.dont_write_bytecode = True
+    refused.update(REFUSED_IN_NODES)
+    setattr(select, "select", refuse_network)

@@ -1,0 +1,70 @@
+"""Finds the user's line in a stack, and ends a step with it: as refused, or as a panic."""
+import functools
+import os
+import sys
+import traceback
+from collections.abc import Iterable
+from types import FrameType
+from typing import NoReturn
+
+import wire
+
+RUNTIME = (os.path.dirname(__file__) + os.sep, wire.__file__, "<")
+STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
+
+
+class Stop(KeyboardInterrupt):
+    """Unwinds a thread that must not go on. asyncio lets only this kind of exception through."""
+
+
+class Failure:
+    """The first thing that went wrong in this step. The code under test cannot catch it."""
+
+    answer: wire.Json | None = None
+
+
+@functools.cache
+def owner_of(file: str) -> str:
+    """Returns "runtime" for this package and Python's own library, else "library" or "user"."""
+    if file.startswith(RUNTIME):
+        return "runtime"
+    if "site-packages" in file or "dist-packages" in file:
+        return "library"
+    return "runtime" if file.startswith(STANDARD_LIBRARY) else "user"
+
+
+def place_in(stack: Iterable[tuple[FrameType, int]]) -> str:
+    """Names the innermost line outside the runtime, and the user's line if that is a library's."""
+    places: list[str] = []
+    for frame, line in stack:
+        file = frame.f_code.co_filename
+        if frame.f_code is wire.serve.__code__:  # beyond it is only the adapter's call of main
+            break
+        if owner_of(file) == "user" or owner_of(file) == "library" and not places:
+            places.append(f"{os.path.basename(file)}:{line}")
+        if owner_of(file) == "user":
+            break
+    return ", called from ".join(places)
+
+
+def place_of(frame: FrameType | None) -> str:
+    return place_in(traceback.walk_stack(frame)) if frame else ""
+
+
+def here() -> str:
+    """Returns " at file:line" for the running code, or "" if only the runtime is running."""
+    place = place_of(sys._getframe())
+    return place and f" at {place}"
+
+
+def refuse(what: str, advice: str) -> NoReturn:
+    text = f"{what}{here()}; {advice}"
+    Failure.answer = Failure.answer or {"unsupported": text}
+    raise Stop(text)
+
+
+def panic(error: BaseException) -> None:
+    if not Failure.answer:
+        place = place_in(reversed(list(traceback.walk_tb(error.__traceback__))))
+        Failure.answer = {"panic": f"{type(error).__name__}: {error}" + (place and f" at {place}")}
+        traceback.print_exception(error, file=sys.stdout)

@@ -1,0 +1,73 @@
+"""`sim.main`: describes the program to Scrutineer, and serves it."""
+import gc
+import os
+import re
+import sys
+import warnings
+from collections.abc import Callable, Sequence
+from typing import Any, NoReturn
+
+import wire
+from wire import Json
+
+from . import patches
+from .clock import Clock
+from .parties import Host, Node
+from .server import Adapter, Server
+from .store import Calls, Store
+
+HOUR_S = 3600
+TOKENS = {"tokens": {"default": 1, "min": 1, "max": 16}}
+MEMORY = {"memory": {"default": 0, "min": 0, "max": 10_000}}
+
+
+def seconds_of(tick: str) -> float:
+    match = re.fullmatch(r"([1-9]\d*)(ms|s)", tick) if isinstance(tick, str) else None
+    if not match:
+        sys.exit(f'sim.main: tick must be a text such as "1s" or "500ms", got {tick!r}')
+    return int(match[1]) / (1000 if match[2] == "ms" else 1)
+
+
+def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None,
+         tick: str | None = None, settings: Json | None = None, usual: Json | None = None,
+         sentence: str = "", assumes: Sequence[str] = (), hides: Sequence[str] = (),
+         leave_out: Sequence[str] = ()) -> NoReturn:
+    """Serves an election through `store`, or among peers if there is none.
+
+    `start` makes a node, again after each crash. `settings` has the default of each setting of your
+    own, or its description as in wire.Program. `leave_out` names attributes and variables that are
+    no part of the state.
+    """
+    if store is not None and not isinstance(store, Store):
+        sys.exit(f"sim.main: store must be an object of a class Store, got {store!r}")
+    if tick and store is None:
+        sys.exit("sim.main: a tick needs a store; among peers, a timer may fire at any time")
+    if any(isinstance(names, str) for names in (assumes, hides, leave_out)):
+        sys.exit("sim.main: assumes, hides and leave_out must be lists of texts")
+    own = {key: one if isinstance(one, dict) else {"default": one}
+           for key, one in (settings or {}).items()}
+    ours = {**TOKENS, **MEMORY, **store.settings} if store else TOKENS
+    for key in own.keys() & ours.keys():
+        sys.exit(f"sim.main: the setting {key} exists already; give yours another name")
+    hello: Json = {"name": name, "sentence": sentence or name, "settings": {**own, **ours},
+                   "assumes": list(assumes), "hides": list(hides), "usual": usual or {}}
+    if store:
+        hello.update(service="store", tick=tick or "1s", usual={"servers": 2, **(usual or {})},
+                     hides=[*hides, *store.hides, "form", "grant"])
+    Clock.configure(seconds_of(hello["tick"]) if store else HOUR_S, jumps=store is None)
+    Calls.store = store
+    serve(Server(hello, Adapter(start, store, leave_out, list(own))))
+
+
+def serve(server: Server) -> NoReturn:
+    warnings.simplefilter("ignore")  # a dropped node leaves coroutines that never ran
+    sys.unraisablehook = lambda _: None
+    gc.disable()
+    gc.freeze()
+    patches.close_the_world()
+    # wire.serve has the loop of requests, but no parameter for its server.
+    setattr(wire, "WireServer", lambda *_, **__: server)
+    unused: Any = None
+    wire.serve(wire.Program(server.hello["name"], unused))
+    sys.stderr.flush()
+    os._exit(0)  # Python would unwind the threads that still wait, and run their code

@@ -1,0 +1,266 @@
+"""Answers the wire's requests for nodes and the store, and keeps old time stamps honest."""
+import dataclasses
+import gc
+import io
+import logging
+import math
+import sys
+import types
+from collections.abc import Callable, Sequence
+from typing import Any
+
+import wire
+from wire import Json, WireStep
+
+from . import scheduler, stamps
+from .chance import Chance
+from .clock import Clock, duration_text
+from .module_data import ModuleData
+from .notes import Narrator
+from .parties import Host, Node, NodeParty, StoreParty
+from .places import Failure, Stop, panic
+from .scheduler import Scheduler
+from .state import Dumper
+from .store import Calls, Store
+
+ANCIENT_S = 100_000
+MEMORY_TICKS_MIN = 4
+STARTS_PER_COLLECTION = 100
+HISTORIES_MAX = 500_000
+ASSUMES = [
+    "threads and tasks switch only where they wait",
+    "a random draw is near the middle of its range",
+    "a thread draws the same tokens (uuid, urandom) in each step and after a restart",
+    "the globals of libraries, what imports have put into closures, the order of dicts, and what a "
+    "function in C keeps while code that it has called waits decide nothing",
+    "only differences of times decide anything",
+]
+
+
+@dataclasses.dataclass
+class Adapter:
+    """The arguments of sim.main that the answer to hello does not have."""
+
+    start: Callable[[Host], Node]
+    store: Store | None
+    leave_out: Sequence[str]
+    durations: Sequence[str]  # the adapter's own settings, from which `memory` is derived
+
+
+class Silence(io.TextIOBase):
+    def write(self, text: str) -> int:
+        return len(text)
+
+
+class Server(wire.WireServer):
+    def __init__(self, hello: Json, adapter: Adapter) -> None:
+        self.hello, self.adapter, self.has_host, self.named = hello, adapter, True, set()
+        self.modules = ModuleData()
+        self.party: NodeParty | StoreParty | None = None
+        self.narrator: Narrator | None = None
+        self.explains = False
+        self.memory = 0  # in ticks
+        self.starts = 0
+        self.history: list[Json] = []
+        self.history_hash = 0
+        # What each history leaves: "young" stamps, "old" ones, or some "to move". Most steps are
+        # replays, and this saves them a dump.
+        self.ages: dict[int, str] = {}
+        self.tried: set[int] = set()  # the steps that do the same with far older stamps
+        self.state: Any = None  # of the last step, if it needed a dump
+        self.silence: Any = Silence()
+
+    def greet(self, request: Json) -> Json:
+        self.nodes, self.explains = request["nodes"], request.get("explain", False)
+        self.ages, self.tried = {}, set()
+        defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
+        self.settings = {**defaults, **request.get("settings", {})}
+        Chance.cycle = self.settings["tokens"]
+        answer: Json = {"version": 1, **self.hello, "assumes": [*self.hello["assumes"], *ASSUMES]}
+        if self.adapter.leave_out:
+            answer["assumes"].append("the members that the state leaves out decide nothing "
+                                     f"({', '.join(self.adapter.leave_out)})")
+        store = self.adapter.store
+        if store is None:
+            self.memory = 1
+            answer["assumes"].append("a node pauses for an hour before each timer fires")
+            return answer
+        numbers = [self.settings[name] for name in self.adapter.durations]
+        longest = max((one for one in numbers if type(one) in (int, float)), default=0)
+        self.memory = self.settings["memory"] or max(math.ceil(longest / Clock.tick_s) + 1,
+                                                     MEMORY_TICKS_MIN)
+        answer["assumes"] += [*store.assumes(self.settings),
+                              "all events fall on whole ticks",
+                              f"a time stamp may stop ageing after {self.memory_text()} "
+                              "(each step is also tried with a far older one)"]
+        return {**answer, "ages": self.memory} if store.has_stamps else answer
+
+    def memory_text(self) -> str:
+        return duration_text(self.memory * Clock.tick_s)
+
+    def span_ticks(self) -> int:
+        """A store compares its stamps with those in calls, which have aged on their way."""
+        store = self.adapter.store
+        has_both = isinstance(self.party, StoreParty) and store and store.has_stamps
+        return 2 * self.memory if has_both else self.memory
+
+    def answer(self, request: Json) -> Json:
+        if request["type"] == "hello":
+            return self.greet(request)
+        try:
+            if request.get("replay"):
+                self.take(request, is_replay=True)
+                return {}
+            if request["type"] != "start" and self.ages.get(self.history_hash) != "young":
+                return self.answer_with_old_stamps(request)
+            self.take(request, is_replay=False)
+            return self.full_report()
+        except Stop:
+            pass
+        except Exception as error:
+            panic(error)
+        return Failure.answer or {}
+
+    def full_report(self) -> Json:
+        assert self.party
+        state = self.state if self.state is not None else self.dump()[0]
+        members = {"state": state, **self.party.report()}
+        # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
+        node: Any = types.SimpleNamespace(report=lambda: members)
+        return self.report(Scheduler.host, node)
+
+    def dump(self, hides_past: bool = False) -> tuple[Any, list[tuple[stamps.Stamp, int]]]:
+        """Returns the state, and the stamps in it that have stopped ageing."""
+        assert self.party
+        store = self.adapter.store
+        dumper = Dumper(self.adapter.leave_out, bool(store and store.numbers_dates), hides_past)
+        state = self.party.state(dumper)
+        return state, stamps.wide_gaps(list(dumper.stamps.values()), self.span_ticks())
+
+    def start_party(self, name: str, disk: Any) -> None:
+        self.set_logging(False)
+        scheduler.drop_all()
+        self.party = self.narrator = None
+        self.starts += 1
+        if self.starts % STARTS_PER_COLLECTION == 0:
+            gc.collect()  # here, because what finalizers do in a step would count
+        stamps.Moved.restore()
+        Clock.ticks, Chance.turn = 0, 0
+        Calls.open, Calls.heard, Calls.kept = {}, 0, {}
+        Scheduler.host = host = Host(name, self.nodes, self.settings, disk)
+        self.history, self.history_hash = [], 0
+        if len(self.ages) > HISTORIES_MAX:
+            self.ages = {}
+        if self.adapter.store and name == "store":
+            Chance.node, self.party = 0, StoreParty(self.adapter.store)
+        else:
+            Chance.node = self.nodes.index(name) + 1
+            self.party = NodeParty(host, self.adapter.start, self.modules)
+            self.narrator = Narrator(self.party) if self.explains else None
+
+    def set_logging(self, is_on: bool) -> None:
+        """Only traces show what the code prints or logs."""
+        if (sys.stdout is self.silence) == is_on:
+            sys.stdout = sys.stderr if is_on else self.silence
+            logging.disable(logging.NOTSET if is_on else logging.CRITICAL)
+
+    def run_step(self, request: Json, is_replay: bool, is_trial: bool = False) -> None:
+        if request["type"] == "start":
+            self.start_party(request["node"], request.get("disk"))
+        if self.party is None:
+            raise ValueError("no node has been started")
+        WireStep.begin(is_replay, request.get("choice", 0))
+        Failure.answer, Scheduler.ran, self.state = None, [], None
+        Clock.readings = Scheduler.turns = Chance.tokens_in_step = 0
+        self.set_logging(self.explains and not is_replay and not is_trial)
+        if request["type"] == "tick":
+            Clock.ticks += 1
+        if request.get("age", 0) >= self.memory:
+            wire.bound(f"a call that takes more than {self.memory_text()} counts as that long for "
+                       "its time stamps; raise `memory` to go further")
+        if self.narrator:
+            self.narrator.begin_step()
+        try:
+            self.party.handle(request)
+        finally:
+            if self.narrator:
+                self.narrator.end_step()
+        if Failure.answer:
+            raise Stop
+
+    def take(self, request: Json, is_replay: bool) -> None:
+        """Runs a step, and then keeps the gaps between its stamps within the span."""
+        self.run_step(request, is_replay)
+        request.pop("replay", None)
+        self.history.append(request)
+        self.history_hash = hash((self.history_hash, repr(request)))
+        if self.ages.get(self.history_hash, "to move") != "to move":
+            return
+        self.state, old = self.dump()
+        self.ages[self.history_hash] = "old" if old else "young"
+        for (_, value, _), excess in old:
+            if excess:
+                stamps.Moved.move(value, excess)
+                self.state, self.ages[self.history_hash] = None, "to move"
+
+    def replay(self, history: list[Json]) -> None:
+        for request in history:
+            self.take(request, is_replay=True)
+
+    def outcome(self) -> Any:
+        """Returns all that the last step has done, but not how old its past stamps are."""
+        assert self.party
+        return (without_past(WireStep.sent), self.party.report(), Scheduler.host.load(),
+                self.dump(hides_past=True)[0])
+
+    def outcome_if_older(self, request: Json, ticks: int) -> Any:
+        """Tries a step with the old stamps older still, and returns to the state before it."""
+        history = list(self.history)
+        old, gaps, last = self.dump()[1], 0, 0.0
+        for (distance, value, _), _ in old:
+            gaps += gaps == 0 or last - distance > (self.span_ticks() - 0.001) * Clock.stride_s
+            last = distance
+            stamps.Moved.move(value, -min(ticks * gaps, int(8 * ANCIENT_S / Clock.stride_s)))
+        try:
+            self.run_step(request, is_replay=False, is_trial=True)
+            outcome = self.outcome()
+        except Stop:
+            outcome = None
+        self.replay(history)
+        return outcome
+
+    def answer_with_old_stamps(self, request: Json) -> Json:
+        step = hash(repr((Scheduler.host.name, Scheduler.host.load(), self.dump()[0], request)))
+        if step in self.tried:
+            self.take(request, is_replay=False)
+            return self.full_report()
+        history, far = list(self.history), math.ceil(ANCIENT_S / Clock.stride_s)
+        ancient = self.outcome_if_older(request, far)
+        self.take(request, is_replay=False)
+        if self.outcome() == ancient:
+            self.tried.add(step)
+            return self.full_report()
+        self.replay(history)
+        names = ", ".join(sorted({f"`{name}`" for (_, _, name), _ in self.dump()[1]}))
+        enough, too_few = far, 0
+        while enough - too_few > 1:
+            middle = (enough + too_few) // 2
+            if self.outcome_if_older(request, middle) == ancient:
+                enough = middle
+            else:
+                too_few = middle
+        advice = f"try --set memory={self.memory + enough}"
+        if Clock.jumps or enough > far // 2:
+            advice = "if the code only keeps a statistic of it, name that in leave_out"
+        return {"unsupported": f"the time stamp in {names} still decides something when it is "
+                               f"older than {self.memory_text()}; {advice}"}
+
+
+def without_past(value: Any) -> Any:
+    if isinstance(value, list):
+        return [without_past(part) for part in value]
+    if not isinstance(value, dict):
+        return value
+    if value.keys() == {"now", "form"}:
+        return max(value["now"], 0)
+    return {key: without_past(part) for key, part in value.items()}

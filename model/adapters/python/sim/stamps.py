@@ -1,0 +1,132 @@
+"""Time stamps: how to know one, how it travels in a body, and how it stops ageing.
+
+A state has each stamp as its distance from now. To keep the states finite, no gap between two
+neighbouring stamps of the past, or between the youngest and now, grows beyond a span: the older
+stamps move along with the clock. This keeps the result of every comparison with a duration below
+the span, also between two old stamps. server.py tests that no longer duration decides anything.
+"""
+import ctypes
+import datetime
+import math
+import re
+from typing import Any
+
+from .clock import MONOTONIC_EPOCH, WALL_EPOCH, Clock, Datetime, RealDatetime
+from .places import refuse
+
+WINDOW_S = 1_000_000  # a number this close to a clock's epoch is a stamp
+UNITS = {"s": 1, "ms": 10**3, "us": 10**6, "ns": 10**9}
+# The wall clock's window as digits, or as a date.
+IN_TEXT = re.compile(r"(?<![0-9a-f])177[67]\d{6}(\d{3}){0,3}(?![0-9a-f])|2026-0[45]-\d\d[ T]\d\d:")
+Stamp = tuple[float, Any, str]  # the distance from now in seconds, the object, and its name
+
+
+def scale_of(number: float) -> tuple[int, str] | None:
+    """Returns the epoch and the unit of a number that is a stamp."""
+    if 1e9 < number < 2e18:
+        for unit, factor in UNITS.items():
+            for epoch in (WALL_EPOCH, MONOTONIC_EPOCH):
+                if abs(number / factor - epoch) < WINDOW_S:
+                    return epoch, unit
+    return None
+
+
+def distance_of(value: Any) -> float | None:
+    """Returns the seconds from now to a stamp, or None for any other value."""
+    if isinstance(value, RealDatetime):
+        value = value.timestamp() if value.year == 2026 else 0
+    scale = scale_of(value) if type(value) in (int, float) else None
+    if scale is None:
+        return None
+    distance: float = value / UNITS[scale[1]] - scale[0] - Clock.elapsed_s()
+    return distance
+
+
+def rounded(distance: float) -> float:
+    """Takes away the noise of floats, and the microseconds by which a stride exceeds a tick."""
+    return round(distance / Clock.stride_s * Clock.tick_s, 3) + 0.0
+
+
+def to_wire(value: Any, may_have_stamps: bool, where: str) -> Any:
+    """Copies a body, with each stamp as its distance from now."""
+    if isinstance(value, dict):
+        return {key: to_wire(part, may_have_stamps, where) for key, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [to_wire(part, may_have_stamps, where) for part in value]
+    if isinstance(value, str):
+        if IN_TEXT.search(value):
+            refuse(f"{where} has a time stamp inside a text",
+                   "only a number or a datetime can be made relative to now")
+        return value
+    distance = distance_of(value)
+    if distance is None:
+        return value
+    if not may_have_stamps:
+        refuse(f"{where} has a time stamp",
+               "only the calls and replies of a store that is made with stamps=True can have one")
+    if isinstance(value, RealDatetime):
+        return {"now": rounded(distance), "form": "aware" if value.tzinfo else "naive"}
+    epoch, unit = scale_of(value) or (0, "")
+    if epoch != WALL_EPOCH:
+        refuse(f"{where} has a reading of the monotonic clock", "it means nothing on another host")
+    return {"now": rounded(distance), "form": f"{type(value).__name__} {unit}"}
+
+
+def from_wire(value: Any, age_ticks: int) -> Any:
+    """Copies a body, with its stamps on this party's clock."""
+    if isinstance(value, list):
+        return [from_wire(part, age_ticks) for part in value]
+    if not isinstance(value, dict):
+        return value
+    if value.keys() != {"now", "form"}:
+        return {key: from_wire(part, age_ticks) for key, part in value.items()}
+    seconds = WALL_EPOCH + (Clock.ticks - age_ticks + value["now"] / Clock.tick_s) * Clock.stride_s
+    kind, _, unit = value["form"].partition(" ")
+    if not unit:
+        return Datetime.fromtimestamp(seconds, datetime.timezone.utc if kind == "aware" else None)
+    return round(seconds * UNITS[unit]) if kind == "int" else seconds * UNITS[unit]
+
+
+def wide_gaps(stamps: list[Stamp], span_ticks: int) -> list[tuple[Stamp, int]]:
+    """Returns the stamps behind a gap of at least the span, each with its ticks beyond the span."""
+    found, younger, excess, is_behind = [], 0.0, 0, False
+    for stamp in sorted((one for one in stamps if one[0] < 0), key=lambda one: -one[0]):
+        gap = math.floor((younger - stamp[0] + 5e-4) / Clock.stride_s)
+        if gap >= span_ticks:
+            excess, is_behind = excess + gap - span_ticks, True
+        if is_behind:
+            found.append((stamp, excess))
+        younger = stamp[0]
+    return found
+
+
+class Moved:
+    """Overwrites stamps in place, which reaches all variables, tuples and frames that hold them."""
+
+    originals: dict[int, tuple[Any, bytes]] = {}
+
+    @staticmethod
+    def payload(value: Any) -> bytes:
+        # A datetime ends with a pointer to its zone, which stays.
+        end = 35 if isinstance(value, RealDatetime) else value.__sizeof__()
+        return ctypes.string_at(id(value) + object.__basicsize__, end - object.__basicsize__)
+
+    @classmethod
+    def move(cls, value: Any, ticks: int) -> None:
+        seconds = ticks * Clock.stride_s
+        if isinstance(value, RealDatetime):
+            moved = value + datetime.timedelta(seconds=seconds)
+        else:
+            step = seconds * UNITS[(scale_of(value) or (0, "s"))[1]]
+            moved = value + (round(step) if type(value) is int else step)
+        old, new = cls.payload(value), cls.payload(moved)
+        assert len(old) == len(new), "all numbers of one window have the same size"
+        cls.originals.setdefault(id(value), (value, old))
+        ctypes.memmove(id(value) + object.__basicsize__, new, len(new))
+
+    @classmethod
+    def restore(cls) -> None:
+        """A stamp that an import has made outlives the node."""
+        for value, old in cls.originals.values():
+            ctypes.memmove(id(value) + object.__basicsize__, old, len(old))
+        cls.originals = {}
