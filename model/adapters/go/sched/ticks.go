@@ -54,10 +54,12 @@ type Survey struct {
 
 // TakeSurvey walks the state. It misses the timers that the code has dropped, as the state does.
 func TakeSurvey() *Survey {
-	d := &dumper{survey: &Survey{writeBack: func() {}}}
-	d.everything(nil)
-	return d.survey
+	surveyor.survey = &Survey{writeBack: func() {}}
+	surveyor.everything(nil)
+	return surveyor.survey
 }
+
+var surveyor dumper // keeps its buffers, since each step of a replay takes a survey
 
 // timeLeft does not say for how long a timer is overdue, since due timers fire in any order.
 func (d *dumper) timeLeft(t *Timer) string {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -117,7 +118,7 @@ func (Store) Acquire(ctx context.Context, key, value string, ttl time.Duration) 
 	}
 	reply, err := live.callStore(ctx, storeCall{Type: "Acquire", Key: key, Value: value}, ttl)
 	if reply.Grant > 0 {
-		live.grants.Tokens = append(live.grants.Tokens, reply.Grant)
+		live.grants.addToken(reply.Grant)
 	}
 	return reply.Grant, err
 }
@@ -135,6 +136,12 @@ func isYes(reply storeReply, err error) (bool, error) { return reply.Type == "Ye
 type grants struct {
 	Latest int64
 	Tokens []int64 // that Acquire has returned
+}
+
+// Scrutineer also tries replies that no run has, so a plain list would grow without end.
+func (g *grants) addToken(token int64) {
+	g.Tokens = append(sched.Without(g.Tokens, token), token)
+	sort.Slice(g.Tokens, func(i, j int) bool { return g.Tokens[i] < g.Tokens[j] })
 }
 
 // A slow goroutine may still write with the token of an earlier grant.
