@@ -1,7 +1,8 @@
 #!/bin/sh
 # Tests of ordinary Go that need more than the program.
 #
-#   run.sh SOURCE_DIR PROGRAM CACHE linters|programs|standins|new_go|incident|service|hashicorp
+#   run.sh SOURCE_DIR PROGRAM CACHE \
+#     linters|programs|standins|new_go|incident|leases|service|hashicorp
 set -eu
 
 # shellcheck source=tests/skipping.sh
@@ -67,6 +68,15 @@ finds() {
   grep -q "$text" "$work/report"
 }
 
+# says STATUS CLIENT TEXT: a check of this client of the store ends so, and prints the text.
+says() {
+  status=0
+  "$scrutineer" check --threads 1 --node "$work/client $2" >"$work/report" 2>&1 || status=$?
+  cat "$work/report"
+  [ "$status" -eq "$1" ]
+  tr -s ' \n' ' ' <"$work/report" | grep -q "$3"
+}
+
 case $4 in
   linters)
     need_tools gofmt
@@ -80,7 +90,7 @@ case $4 in
     in_gopath model/adapters/go scrutineer go vet -tags scrutineer ./standin/...
     in_gopath examples/go/service example.com/service go vet -tags scrutineer ./...
     for package in examples/go/incident/correct tests/go/late_arguments tests/go/odd \
-      tests/go/standins tests/go/libraries; do
+      tests/go/standins tests/go/libraries tests/go/leases; do
       in_gopath $package "${package##*/}" go vet -tags scrutineer ./...
     done
     ;;
@@ -107,6 +117,31 @@ case $4 in
     (cd examples/go/incident && go build -buildvcs=false -o "$work" ./...)
     python3 tests/go/real_processes.py "$work/correct" one-leader
     python3 tests/go/real_processes.py "$work/split-brain" two-leaders
+    ;;
+  leases)
+    [ "$(wc -l <examples/go/incident/lease/scrutineer.go)" -le 30 ]
+    # With --go, each run would link the program again.
+    mkdir "$work/src"
+    cp -R model/adapters/go "$work/src/scrutineer"
+    client=$(sh "$work/src/scrutineer/rewriter/run" build tests/go/leases)
+    cp "$(echo "$client" | tr -d '"')" "$work/client"
+    cp tests/go/leases/suite.toml "$work"
+    "$scrutineer" suite "$work/suite.toml"
+    says 1 flag 'calls SetIfAbsent at the store (holders.go:13'
+    says 0 odd_comparison 'holders.go:31 compares 1.5s, which is not a whole number of ticks'
+    says 65 odd_timer 'clocks.go:[0-9]*, .* a timer lasts 1.5s, which is not a whole number'
+    says 65 odd_ttl 'clocks.go:[0-9]*: the ttl is 1.5s'
+    says 65 odd_deadline 'the time in .until. differs from now by 1.5s'
+    says 65 forgetful:careful 'forgets ages above 1s, .* the age of .renewed.'
+    says 65 forgetful:stamp_in_variable 'forgets ages above 1s, .* the age of .stamp.'
+    says 65 forgetful:stamp_in_map 'forgets ages above 1s, .* the age of .seconds.'
+    says 65 fine:stamp_in_map 'counts in units of 1s, so it cannot follow ticks of 500ms'
+    says 65 stamp_in_text 'the text in .text. has a time stamp'
+    says 65 stamp_on_disk 'the disk has a time stamp'
+    says 65 stamp_to_peer 'clocks.go:[0-9]*: a time stamp goes to another node'
+    says 65 stamp_to_store 'clocks.go:[0-9]*: a time stamp goes to the store'
+    says 65 slow_writer 'writers.go:[0-9]*: only the Lease of sim.UseStore has tokens'
+    says 65 half:careful 'fencing needs both Lease and Protected'
     ;;
   service)
     need_tools python3

@@ -1,0 +1,1 @@
+../lease/scrutineer.go
