@@ -1,11 +1,11 @@
 #!/bin/sh
 # Tests one example of a node program, the starters or the adapters' libraries, or lints them all.
 #
-#   node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|linters
+#   node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|sim|linters
 set -eu
 
 if [ $# -ne 3 ]; then
-  echo "usage: node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|linters" >&2
+  echo "usage: node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|sim|linters" >&2
   exit 64
 fi
 # shellcheck source=tests/skipping.sh
@@ -94,6 +94,19 @@ lint_js() {
   tsc --project model/adapters/js
 }
 
+# The examples' files have equal names, so each example of ordinary Python is a run of its own.
+lint_python_types() {
+  mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
+    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py
+  for example in redis-lock kubernetes sql peers; do
+    mypy --config-file examples/nodes/setup.cfg model/adapters/python "examples/nodes/$example"
+  done
+}
+
+need_python() {
+  for module in greenlet "$@"; do need_package "python3-$module"; done
+}
+
 # Runs a page's one block of `sh`. The output must have each line of its first block of `text`.
 follow_page() {
   # shellcheck disable=SC2016 # the marks of Markdown, and the status in the inner shell
@@ -112,8 +125,7 @@ case $3 in
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes model/adapters "$1/tests/nodes" \
       "$1"/bench/*.py "$1"/tests/go/*.py
-    mypy --config-file examples/nodes/setup.cfg examples/nodes "$1/tests/nodes/wire_test.py" \
-      "$1"/bench/*.py
+    lint_python_types "$1"
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes model/adapters "$1/tests/nodes" | grep .; then exit 1; fi
     cp "$1"/tests/nodes/*.go model/adapters/go
@@ -148,6 +160,16 @@ case $3 in
     cmake -S . -B c && cmake --build c
     python3 "$1/tests/nodes/same_words_test.py" ./scripted-go c/scripted-c 'python3 scripted.py' \
       'node scripted.mjs'
+    exit
+    ;;
+  sim)
+    need_tools redis-server && need_python redis fakeredis lupa kubernetes
+    cp -R "$1/tests/nodes/sim" tests
+    export PYTHONPATH="$work/model/adapters/python"
+    /usr/bin/python3 -m unittest discover -s tests -p '*_test.py'
+    "$SCRUTINEER" suite tests/traps.toml
+    unset PYTHONPATH
+    follow_page "$1/docs/ordinary-python.md"
     exit
     ;;
   starters)
@@ -196,10 +218,13 @@ case $3 in
   etcd) need_tools go && need_package golang-etcd-server-dev ;;
   c-raft) need_package libraft-dev && need_package libjansson-dev ;;
   pysyncobj) need_package python3-pysyncobj ;;
+  redis-lock) need_python redis fakeredis lupa ;;
+  kubernetes) need_python kubernetes ;;
+  sql | peers) need_python ;;
 esac
 examples/nodes/run "$3"
 node=examples/nodes/$3/node
-[ "$3" = incident ] || assumptions_of "$node"
+[ "$3" = incident ] || grep -q build-python "examples/nodes/$3/build" || assumptions_of "$node"
 case $3 in
   pysyncobj) follow_page "$1/README.md" ;;
   # A candidate stores its term and then its vote, and a crash may come between these writes.

@@ -132,7 +132,7 @@ class NodeParty:
         parts = {"node": self.node and vars(self.node), "globals": self.modules.state(),
                  "calls": Calls.open, "grant": Calls.heard, "client": Calls.kept,
                  "token": Chance.turn, "has_begun": self.has_begun}
-        dumper.seen[id(self)] = -1, self
+        dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})
         for number, strand in sorted(Scheduler.strands.items()):
             state[f"thread {number}"] = dumper.strand(strand)

@@ -3,11 +3,12 @@ import dataclasses
 import gc
 import io
 import logging
+import marshal
 import math
 import sys
 import types
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import wire
 from wire import Json, WireStep
@@ -21,12 +22,11 @@ from .parties import Host, Node, NodeParty, StoreParty
 from .places import Failure, Stop, panic
 from .scheduler import Scheduler
 from .state import Dumper
-from .store import Calls, Store
+from .store import Calls, Store, is_ignored
 
 ANCIENT_S = 100_000
 MEMORY_TICKS_MIN = 4
 STARTS_PER_COLLECTION = 100
-HISTORIES_MAX = 500_000
 ASSUMES = [
     "threads and tasks switch only where they wait",
     "a random draw is near the middle of its range",
@@ -47,6 +47,14 @@ class Adapter:
     durations: Sequence[str]  # the adapter's own settings, from which `memory` is derived
 
 
+class Place(NamedTuple):
+    """What the server remembers of a state."""
+
+    digest: int
+    has_old: bool  # whether some stamp has stopped ageing
+    must_move: bool  # whether a gap is wider than the span
+
+
 class Silence(io.TextIOBase):
     def write(self, text: str) -> int:
         return len(text)
@@ -62,17 +70,16 @@ class Server(wire.WireServer):
         self.memory = 0  # in ticks
         self.starts = 0
         self.history: list[Json] = []
-        self.history_hash = 0
-        # What each history leaves: "young" stamps, "old" ones, or some "to move". Most steps are
-        # replays, and this saves them a dump.
-        self.ages: dict[int, str] = {}
+        self.place = Place(0, False, False)
+        self.places: dict[int, Place] = {}  # where each step leads; this saves a replay its dumps
         self.tried: set[int] = set()  # the steps that do the same with far older stamps
         self.state: Any = None  # of the last step, if it needed a dump
+        self.remarks: tuple[list[str], set[tuple[str, str]]] = [], set()  # of that dump
         self.silence: Any = Silence()
 
     def greet(self, request: Json) -> Json:
         self.nodes, self.explains = request["nodes"], request.get("explain", False)
-        self.ages, self.tried = {}, set()
+        self.places, self.tried = {}, set()
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
         Chance.cycle = self.settings["tokens"]
@@ -111,7 +118,10 @@ class Server(wire.WireServer):
             if request.get("replay"):
                 self.take(request, is_replay=True)
                 return {}
-            if request["type"] != "start" and self.ages.get(self.history_hash) != "young":
+            if self.state is not None and is_ignored(request):  # spot checks send thousands
+                WireStep.begin(is_replay=False, choice=0)
+                return self.full_report()
+            if request["type"] != "start" and self.place.has_old:
                 return self.answer_with_old_stamps(request)
             self.take(request, is_replay=False)
             return self.full_report()
@@ -123,8 +133,9 @@ class Server(wire.WireServer):
 
     def full_report(self) -> Json:
         assert self.party
-        state = self.state if self.state is not None else self.dump()[0]
-        members = {"state": state, **self.party.report()}
+        WireStep.bounds += self.remarks[0]
+        WireStep.gaps |= self.remarks[1]
+        members = {"state": self.state, **self.party.report()}
         # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
         node: Any = types.SimpleNamespace(report=lambda: members)
         return self.report(Scheduler.host, node)
@@ -148,9 +159,7 @@ class Server(wire.WireServer):
         Clock.ticks, Chance.turn = 0, 0
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
         Scheduler.host = host = Host(name, self.nodes, self.settings, disk)
-        self.history, self.history_hash = [], 0
-        if len(self.ages) > HISTORIES_MAX:
-            self.ages = {}
+        self.history = []
         if self.adapter.store and name == "store":
             Chance.node, self.party = 0, StoreParty(self.adapter.store)
         else:
@@ -190,18 +199,38 @@ class Server(wire.WireServer):
 
     def take(self, request: Json, is_replay: bool) -> None:
         """Runs a step, and then keeps the gaps between its stamps within the span."""
-        self.run_step(request, is_replay)
         request.pop("replay", None)
+        is_idle = request["type"] == "tick" and isinstance(self.party, NodeParty)
+        if self.place.must_move and not is_idle and request["type"] != "start":
+            self.move_stamps()
+        step = self.step_of(request)
+        state, known = self.state, self.places.get(step)
+        self.run_step(request, is_replay)
         self.history.append(request)
-        self.history_hash = hash((self.history_hash, repr(request)))
-        if self.ages.get(self.history_hash, "to move") != "to move":
-            return
+        # A tick runs no code of a node, so one that has left this state as it was will do so again.
+        if is_idle and known and known.digest == self.place.digest:
+            self.state = state
+        if known and (is_replay or self.state is not None):
+            is_pending = is_idle and self.place.must_move  # a move can wait until some code runs
+            self.place = known._replace(must_move=True) if is_pending else known
+        else:
+            self.places[step] = self.move_stamps()
+
+    def step_of(self, request: Json) -> int:
+        return hash((request["type"] != "start" and self.place.digest, repr(request)))
+
+    def move_stamps(self) -> Place:
+        earlier, WireStep.bounds = WireStep.bounds, []
         self.state, old = self.dump()
-        self.ages[self.history_hash] = "old" if old else "young"
-        for (_, value, _), excess in old:
-            if excess:
-                stamps.Moved.move(value, excess)
-                self.state, self.ages[self.history_hash] = None, "to move"
+        self.remarks, WireStep.bounds = (WireStep.bounds, set(WireStep.gaps)), earlier
+        moves = [(value, excess) for (_, value, _), excess in old if excess]
+        for value, excess in moves:
+            stamps.Moved.move(value, excess)
+        if moves:
+            self.state = self.dump()[0]
+        digest = hash(marshal.dumps((Scheduler.host.name, Scheduler.host.load(), self.state), 2))
+        self.place = Place(digest, bool(old), must_move=False)
+        return self.place._replace(must_move=bool(moves))
 
     def replay(self, history: list[Json]) -> None:
         for request in history:
@@ -216,6 +245,8 @@ class Server(wire.WireServer):
     def outcome_if_older(self, request: Json, ticks: int) -> Any:
         """Tries a step with the old stamps older still, and returns to the state before it."""
         history = list(self.history)
+        if self.place.must_move:
+            self.move_stamps()
         old, gaps, last = self.dump()[1], 0, 0.0
         for (distance, value, _), _ in old:
             gaps += gaps == 0 or last - distance > (self.span_ticks() - 0.001) * Clock.stride_s
@@ -230,7 +261,7 @@ class Server(wire.WireServer):
         return outcome
 
     def answer_with_old_stamps(self, request: Json) -> Json:
-        step = hash(repr((Scheduler.host.name, Scheduler.host.load(), self.dump()[0], request)))
+        step = self.step_of(request)
         if step in self.tried:
             self.take(request, is_replay=False)
             return self.full_report()

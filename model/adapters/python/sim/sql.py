@@ -22,6 +22,9 @@ TIME_FUNCTIONS = {"date": 0, "time": 0, "datetime": 0, "julianday": 0, "unixepoc
                   "strftime": 1}  # how many arguments come before the time
 DATE = re.compile(r"(\d{4}-\d\d-\d\d)([ T])(\d\d:\d\d:\d\d)(\.\d+)?(Z|\+00:00)?")
 TRANSACTION = re.compile(r"\s*(begin|start|savepoint)\b|.*\bfor\s+update\b", re.I | re.S)
+WHOLE_SECONDS = re.compile(r"current_time|unixepoch|'now'", re.I)
+RESULTS_MAX = 100_000
+Rows = dict[str, list[Any]]
 WRITES = (sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE, sqlite3.SQLITE_DELETE)
 
 
@@ -40,6 +43,8 @@ class TimeText:
 
 
 def from_sql(value: Any) -> Any:
+    if type(value) in (int, float):
+        return -(-value)  # a copy: a stamp in `data` is moved in place, and `results` must stay
     match = DATE.fullmatch(value) if isinstance(value, str) else None
     if not match or not stamps.IN_TEXT.search(value):
         return value
@@ -89,6 +94,7 @@ class Store(store.Store):
         self.database = open_database(":memory:", isolation_level=None, cached_statements=0)
         self.plain = open_database(":memory:")
         self.written: set[str] = set()
+        self.results: dict[str, tuple[Json, Rows]] = {}  # replays repeat most statements
         self.install_clock()
         try:
             self.database.executescript(schema)
@@ -108,8 +114,6 @@ class Store(store.Store):
 
     def install_clock(self) -> None:
         def evaluate(name: str, *arguments: Any) -> Any:
-            if Clock.tick_s % 1:
-                wire.bound("the database's clock shows whole seconds, but a tick is a fraction")
             now = Datetime.now().isoformat(" ", "milliseconds")
             given = [now if str(one).lower() == "now" else one for one in arguments]
             given += [now] * (len(given) == TIME_FUNCTIONS[name])
@@ -131,18 +135,14 @@ class Store(store.Store):
     def read_schema(self) -> list[Any]:
         return self.database.execute("select type, name, sql from sqlite_master").fetchall()
 
-    def read_rows(self) -> dict[str, list[Any]]:
+    def read_rows(self) -> Rows:
         return {table: self.database.execute(f'select * from "{table}"').fetchall()
                 for table in self.tables}
 
-    def keep(self, rows: dict[str, list[Any]]) -> None:
+    def keep(self, rows: Rows) -> None:
         self.data = {table: [each(from_sql, row) for row in some] for table, some in rows.items()}
 
-    def load(self) -> None:
-        rows = {table: [tuple(each(to_sql, row)) for row in some]
-                for table, some in self.data.items()}
-        if rows == self.read_rows():
-            return
+    def load(self, rows: Rows) -> None:
         triggers = [(name, sql) for kind, name, sql in self.schema if kind == "trigger"]
         for name, _ in triggers:
             self.database.execute(f'drop trigger "{name}"')
@@ -157,30 +157,45 @@ class Store(store.Store):
     def start(self) -> None:
         self.keep(self.first_rows)
 
-    def serve(self, src: str, body: Json) -> Json:
-        self.load()
+    def execute(self, sql: str, arguments: Any) -> tuple[Json, Rows]:
+        """Returns the reply to a statement, and the rows after it."""
+        rows = {table: [tuple(each(to_sql, row)) for row in some]
+                for table, some in self.data.items()}
+        key = repr((rows, Clock.ticks, sql, arguments))
+        if key not in self.results:
+            if len(self.results) == RESULTS_MAX:
+                self.results.clear()
+            self.load(rows)
+            self.results[key] = self.run(sql, arguments), self.read_rows()
+        return self.results[key]
+
+    def run(self, sql: str, arguments: Any) -> Json:
         self.written.clear()
         changes = self.database.total_changes
         try:
-            cursor = self.database.execute(body["sql"], each(unpacked, body["args"]))
-            rows = [each(packed, row) for row in cursor]
-            reply = {"type": "Done", "count": cursor.rowcount, "rows": rows,
+            cursor = self.database.execute(sql, arguments)
+            reply = {"type": "Done", "rows": cursor.fetchall(), "count": cursor.rowcount,
                      "columns": [column[0] for column in cursor.description or ()]}
         except sqlite3.IntegrityError as error:
-            reply = {"type": "IntegrityError", "text": str(error)}
+            reply = {"type": "IntegrityError", "text": str(error), "rows": []}
         except sqlite3.Error as error:  # the client would take it for a failure, and never lead
-            refuse(f"SQLite cannot run `{body['sql']}`: {error}", "write it in SQLite's dialect")
+            refuse(f"SQLite cannot run `{sql}`: {error}", "write it in SQLite's dialect")
         if self.protects in self.written:
             reply["write"] = reply["type"] == "Done" and self.database.total_changes > changes
-        if body["type"] in ("CREATE", "DROP", "ALTER") and self.read_schema() != self.schema:
-            refuse(f"`{body['sql']}` changes the schema", "put it into the schema of the Store")
-        self.keep(self.read_rows())
+        if "sqlite_master" in self.written and self.read_schema() != self.schema:
+            refuse(f"`{sql}` changes the schema", "put it into the schema of the Store")
         return reply
 
+    def serve(self, src: str, body: Json) -> Json:
+        if Clock.tick_s % 1 and WHOLE_SECONDS.search(body["sql"]):
+            wire.bound("the database's clock shows whole seconds, but a tick has a fraction")
+        reply, rows = self.execute(body["sql"], each(unpacked, body["args"]))
+        self.keep(rows)
+        return {**reply, "rows": [each(packed, row) for row in reply["rows"]]}
+
     def grant(self) -> Any:
-        self.load()
-        row = self.database.execute(self.holder).fetchone()
-        return row if row and row[0] not in (None, "") else None
+        rows = self.execute(self.holder, ())[0]["rows"]
+        return rows[0] if rows and rows[0][0] not in (None, "") else None
 
     def view(self) -> Json:
         row = self.grant()

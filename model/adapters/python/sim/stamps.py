@@ -54,7 +54,7 @@ def to_wire(value: Any, may_have_stamps: bool, where: str) -> Any:
     if isinstance(value, (list, tuple)):
         return [to_wire(part, may_have_stamps, where) for part in value]
     if isinstance(value, str):
-        if IN_TEXT.search(value):
+        if len(value) > 9 and IN_TEXT.search(value):
             refuse(f"{where} has a time stamp inside a text",
                    "only a number or a datetime can be made relative to now")
         return value

@@ -29,6 +29,8 @@ VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinM
           types.ModuleType, logging.Logger, enum.Enum)
 DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
+# A started thread is in the frames. Any other is made on demand, even by a line of logging.
+NO_STATE = ("green", "number", "is_waiting", "thread")
 opaque_classes: list[type] = [wire.Host, random.Random, logging.Handler, types.TracebackType]
 
 
@@ -68,15 +70,25 @@ class Dumper(wire.WireDumper):
             return {"tuple": [self.tree(part, name) for part in value]}
         if kind is bytes:
             return {"bytes": self.text(value.decode("latin-1"), name)}
+        if isinstance(value, types.CellType):
+            return [self.tree(part, name) for part in gc.get_referents(value)]
         if isinstance(value, types.MethodType):
             return self.members({"method": value.__func__, "of": value.__self__})
         if shape != "value":
-            address = id(value)
+            address = object.__hash__(value)  # id() would call the audit hook
             if address in self.seen:
                 return {"same as": self.seen[address][0]}
             self.seen[address] = len(self.seen), value
         if kind is list:
             return [self.tree(part, name) for part in value]
+        if kind is dict and "class" not in value and wire.wire_are_words(value):
+            return {key: self.tree(part, name) for key, part in sorted(value.items())}
+        if isinstance(value, types.FunctionType):
+            cells = zip(value.__code__.co_freevars, value.__closure__ or ())
+            defaults = {"(defaults)": value.__defaults__, "(keywords)": value.__kwdefaults__}
+            return {"function": wire.wire_code_name(value.__code__),
+                    **self.members({**vars(value), **dict(cells),
+                                    **{key: one for key, one in defaults.items() if one}})}
         if shape == "attributes":  # most objects; wire.py would look for slots each time
             return {**self.members(vars(value)), "class": kind.__name__}
         if shape in PARTS:
@@ -84,9 +96,16 @@ class Dumper(wire.WireDumper):
         return super().tree(value, name)
 
     def members(self, members: Mapping[str, Any]) -> wire.Json:
-        return {name: None if one is None else self.tree(one, name)
-                for name, one in sorted(members.items())
-                if not self.leave_out or wire.unmangled(name) not in self.leave_out}
+        """Names the members that are None in one text: they are many, and each costs time."""
+        found, empty = {}, []
+        for name, one in sorted(members.items()):
+            if self.leave_out and wire.unmangled(name) in self.leave_out:
+                continue
+            if one is None:
+                empty.append(name)
+            else:
+                found[name] = self.tree(one, name)
+        return {**found, "(none)": " ".join(empty)} if empty else found
 
     def text(self, value: str, name: str) -> Any:
         if self.numbers_dates:
@@ -160,7 +179,7 @@ class Dumper(wire.WireDumper):
         # The innermost frame is the scheduler's `block`, whose variables the strand has too.
         return {"frames": [self.frame(one) for one in reversed(frames[1:])],
                 **self.members({name: one for name, one in vars(strand).items()
-                                if one and name not in ("green", "number", "is_waiting")})}
+                                if one and name not in NO_STATE})}
 
 
 def is_stamp(value: Any) -> bool:
@@ -189,7 +208,7 @@ PARTS: dict[Any, Callable[[Any], wire.Json]] = {
         "_waiters": list(condition._waiters)},
     "wrapper": lambda wrapper: {"holds": gc.get_referents(wrapper)},
 }
-WRAPPERS = ("cell", "FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
+WRAPPERS = ("FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
             "async_generator_asend", "async_generator_athrow")
 
 

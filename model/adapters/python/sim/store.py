@@ -107,6 +107,11 @@ def begin_call(body: Json, waiter: Any) -> int:
     return number
 
 
+def is_ignored(request: Json) -> bool:
+    """Says whether a request is a reply for which nobody waits."""
+    return request.get("src") == "store" and int(request["call"][1:]) not in Calls.open
+
+
 def end_call(name: str, body: Json | None, age_ticks: int) -> None:
     waiter = Calls.open.get(int(name[1:]))
     if waiter is None:  # its caller has given up

@@ -1,0 +1,64 @@
+"""Plays Scrutineer's side of the wire, for tests that look at single answers."""
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+FOLDER = Path(__file__).resolve().parent
+
+
+class Player:
+    """One process of a program in this folder. It plays one party at a time."""
+
+    def __init__(self, script, *arguments):
+        self.process = subprocess.Popen([sys.executable, "-B", FOLDER / script, *arguments],
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.last = {}
+
+    def close(self):
+        self.process.communicate(timeout=30)
+        assert self.process.returncode == 0
+
+    def ask(self, kind, **members):
+        print(json.dumps({"type": kind, **members}), file=self.process.stdin, flush=True)
+        self.last = json.loads(self.process.stdout.readline())
+        return self.last
+
+    def hello(self, explain=False, **settings):
+        return self.ask("hello", version=1, nodes=["n1", "n2"], settings=settings, explain=explain)
+
+    def start(self, node="n1", disk=None):
+        return self.ask("start", node=node, disk=disk)
+
+    def begin(self, case, node="n1", **settings):
+        self.hello(case=case, **settings)
+        self.start(node)
+        return self.input("begin")
+
+    def input(self, name, **members):
+        offered = self.last.get("inputs", []) + self.last.get("due", [])
+        assert name in offered, f"{name} is not offered: {self.last}"
+        return self.ask("input", name=name, **members)
+
+    def tick(self, count=1):
+        return [self.ask("tick") for _ in range(count)][-1]
+
+    def wake(self, ticks=1):
+        self.tick(ticks)
+        return self.input("wake")
+
+    def reply(self, body, call="c1", **members):
+        return self.ask("deliver", src="store", call=call, body=body, **members)
+
+    def serve(self, body, src="n1", **members):
+        """Gives the store a call, and returns its reply."""
+        answer = self.ask("deliver", src=src, body=body, **members)
+        assert "send" in answer, answer
+        return answer["send"][0]["body"]
+
+
+def line_of(script, text):
+    """Returns `file:line` of the only line that has the text."""
+    lines = (FOLDER / script).read_text().splitlines()
+    [number] = [number for number, line in enumerate(lines, 1) if text in line]
+    return f"{script}:{number}"
