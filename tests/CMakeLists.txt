@@ -187,13 +187,14 @@ if(NOT SCRUTINEER_SANITIZE)
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_package.sh ${PROJECT_BINARY_DIR}
                    ${CMAKE_CPACK_COMMAND})
   # The linters on node programs, and the suites of real code.
-  foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp)
+  foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
+               sim redis-lock kubernetes sql peers)
     add_test(NAME nodes/${name}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/node_examples.sh
                      ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
     list(APPEND node_tests nodes/${name})
   endforeach()
-  foreach(name linters programs standins new_go incident service hashicorp)
+  foreach(name linters programs standins new_go incident leases service hashicorp)
     add_test(NAME go/${name}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/go/run.sh ${PROJECT_SOURCE_DIR}
                      $<TARGET_FILE:scrutineer_program>

@@ -129,7 +129,10 @@ void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& ou
                        true});
   }
   if (rules.environment().has_service() && !rules.environment().has_time()) {
-    remarks.push_back(notice("bound", "nothing expires: the answer to hello has no tick"));
+    remarks.push_back({"tick",
+                       R"(no time passes, so nothing expires; add "tick": "1s" to the answer to )"
+                       "hello, or pass --allow tick",
+                       true});
   }
   for (const std::string& name : rules.program().dialect.left_out) {
     const std::string key = fmt::format("{}{}", leave_out_prefix, printable(name));
@@ -168,6 +171,11 @@ std::string fit_options(const served::Rulebook& rulebook, const Settings& values
   if (!program->rules(values)->program().has_state()) {
     options.closure_rows_max = 0;
     options.table_rows_max = options.table_rows_max.value_or(threshold::history_rows);
+  }
+  // A closure would bring each node the replies of all states of the service, and most never come.
+  if (program->environment().has_service()) {
+    options.closure_rows_max = 0;
+    options.table_rows_max = options.table_rows_max.value_or(threshold::service_rows);
   }
   if (growth.empty()) return growth;
   options.closure_rows_max = options.table_rows_max = 0;
@@ -212,6 +220,7 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
   Evidence all = rules->program().evidence();
   outcome.code = {all.calls,     all.local_states,     all.replays, tests.all,
                   all.has_state, all.has_crash_points, tests.aimed, std::move(all.assumptions)};
+  outcome.code->has_service = rules->environment().has_service();
 }
 
 void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutcome& outcome) {

@@ -49,6 +49,9 @@ std::string advice_text(const CheckOutcome& outcome, bool may_cover) {
   std::string text;
   if (!outcome.tables->endless.empty()) {
     text = fmt::format("growth      has no end in {}\n", outcome.tables->endless);
+  } else if (outcome.code && outcome.code->has_service) {
+    text = "growth      can be bounded by servers, max_delay, max_failures and max_ticks\n";
+    may_cover = false;
   } else if (outcome.code) {
     text = "growth      can be bounded by max_term, max_entries and max_inputs.NAME\n";
   } else if (!outcome.tables->widest.empty()) {

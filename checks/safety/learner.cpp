@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "checks/safety/novelty.h"
-#include "checks/safety/thresholds.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/packed/encounters.h"
 #include "model/packed/world.h"
@@ -285,8 +284,12 @@ Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t sta
   const bool has_grown = value_count(knowledge.known) > before;
   std::ranges::sort(seeds);
   seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
+  if (machine.protocol().has_opaque_service()) {
+    knowledge.guessed_states =
+        std::min(knowledge.guessed_states * threshold::guess_growth, threshold::guessed_states_max);
+  }
   (void)guess(machine, seeds,
-              threshold::guessed_states + threshold::guessed_per_seed * seeds.size() +
+              knowledge.guessed_states + threshold::guessed_per_seed * seeds.size() +
                   states / threshold::searched_per_guessed,
               knowledge);
   return has_grown ? Lesson::values : Lesson::none;

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "checks/safety/thresholds.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
 #include "explorer/base/workers.h"
@@ -106,6 +107,7 @@ class Learner final : public kit::TableWork {
     std::vector<std::uint64_t> stored;    // by a checkpoint, until that machine comes
     kit::Known known;
     bool looks_symmetric = true;
+    std::uint64_t guessed_states = threshold::guessed_states;
     std::uint64_t digest = 0;  // of the last tables of a node program
     std::optional<std::uint64_t> stored_digest;
   };

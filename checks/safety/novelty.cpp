@@ -70,10 +70,13 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
     context += out.back();
   }
   std::array<std::uint64_t, servers_max + 1> local{};
+  // What a call brings depends on the node and the service together.
+  const kit::Value service = machine.protocol().has_opaque_service() ? state.service[0] : 0;
   ServerSet moved;
   for (ServerId i = 1; i <= servers; ++i) {
     const std::size_t k = at(i);
-    local[k] = hash_of_node(state, k) + (width >= 4 ? context : 0);
+    local[k] = hash_of_node(state, k) + (width >= 4 ? context : service);
+    if (service != 0 && before != nullptr && before->service[0] != service) moved.insert(i);
     if (before == nullptr || i == actor || before->node[k] != state.node[k]) moved.insert(i);
   }
   const bool has_all_messages = width == 2 || width == 3;

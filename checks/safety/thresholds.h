@@ -19,6 +19,8 @@ inline constexpr std::size_t images_divisor = 16;
 inline constexpr std::size_t waste_factor = 8;
 /// For a node program without `state`, where every delivery leads somewhere new.
 inline constexpr std::size_t history_rows = 8192;
+/// For a node program with a service, where most rows ask the program nothing.
+inline constexpr std::size_t service_rows = std::size_t{1} << 22U;
 
 // ---- the search by novelty that guesses which values the tables need
 
@@ -27,6 +29,10 @@ inline constexpr std::uint64_t guessed_states = 2048;
 /// Beyond these, for each seed, and for so many states of the last round.
 inline constexpr std::uint64_t guessed_per_seed = 4;
 inline constexpr std::uint64_t searched_per_guessed = 8;
+/// For a node program with a service, the first number grows by this factor in each round. Time
+/// makes long chains of local states, and a round comes only one link further by itself.
+inline constexpr std::uint64_t guess_growth = 4;
+inline constexpr std::uint64_t guessed_states_max = 1U << 19U;
 /// So many of its states are tried for symmetry.
 inline constexpr std::size_t symmetry_samples = 64;
 

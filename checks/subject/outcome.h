@@ -135,6 +135,7 @@ struct CodeSummary {
   bool has_crash_points = false;
   std::uint64_t aimed_tests = 0;              // of `state_tests`: at the members under `leave_out`
   std::vector<std::string> assumptions = {};  // of the adapter
+  bool has_service = false;
 };
 
 /// What a covering search (`checks/cover/cover.h`) has come to.

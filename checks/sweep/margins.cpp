@@ -133,7 +133,7 @@ class MarginSearch {
     result.is_judged = proof.outcome.stop == StopReason::exhausted;
     if (!result.is_judged) result.proof.reset();
     for (RungResult& one : climb_.rungs) {
-      if (holds(rung) && one.proof && includes(rung, one.rung)) one.status = Status::proved;
+      if (holds(rung) && includes(rung, one.rung)) one.status = Status::proved;
     }
     return result.is_judged;
   }

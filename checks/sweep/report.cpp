@@ -41,7 +41,8 @@ std::string rows_text(const Climb& climb) {
                         std::string_view time) {
     std::string text = fmt::format("{:<11}", status);
     for (std::size_t a = 0; a < axes.size(); ++a) {
-      const std::string head = axes[a].keys.size() > 1 ? "max_inputs" : printable(axes[a].keys[0]);
+      std::string head = axes[a].keys.size() > 1 ? "max_inputs" : printable(axes[a].keys[0]);
+      if (climb.ladder.has_margins && a > 0) head.erase(0, std::string_view("max_").size());
       text += fmt::format("  {:>{}}", cell(a, head), head.size());
     }
     text += fmt::format("  {:>11}  {:>7}", states, time);

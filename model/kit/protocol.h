@@ -264,6 +264,7 @@ class Protocol {
   /// Whether values have more in them than their members say, as those of a node program do. Then
   /// only turns can make a value, or tell what a renaming does to it (`model/packed/images.h`).
   [[nodiscard]] virtual bool is_opaque() const { return false; }
+  [[nodiscard]] bool has_opaque_service() const { return is_opaque() && !services().empty(); }
   /// Of an opaque protocol: whether all that properties see of `image` is `value` under the new
   /// names, where both have these members; and the messages that its turns have sent so far.
   [[nodiscard]] virtual bool shows_renamed(std::span<const FieldPlace> /*fields*/, Value /*value*/,

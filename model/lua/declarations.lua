@@ -225,7 +225,7 @@ local function find_others(input)
   local form = table.concat(input, ", ", 2, debug.getinfo(input.run, "u").nparams)
   if form ~= "" and form ~= "peer" and form ~= "late" and form ~= "service"
      and form ~= "service, peer" and form ~= "service, late" then
-    fail("after `me` an input may take a service, then `peer` or `late`; accepted: this order")
+    fail("after `me` an input may take a service, and then `peer` or `late`")
   end
 end
 

@@ -87,10 +87,7 @@ class Rules final : public kit::Protocol {
   /// How many entries the log has, with the ones that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
-  /// Most turns with a service ask the program nothing, so there may be more.
-  [[nodiscard]] std::size_t turns_max() const override {
-    return std::size_t{1} << (service_ ? 20U : 17U);
-  }
+  [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
   [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
   [[nodiscard]] std::uint64_t bytes() const override { return program_->bytes(); }
   [[nodiscard]] std::optional<std::set<kit::Cut>> known_cuts() const override;

@@ -171,7 +171,8 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out", "view", "bound"};
+    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out",
+                                      "view",       "bound",      "tick"};
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));

@@ -41,8 +41,6 @@ class Client(node.Client):
     def __init__(self):
         super().__init__()
         self.count = 0
-        if MODE == "in_step":
-            self.has_begun = True
 
     def handle(self, request):
         sent = super().handle(request)

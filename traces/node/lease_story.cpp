@@ -239,7 +239,7 @@ class LeaseStory {
     if (call->served == k) {
       return fmt::format("on {}, which n{} had sent at {}", request.label, call->node, sent);
     }
-    return fmt::format("on the reply to {}, which it had sent at {} and {} had served at {}",
+    return fmt::format("on the reply to {}, which it had sent at {} and the {} had served at {}",
                        request.label, sent, rules_.environment().service, when(call->served));
   }
 
@@ -247,7 +247,7 @@ class LeaseStory {
     const std::string time = when(k);
     const std::string change = served::ShownFields(fields_of(store_lane()))
                                    .change_text(world(k - 1).service[0], world(k).service[0]);
-    return cite_.sentence(fmt::format("At {} {} changed to {}, {}.", time,
+    return cite_.sentence(fmt::format("At {} the {} changed to {}, {}.", time,
                                       rules_.environment().service, change, cause_of(k)));
   }
 
@@ -317,7 +317,7 @@ class LeaseStory {
       const std::string time = when(k);
       proof.insert(
           proof.begin(),
-          cite_.sentence(fmt::format("At {} {} accepted a write of the holder of term {}, {}.",
+          cite_.sentence(fmt::format("At {} the {} accepted a write of the holder of term {}, {}.",
                                      time, rules_.environment().service, term_at(k), cause_of(k))));
     }
     return proof;
