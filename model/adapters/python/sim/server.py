@@ -202,7 +202,7 @@ class Server(wire.WireServer):
         request.pop("replay", None)
         is_idle = request["type"] == "tick" and isinstance(self.party, NodeParty)
         if self.place.must_move and not is_idle and request["type"] != "start":
-            self.move_stamps()
+            move(self.dump()[1])
         step = self.step_of(request)
         state, known = self.state, self.places.get(step)
         self.run_step(request, is_replay)
@@ -214,23 +214,21 @@ class Server(wire.WireServer):
             is_pending = is_idle and self.place.must_move  # a move can wait until some code runs
             self.place = known._replace(must_move=True) if is_pending else known
         else:
-            self.places[step] = self.move_stamps()
+            self.places[step] = self.settle()
 
     def step_of(self, request: Json) -> int:
         return hash((request["type"] != "start" and self.place.digest, repr(request)))
 
-    def move_stamps(self) -> Place:
+    def settle(self) -> Place:
+        """Moves the stamps and dumps the state. Returns what a replay of the step must know."""
         earlier, WireStep.bounds = WireStep.bounds, []
         self.state, old = self.dump()
         self.remarks, WireStep.bounds = (WireStep.bounds, set(WireStep.gaps)), earlier
-        moves = [(value, excess) for (_, value, _), excess in old if excess]
-        for value, excess in moves:
-            stamps.Moved.move(value, excess)
-        if moves:
+        if has_moved := move(old):
             self.state = self.dump()[0]
         digest = hash(marshal.dumps((Scheduler.host.name, Scheduler.host.load(), self.state), 2))
         self.place = Place(digest, bool(old), must_move=False)
-        return self.place._replace(must_move=bool(moves))
+        return self.place._replace(must_move=has_moved)
 
     def replay(self, history: list[Json]) -> None:
         for request in history:
@@ -245,13 +243,12 @@ class Server(wire.WireServer):
     def outcome_if_older(self, request: Json, ticks: int) -> Any:
         """Tries a step with the old stamps older still, and returns to the state before it."""
         history = list(self.history)
-        if self.place.must_move:
-            self.move_stamps()
         old, gaps, last = self.dump()[1], 0, 0.0
-        for (distance, value, _), _ in old:
+        for (distance, value, _), excess in old:
             gaps += gaps == 0 or last - distance > (self.span_ticks() - 0.001) * Clock.stride_s
             last = distance
-            stamps.Moved.move(value, -min(ticks * gaps, int(8 * ANCIENT_S / Clock.stride_s)))
+            further = min(ticks * gaps, int(8 * ANCIENT_S / Clock.stride_s))
+            stamps.Moved.move(value, excess - further)
         try:
             self.run_step(request, is_replay=False, is_trial=True)
             outcome = self.outcome()
@@ -285,6 +282,14 @@ class Server(wire.WireServer):
             advice = "if the code only keeps a statistic of it, name that in leave_out"
         return {"unsupported": f"the time stamp in {names} still decides something when it is "
                                f"older than {self.memory_text()}; {advice}"}
+
+
+def move(old: list[tuple[stamps.Stamp, int]]) -> bool:
+    """Narrows each gap to the span. Returns whether one was wider."""
+    for (_, value, _), excess in old:
+        if excess:
+            stamps.Moved.move(value, excess)
+    return any(excess for _, excess in old)
 
 
 def without_past(value: Any) -> Any:
