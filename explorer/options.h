@@ -94,6 +94,8 @@ struct SearchOptions {
   /// Whether the model has had to leave out a step. The search then ends with its level, as
   /// `outgrown`, and no checkpoint has that step's state as expanded. Asked between rounds.
   std::function<bool()> is_outgrown;
+  /// It ends so many levels later instead. What it finds in these is no result.
+  std::uint32_t levels_after_outgrown = 0;
   /// The memory that the model takes; it counts towards the limit. Asked between rounds.
   std::function<std::uint64_t()> model_bytes;
 

@@ -64,13 +64,27 @@ class Rounds {
                        tables.rows(), tables.has_marks()};
       found->switched_off = check_.reductions.switched_off;
       const std::uint64_t states = found->distinct;
+      const auto depth = static_cast<std::uint32_t>(found->exact_depth());
       if (keep(*std::move(found))) return true;
       Learner::Lesson lesson = Learner::Lesson::none;
-      stop = learner_.limited([&] { lesson = learner_.learn(states); });
+      std::function<void()> further;
+      if (check_.model.machine().protocol().has_opaque_service()) further = [&] { scout(depth); };
+      stop = learner_.limited([&] { lesson = learner_.learn(states, further); });
       if (lesson == Learner::Lesson::fault) return refuse_fault();
     }
     stop_ = stop.value_or(StopReason::interrupted);
     return stop_ != StopReason::outgrown;
+  }
+
+  // Time makes long chains of local states, so each level has a few new ones. This search passes
+  // the edge of the tables, and one round learns what many levels lack.
+  void scout(std::uint32_t depth) {
+    CheckOptions options = learner_.options();
+    options.search.levels_after_outgrown = threshold::scout_factor * depth;  // from the first on
+    options.search.checkpoint = nullptr;
+    options.has_traces = options.seeks_actions = false;
+    options.graph_states_max.reset();
+    (void)scrutineer::run(check_, options);
   }
 
   // Large tables take seconds, in which a search without any may come to its end.

@@ -28,6 +28,21 @@ std::size_t value_count(const kit::Known& known) {
   return count;
 }
 
+using MetRow = kit::Encounters::Row;
+
+// Each marked row that any rank has met, with the least state. Collective.
+std::vector<MetRow> rows_met(const kit::Tables& tables, Ranks& ranks) {
+  std::vector<MetRow> rows = ranks.joined(tables.encounters()->rows());
+  std::ranges::sort(rows);
+  const auto have_one_mark = [](const MetRow& a, const MetRow& b) { return a.mark == b.mark; };
+  rows.erase(std::unique(rows.begin(), rows.end(), have_one_mark), rows.end());
+  return rows;
+}
+
+bool has_failed(const MetRow& row) {
+  return kit::Effect{kit::Effect::none, static_cast<std::uint32_t>(row.mark)}.is_fault();
+}
+
 }  // namespace
 
 std::shared_ptr<const kit::Tables> quick_closure(const kit::Machine& machine) {
@@ -234,7 +249,7 @@ void Learner::switch_off(const std::vector<SwitchedOff>& reductions) {
   switched_off_.insert(switched_off_.end(), reductions.begin(), reductions.end());
 }
 
-Learner::Lesson Learner::learn(std::uint64_t states) {
+Learner::Lesson Learner::learn(std::uint64_t states, const std::function<void()>& scout) {
   Ranks& ranks = *options_.search.ranks;
   if (!ranks.any(is_outgrown())) return Lesson::none;
   Lesson lesson = Lesson::none;
@@ -242,7 +257,7 @@ Learner::Lesson Learner::learn(std::uint64_t states) {
   const std::vector<std::size_t> counts = ranks.joined(std::vector{in_use_.size()});
   in_use_.resize(std::ranges::min(counts));
   for (std::size_t k = 0; k < in_use_.size() && lesson != Lesson::fault; ++k) {
-    lesson = std::max(lesson, learn_from(*in_use_[k], states));
+    lesson = std::max(lesson, learn_from(*in_use_[k], states, scout));
   }
   if (lesson == Lesson::none) throw std::logic_error("a round met its edge and taught nothing");
   if (lesson == Lesson::values && options_.search.checkpoint != nullptr) {
@@ -251,21 +266,22 @@ Learner::Lesson Learner::learn(std::uint64_t states) {
   return lesson;
 }
 
-Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t states) {
-  using Row = kit::Encounters::Row;
+Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t states,
+                                    const std::function<void()>& scout) {
   const kit::Machine& machine = tables.machine();
-  std::vector<Row> rows = options_.search.ranks->joined(tables.encounters()->rows());
-  std::ranges::sort(rows);
-  const auto have_one_mark = [](const Row& a, const Row& b) { return a.mark == b.mark; };
-  rows.erase(std::unique(rows.begin(), rows.end(), have_one_mark), rows.end());
+  std::vector<MetRow> rows = rows_met(tables, *options_.search.ranks);
+  if (scout && std::ranges::none_of(rows, has_failed)) {
+    scout();
+    rows = rows_met(tables, *options_.search.ranks);
+    std::erase_if(rows, has_failed);  // a violation may lie before it, beyond these tables
+  }
   std::vector<kit::World> seeds;
   for (const auto& [lacking, world] : tables.encounters()->strays()) seeds.push_back(world);
   if (!seeds.empty()) rows.clear();  // they may come from the states that stood in for these
-  for (const Row& row : rows) {
-    const kit::Effect marked{kit::Effect::none, static_cast<std::uint32_t>(row.mark)};
+  for (const MetRow& row : rows) {
     seeds.push_back(kit::unpack(tables, row.state));
-    if (!marked.is_fault()) continue;
-    fault_ = [machine, row = tables.row_with(marked.gain)] {
+    if (!has_failed(row)) continue;
+    fault_ = [machine, row = tables.row_with(static_cast<std::uint32_t>(row.mark))] {
       const auto& [node, event] = row.second;
       const kit::Outcome outcome = machine.protocol().turn(node, row.first, event);
       kit::require_sound_node(machine.protocol(), node, outcome.node);
@@ -277,19 +293,15 @@ Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t sta
   Knowledge& knowledge = knowledge_of(machine);
   const std::size_t before = value_count(knowledge.known);
   for (const kit::World& seed : seeds) knowledge.known.add(machine.protocol(), seed);
-  for (const Row& row : rows) {
+  for (const MetRow& row : rows) {
     const auto [node, what] = tables.row_with(static_cast<std::uint32_t>(row.mark));
     knowledge.known.add(machine, node, what);
   }
   const bool has_grown = value_count(knowledge.known) > before;
   std::ranges::sort(seeds);
   seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
-  if (machine.protocol().has_opaque_service()) {
-    knowledge.guessed_states =
-        std::min(knowledge.guessed_states * threshold::guess_growth, threshold::guessed_states_max);
-  }
   (void)guess(machine, seeds,
-              knowledge.guessed_states + threshold::guessed_per_seed * seeds.size() +
+              threshold::guessed_states + threshold::guessed_per_seed * seeds.size() +
                   states / threshold::searched_per_guessed,
               knowledge);
   return has_grown ? Lesson::values : Lesson::none;

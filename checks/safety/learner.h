@@ -74,8 +74,9 @@ class Learner final : public kit::TableWork {
   /// Whether this rank has met the edge of its tables in this round.
   [[nodiscard]] bool is_outgrown() const;
   enum class Lesson : std::uint8_t { none, values, fault };
-  /// Takes in what a round of so many states has met. `none`: the round is exact. Collective.
-  [[nodiscard]] Lesson learn(std::uint64_t states);
+  /// Takes in what a round of so many states has met. `none`: the round is exact. If the round has
+  /// met no fault, `scout` may search further on the same tables to meet more rows. Collective.
+  [[nodiscard]] Lesson learn(std::uint64_t states, const std::function<void()>& scout = {});
   /// Throws the failure of the row that `learn` has reported.
   [[noreturn]] void throw_fault() const;
 
@@ -107,7 +108,6 @@ class Learner final : public kit::TableWork {
     std::vector<std::uint64_t> stored;    // by a checkpoint, until that machine comes
     kit::Known known;
     bool looks_symmetric = true;
-    std::uint64_t guessed_states = threshold::guessed_states;
     std::uint64_t digest = 0;  // of the last tables of a node program
     std::optional<std::uint64_t> stored_digest;
   };
@@ -117,7 +117,8 @@ class Learner final : public kit::TableWork {
   [[nodiscard]] std::shared_ptr<const kit::Tables> learned_tables(const kit::Machine& machine);
   bool guess(const kit::Machine& machine, const std::vector<kit::World>& seeds,
              std::uint64_t states_max, Knowledge& knowledge);
-  [[nodiscard]] Lesson learn_from(const kit::Tables& tables, std::uint64_t states);
+  [[nodiscard]] Lesson learn_from(const kit::Tables& tables, std::uint64_t states,
+                                  const std::function<void()>& scout);
   void read_checkpoint();
   void tell_checkpoint() const;
 

@@ -29,10 +29,8 @@ inline constexpr std::uint64_t guessed_states = 2048;
 /// Beyond these, for each seed, and for so many states of the last round.
 inline constexpr std::uint64_t guessed_per_seed = 4;
 inline constexpr std::uint64_t searched_per_guessed = 8;
-/// For a node program with a service, the first number grows by this factor in each round. Time
-/// makes long chains of local states, and a round comes only one link further by itself.
-inline constexpr std::uint64_t guess_growth = 4;
-inline constexpr std::uint64_t guessed_states_max = 1U << 19U;
+/// For a node program with a service, a scout goes so many times as deep as the last round.
+inline constexpr std::uint32_t scout_factor = 3;
 /// So many of its states are tried for symmetry.
 inline constexpr std::size_t symmetry_samples = 64;
 

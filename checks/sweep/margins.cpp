@@ -23,7 +23,8 @@ const BoundWords& words_of(const Axis& axis) {
   static const std::map<std::string_view, BoundWords> all = {
       {"max_delay", {"a call that takes {}", "a call takes at most {}", "a call takes any time"}},
       {"max_pause",
-       {"a pause of {}", "a node pauses for at most {}", "a node pauses for any time"}},
+       {"a pause of {}", "a pause between calls lasts at most {}",
+        "a pause between calls lasts any time"}},
       {"max_drift",
        {"a clock that loses {}", "a clock loses at most {}", "a clock loses any time"}},
       {"max_orphans", {"a call that lands after its end"}},

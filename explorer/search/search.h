@@ -320,7 +320,8 @@ class Search {
   // Takes what was found in the level, and decides whether the search stops for it.
   void close_level() {
     take_findings();
-    if (is_outgrown_ && may_go_on()) result_.stop = StopReason::outgrown;
+    if (is_outgrown_ && may_go_on() && outgrown_levels_++ == options_.levels_after_outgrown)
+      result_.stop = StopReason::outgrown;
     if (options_.continue_after_violation || !may_go_on()) return;
     const auto reason = reason_to_stop(result_, properties_, static_cast<std::uint32_t>(level()));
     if (reason) result_.stop = *reason;
@@ -378,6 +379,7 @@ class Search {
   StopReason asked_stop_ = StopReason::exhausted;
   bool is_checkpoint_due_ = false;
   bool is_outgrown_ = false;
+  std::uint32_t outgrown_levels_ = 0;
 };
 
 }  // namespace scrutineer

@@ -23,7 +23,8 @@ constexpr std::uint64_t neighbour_requests_max = 50'000;
 constexpr std::uint64_t aimed_requests_max = 100'000;
 constexpr std::uint64_t walk_requests_per_row = 24;
 constexpr std::uint64_t walk_requests_max = 24'000;
-constexpr std::uint64_t usual_length = 8;  // real lengths depend on which thread came first
+// Of a history; real lengths depend on which thread came first. Ticks make them longer.
+constexpr std::uint64_t plain_length = 8, timed_length = 32;
 constexpr int walk_moves_max = 24;
 constexpr std::size_t repetitions = 40;
 constexpr std::size_t repetitions_of_input = 300;
@@ -88,13 +89,17 @@ class SpotChecks {
     counts.all += try_all(trials);
     counts.aimed = try_all(aimed(trials));
     counts.all += counts.aimed;
-    const std::size_t stride = rows_.size() * usual_length / neighbour_requests_max + 1;
+    const std::size_t stride = rows_.size() * usual_length() / neighbour_requests_max + 1;
     share_(rows_.size() / stride,
            [&](std::size_t k) { program_.require_any_order(*rows_[k * stride]); });
     return counts;
   }
 
  private:
+  [[nodiscard]] std::uint64_t usual_length() const {
+    return program_.dialect.environment.has_time() ? timed_length : plain_length;
+  }
+
   // ---- which histories
 
   // Each of the local state's rows after this way in; of those that change it, every stride-th.
@@ -108,7 +113,7 @@ class SpotChecks {
   [[nodiscard]] std::vector<Trial> neighbours() const {
     std::uint64_t cost = 0;
     for (const auto& [hash, one] : locals_) {
-      cost += one.changing.size() * (one.idle.size() + 2 * usual_length);
+      cost += one.changing.size() * (one.idle.size() + 2 * usual_length());
     }
     const std::size_t stride = cost / neighbour_requests_max + 1;
     std::vector<Trial> trials;
@@ -244,7 +249,7 @@ class SpotChecks {
     }
     std::set<std::pair<std::size_t, std::size_t>> by_length;
     for (const auto& [value, way] : ways) by_length.insert(way);
-    const std::uint64_t most = std::min(rows_.size() * 4 * usual_length, aimed_requests_max);
+    const std::uint64_t most = std::min(rows_.size() * 4 * plain_length, aimed_requests_max);
     std::vector<Trial> trials;
     std::uint64_t cost = 0;
     for (const auto& [length, t] : by_length) {

@@ -97,6 +97,10 @@ void CheckedProgram::read_settings(const json& hello) {
         integer_setting(kept(key), own.value("min", 0), own.value("max", 1'000'000), 0,
                         kept(printable(own.value("sentence", "a setting of the node program")))));
     if (usual.is_string()) {
+      if (!own.contains("choices")) {
+        throw std::invalid_argument(
+            fmt::format("the setting '{}' is a text, so it needs its choices", key));
+      }
       row.type = SettingType::choice;
       for (const std::string word : own.at("choices")) {
         choices_[row.choices.emplace_back(kept(printable(word)))] = word;

@@ -58,7 +58,8 @@ TEST_CASE("docs: what a page shows below a command is what it prints") {
   const std::vector<std::pair<const char*, std::size_t>> pages = {
       {"docs/traces.md", 9},   {"docs/verdicts.md", 2},    {"docs/audit.md", 8},
       {"docs/raft.md", 2},     {"docs/tutorial.md", 1},    {"docs/protocol-files.md", 1},
-      {"docs/progress.md", 1}, {"docs/ordinary-go.md", 1}, {"README.md", 1}};
+      {"docs/progress.md", 1}, {"docs/ordinary-go.md", 1}, {"README.md", 1},
+      {"docs/leases.md", 1}};
   for (const auto& [page, compared_min] : pages) {
     const TemporaryFolder folder;
     fs::create_directory_symlink(root / "examples", folder.path() + "/examples");

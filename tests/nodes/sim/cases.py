@@ -126,6 +126,14 @@ def keeps_text(seen):
     LOG.append(f"since {time.time()}")
 
 
+def leads_by_method(seen):
+    NODE[0].leads = lambda: seen.copy
+
+
+def leads_by_coroutine(seen):
+    NODE[0].leads = lambda: asyncio.sleep(0)
+
+
 def naps(seen):
     time.sleep(0.3)  # naps
     seen.append("woke")
@@ -293,7 +301,7 @@ async def has_two_timers(seen):
     loop.call_later(0.3, seen.append, "long")
 
 
-HOST = []
+HOST, NODE = [], []
 
 
 def start(host):
@@ -309,8 +317,11 @@ def start(host):
         seen.append(src)
         time.sleep(body.get("sleep", 0))
 
-    return sim.Node(run=lambda: globals()[host.settings["case"]](seen), view=view,
-                    leads=lambda: "leader" in seen, on_message=on_message)
+    if host.settings["case"] == "calls_leads":
+        return sim.Node(leads=False)
+    NODE.append(sim.Node(run=lambda: globals()[host.settings["case"]](seen), view=view,
+                         leads=lambda: "leader" in seen, on_message=on_message))
+    return NODE[0]
 
 
 class Nothing(sim.Store):
@@ -320,4 +331,4 @@ class Nothing(sim.Store):
 
 has_store = sys.argv[1] != "peers"
 sim.main("cases", start, settings={"case": "sleeps"}, store=Nothing() if has_store else None,
-         tick=sys.argv[1] if has_store else None)
+         tick=sys.argv[1] if has_store else None, round_up="round_up" in sys.argv)

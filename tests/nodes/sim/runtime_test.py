@@ -91,8 +91,14 @@ class Time(Case):
         self.assertIn("absolute time", first["bound"])
         self.assertNotEqual(self.node.tick()["state"], first["state"])
 
+    def test_a_wait_between_ticks_is_refused_unless_it_may_be_rounded(self):
+        self.assertIn(f"300ms is no whole number of ticks of 1s at {at('# naps')}",
+                      self.node.begin("naps")["unsupported"])
+        node = Player("cases.py", "1s", "round_up")
+        self.addCleanup(node.close)
+        self.assertIn(f"a wait at {at('# naps')} is rounded up", node.begin("naps")["bound"])
+
     def test_times_between_ticks_get_a_remark(self):
-        self.assertIn(f"a wait at {at('# naps')} is rounded up", self.node.begin("naps")["bound"])
         self.assertIn("between two ticks", self.node.begin("has_odd_deadline")["bound"])
         self.assertNotIn("bound", self.node.begin("sleeps"))
 
@@ -198,6 +204,12 @@ class Threads(Case):
 
 
 class Errors(Case):
+    def test_slips_in_leads_are_refused(self):
+        for case, text in (("leads_by_method", "leads returns a builtin"),
+                           ("leads_by_coroutine", "leads returns a coroutine"),
+                           ("calls_leads", "sim.Node has leads=False")):
+            self.assertIn(text, self.node.begin(case)["unsupported"])
+
     def test_the_real_world_is_refused_even_if_the_code_catches_everything(self):
         for case, text, line in (("opens_socket", "a real socket is used", "socket.socket()"),
                                  ("opens_stream", "a real socket is used", "open_unix_connection"),

@@ -44,9 +44,13 @@ class Redis(Case):
         self.assertIsNone(self.store.tick()["view"]["holder"])
         self.assertEqual(self.seen(self.client + "seen.append(r.get('leader'))"), ["None"])
 
-    def test_an_expiry_between_ticks_gets_a_remark(self):
-        self.seen(self.client + "r.set('leader', 'x', px=1500)")
-        self.assertIn("the expiry of the key leader is rounded up", self.store.last["bound"])
+    def test_an_expiry_between_ticks_is_refused(self):
+        call = self.node.begin(self.client + "r.set('leader', 'x', px=1500)")["send"][0]
+        answer = self.store.ask("deliver", src="n1", body=call["body"])
+        self.assertIn("lifetime of 1500ms is no whole number", answer["unsupported"])
+
+    def test_fencing_has_three_grants_by_default(self):
+        self.assertEqual(self.store.hello()["usual"]["max_term"], 3)
 
     def test_own_scripts_types_and_errors(self):
         self.assertEqual(self.seen(self.client + """

@@ -145,7 +145,11 @@ func (p *program) hello(r *request) []byte {
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
 		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"}}
 	if hasTicks() {
-		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), Object{"servers": 2}
+		usual := Object{"servers": 2}
+		if storeOptions.hasFencing() {
+			usual["max_term"] = 3 // a late release hurts only the third holder
+		}
+		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), usual
 	} else {
 		answer["reports_pauses"] = true
 	}

@@ -22,11 +22,12 @@ class Clock:
     tick_s = 1.0
     stride_s = 1.0  # how far a tick moves the clock
     jumps = False  # among peers, each timer that fires is a tick of an hour
+    rounds_up = False  # whether a wait may last until the next tick
     readings = 0  # in this step
 
     @classmethod
-    def configure(cls, tick_s: float, jumps: bool) -> None:
-        cls.tick_s, cls.jumps = tick_s, jumps
+    def configure(cls, tick_s: float, jumps: bool, rounds_up: bool = False) -> None:
+        cls.tick_s, cls.jumps, cls.rounds_up = tick_s, jumps, rounds_up
         # Floats cannot add tenths exactly. A microsecond more decides all ties in the same way.
         cls.stride_s = tick_s if tick_s * 8 % 1 == 0 else tick_s + 1e-6
 
@@ -44,13 +45,17 @@ def is_between_ticks(seconds: float) -> bool:
     return not Clock.jumps and abs(ticks - round(ticks)) * Clock.tick_s > 5e-4
 
 
-def whole_ticks(seconds: float, what: str) -> int:
-    """Rounds a duration up, with a remark: a late timer or expiry can hide a violation."""
+def whole_ticks(seconds: float, what: str, may_round_up: bool = False) -> int:
+    """Refuses a duration between two ticks, since a late timer or expiry can hide a violation."""
     if not is_between_ticks(seconds):
         return math.ceil(seconds / Clock.tick_s) if Clock.jumps else round(seconds / Clock.tick_s)
+    tick = duration_text(Clock.tick_s)
+    if not (may_round_up and Clock.rounds_up):
+        refuse(f"{what} of {duration_text(seconds)} is no whole number of ticks of {tick}",
+               "give sim.main a tick that divides it" +
+               (", or round_up=True if waits may be longer" if may_round_up else ""))
     if not wire.WireStep.is_replay:
-        wire.bound(f"{what}{here()} is rounded up to whole ticks of {duration_text(Clock.tick_s)}; "
-                   "choose a tick that divides it")
+        wire.bound(f"{what}{here()} is rounded up to whole ticks of {tick}")
     return math.ceil(seconds / Clock.tick_s)
 
 

@@ -58,8 +58,11 @@ class NodeParty:
 
     def run_main(self) -> None:
         node = self.start(self.host)
-        if not isinstance(node, Node) or not (node.leads or node.view):
+        if not isinstance(node, Node) or node.leads is None and node.view is None:
             refuse(f"start returns {type(node).__name__}", "return a sim.Node with leads or view")
+        for name, one in vars(node).items():
+            if one is not None and not callable(one):
+                refuse(f"sim.Node has {name}={one!r}", "pass the function, and do not call it")
         self.node = node
         work = node.run() if node.run else None
         if inspect.iscoroutine(work) or inspect.iscoroutinefunction(node.on_message):
@@ -123,7 +126,11 @@ class NodeParty:
         try:
             view = dict(self.node.view()) if self.node.view else {}
             if self.node.leads:
-                view["role"] = "leader" if self.node.leads() else "follower"
+                leads = self.node.leads()
+                if callable(leads) or inspect.isawaitable(leads):  # these are always true
+                    refuse(f"leads returns a {type(leads).__name__}",
+                           "it must return a truth value, without waiting")
+                view["role"] = "leader" if leads else "follower"
             return view
         finally:
             Scheduler.current, Scheduler.is_viewing = current, False

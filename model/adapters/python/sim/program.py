@@ -31,12 +31,12 @@ def seconds_of(tick: str) -> float:
 def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None,
          tick: str | None = None, settings: Json | None = None, usual: Json | None = None,
          sentence: str = "", assumes: Sequence[str] = (), hides: Sequence[str] = (),
-         leave_out: Sequence[str] = ()) -> NoReturn:
+         leave_out: Sequence[str] = (), round_up: bool = False) -> NoReturn:
     """Serves an election through `store`, or among peers if there is none.
 
     `start` makes a node, again after each crash. `settings` has the default of each setting of your
     own, or its description as in wire.Program. `leave_out` names attributes and variables that are
-    no part of the state.
+    no part of the state. With `round_up`, a wait that ends between two ticks lasts until the next.
     """
     if store is not None and not isinstance(store, Store):
         sys.exit(f"sim.main: store must be an object of a class Store, got {store!r}")
@@ -52,9 +52,11 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     hello: Json = {"name": name, "sentence": sentence or name, "settings": {**own, **ours},
                    "assumes": list(assumes), "hides": list(hides), "usual": usual or {}}
     if store:
-        hello.update(service="store", tick=tick or "1s", usual={"servers": 2, **(usual or {})},
+        # A late release hurts only the third holder.
+        bounds = {"servers": 2, "max_term": 3} if store.is_fenced else {"servers": 2}
+        hello.update(service="store", tick=tick or "1s", usual={**bounds, **(usual or {})},
                      hides=[*hides, *store.hides, "form", "grant"])
-    Clock.configure(seconds_of(hello["tick"]) if store else HOUR_S, jumps=store is None)
+    Clock.configure(seconds_of(hello["tick"]) if store else HOUR_S, store is None, round_up)
     Calls.store = store
     serve(Server(hello, Adapter(start, store, leave_out, list(own))))
 

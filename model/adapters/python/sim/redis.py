@@ -63,7 +63,7 @@ class Store(store.Store):
         before = self.grant()
         self.data["keys"], value, has_written = execute(self.data["keys"], command, self.protects)
         for key in self.data["keys"]:
-            whole_ticks(max(key[3], 0) / 1000, f"the expiry of the key {key[0]}")
+            whole_ticks(max(key[3], 0) / 1000, f"the key {key[0]}'s lifetime")
         if self.grant() != before:
             self.data["holder"] = self.grant() and src
         reply = {"type": "Reply", "value": value}

@@ -22,7 +22,7 @@ class Alarm:
     """A timer. The state has the ticks that it has left."""
 
     def __init__(self, seconds: float, handle: Any = None) -> None:
-        self.tick = Clock.ticks + whole_ticks(max(seconds, 0), "a wait")
+        self.tick = Clock.ticks + whole_ticks(max(seconds, 0), "a wait", may_round_up=True)
         self.handle = handle
 
 
