@@ -263,8 +263,8 @@ CheckOutcome KitSubject::check_in_stages(const Values& values, const PropertyCho
                                          const CheckOptions& options,
                                          const ReductionNames& in_force) const {
   PropertyChoice first = choice;
-  const std::size_t later = std::erase_if(first.names, node::needs_leaders) +
-                            std::erase_if(first.witnesses, node::needs_leaders);
+  const std::size_t later = std::erase_if(first.names, node::asks_for_handover) +
+                            std::erase_if(first.witnesses, node::asks_for_handover);
   if (!rulebook_.described.service_fields || later == 0 || first.names.empty()) {
     return check_once(values, choice, options, in_force);
   }
@@ -285,7 +285,7 @@ CheckOutcome KitSubject::check_in_stages(const Values& values, const PropertyCho
   const std::vector<CheckedProperty> known = std::exchange(outcome.properties, {});
   for (const auto& one : rulebook_.chosen(choice, rulebook_.configured(values))) {
     CheckedProperty& told = outcome.properties.emplace_back(CheckedProperty{summary_of(one)});
-    if (!node::needs_leaders(one.name)) {
+    if (!node::asks_for_handover(one.name)) {
       told = *std::ranges::find(known, one.name, &CheckedProperty::name);
     } else if (!second.properties.empty()) {
       told = second.properties[0];

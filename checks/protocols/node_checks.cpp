@@ -39,10 +39,12 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
     remarks.back().is_final = true;  // without a term, the search may have no end
   }
   if (words.has_service && !words.has("role") && misses.empty()) {
-    remarks.push_back({"view",
-                       "single_leader is off: the view has no role; add it, or name what to check "
-                       "with --property",
-                       true});
+    remarks.push_back(
+        {"view",
+         fmt::format(
+             "{} is off: the view has no role; add it, or name what to check with --property",
+             without_terms),
+         true});
     remarks.back().is_final = true;
   }
   if (const std::string why = obstacle_to(words, "election_safety");

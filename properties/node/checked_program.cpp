@@ -153,8 +153,8 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.property_texts = listed_view_properties(program->environment_.has_service());
   served.rules = [program](const Settings& values, std::span<const std::string_view> asked,
                            unsigned) {
-    return program->rules(
-        values, program->environment_.has_service() && std::ranges::any_of(asked, needs_leaders));
+    return program->rules(values, program->environment_.has_service() &&
+                                      std::ranges::any_of(asked, asks_for_handover));
   };
   served.properties = [program](const kit::Extent& extent) {
     return view_properties(program->rules_of(extent));

@@ -60,7 +60,7 @@ std::vector<Property<kit::Cluster>> lease_properties(const std::shared_ptr<const
 
 std::string lease_obstacle_to(const Vocabulary& words, std::string_view name) {
   const bool is_of_writes = name == fencing || name == "second_writer";
-  if (!is_of_writes && !needs_leaders(name)) return "";
+  if (!is_of_writes && !asks_for_handover(name)) return "";
   if (!words.has_service) return "the program has no service";
   if (!is_of_writes) return words.has("role") ? "" : "the view has no role";
   if (words.service_members.contains(std::string(write_term))) return "";

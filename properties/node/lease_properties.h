@@ -19,7 +19,7 @@ inline constexpr std::string_view second_leader = "second_leader";
 inline constexpr std::string_view write_term = "write_term";
 
 /// Whether this property needs states that remember who has led (StepBounds::keeps_leaders).
-[[nodiscard]] inline bool needs_leaders(std::string_view name) {
+[[nodiscard]] inline bool asks_for_handover(std::string_view name) {
   return name == handover || name == second_leader;
 }
 

@@ -47,7 +47,7 @@ class LeaseStory {
     }
     Sentences& proof = story_.explanation.proof;
     if (proof.empty() || last_ == 0) return;
-    if (property == without_terms || property == handover) proof = leaders_proof();
+    if (property == without_terms || property == handover) proof = tenures_proof();
     if (property == fencing) proof = writes_proof();
     proof.push_back(needs_sentence());
   }
@@ -271,7 +271,7 @@ class LeaseStory {
                        has_time ? " at " + time_at(last_) : "");
   }
 
-  Sentences leaders_proof() {
+  Sentences tenures_proof() {
     constexpr std::size_t changes_max = 3;  // a longer list is the table again
     std::multimap<std::size_t, Sentence> by_step;
     std::vector<std::string> both;

@@ -12,7 +12,7 @@ from wire import Json
 from . import scheduler, stamps
 from .chance import Chance
 from .clock import Clock
-from .module_data import ModuleData
+from .module_globals import ModuleGlobals
 from .places import refuse
 from .scheduler import Scheduler
 from .state import Dumper
@@ -45,7 +45,7 @@ class Host(wire.Host):
 
 
 class NodeParty:
-    def __init__(self, host: Host, start: Callable[[Host], Node], modules: ModuleData) -> None:
+    def __init__(self, host: Host, start: Callable[[Host], Node], modules: ModuleGlobals) -> None:
         self.host, self.start, self.modules = host, start, modules
         self.node: Node | None = None
         self.loop: Any = None

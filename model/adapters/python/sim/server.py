@@ -16,7 +16,7 @@ from wire import Json, WireStep
 from . import scheduler, stamps
 from .chance import Chance
 from .clock import Clock, duration_text
-from .module_data import ModuleData
+from .module_globals import ModuleGlobals
 from .notes import Narrator
 from .parties import Host, Node, NodeParty, StoreParty
 from .places import Failure, Stop, panic
@@ -63,7 +63,7 @@ class Silence(io.TextIOBase):
 class Server(wire.WireServer):
     def __init__(self, hello: Json, adapter: Adapter) -> None:
         self.hello, self.adapter, self.has_host, self.named = hello, adapter, True, set()
-        self.modules = ModuleData()
+        self.modules = ModuleGlobals()
         self.party: NodeParty | StoreParty | None = None
         self.narrator: Narrator | None = None
         self.explains = False

@@ -22,7 +22,7 @@ def is_data(name: str, value: Any) -> bool:
                 and not isinstance(value, types.SimpleNamespace))
 
 
-class ModuleData:
+class ModuleGlobals:
     def __init__(self) -> None:
         self.modules = user_modules()
         self.module_count = len(sys.modules)
