@@ -29,11 +29,26 @@ inline nlohmann::json result_in(const ProgramResult& result) {
 
 inline const std::string never_bad = R"(--holds 'a.seen ~= "bad"' )";
 
+// With --go, each of a hundred checks would link the program again.
+inline const std::string& odd_program() {
+  static const TemporaryFolder folder;
+  static const std::string path = [] {
+    const ProgramResult built = run_shell(fmt::format(
+        "cd '{0}' && mkdir '{1}/src' && cp -R model/adapters/go '{1}/src/scrutineer' && "
+        "built=$(XDG_CACHE_HOME='{2}/go-cache' sh '{1}/src/scrutineer/rewriter/run' build "
+        "tests/go/odd) && cp \"$(echo \"$built\" | tr -d '\"')\" '{1}/odd'",
+        SCRUTINEER_SOURCE_DIR, folder.path(), SCRUTINEER_ARTEFACTS));
+    REQUIRE_MESSAGE(built.exit_status == 0, built.err);
+    return folder.path() + "/odd";
+  }();
+  return path;
+}
+
 inline ProgramResult check_odd(const std::string& name, const std::string& options,
                                int servers = 1) {
-  return run_with_go(
-      fmt::format("check --go tests/go/odd --progress none --servers {} {}", servers, options),
-      fmt::format("ODD='{}'", name));
+  return run_with_go(fmt::format("check --node '{}' --progress none --servers {} {}", odd_program(),
+                                 servers, options),
+                     fmt::format("ODD='{}'", name));
 }
 
 // Returns "odd.go:12" for the first line of a file of tests/go/odd that has this text.
