@@ -5,7 +5,9 @@ keeps a key at its last instant. In Redis that is a millisecond; here it would b
 """
 import functools
 import hashlib
+import importlib.util
 import re
+import sys
 from collections.abc import Sequence
 from typing import Any
 
@@ -80,8 +82,11 @@ class Store(store.Store):
 @functools.cache
 def engine() -> Any:
     try:
+        import lupa
+        # fakeredis runs scripts with this module, but Debian's lupa has only one Lua.
+        if importlib.util.find_spec("lupa.lua51") is None:
+            sys.modules["lupa.lua51"] = lupa
         import fakeredis
-        import lupa  # noqa: F401  fakeredis needs it for scripts
     except ImportError as error:
         raise SystemExit(f"sim.redis: {error}; install fakeredis and lupa") from None
     pool = fakeredis.FakeStrictRedis(server=fakeredis.FakeServer()).connection_pool
