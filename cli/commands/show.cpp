@@ -40,7 +40,8 @@ class ShowCommand : public Command {
 
   int run(const Streams& streams) override {
     const bool wants_requests = view_.format == requests_format;
-    const TraceFormat& format = chosen_format(wants_requests ? ViewOptions() : view_);
+    const ViewOptions view = wants_requests ? ViewOptions() : view_;
+    const TraceFormat& format = chosen_format(view);
     refuse_option_as_file("--output", view_.output);
     const TraceFile trace = wants_outlook_ || node_options().is_typed()
                                 ? read_live_trace(trace_, property_, streams)
