@@ -76,7 +76,7 @@ struct ServedProtocol {
   /// The members of a node, where no file tells them, and what is recorded of it.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> node_fields = {};
   std::string_view history = {};
-  /// The same of the one service that a node program may have.
+  /// The members of the one service that a node program may have.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> service_fields = {};
 
   /// The user's own code, where the rules are that (`properties/node/checked_program.h`).
