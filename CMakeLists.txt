@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(scrutineer VERSION 0.2.0 LANGUAGES CXX
+project(scrutineer VERSION 0.3.0 LANGUAGES CXX
         DESCRIPTION "An exhaustive checker of leader elections")
 
 option(SCRUTINEER_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
@@ -20,6 +20,11 @@ endif()
 # A project that fetches us compiles us once, and that is fastest in a few large parts.
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
+endif()
+# With the base folder, one checkout also finds what another one has compiled.
+find_program(CCACHE ccache)
+if(CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${CCACHE})
 endif()
 
 # ---- dependencies, all from the distribution
@@ -73,9 +78,6 @@ endif()
 include(CheckCXXCompilerFlag)
 include(GNUInstallDirs)
 check_cxx_compiler_flag(-march=native SCRUTINEER_HAS_MARCH_NATIVE)
-if(SCRUTINEER_NATIVE AND SCRUTINEER_HAS_MARCH_NATIVE)
-  add_compile_options(-march=native)
-endif()
 if(SCRUTINEER_SANITIZE)
   # Instrumented code confuses GCC's flow analysis (in std::regex, for example).
   target_compile_options(scrutineer_warnings INTERFACE
@@ -143,7 +145,7 @@ configure_file(cli/files/templates.cpp.in templates.cpp @ONLY)
 # The prelude of protocol files, in one text.
 set(prelude_parts values.lua parts.lua logs.lua declarations.lua names.lua turns.lua)
 list(TRANSFORM prelude_parts PREPEND ${PROJECT_SOURCE_DIR}/model/lua/)
-add_executable(scrutineer_compile_prelude model/lua/compile_prelude.cpp)
+add_executable(scrutineer_compile_prelude ${PROJECT_SOURCE_DIR}/model/lua/compile_prelude.cpp)
 target_include_directories(scrutineer_compile_prelude SYSTEM PRIVATE ${LUA_INCLUDE_DIR})
 target_link_libraries(scrutineer_compile_prelude PRIVATE ${LUA_LIBRARY} fmt::fmt ${CMAKE_DL_LIBS}
                                                          scrutineer_warnings)
@@ -164,14 +166,22 @@ target_link_libraries(scrutineer_needs INTERFACE
   Boost::headers TBB::tbb fmt::fmt nlohmann_json::nlohmann_json scrutineer_warnings)
 
 # A first build spends its time on the templates of libraries, anew for each file, and on optimising
-# what runs once. So the files are sorted into a few parts, by how often they run. With
-# CMAKE_UNITY_BUILD a part is compiled in one piece. A new file needs no line here.
+# what runs once. So the library has a few parts, by how often their code runs. With
+# CMAKE_UNITY_BUILD a part is compiled in one piece. Each layer lists its files for these targets.
 set(each_state -O2 -fno-semantic-interposition)  # of a search
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   list(APPEND each_state -fpeel-loops)  # those over the words of a state
 endif()
 set(each_case -O1)  # of a protocol, a trace or a log
 set(each_run -Og)   # what prints or parses
+set(optimised $<CONFIG:Release>)
+if(SCRUTINEER_SANITIZE)
+  # Instrumented code takes far longer to optimise than its tests take to run.
+  set(each_state -O1)
+  set(each_case -Og)
+  set(each_run -O0)
+  set(optimised 1)
+endif()
 
 # A part takes up to 2 GB to compile, and a machine may have more processors than room for that.
 if(CMAKE_UNITY_BUILD)
@@ -181,40 +191,42 @@ if(CMAKE_UNITY_BUILD)
   set(CMAKE_JOB_POOL_COMPILE scrutineer_parts)
 endif()
 
-# Makes a part of those files in `unsorted` whose paths begin as one of the patterns.
-macro(add_part name how_often)
-  string(JOIN "|" pattern ${ARGN})
-  set(sources ${unsorted})
-  list(FILTER sources INCLUDE REGEX "^(${pattern})")
-  list(REMOVE_ITEM unsorted ${sources})
-  add_library(scrutineer_${name} OBJECT ${sources})
+function(add_part name how_often)
+  add_library(scrutineer_${name} OBJECT ${ARGN})
   set_target_properties(scrutineer_${name} PROPERTIES
     POSITION_INDEPENDENT_CODE ON UNITY_BUILD_BATCH_SIZE 0)
-  target_compile_options(scrutineer_${name} PRIVATE "$<$<CONFIG:Release>:${${how_often}}>")
+  target_compile_options(scrutineer_${name} PRIVATE "$<${optimised}:${${how_often}}>")
   target_link_libraries(scrutineer_${name} PRIVATE scrutineer_needs)
-  list(APPEND parts_of_${how_often} $<TARGET_OBJECTS:scrutineer_${name}>)
-endmacro()
+  set(parts ${parts} $<TARGET_OBJECTS:scrutineer_${name}> PARENT_SCOPE)
+endfunction()
 
+# Of a template that several parts have, the linker keeps the first copy. So the fastest come first.
+set(parts)
+add_part(engine each_state)    # stores and reductions
+add_part(search each_state)    # the search on packed states
+add_part(steps each_state)     # the hunt
+add_part(cover each_state)
+add_part(reading each_state)   # runs for each line of a log
+add_part(analyses each_case)   # of safety, of progress and of logs
+add_part(nodes each_case)      # JSON, for each call of a node program
+add_part(models each_case)
+add_part(words each_run)       # reports, traces and files
+
+set(unlisted)
 set(layers model properties explorer traces checks audit)
-set(unsorted)
 foreach(layer ${layers})
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${layer}/*.cpp)
-  list(APPEND unsorted ${sources})
+  add_subdirectory(${layer})
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${layer}/*.cpp)
+  list(APPEND unlisted ${sources})
 endforeach()
-list(REMOVE_ITEM unsorted model/lua/compile_prelude.cpp)
-add_part(engine each_state
-  explorer/store/ explorer/graph/ explorer/ranks/ "model/(raft/)?reduction/" model/kit/machine
-  model/packed/numbered_)
-add_part(search each_state checks/safety/packed_)
-add_part(steps each_state checks/safety/novelty checks/protocols/kit_hunt)
-add_part(cover each_state checks/cover/)
-add_part(reading each_state audit/reading/)  # runs for each line of a log
-add_part(analyses each_case checks/safety/ checks/protocols/raft/search
-  checks/progress/ "audit/(cluster|model|verdict)/")
-add_part(nodes each_case model/node/ properties/node/ traces/node/)  # JSON, for each call of code
-add_part(words each_run traces/ checks/ audit/
-  explorer/checkpoint/manifest)  # the one file of JSON down there
-add_part(models each_case model/ properties/ explorer/)
+foreach(target ${parts} scrutineer_compile_prelude)
+  string(REGEX MATCH "scrutineer_[a-z_]+" target ${target})
+  get_target_property(sources ${target} SOURCES)
+  list(REMOVE_ITEM unlisted ${sources})
+endforeach()
+if(unlisted)
+  message(FATAL_ERROR "No target has ${unlisted}; add it to the CMakeLists.txt of its layer")
+endif()
 target_sources(scrutineer_models PRIVATE
   ${PROJECT_BINARY_DIR}/functions.cpp ${PROJECT_BINARY_DIR}/prelude.cpp)
 target_sources(scrutineer_words PRIVATE
@@ -226,8 +238,24 @@ if(SCRUTINEER_SHUFFLE_NUMBERS)
     COMPILE_DEFINITIONS SCRUTINEER_NUMBER_SEED=${seed} SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 
-# Of a template that several parts have, the linker keeps the first copy. So the fastest come first.
-set(parts ${parts_of_each_state} ${parts_of_each_case} ${parts_of_each_run})
+# Only these two parts gain from this machine's vector and bit instructions. A package takes a
+# portable twin of each, and shares all other parts with the build.
+set(native)
+set(portable_parts ${parts})
+if(SCRUTINEER_NATIVE AND SCRUTINEER_HAS_MARCH_NATIVE)
+  set(native -march=native)
+  set(own_parts ${parts})
+  foreach(name engine search)
+    get_target_property(sources scrutineer_${name} SOURCES)
+    add_part(portable_${name} each_state ${sources})
+    set_target_properties(scrutineer_portable_${name} PROPERTIES
+      EXCLUDE_FROM_ALL ON EXPORT_COMPILE_COMMANDS OFF)
+    list(TRANSFORM portable_parts REPLACE "_${name}>" "_portable_${name}>")
+    target_compile_options(scrutineer_${name} PRIVATE ${native})
+  endforeach()
+  set(parts ${own_parts})
+endif()
+
 add_library(scrutineer_library STATIC ${parts})
 add_library(scrutineer::scrutineer ALIAS scrutineer_library)
 set_target_properties(scrutineer_library PROPERTIES
@@ -276,7 +304,7 @@ add_library(scrutineer_cli STATIC ${cli} ${PROJECT_BINARY_DIR}/templates.cpp)
 # An edit of an adapter then compiles only its text.
 set_source_files_properties(${PROJECT_BINARY_DIR}/templates.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
-target_compile_options(scrutineer_cli PRIVATE $<$<CONFIG:Release>:${each_run}>)
+target_compile_options(scrutineer_cli PRIVATE $<${optimised}:${each_run}>)
 target_link_libraries(scrutineer_cli PUBLIC scrutineer_library
   PRIVATE $<BUILD_INTERFACE:scrutineer_needs> ${EDIT_LIBRARIES})
 add_library(scrutineer::program ALIAS scrutineer_cli)
@@ -363,20 +391,8 @@ install(FILES model/adapters/go/wire.go model/adapters/python/wire.py model/adap
 install(FILES bench/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/bench)
 install(FILES CHANGELOG.md LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
-# ---- a Debian package: cpack --config build/package/CPackConfig.cmake
 if(PROJECT_IS_TOP_LEVEL)
-  set(CPACK_GENERATOR DEB)
-  set(CPACK_PACKAGE_CONTACT "The Scrutineer developers <scrutineer@localhost>")
-  set(CPACK_PACKAGE_DESCRIPTION "${PROJECT_DESCRIPTION}: Raft's, and your own.")
-  set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
-  set(CPACK_STRIP_FILES ON)
-  set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-  set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-  set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-  # What a model of one's own is built with.
-  set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libboost-dev, libtbb-dev, libfmt-dev, liblua5.4-dev, \
-libedit-dev, libre2-dev, libzstd-dev, zlib1g-dev")
-  include(CPack)
+  include(cli/packages.cmake)
 endif()
 
 if(SCRUTINEER_TESTS)

@@ -5,5 +5,5 @@ target_link_libraries(scrutineer_bench PRIVATE
   scrutineer_library scrutineer_warnings benchmark::benchmark benchmark::benchmark_main)
 if(SCRUTINEER_TESTS)
   add_test(NAME bench COMMAND scrutineer_bench --benchmark_min_time=0.001)
-  set_tests_properties(bench PROPERTIES LABELS quick TIMEOUT 300)
+  set_tests_properties(bench PROPERTIES LABELS "long;slow" TIMEOUT 300)
 endif()

@@ -237,7 +237,8 @@ inline Findings check_top_level(const std::vector<std::string>& entries) {
     const bool known = folder
                            ? is_ours(entry) || entry == "docs/" || entry.rfind("build", 0) == 0
                            : is_one_of(entry, {"CMakeLists.txt", "CMakePresets.json", "README.md",
-                                               "LICENSE", "CHANGELOG.md", "bootstrap"});
+                                               "LICENSE", "CHANGELOG.md", "bootstrap",
+                                               "Dockerfile"});
     if (!known && entry[0] != '.') found.push_back({entry, 0, "has no place at the top level"});
   }
   return found;

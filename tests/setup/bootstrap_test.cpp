@@ -15,8 +15,8 @@ class BareSystem {
     add("sudo", "exec \"$@\"");
     add("g++", "echo 12");
     add("mpicxx", "exit 0");
-    add("cmake", "echo ran cmake");
-    add("ctest", "echo ran ctest");
+    add("cmake", "echo ran cmake \"$@\" && [ -z \"$BROKEN\" ]");
+    add("ctest", "echo ran ctest \"$@\" \"all=$SCRUTINEER_TEST_ALL\"");
     add("apt-get",
         "for word; do case \" $ABSENT \" in *\" $word \"*) exit 100;; esac; done\n"
         "case $* in *--simulate*) ;; install*) [ -z \"$DISK_FULL\" ] && echo \"apt: $* \";; esac");
@@ -65,27 +65,49 @@ TEST_CASE("bootstrap: another failure of apt is not blamed on the distribution")
   CHECK(result.err.ends_with("bootstrap: apt-get failed; its message is above\n"));
 }
 
-TEST_CASE("bootstrap: in CI it installs the tools of all tests") {
+TEST_CASE("bootstrap: the first tier builds and runs only its own tests, also in CI") {
   const BareSystem system;
-  for (const char* words : {"test", "sanitize address"}) {
-    const ProgramResult result = system.bootstrap("CI=true", words);
-    CHECK(result.out.ends_with("ran ctest\n"));
-    for (const char* package : {" chromium ", " graphviz ", " zsh ", " fish ", " man-db "}) {
-      CHECK_MESSAGE(mentions(result.out, package), words, package);
+  for (const char* variables : {"", "CI=true"}) {
+    const ProgramResult result = system.bootstrap(variables, "test");
+    CHECK(result.exit_status == 0);
+    for (const char* part : {" golang-go ", " python3-greenlet ", " libjansson-dev ", " nodejs ",
+                             "--target scrutineer_tests\n", "--label-regex quick"}) {
+      CHECK_MESSAGE(mentions(result.out, part), part);
     }
+    CHECK_FALSE(mentions(result.out, " chromium "));
   }
-  CHECK(mentions(system.bootstrap("", "test --all").out, " chromium "));
-  CHECK_FALSE(mentions(system.bootstrap("", "test").out, " chromium "));
+  CHECK_FALSE(mentions(system.bootstrap("", "build").out, " golang-go "));
 }
 
-TEST_CASE("bootstrap: every test run installs what the starters need, and a build does not") {
+TEST_CASE("bootstrap: the long tier and --all install the tools of all tests") {
   const BareSystem system;
-  const ProgramResult tested = system.bootstrap("", "test");
-  CHECK(tested.out.ends_with("ran ctest\n"));
-  CHECK(mentions(tested.out, " golang-go "));
-  CHECK(mentions(tested.out, " libjansson-dev "));
-  CHECK(mentions(tested.out, " nodejs "));
-  CHECK_FALSE(mentions(system.bootstrap("", "build").out, " golang-go "));
+  for (const char* words : {"test --long", "test --all", "sanitize address"}) {
+    const ProgramResult result = system.bootstrap("", words);
+    for (const char* part : {" chromium ", " graphviz ", " zsh ", " man-db ", "ran ctest"}) {
+      CHECK_MESSAGE(mentions(result.out, part), words, part);
+    }
+  }
+  CHECK(mentions(system.bootstrap("", "test --long").out, "--label-regex long"));
+  const ProgramResult all = system.bootstrap("", "test --all");
+  CHECK(mentions(all.out, "all=1"));
+  CHECK_FALSE(mentions(all.out, "--label-regex"));
+  CHECK(system.bootstrap("", "test --lung").exit_status == 64);
+}
+
+TEST_CASE("bootstrap: the packages come from the tree of the program, without its tests") {
+  const ProgramResult result = BareSystem().bootstrap("", "dist");
+  CHECK(result.exit_status == 0);
+  CHECK(mentions(result.out, "-DSCRUTINEER_TESTS=OFF"));
+  CHECK(mentions(result.out, "--build build/release --target scrutineer_dist"));
+}
+
+TEST_CASE("bootstrap: after a failed configuration nothing is built or tested") {
+  for (const char* words : {"test", "test --long", "dist", "sanitize thread"}) {
+    const ProgramResult result = BareSystem().bootstrap("BROKEN=yes", words);
+    CHECK(result.exit_status != 0);
+    CHECK_FALSE(mentions(result.out, "--build"));
+    CHECK_FALSE(mentions(result.out, "ran ctest"));
+  }
 }
 
 }  // namespace scrutineer::test

@@ -8,6 +8,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include "model/version.h"
 #include "tests/golden.h"
 #include "tests/traces/random_path.h"
 #include "tests/traces/variant_stories.h"
@@ -55,7 +56,8 @@ std::string without_drawings(std::string page) {
 }
 
 // The style sheets and the script are files of the source tree themselves, and the trace file in a
-// page has a golden file of its own: the text has their names in their place.
+// page has a golden file of its own: the text has their names in their place. A new version changes
+// no golden file either.
 std::string rendered(const TraceFormat& format, const std::string& name_of_story) {
   const Story& story = golden_story(name_of_story);
   std::string text = format.render(story, {});
@@ -65,6 +67,10 @@ std::string rendered(const TraceFormat& format, const std::string& name_of_story
                                    std::pair("the trace file", markup_text(story.document()))}) {
     const std::size_t at = text.find(part);
     if (at != std::string::npos) text.replace(at, part.size(), fmt::format("({})\n", name));
+  }
+  const std::string program = fmt::format("scrutineer {}", version);
+  for (std::size_t at = 0; (at = text.find(program, at)) != std::string::npos;) {
+    text.replace(at, program.size(), "scrutineer (version)");
   }
   return format.name == "html" ? without_drawings(text) : text;
 }

@@ -1,0 +1,37 @@
+# The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
+
+target_sources(scrutineer_search PRIVATE
+  safety/packed_check.cpp)
+
+target_sources(scrutineer_steps PRIVATE
+  protocols/kit_hunt.cpp
+  safety/novelty.cpp)
+
+target_sources(scrutineer_cover PRIVATE
+  cover/cover_check.cpp cover/judge.cpp cover/real_run.cpp cover/rows.cpp cover/search.cpp)
+
+target_sources(scrutineer_analyses PRIVATE
+  progress/combinations.cpp progress/fast_course.cpp progress/free_course.cpp progress/futures.cpp
+  progress/later_terms.cpp progress/loop_judge.cpp progress/possible.cpp progress/sequel_story.cpp
+  progress/settle.cpp progress/situations.cpp progress/term_classes.cpp progress/trap_judge.cpp
+  protocols/raft/search.cpp
+  safety/kit_check.cpp safety/learner.cpp safety/outlook.cpp safety/tidiest_trace.cpp)
+
+target_sources(scrutineer_words PRIVATE
+  check.cpp
+  forecast/growth.cpp
+  protocols/kit_cover.cpp protocols/kit_subject.cpp protocols/kit_trace_model.cpp
+  protocols/node_checks.cpp protocols/own_subject.cpp
+  protocols/raft/examples.cpp protocols/raft/subject.cpp
+  report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
+  report/text.cpp
+  subject/evidence.cpp subject/ignored_settings.cpp subject/subject.cpp
+  suite/baseline.cpp suite/judged_result.cpp suite/outcome_record.cpp suite/suite.cpp
+  suite/suite_search.cpp
+  suite/reports/github.cpp suite/reports/html.cpp suite/reports/json.cpp suite/reports/junit.cpp
+  suite/reports/markdown.cpp suite/reports/sarif.cpp suite/reports/source_place.cpp
+  suite/reports/suite_report.cpp suite/reports/text.cpp
+  sweep/finding.cpp sweep/ladder.cpp sweep/margins.cpp sweep/report.cpp sweep/searches.cpp
+  sweep/sweep.cpp sweep/verdict.cpp
+  vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
+  vacuity/vacuity.cpp)

@@ -1,0 +1,46 @@
+# A .deb and a tarball for any processor of the architecture:
+#
+#   cmake --build BUILD --target scrutineer_dist        writes them into BUILD/dist
+#
+# CPack installs the build into a folder, runs `packing.cmake` on that folder, and packs it.
+set(portable_dir ${PROJECT_BINARY_DIR}/portable)
+
+add_executable(scrutineer_portable_program cli/main.cpp ${portable_parts})
+target_link_libraries(scrutineer_portable_program PRIVATE scrutineer_cli scrutineer_warnings)
+# The tarball brings the shared libraries that a system may lack.
+target_link_options(scrutineer_portable_program PRIVATE -s)
+set_target_properties(scrutineer_portable_program PROPERTIES
+  RUNTIME_OUTPUT_DIRECTORY ${portable_dir} BUILD_WITH_INSTALL_RPATH ON
+  INSTALL_RPATH "$ORIGIN/../lib/scrutineer")
+
+add_library(scrutineer_portable_library STATIC ${portable_parts})
+set_target_properties(scrutineer_portable_library PROPERTIES
+  ARCHIVE_OUTPUT_DIRECTORY ${portable_dir} LINKER_LANGUAGE CXX)
+
+# Without twins these two cost only a link, and `cpack` then works after a plain build.
+string(COMPARE NOTEQUAL "${native}" "" has_twins)
+set_target_properties(scrutineer_portable_program scrutineer_portable_library PROPERTIES
+  OUTPUT_NAME scrutineer EXCLUDE_FROM_ALL ${has_twins} EXPORT_COMPILE_COMMANDS OFF)
+
+set(CPACK_GENERATOR DEB TGZ)
+set(CPACK_PACKAGE_CONTACT "The Scrutineer developers <scrutineer@localhost>")
+set(CPACK_PACKAGE_DESCRIPTION "${PROJECT_DESCRIPTION}: Raft's, and your own.")
+set(CPACK_PACKAGE_FILE_NAME scrutineer-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR})
+set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/packing.cmake)
+set(CPACK_SCRUTINEER_PORTABLE ${portable_dir})
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION devel)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+# What a check of Go or Python runs, and what a model in C++ is built with.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "golang-go, python3, python3-greenlet")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libboost-dev, libtbb-dev, libfmt-dev, liblua5.4-dev, \
+libedit-dev, libre2-dev, libzstd-dev, zlib1g-dev")
+include(CPack)
+
+add_custom_target(scrutineer_dist
+  COMMAND ${CMAKE_COMMAND} -E rm -rf dist
+  COMMAND ${CMAKE_CPACK_COMMAND} -B dist
+  COMMAND ${CMAKE_COMMAND} -E rm -rf dist/_CPack_Packages
+  WORKING_DIRECTORY ${PROJECT_BINARY_DIR} VERBATIM)
+add_dependencies(scrutineer_dist
+  scrutineer_shared scrutineer_portable_program scrutineer_portable_library)

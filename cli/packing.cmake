@@ -1,0 +1,30 @@
+# CPack runs this on the folder that it is about to pack; see packages.cmake.
+
+# The program and the library of a build may be tuned for its machine. Their twins replace them.
+function(replace_by_twin name)
+  set(twin ${CPACK_SCRUTINEER_PORTABLE}/${name})
+  if(NOT EXISTS ${twin})
+    message(FATAL_ERROR "${twin} is missing; build the target scrutineer_dist, which also packs")
+  endif()
+  file(GLOB_RECURSE installed ${CPACK_TEMPORARY_DIRECTORY}/${name})
+  list(FILTER installed EXCLUDE REGEX "/share/[^/]+/completions/")
+  file(COPY_FILE ${twin} ${installed})
+  set(installed ${installed} PARENT_SCOPE)
+endfunction()
+replace_by_twin(libscrutineer.a)
+replace_by_twin(scrutineer)
+
+# A .deb names the libraries that it needs. The tarball has them, but for those of C and C++.
+if(CPACK_GENERATOR STREQUAL TGZ)
+  get_filename_component(prefix ${installed}/../.. ABSOLUTE)
+  file(GET_RUNTIME_DEPENDENCIES EXECUTABLES ${installed} RESOLVED_DEPENDENCIES_VAR libraries
+       PRE_EXCLUDE_REGEXES "^(ld-|lib(c|m|dl|pthread|gcc_s|stdc[+][+])[.])")
+  foreach(library ${libraries})
+    file(COPY ${library} DESTINATION ${prefix}/lib/scrutineer FOLLOW_SYMLINK_CHAIN)
+    get_filename_component(name ${library} NAME_WE)
+    file(GLOB licences /usr/share/doc/${name}[0-9]*/copyright)
+    foreach(licence ${licences})
+      file(COPY_FILE ${licence} ${prefix}/lib/scrutineer/${name}.copyright)
+    endforeach()
+  endforeach()
+endif()

@@ -1,0 +1,26 @@
+# The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
+
+target_sources(scrutineer_engine PRIVATE
+  kit/machine.cpp
+  packed/numbered_model.cpp
+  raft/reduction/messages.cpp raft/reduction/normal_form.cpp raft/reduction/reducer.cpp
+  raft/reduction/reduction_list.cpp raft/reduction/snapshot.cpp raft/reduction/symmetry.cpp
+  reduction/local_steps.cpp reduction/messages.cpp reduction/relative_terms.cpp
+  reduction/symmetry.cpp)
+
+target_sources(scrutineer_nodes PRIVATE
+  node/calls.cpp node/child.cpp node/copies.cpp node/first_walks.cpp node/json_text.cpp
+  node/plain_text.cpp node/program.cpp node/row_graph.cpp node/rows.cpp node/rules.cpp
+  node/service.cpp node/spot_checks.cpp node/spot_plan.cpp node/turns.cpp node/view_fields.cpp
+  node/vocabulary.cpp node/wire.cpp)
+
+target_sources(scrutineer_models PRIVATE
+  bit_layout.cpp settings.cpp user_text.cpp
+  kit/actions.cpp kit/bounds.cpp kit/coming_turns.cpp kit/fields.cpp kit/links.cpp kit/orderly.cpp
+  kit/remembered.cpp kit/term_gaps.cpp kit/texts.cpp kit/turn.cpp kit/why.cpp
+  lua/declarations.cpp lua/interpreter.cpp lua/rewriting.cpp lua/scripted_protocol.cpp
+  packed/closure.cpp packed/images.cpp packed/known.cpp packed/reading.cpp packed/tables.cpp
+  packed/world.cpp
+  raft/extensions.cpp raft/log.cpp raft/packed_layout.cpp raft/protocols.cpp raft/raft.cpp
+  raft/setting_table.cpp raft/variants.cpp
+  raft/mitigations/surrounded.cpp)

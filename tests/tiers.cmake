@@ -1,0 +1,33 @@
+# Which tests run when. A name is an entry of ctest: the path of a file without `_test.cpp`, or a
+# script of CMakeLists.txt.
+
+# `./bootstrap test` compiles and runs only these: every command and layer, the specification's
+# counts, the released files, and real code. It has ten minutes on two cores, with its build. So an
+# entry belongs here only if it takes seconds; all others are in the long tier.
+set(first_tier
+  model/conditions model/kit/fields model/lua/scripted_protocol model/rules
+  properties/raft_properties
+  explorer/checkpoint explorer/store
+  traces/formats/golden traces/judge traces/trace_file
+  checks/counts oracle/specification_slow
+  audit/formats audit/runs
+  cli/audit cli/bad_input cli/completion cli/cover cli/explore cli/green cli/grow cli/hunt cli/init
+  cli/json cli/leases cli/list cli/node_programs cli/protocol_file cli/protocol_progress cli/replay
+  cli/show cli/simulate cli/suite cli/threads cli/verdicts cli/why_not
+  released/checkpoints released/files
+  setup/bootstrap setup/skipping setup/version tidy
+  go/first nodes/peers nodes/sql)
+
+# The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
+# sweep and suites.
+set(with_threads "^explorer/|^cli/(threads|cover)$")
+
+# The address sanitizer runs the engine, all that reads a user's input, the sweep and leases.
+set(with_addresses "^(explorer|model|audit|cli|traces)/|^checks/subject$")
+# These search much and read little. They would take a third of its time, so they are long there.
+string(JOIN "|" long_with_addresses explorer/sleep_sets
+  "cli/(forecast|honesty|large_protocols|long_job|proportion|simulate|worth)"
+  "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
+
+# The longest begin first, so that no processor is idle at the end.
+set(longest packages released/documents docs/commands oracle/preservation_slow cli/sweep_slow)

@@ -1,0 +1,20 @@
+# The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
+
+target_sources(scrutineer_nodes PRIVATE
+  node/lease_story.cpp node/recording.cpp)
+
+target_sources(scrutineer_words PRIVATE
+  explain/causes.cpp explain/slice.cpp explain/trial.cpp explain/wording.cpp
+  formats/diagram/diagram.cpp formats/diagram/stages.cpp formats/diagram/svg.cpp
+  formats/format_list.cpp formats/graph_file.cpp formats/graphviz.cpp formats/html.cpp
+  formats/itf.cpp formats/markdown.cpp formats/mermaid.cpp formats/notes.cpp formats/shiviz.cpp
+  formats/table_rows.cpp formats/text.cpp formats/tlc.cpp
+  formats/text/line.cpp formats/text/table.cpp
+  json/fields.cpp json/place.cpp
+  kit/json.cpp kit/phrases.cpp kit/proof.cpp kit/rulebook.cpp kit/story.cpp kit/uses.cpp
+  proofs/elections.cpp proofs/logs.cpp proofs/ready.cpp proofs/timeline.cpp
+  raft/first_format.cpp raft/history.cpp raft/phrases.cpp raft/surroundings.cpp raft/words.cpp
+  replay/exploration.cpp replay/replay.cpp replay/trace_file.cpp
+  story/moments.cpp story/sequel.cpp
+  text/amounts.cpp text/decoding.cpp text/escaping.cpp text/junit.cpp
+  value.cpp)
