@@ -13,10 +13,30 @@ namespace {
 const std::string crashes =
     "raft --max-term 1 --set max_crashes=1 --set network=at-most-once --no-reduction";
 
-// The big check under a limit on the address space, in KiB.
-ProgramResult run_in_address_space(int kib, const std::string& words, const std::string& json) {
+// The program under a limit on the address space, in KiB.
+ProgramResult run_limited_to(int kib, const std::string& words) {
   return run_shell("ulimit -v " + std::to_string(kib) + " && timeout 120 '" + SCRUTINEER_PROGRAM +
-                   "' " + words + " --json '" + json + "'");
+                   "' " + words);
+}
+
+// The address space in which the program just starts, in KiB. It depends on the system's libraries.
+int kib_to_start() {
+  static const int least = [] {
+    int too_few = 0;
+    int enough = 1 << 20;
+    REQUIRE(run_limited_to(enough, "--version").exit_status == 0);
+    while (enough - too_few > 64) {
+      const int middle = (too_few + enough) / 2;
+      (run_limited_to(middle, "--version").exit_status == 0 ? enough : too_few) = middle;
+    }
+    return enough;
+  }();
+  return least;
+}
+
+// A check that has `kib` more address space than the program needs to start.
+ProgramResult run_in_address_space(int kib, const std::string& words, const std::string& json) {
+  return run_limited_to(kib_to_start() + kib, words + " --json '" + json + "'");
 }
 
 }  // namespace
@@ -112,9 +132,9 @@ TEST_CASE("cli: an address space that is used up ends the search as incomplete" 
           doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
-  for (const int kib : {60000, 200000, 500000}) {
+  for (const int kib : {44000, 184000, 484000}) {
     for (const std::string threads : {"1", "2"}) {
-      if (kib > 60000 && !runs_all()) continue;
+      if (kib > 44000 && !runs_all()) continue;
       CAPTURE(kib);
       CAPTURE(threads);
       const ProgramResult result =
@@ -135,7 +155,7 @@ TEST_CASE("cli: threads that cannot be started for want of memory do not crash t
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   for (const std::string threads : {"2", "16", "64"}) {
-    for (const int kib : {24000, 200000}) {
+    for (const int kib : {8000, 184000}) {
       CAPTURE(kib);
       CAPTURE(threads);
       const ProgramResult result =
@@ -151,7 +171,7 @@ TEST_CASE("cli: threads that cannot be started for want of memory do not crash t
 TEST_CASE("cli: the search ends wherever the address space runs out while threads start" *
           doctest::test_suite("unsanitized")) {
   const TemporaryFolder folder;
-  for (int kib = 21000; kib <= 42000; kib += 500) {
+  for (int kib = 5000; kib <= 26000; kib += 500) {
     CAPTURE(kib);
     const std::string words = big + " --quiet --threads 2";
     REQUIRE(run_in_address_space(kib, words, folder.path() + "/result.json").exit_status == 2);
@@ -163,7 +183,7 @@ TEST_CASE("cli: memory that runs out while the graph is drawn does not cost the 
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   const ProgramResult result = run_in_address_space(
-      100000,
+      84000,
       big + " --quiet --threads 1 --graph-states 1M --graph " + folder.path() + "/states.dot",
       file);
   // 74 where the drawing found no room: it was asked for and is not there.
@@ -212,7 +232,7 @@ TEST_CASE("cli: a violation wins over an address space that is used up" *
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/result.json";
   const ProgramResult result = run_in_address_space(
-      150000,
+      134000,
       "check split-brain --servers 5 --max-term 3 --set network=at-most-once --continue --quiet "
       "--threads 2",
       file);
