@@ -3,6 +3,7 @@
 
 #include <csignal>
 #include <filesystem>
+#include <regex>
 
 #include "tests/cli/running_program.h"
 #include "tests/sizes.h"
@@ -93,9 +94,10 @@ TEST_CASE("simulate: the same seed gives the same report, for every number of th
 TEST_CASE("simulate: a seed that the program chose is named, and repeats the walks") {
   const auto first = run_line(broken + " --walks 100");
   const auto second = run_line(broken + " --walks 100");
-  const std::size_t place = first.out.rfind("--seed ");
-  REQUIRE(place != std::string::npos);
-  const std::string seed = first.out.substr(place + 7, first.out.size() - place - 8);
+  // The number of its digits decides where a line of the report is broken.
+  std::smatch named;
+  REQUIRE(std::regex_search(first.out, named, std::regex(R"(--seed[\s\\]+(\d+))")));
+  const std::string seed = named[1];
   CAPTURE(seed);
   CHECK(report_of(run_line(broken + " --walks 100 --seed " + seed)) == report_of(first));
   CHECK(report_of(second) != report_of(first));  // fails once in four billion
