@@ -1,13 +1,13 @@
-// The documents' commands work: every `$ scrutineer ...` of a console block is run, every other
-// command is of a kind that something else runs, and every relative link leads to a file.
+// The documents' commands work: every `$ scrutineer ...` of a console block is run once, here
+// or in `shown_output_test.cpp`. Every other command is of a kind that something else runs, and
+// every relative link leads to a file.
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <set>
 
-#include "tests/docs/markdown.h"
+#include "tests/docs/reader.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 
@@ -17,20 +17,6 @@ namespace {
 namespace fs = std::filesystem;
 
 const fs::path root = SCRUTINEER_SOURCE_DIR;
-
-// README.md, docs/**.md, examples/**.md; paths relative to the root, sorted.
-std::vector<std::string> documents() {
-  std::vector<std::string> paths = {"README.md"};
-  for (const char* folder : {"docs", "examples"}) {
-    if (!fs::exists(root / folder)) continue;
-    for (const auto& entry : fs::recursive_directory_iterator(root / folder)) {
-      if (entry.path().extension() != ".md") continue;
-      paths.push_back(fs::relative(entry.path(), root).string());
-    }
-  }
-  std::sort(paths.begin(), paths.end());
-  return paths;
-}
 
 std::vector<std::string> split_words(const std::string& text) {
   std::istringstream stream(text);
@@ -76,38 +62,30 @@ Kind kind_of(const std::string& command, const std::set<std::string>& examples) 
   return is_bench || is_example ? Kind::run_elsewhere : Kind::unknown;
 }
 
-// A folder as a reader's working folder: the examples in it, the program on the path.
-ProgramResult run_as_reader(const TemporaryFolder& folder, const std::string& command) {
-  const fs::path program_folder = fs::path(SCRUTINEER_PROGRAM).parent_path();
-  return run_shell("cd '" + folder.path() + "' && export PATH=\"" + program_folder.string() +
-                   ":$PATH\" XDG_CACHE_HOME=\"$PWD/cache\" && timeout 300 " + command);
-}
-
 }  // namespace
 
 TEST_CASE("docs: every scrutineer command of the documents ends as they say" *
           doctest::test_suite("unsanitized")) {
-  REQUIRE(fs::exists(root / "README.md"));
-  std::map<std::string, std::size_t> runs;
-  for (const std::string& path : documents()) {
-    const TemporaryFolder folder;
-    fs::create_directory_symlink(root / "examples", folder.path() + "/examples");
-    for (const ConsoleCommand& command : console_commands(read_file((root / path).string()))) {
-      if (kind_of(command.text, example_programs()) != Kind::scrutineer) continue;
-      ++runs[path];
-      const ProgramResult result = run_as_reader(folder, command.text);
-      CHECK_MESSAGE(result.exit_status == command.exit_status, path << ":" << command.line << ": "
-                                                                    << command.text << "\n"
-                                                                    << result.err);
+  CommandsSeen seen;
+  for (const std::string& path : documents_in(root)) {
+    seen.take_new(reader_commands(root, path), shows_output);
+  }
+  std::size_t count = 0;
+  for (const std::string& path : documents_in(root)) {
+    const ReaderFolder folder;
+    for (const ReaderCommand& command : seen.take_new(reader_commands(root, path))) {
+      INFO(path << ":" << command.line << ": " << command.text);
+      const ProgramResult result = folder.run(command.text);
+      CHECK_MESSAGE(result.exit_status == command.exit_status, result.err);
+      ++count;
     }
   }
-  CHECK(runs["README.md"] >= 1);
-  CHECK(runs.size() >= 2);
+  CHECK(count >= 100);
 }
 
 TEST_CASE("docs: every other command of the documents is of a kind that is run elsewhere") {
   const std::set<std::string> examples = example_programs();
-  for (const std::string& path : documents()) {
+  for (const std::string& path : documents_in(root)) {
     for (const ConsoleCommand& command : console_commands(read_file((root / path).string()))) {
       CHECK_MESSAGE(kind_of(command.text, examples) != Kind::unknown,
                     path << ":" << command.line << ": nothing runs this: " << command.text);
@@ -173,11 +151,10 @@ TEST_CASE("docs: the command of the workflow for GitHub Actions passes on a good
   REQUIRE(begin != std::string::npos);
   std::string command = text.substr(begin, text.find("\n\n", begin) - begin);
   std::replace(command.begin(), command.end(), '\n', ' ');
-  const TemporaryFolder folder;
+  const ReaderFolder folder;
   fs::create_directory(folder.path() + "/election");
   fs::copy_file(root / "examples" / "suites" / "raft.toml", folder.path() + "/election/gate.toml");
-  const auto result =
-      run_as_reader(folder, "env GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=s.md " + command);
+  const auto result = folder.run("env GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=s.md " + command);
   CHECK_MESSAGE(result.exit_status == 0, command << result.err);
   for (const char* name : {"junit.xml", "scrutineer.sarif", "report/index.html", "s.md"}) {
     CHECK(fs::exists(folder.path() + "/" + name));
@@ -198,7 +175,7 @@ TEST_CASE("docs: the counterexample that a page explains is what the program pri
 
 TEST_CASE("docs: every relative link leads to a file") {
   std::size_t count = 0;
-  for (const std::string& path : documents()) {
+  for (const std::string& path : documents_in(root)) {
     for (const std::string& link : relative_links(read_file((root / path).string()))) {
       ++count;
       const fs::path target = (root / path).parent_path() / link;
@@ -238,9 +215,51 @@ TEST_CASE("docs: commands are read from console blocks with their exit status") 
   CHECK(commands[2].exit_status == 2);
   CHECK(commands[3].text == "scrutineer check nothing");
   CHECK(commands[3].exit_status == 64);
+  CHECK(commands[3].output == std::vector<std::string>{"scrutineer: unknown variant"});
   CHECK(commands[4].text == "cmake --build build#1");
   CHECK(commands[4].line == 17);
   CHECK(console_commands("no block at all\n").empty());
+}
+
+TEST_CASE("docs: a command runs again only if it is new, or writes what a new one reads") {
+  const TemporaryFolder tree;
+  CommandsSeen seen;
+  const auto new_lines = [&](const std::vector<std::string>& commands) {
+    std::string text = "```console\n";
+    for (const std::string& command : commands) text += "$ scrutineer " + command + "\n";
+    tree.write("page.md", text + "```\n");
+    std::string lines;
+    for (const ReaderCommand& one : seen.take_new(reader_commands(tree.path(), "page.md"))) {
+      lines += std::to_string(one.line - 1);
+    }
+    return lines;
+  };
+  fs::create_directories(tree.path() + "/examples/module/node");
+  tree.write("examples/module/go.mod", "go 1.19");
+  tree.write("examples/module/node/node.go", "one");
+  tree.write("examples/script.txt", "save! saved.json\n");
+  std::vector<std::string> page = {"init > own.lua",
+                                   "check own.lua --checkpoint job",
+                                   "check raft --set guards.persist_vote=false",
+                                   "resume job --trace found.json",
+                                   "show found.json",
+                                   "check --go examples/module/node",
+                                   "explore <examples/script.txt",
+                                   "replay saved.json"};
+  CHECK(new_lines(page) == "12345678");
+  CHECK(new_lines(page) == "");
+  page[2] += "  # exit 3";
+  CHECK(new_lines(page) == "3");
+  page[4] += " --full";
+  CHECK(new_lines(page) == "1245");
+  page[0] = "init raft > own.lua";
+  CHECK(new_lines(page) == "1245");
+  for (const char* file : {"go.mod", "node/node.go"}) {
+    tree.write(std::string("examples/module/") + file, "changed");
+    CHECK(new_lines(page) == "6");
+  }
+  tree.write("examples/script.txt", "next\nsave! saved.json\n");
+  CHECK(new_lines(page) == "78");
 }
 
 TEST_CASE("docs: only commands of known kinds are left to others") {
@@ -258,10 +277,10 @@ TEST_CASE("docs: only commands of known kinds are left to others") {
 }
 
 TEST_CASE("docs: a command that ends otherwise than it says is noticed") {
-  const TemporaryFolder folder;
-  CHECK(run_as_reader(folder, "scrutineer check split-brain --quiet").exit_status == 1);
-  CHECK(run_as_reader(folder, "scrutineer check nothing").exit_status == 64);
-  CHECK(run_as_reader(folder, "scrutineer list").exit_status == 0);
+  const ReaderFolder folder;
+  CHECK(folder.run("scrutineer check split-brain --quiet").exit_status == 1);
+  CHECK(folder.run("scrutineer check nothing").exit_status == 64);
+  CHECK(folder.run("scrutineer list").exit_status == 0);
 }
 
 TEST_CASE("docs: relative links are found, others left alone") {

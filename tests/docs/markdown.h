@@ -12,8 +12,9 @@ namespace scrutineer::test {
 /// A line that begins with "$ " in a fenced block of ```console, its continuations joined.
 struct ConsoleCommand {
   std::size_t line = 0;
-  std::string text;     // without the "$ " and without a trailing comment
-  int exit_status = 0;  // as "# exit N" tells it, behind the command or below it
+  std::string text;                 // without the "$ " and without a trailing comment
+  int exit_status = 0;              // as "# exit N" tells it, behind the command or below it
+  std::vector<std::string> output;  // the lines below it
 };
 
 namespace detail {
@@ -92,7 +93,7 @@ inline std::vector<ConsoleCommand> console_commands(const std::string& markdown)
     const std::string trimmed = detail::trimmed(line.text);
     if (is_continued || trimmed.starts_with("$ ")) {
       const std::string words = is_continued ? trimmed : trimmed.substr(2);
-      if (!is_continued) commands.push_back({number, "", 0});
+      if (!is_continued) commands.push_back({number, "", 0, {}});
       ConsoleCommand& command = commands.back();
       std::string text = detail::trimmed(words.substr(0, detail::comment_begin(words)));
       detail::take_exit_status(command, words);
@@ -102,6 +103,7 @@ inline std::vector<ConsoleCommand> console_commands(const std::string& markdown)
       is_below = true;
     } else if (is_below) {
       detail::take_exit_status(commands.back(), line.text);
+      if (!trimmed.starts_with("# ")) commands.back().output.push_back(line.text);
     }
   }
   return commands;

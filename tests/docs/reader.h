@@ -1,0 +1,175 @@
+// The commands of documents as a reader runs them, and which of them need not run again.
+#pragma once
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <regex>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tests/docs/markdown.h"
+#include "tests/run_program.h"
+
+namespace scrutineer::test {
+
+/// A command among those of its document.
+struct ReaderCommand : ConsoleCommand {
+  std::set<std::size_t> needs;  // the earlier commands whose files reach it, by their index
+  /// Equal for two commands if their words, exit statuses and example files are, and also those of
+  /// the commands that they need.
+  std::string key;
+};
+
+/// README.md and the Markdown files in docs/ and examples/; relative to the tree, sorted.
+inline std::vector<std::string> documents_in(const std::filesystem::path& tree) {
+  std::vector<std::string> paths = {"README.md"};
+  for (const char* folder : {"docs", "examples"}) {
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(tree / folder)) {
+      if (entry.path().extension() != ".md") continue;
+      paths.push_back(entry.path().lexically_relative(tree).string());
+    }
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+/// The first group of every match.
+inline std::set<std::string> matches_in(const std::string& text, const std::regex& form) {
+  std::set<std::string> found;
+  for (std::sregex_iterator at(text.begin(), text.end(), form), end; at != end; ++at) {
+    found.insert(at->str(1));
+  }
+  return found;
+}
+
+/// A digest of the names and texts of the files at a path, which may be a pattern or a folder. A
+/// package of Go stands for its module, and a suite brings the files that it names.
+inline std::string digest_of_example(const std::filesystem::path& tree, const std::string& path) {
+  namespace fs = std::filesystem;
+  static const std::regex neighbour(R"("(\.\./[^":]+))");
+  std::string paths = path;
+  for (fs::path folder = path; !folder.empty(); folder = folder.parent_path()) {
+    if (fs::exists(tree / folder / "go.mod")) paths = folder.string();
+  }
+  if (path.ends_with(".toml") && fs::exists(tree / path)) {
+    for (const std::string& named : matches_in(read_file((tree / path).string()), neighbour)) {
+      paths += " " + (fs::path(path).parent_path() / named).string();
+    }
+  }
+  return run_shell("cd '" + tree.string() + "' && find -L " + paths +
+                   " -type f -exec cksum {} + | LC_ALL=C sort | cksum")
+      .out;
+}
+
+/// The names in the reader's folder that a command may write. A name too many costs only time.
+inline std::set<std::string> names_written_by(const std::filesystem::path& tree,
+                                              const std::string& command) {
+  static const std::regex script(R"(< ?(examples/\S+))");
+  static const std::regex file(R"((?:> ?|--[a-z-]+ |save!? )([\w-]+\.[\w.]+)(?=\s|$))");
+  static const std::regex folder(R"((?:--checkpoint|--cache|--into|--html|resume) ([\w-]+))");
+  std::string text = command;
+  for (const std::string& path : matches_in(command, script)) {
+    text += "\n" + read_file((tree / path).string());
+  }
+  std::set<std::string> names = matches_in(text, file);
+  names.merge(matches_in(text, folder));
+  return names;
+}
+
+/// The commands of a document that begin with `start`.
+inline std::vector<ReaderCommand> reader_commands(const std::filesystem::path& tree,
+                                                  const std::string& document,
+                                                  const std::string& start = "scrutineer ") {
+  static const std::regex example(R"((examples/[^ :']+))");
+  static const std::regex word(R"(([\w.-]+))");
+  std::vector<ReaderCommand> commands;
+  std::vector<std::string> own_keys;
+  std::vector<std::set<std::string>> written;
+  for (const ConsoleCommand& read : console_commands(read_file((tree / document).string()))) {
+    if (!read.text.starts_with(start)) continue;
+    ReaderCommand command{read, {}, {}};
+    own_keys.push_back(read.text + " # exit " + std::to_string(read.exit_status) + "\n");
+    for (const std::string& path : matches_in(read.text, example)) {
+      own_keys.back() += digest_of_example(tree, path);
+    }
+    for (const std::string& name : matches_in(read.text, word)) {
+      for (std::size_t k = 0; k < commands.size(); ++k) {
+        if (!written[k].contains(name)) continue;
+        command.needs.insert(k);
+        command.needs.insert(commands[k].needs.begin(), commands[k].needs.end());
+      }
+    }
+    for (const std::size_t k : command.needs) command.key += own_keys[k];
+    command.key += own_keys.back();
+    written.push_back(names_written_by(tree, read.text));
+    commands.push_back(command);
+  }
+  return commands;
+}
+
+/// Remembers which commands have run, so that each runs once.
+class CommandsSeen {
+ public:
+  using Filter = std::function<bool(const ReaderCommand&)>;
+
+  /// The wanted commands of a document that are new, with those that they need, in order. From now
+  /// on they count as seen.
+  std::vector<ReaderCommand> take_new(const std::vector<ReaderCommand>& commands,
+                                      const Filter& is_wanted = {}) {
+    std::set<std::size_t> chosen;
+    for (std::size_t k = 0; k < commands.size(); ++k) {
+      if ((is_wanted && !is_wanted(commands[k])) || keys_.contains(commands[k].key)) continue;
+      chosen.insert(k);
+      chosen.insert(commands[k].needs.begin(), commands[k].needs.end());
+    }
+    std::vector<ReaderCommand> taken;
+    for (const std::size_t k : chosen) {
+      keys_.insert(commands[k].key);
+      taken.push_back(commands[k]);
+    }
+    return taken;
+  }
+
+ private:
+  std::set<std::string> keys_;
+};
+
+/// Whether the document shows what the command prints. `shown_output_test.cpp` runs these.
+inline bool shows_output(const ReaderCommand& command) { return !command.output.empty(); }
+
+/// The XDG_CACHE_HOME for a command. Go code is built where all tests build it, so that the
+/// rewriter and the runtime are compiled once. Results of suites must not outlast the test.
+inline std::string cache_for(const std::string& command, const std::string& fresh_folder) {
+  return command.find(" --go ") == std::string::npos ? fresh_folder
+                                                     : SCRUTINEER_ARTEFACTS "/go-cache";
+}
+
+/// The shell's line for a command of a document. A sweep's time limit includes the build of Go
+/// code, which a cold cache can make longer than the limit, so a dry run builds that code first.
+inline std::string reader_line(const std::string& command, const std::string& fresh_folder) {
+  static const std::regex swept(R"(^scrutineer sweep .*(--go \S+))");
+  std::string line = "export XDG_CACHE_HOME='" + cache_for(command, fresh_folder) + "' && ";
+  for (const std::string& package : matches_in(command, swept)) {
+    line += "scrutineer check --dry-run " + package + " >/dev/null && ";
+  }
+  return line + "timeout 1200 " + command;
+}
+
+/// A working folder of a reader of today's manual: the examples in it, the program on the path.
+class ReaderFolder : public TemporaryFolder {
+ public:
+  ReaderFolder() {
+    std::filesystem::create_directory_symlink(SCRUTINEER_SOURCE_DIR "/examples",
+                                              path() + "/examples");
+  }
+
+  [[nodiscard]] ProgramResult run(const std::string& command) const {
+    const std::string programs = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
+    return run_shell("cd '" + path() + "' && export PATH=\"" + programs + ":$PATH\" && " +
+                     reader_line(command, path() + "/cache"));
+  }
+};
+
+}  // namespace scrutineer::test
