@@ -2,24 +2,11 @@
 #include <doctest/doctest.h>
 
 #include "tests/cli/running_program.h"
-#include "tests/released/released_copy.h"
+#include "tests/released/stored_job.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
 namespace {
-
-#if defined(SCRUTINEER_SHUFFLED) && SCRUTINEER_SHUFFLED
-constexpr bool has_released_tables = false;
-#else
-constexpr bool has_released_tables = true;
-#endif
-
-struct StoredJob {
-  std::string folder;
-  std::string command;  // that began it
-  std::uint64_t distinct;
-  std::string program = {};  // the option that names its node program
-};
 
 const std::string slow_settling =
     "settle raft --property leader_eventually --fairness delivery,quiet";
@@ -42,33 +29,6 @@ const std::vector<StoredJob> jobs_with_steps = {{"job-settle", "settle raft --se
                                                 {"job-settle-slow", slow_settling, 5868}};
 const StoredJob shuffled_job = {"job-shuffled", "check raft --servers 4", 654};
 
-// Resumes the job to its end, and returns whether it went on from its states.
-bool goes_on(const ReleasedCopy& copy, const StoredJob& job, const std::string& launcher = "") {
-  INFO(job.folder);
-  const std::string results = " --quiet --json result";
-  const ProgramResult whole = copy.run("scrutineer " + job.command + job.program + results);
-  const std::string expected = read_file(copy.path("result"));
-  const ProgramResult resumed = copy.run("rm result && " + launcher + "scrutineer resume " +
-                                         job.folder + job.program + " --max-states none" + results);
-  REQUIRE_MESSAGE(resumed.exit_status == whole.exit_status, resumed.err);
-  auto one = parse_json(read_file(copy.path("result")));
-  auto other = parse_json(expected);
-  CHECK(one.at("distinct") == job.distinct);
-  for (const char* member : {"verdict", "stop", "generated", "depth", "actions", "reductions"})
-    CHECK(one.at(member) == other.at(member));
-  CHECK(one.at("properties").size() == other.at("properties").size());
-  for (auto* result : {&one, &other}) {
-    for (auto& property : result->at("properties")) {
-      if (property.contains("future")) property["future"].erase("seconds");
-    }
-  }
-  CHECK(one.at("properties") == other.at("properties"));
-  CHECK(one["remarks"] == other["remarks"]);
-  const bool has_old_states = std::filesystem::exists(copy.path(job.folder + "/states"));
-  CHECK(has(resumed.err, "the stored check is searched again\n") == !has_old_states);
-  return has_old_states;
-}
-
 }  // namespace
 
 TEST_CASE("released: checkpoints of format 2 go on from where they were") {
@@ -79,16 +39,22 @@ TEST_CASE("released: checkpoints of format 2 go on from where they were") {
   }
 }
 
-TEST_CASE("released: the checkpoints of de478f2 go on, also that of a node program") {
-  const ReleasedCopy copy("de478f2");
+// Those of programs in Python are in `programs_slow_test.cpp`.
+TEST_CASE("released: the checkpoints of de478f2 and 0840cc01 go on") {
   std::vector<StoredJob> jobs = jobs_of_both;
-  jobs.push_back({"job-lua", "check log.lua", 302846});
-  if (has_tool("python3")) {
-    jobs.push_back(
-        {"job-node", "check --max-term 3 --set max_crashes=1", 2114, " --node 'python3 node.py'"});
+  jobs.push_back({"job-lua", "check log.lua", 302'846});
+  for (const char* commit : {"de478f2", "0840cc01"}) {
+    const ReleasedCopy copy(commit);
+    for (const StoredJob& job : jobs)
+      CHECK_MESSAGE((goes_on(copy, job) || !has_released_tables), commit << "/" << job.folder);
   }
-  for (const StoredJob& job : jobs)
-    CHECK_MESSAGE((goes_on(copy, job) || !has_released_tables), job.folder);
+}
+
+TEST_CASE("released: the checkpoint of a package in Go goes on, and its adapter still holds") {
+  if (!has_tool("go")) return;
+  const ReleasedCopy copy("0840cc01");
+  CHECK((goes_on(copy, {"job-go", "check", 1627, " --go correct"}) || !has_released_tables));
+  CHECK(parse_json(read_file(copy.path("result"))).at("verdict") == "holds");
 }
 
 TEST_CASE("released: checkpoints of format 1, or with other tables, are searched again") {
@@ -97,24 +63,6 @@ TEST_CASE("released: checkpoints of format 1, or with other tables, are searched
   const ReleasedCopy second("a373ca1");
   CHECK_FALSE(goes_on(second, shuffled_job));
   CHECK_FALSE(goes_on(second, {"job-settle-shuffled", slow_settling, 5868}));
-}
-
-TEST_CASE("released: several ranks go on from a checkpoint, or search it again" *
-          doctest::test_suite("unsanitized")) {
-#ifdef SCRUTINEER_MPI_FOLDER
-  const std::string launcher = "timeout 300 mpirun -n 2 ";
-  const ReleasedCopy copy("a373ca1", SCRUTINEER_MPI_FOLDER);
-  CHECK(goes_on(copy, jobs_of_both.front()) == has_released_tables);
-  CHECK(goes_on(copy, jobs_of_both.back(), launcher) == has_released_tables);
-  CHECK(goes_on(copy, {"job-ranks", "check raft --servers 4", 654}, launcher) ==
-        has_released_tables);
-  CHECK(goes_on(copy, jobs_of_format_2.back(), launcher) == has_released_tables);
-  CHECK_FALSE(goes_on(copy, shuffled_job, launcher));
-  CHECK_FALSE(
-      goes_on(ReleasedCopy("007122b", SCRUTINEER_MPI_FOLDER), jobs_of_both.back(), launcher));
-#else
-  report_missing("MPI");
-#endif
 }
 
 TEST_CASE("released: the old files stay until a new checkpoint is whole") {

@@ -3,11 +3,9 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <array>
-#include <functional>
 #include <regex>
 
-#include "tests/docs/markdown.h"
+#include "tests/docs/reader.h"
 #include "tests/released/released_copy.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
@@ -54,8 +52,7 @@ const std::vector<Correction> corrections = {
     {"007122b", "scrutineer suite examples/suites/raft.toml --baseline known-bugs.txt --quiet", 3,
      idle_guard}};
 
-// Each takes seconds or minutes, and runs only at full size. No other command reads what these
-// write.
+// Each takes seconds or minutes, and runs only at full size. So do those that read what it writes.
 const std::set<std::string> long_commands = {
     "scrutineer check commit-old-term",
     "scrutineer check commit-old-term --output figure-8.html",
@@ -63,6 +60,8 @@ const std::set<std::string> long_commands = {
     "scrutineer check count-stale-votes --set network=rpc --set close_calls=true --allow "
     "check_vote_term --quiet",
     "scrutineer check examples/etcd.toml",
+    "scrutineer check examples/protocols/raft-full.lua --max-term 1",
+    "scrutineer check my-full-raft.lua --set pre_vote=false --max-term 1",
     "scrutineer check raft --set mitigations.leases=true --set mitigations.fencing=monotonic --set "
     "mitigations.max_writes=2 --set max_crashes=1 --set max_cuts=1 --property election_safety "
     "--property lease_exclusive --property no_stale_write",
@@ -70,85 +69,59 @@ const std::set<std::string> long_commands = {
     "scrutineer check raft --servers 5 --max-term 3 --spill .",
     "scrutineer check raft --servers 5 --max-term 4 --estimate",
     "scrutineer grow raft --time-limit 5s",
+    "scrutineer hunt commit-old-term",
     "scrutineer suite examples/suites/incident-split-brain.toml",
     "scrutineer suite examples/suites/incident-split-brain.toml --strict",
     "scrutineer suite examples/suites/museum.toml --strict",
-    "scrutineer suite examples/suites/progress.toml --strict"};
+    "scrutineer suite examples/suites/progress.toml --strict",
+    "scrutineer suite examples/suites/raft.toml --baseline known-bugs.txt --quiet",
+    "scrutineer suite examples/suites/raft.toml --baseline known-bugs.txt --update-baseline "
+    "--quiet",
+    "scrutineer suite examples/suites/raft.toml --quiet --junit junit.xml --sarif scrutineer.sarif "
+    "--json suite.json --markdown summary.md --html report",
+    "scrutineer sweep --node 'python3 node.py' --time-limit 15s --write-suite gate.toml"};
 
-using CommandFilter = std::function<bool(const std::string&)>;
+bool is_put_off(const std::string& command) {
+  return !runs_all() && long_commands.contains(command);
+}
 
 // Runs commands as a reader does: those of one document in order, in a folder of their own. It
-// leaves out what has run for another commit, and what `docs/commands_test.cpp` runs.
+// leaves out what has run for another commit.
 class ReleasedReader {
  public:
-  explicit ReleasedReader(CommandFilter is_wanted) : is_wanted_(std::move(is_wanted)) {
-    const std::string today = SCRUTINEER_SOURCE_DIR;
-    for (const std::string& document : documents_in(today)) {
-      std::string all;
-      for (const ConsoleCommand& command : wanted_in(today + "/" + document)) {
-        if (command.text.starts_with("scrutineer "))
-          all += *seen_.insert(key_of(today, command)).first;
-      }
-      seen_.insert(all);
+  // `start`: how the commands begin that it runs.
+  explicit ReleasedReader(std::string start) : start_(std::move(start)) {}
+
+  // The tests in `tests/docs` run these.
+  void leave_out_todays_manual() {
+    for (const std::string& document : documents_in(SCRUTINEER_SOURCE_DIR)) {
+      seen_.take_new(reader_commands(SCRUTINEER_SOURCE_DIR, document, start_));
     }
   }
 
-  // Returns how many wanted commands the documents have.
+  // Returns how many such commands the documents have.
   std::size_t follow(const std::string& commit, const ReleasedCopy& copy) {
     std::size_t count = 0;
     for (const std::string& document : documents_in(copy.path(""))) {
-      const std::vector<ConsoleCommand> commands = wanted_in(copy.path(document));
+      const std::vector<ReaderCommand> commands = reader_commands(copy.path(""), document, start_);
       count += commands.size();
-      std::string all;
-      for (const ConsoleCommand& command : commands) all += key_of(copy.path(""), command);
-      if (seen_.contains(all)) continue;
+      const auto is_wanted = [&](const ReaderCommand& one) {
+        const auto is_long = [&](std::size_t k) { return is_put_off(commands[k].text); };
+        return !is_put_off(one.text) && std::ranges::none_of(one.needs, is_long);
+      };
       REQUIRE(copy.run("rm -rf reader && mkdir reader && ln -s ../examples ../build reader")
                   .exit_status == 0);
-      for (const ConsoleCommand& command : commands) {
-        if (is_repeated(copy, command)) continue;
+      for (const ReaderCommand& command : seen_.take_new(commands, is_wanted)) {
         INFO(commit << ":" << document << ":" << command.line << ": " << command.text);
-        const ProgramResult result = copy.run("cd reader && XDG_CACHE_HOME='" + cache_.path() +
-                                              "' timeout 1200 " + command.text);
-        judge(commit, command, result);
+        const std::string line = reader_line(command.text, cache_.path());
+        judge(commit, command, copy.run("cd reader && " + line));
       }
-      seen_.insert(all);
     }
     return count;
   }
   [[nodiscard]] std::size_t corrections_met() const { return met_.size(); }
 
  private:
-  static std::vector<std::string> documents_in(const std::string& tree) {
-    return lines_of(
-        run_shell("cd '" + tree + "' && find README.md docs examples -name '*.md' | LC_ALL=C sort")
-            .out);
-  }
-
-  [[nodiscard]] std::vector<ConsoleCommand> wanted_in(const std::string& document) const {
-    std::vector<ConsoleCommand> commands = console_commands(read_file(document));
-    std::erase_if(commands, [&](const ConsoleCommand& one) { return !is_wanted_(one.text); });
-    return commands;
-  }
-
-  // Two commands are the same if their words, their exit statuses and their example files are.
-  static std::string key_of(const std::string& tree, const ConsoleCommand& command) {
-    static const std::regex example(R"(examples/[^ :']+)");
-    const std::string& text = command.text;
-    std::string key = text + " # exit " + std::to_string(command.exit_status) + "\n";
-    if (text.starts_with("build/")) key += tree;
-    for (std::sregex_iterator at(text.begin(), text.end(), example), end; at != end; ++at) {
-      key += run_shell("cd '" + tree + "' && cat " + at->str() + " | cksum").out;
-    }
-    return key;
-  }
-
-  // A single command may be left out only if no file of the reader's links it to another one.
-  bool is_repeated(const ReleasedCopy& copy, const ConsoleCommand& command) {
-    static const std::regex own_file(R"( (?!examples/)\S+\.[a-z]+|--checkpoint|resume|--cache)");
-    return !std::regex_search(command.text, own_file) &&
-           !seen_.insert(key_of(copy.path(""), command)).second;
-  }
-
   void judge(const std::string& commit, const ConsoleCommand& command,
              const ProgramResult& result) {
     const auto correction = std::ranges::find_if(corrections, [&](const Correction& one) {
@@ -163,9 +136,9 @@ class ReleasedReader {
     met_.insert(&*correction);
   }
 
-  CommandFilter is_wanted_;
+  std::string start_;
   TemporaryFolder cache_;  // one for all, so that a run of a suite is searched once
-  std::set<std::string> seen_;
+  CommandsSeen seen_;
   std::set<const Correction*> met_;
 };
 
@@ -179,11 +152,6 @@ std::size_t follow_all_commits(ReleasedReader& reader, const std::string& progra
   return count;
 }
 
-std::size_t corrections_among(const CommandFilter& is_wanted) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(corrections, is_wanted, &Correction::command));
-}
-
 // A value in the cache of the build under test, as a word for a shell.
 std::string configured_word(const std::string& name) {
   for (const std::string& line : lines_of(read_file(program_folder() + "/CMakeCache.txt"))) {
@@ -193,21 +161,29 @@ std::string configured_word(const std::string& name) {
   return "";
 }
 
-// Whether every C++ example of the commit is still in the tree, where `installed_package.sh` builds
-// and runs it.
-bool has_todays_examples(const ReleasedCopy& copy) {
-  return copy.run(
-                 "for project in examples/*/CMakeLists.txt; do diff -r ${project%/*} "
-                 "'" SCRUTINEER_SOURCE_DIR "'/${project%/*} || exit 1; done")
-             .exit_status == 0;
+// A digest of all C++ examples of a tree.
+std::string digest_of_projects(const std::string& tree) {
+  return run_shell("cd '" + tree +
+                   "' && for project in examples/*/CMakeLists.txt; do cksum ${project%/*}/*; done")
+      .out;
 }
 
-// Builds each example as its own project, and puts its programs where the documents have them.
-// Without optimisation the examples compile in a fraction of the time.
-void build_examples(const ReleasedCopy& copy, const std::string& prefix) {
+void expect_installed_headers(const ReleasedCopy& copy, const std::string& prefix) {
+  const auto headers = matches_in(copy.run("cat examples/*/*.h examples/*/*.cpp").out,
+                                  std::regex("#include <(scrutineer/[^>]+)>"));
+  CHECK_FALSE(headers.empty());
+  for (const std::string& header : headers) {
+    CHECK_MESSAGE(std::filesystem::exists(prefix + "/include/" + header), header);
+  }
+}
+
+// Builds each example whose name begins with `start` as its own project, and puts its programs
+// where the documents have them. Without optimisation they compile in a fraction of the time.
+void build_examples(const ReleasedCopy& copy, const std::string& prefix, const std::string& start) {
   const std::string cmake = configured_word("CMAKE_COMMAND");
   for (const std::string& name : names_in(copy.path("examples"))) {
     if (!std::filesystem::exists(copy.path("examples/" + name + "/CMakeLists.txt"))) continue;
+    if (!name.starts_with(start)) continue;
     const ProgramResult built = copy.run(
         cmake + " -S examples/" + name + " -B build/" + name + " -G " +
         configured_word("CMAKE_GENERATOR") + " -DCMAKE_BUILD_TYPE=None -DCMAKE_CXX_COMPILER=" +
@@ -224,19 +200,18 @@ void build_examples(const ReleasedCopy& copy, const std::string& prefix) {
 
 TEST_CASE("released: the commands of the documents end as documented" *
           doctest::test_suite("unsanitized")) {
-  const CommandFilter is_wanted = [](const std::string& text) {
-    return text.starts_with("scrutineer ") && (runs_all() || !long_commands.contains(text));
-  };
-  ReleasedReader reader(is_wanted);
-  CHECK(follow_all_commits(reader, program_folder()) > 400);
-  CHECK(reader.corrections_met() == corrections_among(is_wanted));
+  ReleasedReader reader("scrutineer ");
+  reader.leave_out_todays_manual();
+  CHECK(follow_all_commits(reader, program_folder()) > 600);
+  const auto put_off = std::ranges::count_if(corrections, is_put_off, &Correction::command);
+  CHECK(reader.corrections_met() + static_cast<std::size_t>(put_off) == corrections.size());
 }
 
 TEST_CASE("released: the commands for several ranks end as documented" *
           doctest::test_suite("unsanitized")) {
 #ifdef SCRUTINEER_MPI_FOLDER
-  ReleasedReader reader([](const std::string& text) { return text.starts_with("mpirun "); });
-  CHECK(follow_all_commits(reader, SCRUTINEER_MPI_FOLDER) == 8);
+  ReleasedReader reader("mpirun ");
+  CHECK(follow_all_commits(reader, SCRUTINEER_MPI_FOLDER) == 12);
 #else
   report_missing("MPI");
 #endif
@@ -275,13 +250,18 @@ TEST_CASE("released: the C++ examples build against the installed package, and r
       run_shell("env -u DESTDIR " + configured_word("CMAKE_COMMAND") + " --install '" +
                 program_folder() + "' --prefix '" + prefix.path() + "'");
   REQUIRE_MESSAGE(installed.exit_status == 0, installed.err);
-  ReleasedReader reader([](const std::string& text) { return text.starts_with("build/example/"); });
+  // `installed_package.sh` builds and runs those of today.
+  std::set<std::string> built;
+  if (!runs_all()) built.insert(digest_of_projects(SCRUTINEER_SOURCE_DIR));
   for (const std::string commit : released_commits) {
     const ReleasedCopy copy(commit);
     copy.unpack_documents();
-    if (!runs_all() && has_todays_examples(copy)) continue;
-    build_examples(copy, prefix.path());
-    CHECK(reader.follow(commit, copy) >= 5);
+    expect_installed_headers(copy, prefix.path());
+    if (!built.insert(digest_of_projects(copy.path(""))).second) continue;
+    // Its other examples differ from those of de478f2 only in the headers that they include.
+    const std::string start = commit == "a373ca1" && !runs_all() ? "two_phase" : "";
+    build_examples(copy, prefix.path(), start);
+    CHECK(ReleasedReader("build/example/" + start).follow(commit, copy) >= 5);
     if (commit != "a373ca1") continue;
     // Nothing says that a user's own model was the same in another build.
     const ProgramResult resumed =

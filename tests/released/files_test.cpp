@@ -20,6 +20,8 @@ std::vector<std::string> traces_in(const ReleasedCopy& copy) {
 // The option that names the program of a trace; empty for the trace of a protocol.
 std::string program_of(const std::string& trace) {
   if (trace.starts_with("node")) return " --node 'python3 node.py'";
+  if (trace == "go-race.json") return " --go race";
+  if (trace == "go-lease.json") return " --go lease";
   if (trace == "two-torn-types.json") {
     return " --node 'python3 " SCRUTINEER_SOURCE_DIR "/tests/nodes/corners.py two_torn_types'";
   }
@@ -42,9 +44,13 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       INFO(commit << "/" << name);
       ++count;
       const std::string node = program_of(name);
-      if (!node.empty() && !has_tool("python3")) continue;
-      const ProgramResult replayed = copy.run("scrutineer replay " + name + node);
-      CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
+      // `programs_slow_test.cpp` replays the one that needs redis-py.
+      const bool can_replay = name != "redis.json" &&
+                              (node.empty() || has_tool(has(node, "--go") ? "go" : "python3"));
+      if (can_replay) {
+        const ProgramResult replayed = copy.run("scrutineer replay " + name + node);
+        CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
+      }
       CHECK(copy.run("scrutineer show " + name).exit_status == 0);
       const auto stored = parse_json(read_file(copy.path(name)));
       if (!stored.contains("steps")) continue;
@@ -54,10 +60,10 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       REQUIRE(shown.at("steps").size() == stored.at("steps").size());
       for (std::size_t k = 0; k < stored.at("steps").size(); ++k)
         CHECK(shown["steps"][k]["action"]["name"] == stored["steps"][k]["action"]["name"]);
-      CHECK(replay_status(copy, shown, node) == 0);
+      if (can_replay) CHECK(replay_status(copy, shown, node) == 0);
     }
   }
-  CHECK(count >= 30);
+  CHECK(count >= 34);
 }
 
 TEST_CASE("released: a trace with an environment is still judged, member by member") {
@@ -106,13 +112,16 @@ TEST_CASE("released: a baseline knows its bugs again") {
 
 TEST_CASE("released: the starters of 'init node' hold, unchanged") {
   struct Row {
-    std::string tool, build, program;
+    std::string commit, tool, build, program;
   };
-  const std::vector<Row> rows = {{"python3", "true", "python3 node.py"},
-                                 {"go", "go build -o node node.go", "./node"},
-                                 {"cc", "cc node.c -ljansson -o node", "./node"}};
+  const std::vector<Row> rows = {{"0840cc01", "python3", "true", "python3 node.py"},
+                                 {"0840cc01", "node", "true", "node node.mjs"},
+                                 {"de478f2", "python3", "true", "python3 node.py"},
+                                 {"de478f2", "go", "go build -o node node.go", "./node"},
+                                 {"de478f2", "cc", "cc node.c -ljansson -o node", "./node"}};
   for (const Row& row : rows) {
-    const ReleasedCopy copy("de478f2");
+    INFO(row.commit);
+    const ReleasedCopy copy(row.commit);
     if (!has_tool(row.tool)) continue;
     if (row.tool == "cc" && copy.run("pkg-config --exists jansson").exit_status != 0) {
       report_missing("jansson");

@@ -1,0 +1,112 @@
+// Node programs, adapters and jobs of released commits keep their verdicts. These cases search
+// long, or need MPI or packages of Python.
+#include <doctest/doctest.h>
+
+#include "tests/released/stored_job.h"
+#include "tests/skipping.h"
+
+namespace scrutineer::test {
+namespace {
+
+// Debian's packages are installed for Debian's Python.
+const std::string debians_python = "\"${PYTHON:-/usr/bin/python3}\" -B";
+
+bool has_python_modules(std::initializer_list<std::string> modules) {
+  return std::ranges::all_of(modules, [](const std::string& module) {
+    const bool is_found =
+        run_shell(debians_python + " -c 'import " + module + "'").exit_status == 0;
+    if (!is_found) report_missing("python3-" + module);
+    return is_found;
+  });
+}
+
+// The check finds the violation of the stored trace again, in as many steps.
+void expect_violation_of(const ReleasedCopy& copy, const std::string& trace,
+                         const std::string& check) {
+  const ProgramResult result = copy.run(check + " --quiet --json -");
+  REQUIRE_MESSAGE(result.exit_status == 1, check << "\n" << result.err);
+  const auto stored = parse_json(read_file(copy.path(trace)));
+  const auto property = property_in(parse_json(result.out), stored.at("property"));
+  CHECK(property.at("verdict") == "violated");
+  CHECK(property.at("length") == stored.at("steps").size());
+}
+
+}  // namespace
+
+TEST_CASE("released: the checkpoints of the starters in Python go on") {
+  if (!has_tool("python3")) return;
+  const std::string check = "check --max-term 3 --set max_crashes=1";
+  const std::string node = " --node 'python3 node.py'";
+  for (const auto& [commit, job] :
+       {std::pair{"de478f2", StoredJob{"job-node", check, 2114, node}},
+        std::pair{"0840cc01", StoredJob{"job-starter", check, 2606, node}}}) {
+    const ReleasedCopy copy(commit);
+    CHECK((goes_on(copy, job) || !has_released_tables));
+    CHECK(parse_json(read_file(copy.path("result"))).at("verdict") == "holds");
+  }
+}
+
+TEST_CASE("released: several ranks go on from a checkpoint, or search it again" *
+          doctest::test_suite("unsanitized")) {
+#ifdef SCRUTINEER_MPI_FOLDER
+  const std::string launcher = "timeout 300 mpirun -n 2 ";
+  const StoredJob plain = {"job", "check raft --no-reduction", 524'589};
+  const StoredJob reduced = {"job-reduced", "check raft --servers 5", 4081};
+  const ReleasedCopy copy("a373ca1", SCRUTINEER_MPI_FOLDER);
+  CHECK(goes_on(copy, plain) == has_released_tables);
+  for (const StoredJob& job : {reduced,
+                               {"job-ranks", "check raft --servers 4", 654},
+                               {"job-possible", "possible raft --set max_crashes=1", 420}}) {
+    CHECK(goes_on(copy, job, launcher) == has_released_tables);
+  }
+  CHECK_FALSE(goes_on(copy, {"job-shuffled", "check raft --servers 4", 654}, launcher));
+  CHECK_FALSE(goes_on(ReleasedCopy("007122b", SCRUTINEER_MPI_FOLDER), reduced, launcher));
+#else
+  report_missing("MPI");
+#endif
+}
+
+TEST_CASE("released: the suite that a sweep wrote passes") {
+  if (!has_tool("python3")) return;
+  const ProgramResult result = ReleasedCopy("0840cc01").run("scrutineer suite swept.toml");
+  CHECK_MESSAGE(result.exit_status == 0, result.out << result.err);
+  CHECK(has(result.out, "3 runs: 3 passed"));
+}
+
+TEST_CASE("released: the adapters in Go find their bugs again") {
+  if (!has_tool("go")) return;
+  const ReleasedCopy copy("0840cc01");
+  expect_violation_of(copy, "go-race.json", "scrutineer check --go race --set max_delays=1");
+  expect_violation_of(copy, "go-lease.json", "scrutineer check --go lease");
+}
+
+// A user has the folder on PYTHONPATH, which follows the checkout, or has installed a copy of it.
+TEST_CASE("released: the adapter of redis-py finds its bug again, with either package `sim`") {
+  if (!has_python_modules({"greenlet", "redis", "fakeredis", "lupa"})) return;
+  const ReleasedCopy copy("0840cc01");
+  copy.unpack_documents();
+  const std::string node = " --node \"${PYTHON:-/usr/bin/python3} -B redis/adapter.py\"";
+  for (const std::string& tree : {std::string(SCRUTINEER_SOURCE_DIR), copy.path(".")}) {
+    INFO(tree);
+    const std::string program = "PYTHONPATH='" + tree + "/model/adapters/python' scrutineer ";
+    const ProgramResult replayed = copy.run(program + "replay redis.json" + node);
+    CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
+    expect_violation_of(copy, "redis.json",
+                        program + "check --set memory=1 --set max_delay=2" + node);
+  }
+}
+
+TEST_CASE("released: the libraries for adapters are where the documents offer them") {
+  const ReleasedCopy copy("0840cc01");
+  copy.unpack_documents();
+  CHECK(copy.run("find -L examples -type l").out.empty());  // a link that leads nowhere
+  for (const char* path : {"c/wire.h", "go/wire.go", "js/wire.mjs", "python/wire.py",
+                           "python/pyproject.toml", "python/sim/__init__.py"}) {
+    for (const std::string& tree : {std::string(SCRUTINEER_SOURCE_DIR), copy.path(".")}) {
+      const std::string file = tree + "/model/adapters/" + path;
+      CHECK_MESSAGE(std::filesystem::exists(file), file);
+    }
+  }
+}
+
+}  // namespace scrutineer::test
