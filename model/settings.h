@@ -49,7 +49,8 @@ struct Setting {
   /// Of a text: which are accepted, in words; and its usual spelling, or nothing if it is not.
   std::string_view form = {};
   std::optional<std::string> (*spelled)(std::string_view) = nullptr;
-  bool says_any = false;  // `no_bound` is an assumption that reports show, and is written `any`
+  bool says_any = false;   // `no_bound` is an assumption that reports show, and is written `any`
+  bool is_effort = false;  // it says how hard to test, so a list of bounds leaves it out
 };
 
 /// The value of a bound that is not set. It is read from `none` and from `any`.

@@ -206,8 +206,10 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
     const auto share = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
       learner.share(count, true, body);
     };
-    const auto stop = learner.limited(
-        [&] { tests = spot_check(rules->program(), kit::bounds_of(check.settings), share); });
+    const auto stop = learner.limited([&] {
+      tests = spot_check(rules->program(), kit::bounds_of(check.settings), share, 1,
+                         spot_check_factor(check.settings));
+    });
     outcome.seconds +=
         std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
     if (stop) {

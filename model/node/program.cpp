@@ -415,7 +415,6 @@ void Program::refuse_state(const History& row, const Requests& other, std::uint6
 
 void Program::require_any_order(const History& row) {
   std::vector<std::string> texts = answers_.spellings_of(row.request.what);
-  if (texts.size() < 2) return;
   const Requests history = requests_of(&row);
   if (last_answer(history, texts[1])->effect == row.answer->effect) return;
   require_same_effect(row, history, *last_answer(history));
@@ -424,6 +423,16 @@ void Program::require_any_order(const History& row) {
       "the node program writes {} and {}, and acts differently on them, but the order of members "
       "does not count; accepted: a list, where order matters",
       quoted_line(texts[0]), quoted_line(texts[1])));
+}
+
+std::shared_ptr<const SpotLedger> Program::spot_ledger() {
+  const std::lock_guard lock(ledger_mutex_);
+  return spot_ledger_;
+}
+
+void Program::keep_spot_ledger(std::shared_ptr<const SpotLedger> ledger) {
+  const std::lock_guard lock(ledger_mutex_);
+  spot_ledger_ = std::move(ledger);
 }
 
 bool Program::has_in_state(const std::string& member) const {

@@ -32,6 +32,8 @@
 
 namespace scrutineer::node {
 
+struct SpotLedger;
+
 /// On what a verdict about a node program rests.
 struct Evidence {
   std::uint64_t calls = 0;         // pairs of a local state and a request that the code was asked
@@ -151,8 +153,15 @@ class Program {
   [[nodiscard]] std::vector<Digest> digests(const Requests& requests, std::size_t replayed);
   /// `other` ends with the request of the row in the row's local state, and got another answer.
   [[noreturn]] void refuse_state(const History& row, const Requests& other, std::uint64_t effect);
-  /// If the program has written the row's body or disk in two orders, both must have one effect.
+  /// Whether the program has written the members of the row's body or disk in two orders.
+  [[nodiscard]] bool has_two_orders(const History& row) const {
+    return answers_.spellings_of(row.request.what).size() > 1;
+  }
+  /// Both orders must have one effect. REQUIRES: has_two_orders(row).
   void require_any_order(const History& row);
+  /// What the spot checks have tried so far; null before the first ones.
+  [[nodiscard]] std::shared_ptr<const SpotLedger> spot_ledger();
+  void keep_spot_ledger(std::shared_ptr<const SpotLedger> ledger);
 
   [[nodiscard]] Evidence evidence() const;
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
@@ -201,6 +210,9 @@ class Program {
   std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait
   std::atomic<bool> is_fragile_{false};        // a process has ended, and taken answers with it
   std::atomic<std::int64_t> nanoseconds_of_request_{0};  // lately
+
+  std::mutex ledger_mutex_;
+  std::shared_ptr<const SpotLedger> spot_ledger_;
 
   std::mutex room_mutex_;
   std::multiset<std::uint64_t> rooms_;

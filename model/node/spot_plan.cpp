@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t walk_moves_max = 16;  // changes of state, beyond the walk's first row
 constexpr std::size_t lookahead_states = 300;
+constexpr std::size_t short_series = 4;
 constexpr std::size_t series_of_message = 40;
 constexpr std::size_t series_of_input = 300;
 constexpr std::size_t states_per_series = 6;
@@ -214,7 +215,11 @@ bool SpotPlan::add_walk(std::size_t kind) {
     if (other->row->answer->term < first->row->answer->term) first = other;
   }
   Walk walk = replay_to(first->from);
-  if (!append(walk, *first)) return false;
+  // A counter may need a few steps before it shows, and a replay costs little.
+  const bool is_repeated = first->is_idle() && below(4) > 0;
+  for (std::size_t k = 0; is_repeated && k < short_series; ++k) (void)append(walk, *first, false);
+  if (!append(walk, *first) && !is_repeated) return false;
+  if (walk.trial.edges.empty()) return false;
   walk_on(walk);
   return walk.has_news && keep(std::move(walk));
 }
@@ -236,22 +241,22 @@ bool SpotPlan::add_walks(std::uint64_t until) {
 
 // ---- series
 
-// A counter that runs out changes most in a node that has come far. So such states come first, and
-// they show different views.
+// A counter that runs out changes little in a node that has only started, and a node in its last
+// term has little left to do. So the other states come first, and they show different views.
 SpotPlan::Edges SpotPlan::beginnings_of_series(std::size_t kind) {
   Edges all = shuffled(graph_.by_kind[kind]);
   std::erase_if(all, [&](const Edge* edge) { return graph_.repeated(*edge) == nullptr; });
   std::map<std::map<std::string, std::uint64_t>, std::size_t> views;
-  std::vector<std::tuple<std::size_t, bool, std::size_t>> order;
+  std::vector<std::tuple<std::size_t, bool, std::uint64_t, std::size_t>> order;
   for (std::size_t k = 0; k < all.size(); ++k) {
     const Answer& before = *all[k]->row->before->answer;
     const bool has_done_little = graph_.locals[all[k]->from].depth == 1 && before.disk == 0;
-    order.emplace_back(views[before.view]++, has_done_little || before.term == 0, k);
+    order.emplace_back(views[before.view]++, has_done_little || before.term == 0, before.term, k);
   }
   std::ranges::sort(order);
   order.resize(std::min(order.size(), states_per_series));
   Edges best;
-  for (const auto& one : order) best.push_back(all[std::get<2>(one)]);
+  for (const auto& one : order) best.push_back(all[std::get<3>(one)]);
   return best;
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "model/node/spot_checks.h"
 #include "model/user_text.h"
 #include "properties/node/lease_properties.h"
 #include "properties/node/view_properties.h"
@@ -37,11 +38,12 @@ std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> field
   return shown;
 }
 
-// All settings but max_term.
+// All settings that change the rules, but max_term.
 std::string family_key(const Settings& values) {
   std::string key;
   for (const Setting& row : values.table()) {
-    const bool is_idle = row.key == "max_term" || (row.is_optional && values.get(row) == row.usual);
+    const bool is_idle =
+        row.key == "max_term" || row.is_effort || (row.is_optional && values.get(row) == row.usual);
     if (!is_idle) key += fmt::format("{}={} ", row.key, values.get(row));
   }
   return key;
@@ -121,8 +123,9 @@ void CheckedProgram::read_settings(const json& hello) {
 void CheckedProgram::add_rows(const std::set<std::string>& keys) {
   std::vector<Setting>& rows = described_.settings;
   rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
-  if (std::ranges::count(rows, kit::max_delays_setting().key, &Setting::key) == 0) {
-    rows.push_back(kit::max_delays_setting());
+  // A program that is older than one of these may have a setting of its own by that name.
+  for (const Setting& row : {kit::max_delays_setting(), spot_checks_setting()}) {
+    if (std::ranges::count(rows, row.key, &Setting::key) == 0) rows.push_back(row);
   }
   for (const std::string& key : keys) {
     if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));

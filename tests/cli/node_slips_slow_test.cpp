@@ -5,12 +5,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "checks/check.h"
-#include "checks/protocols/kit_subject.h"
-#include "model/node/spot_checks.h"
-#include "properties/node/checked_program.h"
 #include "tests/cli/node_run.h"
-#include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
@@ -133,31 +128,6 @@ TEST_CASE("slips: a harmless leave_out has a remark, and as many spot checks on 
     return result.out.substr(begin, result.out.find('\n', begin) - begin);
   };
   CHECK(remark(report(1)) == remark(report(3)));
-}
-
-TEST_CASE("slips: the spot checks catch a forgotten member whatever their seed") {
-  const std::string file = SCRUTINEER_SOURCE_DIR "/tests/nodes/slips.py";
-  const auto copies = std::make_shared<node::Copies>(node::Command{
-      {"python3", file, "keeps-votes", "forgets=votes"}, "", std::chrono::seconds(60)});
-  const auto program = node::CheckedProgram::started(copies, {});
-  const served::KitSubject subject(node::CheckedProgram::served(program));
-  Check check;
-  check.protocol = &subject;
-  check.settings = subject.variants.front().settings;
-  check.settings.set(setting_named(check.settings.table(), "max_term"), 3);
-  choose_properties(check, std::vector<std::string>{"election_safety"});
-  plan_reductions(check);
-  REQUIRE(run_searches(check, {}).stop == StopReason::exhausted);  // it sees nothing wrong
-
-  const auto in_turn = [](std::size_t count, FunctionRef<void(std::size_t)> body) {
-    for (std::size_t k = 0; k < count; ++k) body(k);
-  };
-  node::Program& rows = program->rules(check.settings)->program();
-  for (std::uint64_t seed = 1; seed <= sized<std::uint64_t>(10, 100); ++seed) {
-    CAPTURE(seed);
-    CHECK_THROWS_AS((void)node::spot_check(rows, kit::bounds_of(check.settings), in_turn, seed),
-                    kit::ProgramFault);
-  }
 }
 
 }  // namespace

@@ -39,6 +39,7 @@ std::string settings_text(const Settings& settings,
   std::vector<std::string_view> off;
   bool has_guards = false;
   for (const Setting& row : settings.table()) {
+    if (row.is_effort) continue;
     if (row.key.starts_with(guard_prefix)) {
       has_guards = true;
       if (settings.get(row) != row.usual) off.push_back(row.key.substr(guard_prefix.size()));

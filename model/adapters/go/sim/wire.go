@@ -71,7 +71,7 @@ type program struct {
 func serve(p *program) {
 	// The heap is tiny, and nearly all of it is garbage.
 	debug.SetGCPercent(200)
-	defer runtime.KeepAlive(make([]byte, 2<<20))
+	defer runtime.KeepAlive(make([]byte, 8<<20))
 	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(sched.Output, 1<<16)
 	parsed := map[string]*request{} // the same few requests come again and again
 	flushed := time.Now()
