@@ -1,8 +1,10 @@
 #!/bin/sh
 # Tests of ordinary Go that need more than the program.
 #
-#   run.sh SOURCE_DIR PROGRAM CACHE \
-#     linters|programs|standins|new_go|incident|leases|service|hashicorp
+#   run.sh SOURCE_DIR PROGRAM CACHE ENTRY
+#
+# ENTRY is first, linters, library_linters, loops, programs, standins, incident, leases, service,
+# hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if that is set.
 set -eu
 
 # shellcheck source=tests/skipping.sh
@@ -10,6 +12,7 @@ set -eu
 need_tools go
 source=$1
 scrutineer=$2
+entry=$4
 export XDG_CACHE_HOME="$3"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -17,6 +20,26 @@ cd "$source"
 
 need_library() { # import path, then Debian's package
   [ -d "/usr/share/gocode/src/$1" ] || need_tools "$2"
+}
+
+need_grpc() {
+  need_library google.golang.org/grpc golang-google-grpc-dev
+  need_library google.golang.org/protobuf golang-google-protobuf-dev
+}
+
+# Makes $own, a GOPATH with the runtime. Its path is the same in each run of this entry, since Go's
+# cache goes by the path of a package.
+own_folder() {
+  own=$XDG_CACHE_HOME/entry-$entry
+  rm -rf "$own"
+  trap 'rm -rf "$work" "$own"' EXIT
+  mkdir -p "$own/src"
+  cp -R model/adapters/go "$own/src/scrutineer"
+}
+
+# rewritten GO VERB FOLDER: prints the path of the program that the rewriter makes.
+rewritten() {
+  quoted=$(GO=$1 sh "$own/src/scrutineer/rewriter/run" "$2" "$3") && echo "$quoted" | tr -d '"'
 }
 
 # in_gopath FOLDER MODULE COMMAND...: runs the command in a copy that finds Debian's libraries.
@@ -28,31 +51,8 @@ in_gopath() (
   GO111MODULE=off GOPATH=$work:/usr/share/gocode "$@"
 )
 
-# same_output GO FOLDER LEAST_COUNT: each program prints the same with and without the rewriter, and
-# only the plain one has real files.
-same_output() {
-  sources=$XDG_CACHE_HOME/sources-$(echo "$1 $2" | cksum | cut -d' ' -f1)
-  rm -rf "$sources" "$work/plain"
-  mkdir -p "$sources/src" "$work/plain"
-  cp -R model/adapters/go "$sources/src/scrutineer"
-  if grep -q '^require' "$2/go.mod"; then
-    in_gopath "$2" "${2##*/}" "$1" build -o "$work/plain" ./...
-  else
-    (cd "$2" && "$1" build -buildvcs=false -o "$work/plain" ./...)
-  fi
-  for plain in "$work"/plain/*; do
-    echo "$1: ${plain##*/}"
-    (cd "$(mktemp -d -p "$work")" && timeout 60 "$plain" >"$work/expected")
-    [ -s "$work/expected" ]
-    rewritten=$(GO=$1 sh "$sources/src/scrutineer/rewriter/run" program "$2/${plain##*/}")
-    mkdir "$work/empty"
-    (cd "$work/empty" && timeout 60 "$(echo "$rewritten" | tr -d '"')" >"$work/found")
-    rmdir "$work/empty"
-    diff "$work/expected" "$work/found"
-  done
-  [ "$(find "$work/plain" -type f | wc -l)" -ge "$3" ]
-  rm -rf "$sources"
-}
+# shellcheck source=tests/go/comparing.sh
+. tests/go/comparing.sh
 
 # finds TRANSPORT BUG TEXT OPTION...: a sweep of the service with this bug fails, and says so.
 finds() {
@@ -77,39 +77,89 @@ says() {
   tr -s ' \n' ' ' <"$work/report" | grep -q "$3"
 }
 
-case $4 in
+case $entry in
+  first)
+    status=0
+    "$scrutineer" sweep --go examples/go/incident/split-brain >"$work/report" || status=$?
+    cat "$work/report"
+    [ "$status" -eq 1 ]
+    grep -q 'election_safety' "$work/report"
+    grep -q 'becomes Leader at node.go' "$work/report"
+    "$scrutineer" check --go examples/go/incident/correct --max-term 1 --search cover \
+      --property election_safety >"$work/report"
+    grep 'HOLDS' "$work/report"
+    status=0
+    "$scrutineer" check --go examples/go/incident/lease-without-token --set max_pause=any \
+      --property fencing >"$work/report" || status=$?
+    cat "$work/report"
+    [ "$status" -eq 1 ]
+    grep -q 'VIOLATED: fencing in 11 steps' "$work/report"
+    ;;
   linters)
     need_tools gofmt
-    if gofmt -l model/adapters/go examples/go tests/go | grep .; then exit 1; fi
+    gofmt -l model/adapters/go examples/go tests/go >"$work/unformatted"
+    if grep . "$work/unformatted"; then exit 1; fi
     for module in model/adapters/go examples/go/incident tests/go/programs; do
       (cd $module && go vet ./...)
     done
-    # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
-    need_library google.golang.org/grpc golang-google-grpc-dev
+    ;;
+  library_linters)
+    need_grpc
     need_library github.com/prometheus/client_golang golang-github-prometheus-client-golang-dev
-    in_gopath model/adapters/go scrutineer go vet -tags scrutineer ./standin/...
-    in_gopath examples/go/service example.com/service go vet -tags scrutineer ./...
-    for package in examples/go/incident/correct tests/go/late_arguments tests/go/odd \
-      tests/go/standins tests/go/libraries tests/go/leases; do
-      in_gopath $package "${package##*/}" go vet -tags scrutineer ./...
-    done
+    need_library github.com/gorilla/mux golang-github-gorilla-mux-dev
+    need_library github.com/sirupsen/logrus golang-github-sirupsen-logrus-dev
+    need_library github.com/spf13/pflag golang-github-spf13-pflag-dev
+    need_library go.uber.org/zap golang-go.uber-zap-dev
+    # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
+    own_folder
+    cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
+      tests/go/libraries tests/go/leases tests/go/versions "$own/src"
+    mkdir "$own/src/example.com"
+    cp -R examples/go/service "$own/src/example.com"
+    cd "$own/src"
+    GO111MODULE=off GOPATH=$own:/usr/share/gocode go vet -tags scrutineer ./scrutineer/standin/... \
+      ./example.com/... ./correct/... ./late_arguments/... ./odd/... ./standins/... \
+      ./libraries/... ./leases/... ./versions/node
     ;;
-  programs) same_output go tests/go/programs 50 ;;
+  loops)
+    own_folder
+    compare_versions go
+    if [ -x /usr/bin/go ] && [ "$(/usr/bin/go env GOVERSION)" != "$(go env GOVERSION)" ]; then
+      compare_versions /usr/bin/go
+    fi
+    ;;
+  programs)
+    own_folder
+    compare_programs go 19
+    compare_new_programs go
+    ;;
   standins)
-    need_library google.golang.org/grpc golang-google-grpc-dev
-    need_library google.golang.org/protobuf golang-google-protobuf-dev
-    same_output go tests/go/standins 4
+    need_grpc
+    own_folder
+    compare_standins go 19
     ;;
-  new_go)
-    if [ -z "${NEW_GO:-}" ]; then
-      echo "SKIPPED: the newest Go needs 'test --all' and micromamba, or its path in NEW_GO"
+  1.*)
+    if [ -z "${SCRUTINEER_TEST_ALL:-}" ]; then
+      echo "SKIPPED: the comparisons with Go $entry need 'test --all'"
       exit 77
     fi
-    (cd model/adapters/go && "$NEW_GO" vet ./...)
-    same_output "$NEW_GO" tests/go/programs 50
-    same_output "$NEW_GO" tests/go/new_programs 7
-    same_output "$NEW_GO" tests/go/standins 4
-    GO=$NEW_GO "$scrutineer" suite examples/go/incident/suite.toml
+    need_grpc
+    if ! go=$(tests/go/toolchain.sh "${entry#1.}" "$XDG_CACHE_HOME/toolchains"); then
+      echo "SKIPPED: Go $entry cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"
+      exit 77
+    fi
+    own_folder
+    compare_versions "$go"
+    for language in $(printf '19\n%s\n' "${entry#1.}" | uniq); do
+      compare_programs "$go" "$language"
+      compare_standins "$go" "$language"
+    done
+    compare_new_programs "$go"
+    # The newest Go has the most checks, and the insides of its library have moved the furthest.
+    if [ "${entry#1.}" -ge 26 ]; then
+      (cd model/adapters/go && "$go" vet ./...)
+      GO=$go "$scrutineer" suite examples/go/incident/suite.toml
+    fi
     ;;
   incident)
     need_tools python3
@@ -121,10 +171,9 @@ case $4 in
   leases)
     [ "$(wc -l <examples/go/incident/lease/scrutineer.go)" -le 30 ]
     # With --go, each run would link the program again.
-    mkdir "$work/src"
-    cp -R model/adapters/go "$work/src/scrutineer"
-    client=$(sh "$work/src/scrutineer/rewriter/run" build tests/go/leases)
-    cp "$(echo "$client" | tr -d '"')" "$work/client"
+    own_folder
+    client=$(rewritten go build tests/go/leases)
+    cp "$client" "$work/client"
     cp tests/go/leases/suite.toml "$work"
     "$scrutineer" suite "$work/suite.toml"
     says 1 flag 'calls SetIfAbsent at the store (holders.go:13'

@@ -1,0 +1,3 @@
+module versions/library
+
+go 1.19
