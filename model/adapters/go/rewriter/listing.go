@@ -9,7 +9,6 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 )
 
@@ -26,7 +25,7 @@ type listedPackage struct {
 	Error                                     *struct{ Pos, Err string }
 
 	path             string // in the workspace
-	version          int    // the minor version of the language in its go.mod; 0 if there is none
+	version          int    // of the language; see versionOf
 	startsGoroutines bool
 }
 
@@ -35,7 +34,7 @@ type module struct{ Path, GoVersion string }
 // list returns the first problem too. `target` is an import path, or "." for the user's folder.
 func (w *workspace) list(target string, environment ...string,
 ) (all []*listedPackage, problem string) {
-	output, err := w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", buildTag,
+	output, err := w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", w.tags,
 		target)
 	if err != nil {
 		return nil, err.Error()
@@ -55,7 +54,8 @@ func (w *workspace) list(target string, environment ...string,
 			}
 		}
 		if folder, err := filepath.EvalSymlinks(p.Dir); err == nil && !p.Standard {
-			p.Dir, p.version = folder, p.versionIn(folder)
+			p.Dir = folder
+			p.version = w.versionOf(p)
 		}
 	}
 	return all, problem
@@ -71,28 +71,12 @@ func nearestGoMod(folder string) string {
 	return ""
 }
 
-var goDirective = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)
-
-func (p *listedPackage) versionIn(folder string) (minor int) {
-	var text []byte
-	if p.Module != nil {
-		text = []byte("go " + p.Module.GoVersion)
-	} else {
-		text, _ = os.ReadFile(nearestGoMod(folder)) // none counts as old
-	}
-	if match := goDirective.FindSubmatch(text); match != nil {
-		minor = must(strconv.Atoi(string(match[1])))
-	}
-	return minor
-}
-
 func inGopath(folders ...string) []string {
 	return []string{"GO111MODULE=off", "GOFLAGS=", "GOPATH=" + strings.Join(folders, ":")}
 }
 
 func (w *workspace) listPackages() []*listedPackage {
-	values := strings.Split(string(must(w.run(w.folder, nil, "env", "GOMOD", "GOPATH"))), "\n")
-	goMod, gopath := values[0], values[1]+":"+debianGopath
+	goMod, gopath := w.env.GOMOD, w.env.GOPATH+":"+debianGopath
 	if goMod != "" && goMod != os.DevNull {
 		return w.listModule(goMod, gopath)
 	}

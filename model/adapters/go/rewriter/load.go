@@ -150,11 +150,7 @@ func (p *project) layOut(all []*listedPackage) {
 }
 
 func (p *project) add(one *listedPackage, isRewritten bool) {
-	// A GOPATH has the newest language, whose loops differ. Go 1.21 runs all older code as it is, and
-	// has the generics that our own text needs. Each flag slows every command of Go.
-	if toolchain > 21 && one.version <= 21 && (one.Module != nil || isRewritten && one.version > 0) {
-		p.flags = append(p.flags, fmt.Sprintf("-gcflags=%s=-lang=go1.21", one.path))
-	}
+	p.chooseLanguage(one)
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
 	if !isRewritten {
 		p.copyFiles(one, one.CFiles)

@@ -1,4 +1,11 @@
-// The new text of loops.
+// The new text of loops. Each function gets the loop's label, since it may put a block around it.
+//
+// Whether the turns of a loop share its variables cannot always be left to the compiler:
+//   - Go 1.22 to 1.25 forget a file's version behind a line directive, and we write one before each
+//     statement. They then renew the variables, whatever go.mod says.
+//   - The same compilers crash on some loops that renew several variables, if the body takes an
+//     address, as our frames do.
+//   - An older compiler cannot renew them.
 
 package main
 
@@ -16,7 +23,26 @@ func (r *rewriter) enter(one loop) (leave func()) {
 	return func() { f.loops = f.loops[:len(f.loops)-1] }
 }
 
-func (r *rewriter) forLoop(n *ast.ForStmt) string {
+// mustShare says whether we have to declare the variables outside of the loop. Behind a line
+// directive of the user's own, the compiler treats our loop as it treats the original.
+func (r *rewriter) mustShare(n ast.Stmt) bool {
+	isBehindDirective := r.file.lineDirective.IsValid() && r.file.lineDirective < n.Pos()
+	return !r.file.renewsVariables && toolchain >= firstRenewing && !isBehindDirective
+}
+
+// mustRenew says whether each turn has to copy the variables.
+func (r *rewriter) mustRenew() bool { return r.file.renewsVariables && toolchain < firstRenewing }
+
+func (r *rewriter) names(declared ...ast.Expr) (names []string) {
+	for _, e := range declared {
+		if !isBlank(e) {
+			names = append(names, r.text(e))
+		}
+	}
+	return names
+}
+
+func (r *rewriter) forLoop(n *ast.ForStmt, label string) string {
 	first, repeated := r.text(n.Init), n.Pos()
 	if n.Init != nil {
 		repeated = n.Init.End()
@@ -32,32 +58,33 @@ func (r *rewriter) forLoop(n *ast.ForStmt) string {
 		rest = r.mayRest(n.Body.Pos())
 	}
 	condition := r.noting(n.Cond)
+	body := rest + r.text(n.Body)
 	if declared, ok := n.Init.(*ast.AssignStmt); ok && declared.Tok == token.DEFINE {
-		if names := r.renewedByHand(declared.Lhs...); names != nil {
-			hidden, addresses := r.newRange(), "&"+strings.Join(names, ", &")
-			rest += fmt.Sprintf("%s%s.Over = __s.Values{%s}; ", copies(names), hidden, addresses)
-			post = fmt.Sprintf("func() { %s.CopyTo(%s); %s }()", hidden, addresses, post)
+		outside := r.line(declared.Pos()) + first
+		if r.mustShare(n) {
+			return fmt.Sprintf("{ %s; %sfor ; %s; %s { %s } }", outside, label, condition, post, body)
+		} else if r.mustRenew() || r.file.renewsVariables && len(declared.Lhs) > 1 {
+			if n.Post != nil {
+				post = r.line(n.Post.Pos()) + post
+			}
+			if n.Cond != nil {
+				body = fmt.Sprintf("if !(%s%s) { break }; %s", r.line(n.Cond.Pos()), condition, body)
+			}
+			return renewingLoop(r.names(declared.Lhs...), outside, label, post, body)
 		}
 	}
-	return fmt.Sprintf("for %s; %s; %s { %s%s }", first, condition, post, rest, r.text(n.Body))
+	return fmt.Sprintf("%sfor %s; %s; %s { %s }", label, first, condition, post, body)
 }
 
-// Since Go 1.22 each turn of a loop has its own variables. If go.mod asks for that and the compiler
-// is older, each turn copies them.
-func (r *rewriter) renewedByHand(declared ...ast.Expr) (names []string) {
-	for _, e := range declared {
-		if r.source.version > 21 && toolchain <= 21 && !isBlank(e) {
-			names = append(names, r.text(e))
-		}
+// As in Go, a turn copies the variables of the last one before the post statement runs.
+func renewingLoop(names []string, first, label, post, body string) string {
+	copying := ""
+	for i, name := range names {
+		first += fmt.Sprintf("; __last%d := &%s", i, name)
+		copying += fmt.Sprintf("%s := *__last%d; __last%[2]d = &%[1]s; ", name, i)
 	}
-	return names
-}
-
-func copies(names []string) (text string) {
-	for _, name := range names {
-		text += fmt.Sprintf("%s := %s; _ = %s; ", name, name, name)
-	}
-	return text
+	return fmt.Sprintf("{ %s; __again := %s; %sfor ; ; __again = %s { %sif __again { %s }; %s } }",
+		first, truth(false), label, truth(true), copying, post, body)
 }
 
 func (r *rewriter) newRange() string {
@@ -65,11 +92,13 @@ func (r *rewriter) newRange() string {
 	return fmt.Sprint("__range", r.function.ranges-1)
 }
 
-func (r *rewriter) rangeBody(n *ast.RangeStmt) string {
-	if n.Tok != token.DEFINE {
-		return r.text(n.Body)
+func (r *rewriter) rangeBody(n *ast.RangeStmt) (text string) {
+	if n.Tok == token.DEFINE && r.mustRenew() {
+		for _, name := range r.names(n.Key, n.Value) {
+			text += fmt.Sprintf("%s := %[1]s; _ = %[1]s; ", name)
+		}
 	}
-	return copies(r.renewedByHand(n.Key, n.Value)) + r.text(n.Body)
+	return text + r.text(n.Body)
 }
 
 func isBlank(e ast.Expr) bool {
@@ -77,16 +106,21 @@ func isBlank(e ast.Expr) bool {
 	return e == nil || ok && name.Name == "_"
 }
 
-// rangeLoop also returns a statement that has to come before the loop and its label.
-func (r *rewriter) rangeLoop(n *ast.RangeStmt) (before, text string) {
+func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 	kind := r.info.Types[n.X]
 	if is[*types.Chan](kind.Type) {
-		return "", r.channelLoop(n)
+		return r.channelLoop(n, label)
 	}
 	over := r.moved(n.X)
 	isMap := is[*types.Map](kind.Type)
 	isArray := is[*types.Array](kind.Type) || is[*types.Pointer](kind.Type)
-	hidden, first := "", ""
+	// Go does not evaluate an array that gives only its length.
+	givesOnlyLength := isBlank(n.Value) && isArray
+	mustShare := n.Tok == token.DEFINE && r.mustShare(n)
+	if mustShare && givesOnlyLength { // the index is declared first, and must not hide a name
+		r.isShadowed[n.Key.Pos()] = true
+	}
+	hidden, before, first := "", "", ""
 	// The frame of an iterator has the position of a loop over a function.
 	if isMap || r.waits(n.Body) && !is[*types.Signature](kind.Type) {
 		hidden = r.newRange()
@@ -105,13 +139,21 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt) (before, text string) {
 		over = fmt.Sprintf("__s.RangeMap(&%s, %s)", hidden, over)
 		variables, first = r.mapVariables(n, hidden, variables)
 	case hidden == "":
-	// Go does not evaluate an array that gives only its length, and a constant has no type yet.
-	case kind.Value != nil || isBlank(n.Value) && isArray:
+	case givesOnlyLength || kind.Value != nil: // a constant has no type yet
 		before, first = hidden+".Turn = 0; ", hidden+".Turn++; "
 	default:
 		over, first = fmt.Sprintf("__s.Keep(&%s, %s)", hidden, over), hidden+".Turn++; "
 	}
-	return before, fmt.Sprintf("for %s range %s { %s%s }", variables, over, first, r.rangeBody(n))
+	body := first + r.rangeBody(n)
+	if !mustShare {
+		return fmt.Sprintf("%s%sfor %s range %s { %s }", before, label, variables, over, body)
+	} else if givesOnlyLength {
+		return fmt.Sprintf("{ %s%s := 0; %sfor %[2]s = range %[4]s { %s } }", before, r.text(n.Key),
+			label, over, body)
+	}
+	// The types of the variables may have no name here, so an outer loop of one turn declares them.
+	return fmt.Sprintf("{ %s__over := %s; for %s range __over { %sfor %s= range __over { %s }; "+
+		"break } }", before, over, variables, label, strings.TrimSuffix(variables, ":="), body)
 }
 
 // mapVariables returns the variables of the real loop, and the statements that overwrite them.
@@ -136,16 +178,18 @@ func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (stri
 		first + strings.Join(targets, ", ") + " = " + strings.Join(values, ", ") + "; "
 }
 
-func (r *rewriter) channelLoop(n *ast.RangeStmt) string {
+func (r *rewriter) channelLoop(n *ast.RangeStmt, label string) string {
 	over, hidden := r.moved(n.X), fmt.Sprint("__channel", len(r.function.loops))
 	defer r.enter(loop{n.Body.Pos(), n.Pos(), hidden})()
-	declared, first := "_", ""
+	declared, again, first := "_", "", ""
 	if !isBlank(n.Key) {
 		first = fmt.Sprintf("%s = %s.Value; ", r.text(n.Key), hidden)
 		if n.Tok == token.DEFINE {
-			declared = r.text(n.Key)
+			if declared = r.text(n.Key); !r.mustShare(n) {
+				again = declared + " := " + declared
+			}
 		}
 	}
-	return fmt.Sprintf("for %s, %s := __s.RangeChannel(%s); %s && %s.Next(); { %s%s }", hidden,
-		declared, over, r.at(n.Pos(), nil), hidden, first, r.rangeBody(n))
+	return fmt.Sprintf("{ %s, %s := __s.RangeChannel(%s); %sfor %s; %s && %s.Next(); { %s%s } }",
+		hidden, declared, over, label, again, r.at(n.Pos(), nil), hidden, first, r.rangeBody(n))
 }

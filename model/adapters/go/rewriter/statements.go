@@ -31,9 +31,10 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	switch n := n.(type) {
 	case *ast.EmptyStmt:
 		return gotoLabels
+	case *ast.ForStmt:
+		return gotoLabels + before + r.forLoop(n, loopLabel+r.line(n.Pos()))
 	case *ast.RangeStmt:
-		first, text := r.rangeLoop(n)
-		return gotoLabels + before + first + loopLabel + r.line(n.Pos()) + text
+		return gotoLabels + before + r.rangeLoop(n, loopLabel+r.line(n.Pos()))
 	}
 	after := r.afterWrites(n)
 	if after != "" {
@@ -101,8 +102,6 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 		return fmt.Sprintf("switch %s; %s %s", r.text(n.Init), r.noting(n.Tag), r.clauses(n.Body))
 	case *ast.TypeSwitchStmt:
 		return fmt.Sprintf("switch %s; %s %s", r.text(n.Init), r.typeGuard(n.Assign), r.clauses(n.Body))
-	case *ast.ForStmt:
-		return r.forLoop(n)
 	case *ast.SelectStmt:
 		return r.selection(n)
 	case *ast.SendStmt:

@@ -6,6 +6,7 @@ package main
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"go/build"
 	"os"
@@ -23,6 +24,8 @@ type workspace struct {
 	typed     string // the user's folder, as they have named it
 	folder    string // the same in full
 	path      string
+	env       environment
+	tags      string
 	flags     []string // that choose each package's version of the language
 	lock      *os.File
 
@@ -39,6 +42,9 @@ func openWorkspace(goCommand, sources, typed string) *workspace {
 	w := &workspace{goCommand: goCommand, sources: sources, typed: typed,
 		standInNames: map[string]map[string]string{}}
 	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
+	check(json.Unmarshal(must(w.run(w.folder, nil, "env", "-json", "GOMOD", "GOWORK", "GOPATH",
+		"GOFLAGS", "GOEXPERIMENT")), &w.env))
+	w.tags = w.env.tags()
 	const day = 24 * time.Hour
 	prune(filepath.Dir(sources), 30*day, sources)
 	w.path = filepath.Join(sources, "packages", digest([]byte(w.folder+goCommand)))
@@ -86,7 +92,7 @@ func (w *workspace) run(folder string, environment []string, words ...string) ([
 
 func (w *workspace) runInside(verb string, words ...string) ([]byte, error) {
 	return w.run(w.path, inGopath(w.path, w.sources),
-		append(append([]string{verb, "-tags", buildTag}, w.flags...), words...)...)
+		append(append([]string{verb, "-tags", w.tags}, w.flags...), words...)...)
 }
 
 func (w *workspace) write(importPath, name string, content []byte) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"strings"
 	"syscall"
 	"time"
 
@@ -39,6 +40,7 @@ type Facts struct {
 	Language, Toolchain  int       // the minor versions of go.mod and of Go's library
 	Foreign              string    // the imports beyond the standard library that run as they are
 	HasOtherVersions     bool      // they come from a GOPATH, and not from where go.mod says
+	HasNewTimers         bool      // the build chooses those of Go 1.23
 	HasFiles, HasServers bool      // it names the stand-ins of these
 	Durations            Durations // its constants, if it uses a store
 }
@@ -110,7 +112,15 @@ func failToLoad(why string) {
 }
 
 // SetBuild is called once, before the adapter.
-func SetBuild(facts Facts) { Build, HasSynchronousTimers = facts, facts.Language >= 23 }
+func SetBuild(facts Facts) {
+	Build, HasSynchronousTimers = facts, facts.HasNewTimers
+	for _, setting := range strings.Split(os.Getenv("GODEBUG"), ",") {
+		key, value, _ := strings.Cut(setting, "=")
+		if key == "asynctimerchan" && facts.Toolchain >= 23 {
+			HasSynchronousTimers = value == "0"
+		}
+	}
+}
 
 // AtStart lets a stand-in reset a global of its real package at the start of each life.
 func AtStart(reset func()) { resets = append(resets, reset) }

@@ -30,13 +30,6 @@ func (r *Range) Cleared() *Range {
 	return r
 }
 
-// CopyTo gives a loop's own variables the values of their copies, whose addresses are in Over.
-func (r *Range) CopyTo(variables ...any) {
-	for i, copied := range r.Over.(Values) {
-		reflect.ValueOf(variables[i]).Elem().Set(reflect.ValueOf(copied).Elem())
-	}
-}
-
 // RangeMap begins a loop over a map. The real loop runs over the copy that it returns. That gives
 // the variables their types, which generics in Go 1.19 cannot do for keys of an interface type.
 func RangeMap[M any](r *Range, over M) M {

@@ -12,7 +12,7 @@ import (
 // The clock starts so late that no counter or constant looks like a time stamp, in any unit.
 const epoch = 5_000_000_000 // seconds
 
-// HasSynchronousTimers is set if go.mod says 1.23 or later: Stop and Reset empty the channel.
+// HasSynchronousTimers is set if timers are those of Go 1.23: Stop and Reset empty the channel.
 var HasSynchronousTimers bool
 
 // Now returns the time of the node.
