@@ -19,10 +19,22 @@ mkdir "$work/examples" "$work/model"
 cp -R "$1/examples/nodes" "$work/examples"
 cp -R "$1/model/adapters" "$work/model"
 cd "$work"
-export GOCACHE="$work/go-cache"
+# An empty cache costs each entry the compilation of Go's library.
+export GOCACHE="${GOCACHE:-$work/go-cache}"
 
 need_package() {
   dpkg-query -W -f='${Status}' "$1" 2>/dev/null | grep -q 'ok installed$' || need_tools "$1"
+}
+
+# new_go SOURCE_DIR: prints the path of a Go 1.25 or later. Only 'test --all' may fetch one.
+new_go() {
+  if [ -n "${NEW_GO:-}" ]; then
+    echo "$NEW_GO"
+  elif go env GOVERSION | grep -Eq 'go1[.](2[5-9]|[3-9][0-9])'; then
+    command -v go
+  else
+    [ -n "${SCRUTINEER_TEST_ALL:-}" ] && "$1/tests/go/toolchain.sh" 26 "$work"
+  fi
 }
 
 # answer_of PROGRAM INPUT...: prints the last answer of n1, which starts and then gets the inputs.
@@ -121,6 +133,7 @@ follow_page() {
 case $3 in
   linters)
     need_tools flake8 mypy go gofmt cc cppcheck eslint tsc && need_package libjansson-dev
+    need_package golang-etcd-server-dev
     lint_c "$1"
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes model/adapters "$1/tests/nodes" \
@@ -132,18 +145,20 @@ case $3 in
     (cd model/adapters/go && go vet .)
     go vet node.go
     go vet examples/nodes/incident/*.go
-    need_package golang-etcd-server-dev
     GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/nodes/etcd/*.go
     exit
     ;;
   wire)
-    need_tools go cc cmake python3 node && need_package libjansson-dev
+    need_tools go cc cmake ninja python3 node && need_package libjansson-dev
     cp examples/nodes/wire/wire.* model/adapters/js/wire.mjs "$1"/tests/nodes/wire_test.* \
       "$1"/tests/nodes/scripted* .
     python3 wire_test.py
     node wire_test.mjs
     # The insides of sync.Map and of channels differ between versions of Go.
-    for go in go ${NEW_GO:+"$NEW_GO"}; do
+    command -v go >compilers
+    [ ! -x /usr/bin/go ] || echo /usr/bin/go >>compilers
+    new_go "$1" >>compilers || echo "left out: a Go of 1.25 or later"
+    sort -u compilers | while read -r go; do
       "$go" vet wire.go wire_test.go
       "$go" test wire.go wire_test.go
     done
@@ -157,7 +172,8 @@ case $3 in
       'add_subdirectory(model/adapters/c)' 'add_executable(scripted-c c/scripted.c)' \
       'target_link_libraries(scripted-c scrutineer::wire)' >CMakeLists.txt
     mkdir c && mv scripted.c c # away from the copy of wire.h
-    cmake -S . -B c && cmake --build c
+    cmake -G Ninja -S . -B c
+    cmake --build c
     python3 "$1/tests/nodes/same_words_test.py" ./scripted-go c/scripted-c 'python3 scripted.py' \
       'node scripted.mjs'
     exit
@@ -208,11 +224,12 @@ case $3 in
     exit
     ;;
   hashicorp)
-    if [ -z "${SCRUTINEER_TEST_ALL:-}" ] || [ -z "${NEW_GO:-}" ]; then
-      echo "SKIPPED: hashicorp/raft needs 'test --all', and micromamba or a Go 1.25 in NEW_GO"
+    if [ -z "${SCRUTINEER_TEST_ALL:-}" ] || ! GO=$(new_go "$1"); then
+      echo "SKIPPED: hashicorp/raft needs 'test --all', and Go 1.25 or later"
       exit 77
     fi
-    export GO="$NEW_GO"
+    export GO
+    need_package golang-github-hashicorp-raft-dev
     ;;
   incident) need_tools go ;;
   etcd) need_tools go && need_package golang-etcd-server-dev ;;

@@ -123,8 +123,8 @@ compare_versions() {
   [ "$newest" -eq 19 ] || variant "$1" "$newest"
   # Without a version, a module has no generics.
   copy_module tests/go/versions none
-  sed -i '/Readers/d; /library\//d; s/\[any\]/[interface{}]/; s/\[S ~\[\]int\](all S)/(all []int)/' \
-    "$module"/compared/*.go
+  sed -i -e '/Readers/d; /library\//d; s/\[any\]/[interface{}]/' \
+    -e 's/\[S ~\[\]int\](all S)/(all []int)/' "$module"/compared/*.go
   build_both "$1" compared
   same_output
   (
@@ -132,7 +132,7 @@ compare_versions() {
     variant "$1" 19
   )
   for flag in -gcflags=all=-lang=go1.19 -overlay=overlay.json; do
-    if (export GOFLAGS="$flag" && rewritten "$1" program "$module/compared") 2>"$work/report"; then
+    if (GOFLAGS=$flag rewritten "$1" program "$module/compared") 2>"$work/report"; then
       exit 1
     fi
     grep "GOFLAGS has $flag" "$work/report"
