@@ -151,6 +151,8 @@ function(add_entry name)
      (is_sanitized AND NOT (SCRUTINEER_SANITIZE MATCHES address AND
                             name MATCHES "^(${long_with_addresses})$")))
     set(labels quick)
+  elseif(name IN_LIST only_with_all)
+    set(labels all)
   endif()
   set(cost 1)
   if(name IN_LIST longest)
@@ -209,7 +211,8 @@ foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
   add_entry(nodes/${name}
     ${here}/node_examples.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
 endforeach()
-foreach(name linters programs standins incident leases service hashicorp)
+foreach(name first linters library_linters loops programs standins incident leases service hashicorp
+             ${go_versions})
   add_entry(go/${name} ${here}/go/run.sh
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()
@@ -218,5 +221,5 @@ endforeach()
 get_directory_property(entries TESTS)
 list(REMOVE_ITEM first_tier ${entries})
 if(first_tier)
-  message(WARNING "tests/tiers.cmake names what is not a test: ${first_tier}")
+  message(FATAL_ERROR "tests/tiers.cmake names what is not a test: ${first_tier}")
 endif()

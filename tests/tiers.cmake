@@ -18,6 +18,11 @@ set(first_tier
   setup/bootstrap setup/skipping setup/version tidy
   go/first nodes/peers nodes/sql)
 
+# Only `./bootstrap test --all` runs these, since they may have to fetch a Go.
+set(go_versions 1.19 1.20 1.21 1.22 1.23 1.24 1.25 1.26 1.27)
+list(TRANSFORM go_versions PREPEND go/ OUTPUT_VARIABLE only_with_all)
+list(APPEND only_with_all nodes/hashicorp)
+
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
 set(with_threads "^explorer/|^cli/(threads|cover)$")

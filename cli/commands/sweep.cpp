@@ -72,7 +72,11 @@ class SweepCommand final : public Command {
   [[nodiscard]] bool is_search() const override { return true; }
 
   int run(const Streams& streams) override try {
-    if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
+    if (!limits_.time_max) {
+      build_typed_package();  // with an empty cache, Go may need the whole limit
+      begun_ = sweep::Clock::now();
+      limits_.time_max = std::chrono::minutes(2);
+    }
     limit_programs(limits_, begun_);
     const sweep::Target target{
         [&](const sweep::Assignments& more) { return check_with(more, streams); }, fixed_keys()};
@@ -301,7 +305,7 @@ class SweepCommand final : public Command {
         << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";
   }
 
-  const sweep::Clock::time_point begun_ = sweep::Clock::now();
+  sweep::Clock::time_point begun_ = sweep::Clock::now();
   Target target_;
   PropertyWords properties_;
   std::vector<std::string> varied_, allowed_;

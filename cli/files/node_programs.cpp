@@ -120,6 +120,11 @@ void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point 
   for (const auto& [command, copies] : programs().copies) copies->allowance = programs().allowance;
 }
 
+void build_typed_package() {
+  const NodeOptions& typed = node_options();
+  if (typed.is_typed() && typed.command.empty()) (void)go_command(typed.go_package);
+}
+
 const Subject& typed_program(const std::set<std::string>& keys) {
   const NodeOptions& typed = node_options();
   if (typed.command.empty()) return program_of(go_command(typed.go_package), keys);

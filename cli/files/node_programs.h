@@ -32,6 +32,9 @@ struct NodeOptions {
 /// that collect a program's words. The time counts from `begun`. REQUIRES: no search runs.
 void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun);
 
+/// Builds the package that `--go` names now, and not at its first use.
+void build_typed_package();
+
 /// The program of --node or --go; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::ProgramFault and ConfigurationError.
 [[nodiscard]] const Subject& typed_program(const std::set<std::string>& keys);

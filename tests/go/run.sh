@@ -97,7 +97,7 @@ case $entry in
     ;;
   linters)
     need_tools gofmt
-    gofmt -l model/adapters/go examples/go tests/go >"$work/unformatted"
+    gofmt -l model/adapters/go examples/go tests/go bench >"$work/unformatted"
     if grep . "$work/unformatted"; then exit 1; fi
     for module in model/adapters/go examples/go/incident tests/go/programs; do
       (cd $module && go vet ./...)
@@ -113,13 +113,13 @@ case $entry in
     # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
     own_folder
     cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
-      tests/go/libraries tests/go/leases tests/go/versions "$own/src"
+      tests/go/libraries tests/go/leases tests/go/versions bench/slow_proof "$own/src"
     mkdir "$own/src/example.com"
     cp -R examples/go/service "$own/src/example.com"
     cd "$own/src"
     GO111MODULE=off GOPATH=$own:/usr/share/gocode go vet -tags scrutineer ./scrutineer/standin/... \
       ./example.com/... ./correct/... ./late_arguments/... ./odd/... ./standins/... \
-      ./libraries/... ./leases/... ./versions/node
+      ./libraries/... ./leases/... ./versions/node ./slow_proof
     ;;
   loops)
     own_folder
@@ -163,6 +163,13 @@ case $entry in
     ;;
   incident)
     need_tools python3
+    # The default time of a sweep begins after the build, however long that takes.
+    printf '#!/bin/sh\nsleep 5\nexec go "$@"\n' >"$work/slow-go"
+    chmod +x "$work/slow-go"
+    begin=$(date +%s)
+    GO=$work/slow-go "$scrutineer" sweep --go examples/go/incident/split-brain --quiet --json - |
+      python3 -c 'import json, sys; print(int(json.load(sys.stdin)["seconds"]))' >"$work/seconds"
+    [ $(($(date +%s) - begin - $(cat "$work/seconds"))) -ge 5 ]
     "$scrutineer" suite examples/go/incident/suite.toml
     (cd examples/go/incident && go build -buildvcs=false -o "$work" ./...)
     python3 tests/go/real_processes.py "$work/correct" one-leader
