@@ -1,5 +1,5 @@
 # A gate for GitHub Actions. Copy it to .github/workflows/, your suite to election/gate.toml, and the
-# Debian package (cpack makes it, see docs/ci.md of Scrutineer) to a place that CI can reach.
+# Debian package (`./bootstrap dist` of Scrutineer makes it) to a place that CI can reach.
 # Make the package on the system that the job runs on: it needs the libraries of that system.
 name: leader election
 
