@@ -63,7 +63,7 @@ TEST_CASE("threads: the runs of a suite share one program") {
                                "[[run]]\nmax_term = [1, 2]\nmax_crashes = [0, 1]\n"
                                "search = \"cover\"\n[[run]]\nmax_term = [1, 2]\n",
                                SCRUTINEER_SOURCE_DIR));
-  const ProgramResult result = run_scrutineer("suite --no-cache --threads 4 " + suite);
+  const ProgramResult result = run_scrutineer("suite --no-cache --jobs 4 " + suite);
   CHECK_MESSAGE(result.exit_status == 0, result.out << result.err);
   CHECK(has(result.out, "6 passed"));
 }

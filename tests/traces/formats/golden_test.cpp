@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "model/version.h"
 #include "tests/golden.h"
@@ -71,6 +72,10 @@ std::string rendered(const TraceFormat& format, const std::string& name_of_story
   const std::string program = fmt::format("scrutineer {}", version);
   for (std::size_t at = 0; (at = text.find(program, at)) != std::string::npos;) {
     text.replace(at, program.size(), "scrutineer (version)");
+  }
+  if (format.name == "json") {  // its digest covers the version
+    const std::string digest = nlohmann::json::parse(text).at("digest");
+    text.replace(text.find(digest), digest.size(), "(digest)");
   }
   return format.name == "html" ? without_drawings(text) : text;
 }
