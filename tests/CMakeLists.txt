@@ -139,9 +139,13 @@ endif()
 
 # ---- what ctest runs
 # ctest shows no output of a suite that passes. So skipped cases add a line to a list (skipping.h),
-# and ctest prints the list at its end. All tests share Go's cache, which compiles its library once.
+# and ctest prints the list at its end. Tests move HOME, but keep the usual cache of Go: there the
+# demo has compiled Go's library already.
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/CTestCustom.cmake @ONLY CONTENT [[
-set(ENV{GOCACHE} "@artefacts@/go-cache/go-build")
+execute_process(COMMAND go env GOCACHE OUTPUT_VARIABLE cache OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(IS_ABSOLUTE "${cache}")
+  set(ENV{GOCACHE} "${cache}")
+endif()
 set(ENV{SCRUTINEER_SKIPPED_LIST} "@CMAKE_CURRENT_BINARY_DIR@/skipped.txt")
 set(CTEST_CUSTOM_PRE_TEST "cp /dev/null \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
 set(CTEST_CUSTOM_POST_TEST "sort -u \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
@@ -214,11 +218,13 @@ foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
   add_entry(nodes/${name}
     ${here}/node_examples.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
 endforeach()
-foreach(name first linters library_linters loops programs standins incident leases service hashicorp
-             ${go_versions})
+foreach(name first linters library_linters loops reuse programs standins incident leases service
+             hashicorp ${go_versions})
   add_entry(go/${name} ${here}/go/run.sh
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()
+# With an empty cache, each would compile Go's library at the same time.
+set_tests_properties(released/checkpoints released/files PROPERTIES DEPENDS go/first)
 
 # A test that is renamed must not drop out of the first tier unnoticed.
 get_directory_property(entries TESTS)

@@ -3,8 +3,8 @@
 #
 #   run.sh SOURCE_DIR PROGRAM CACHE ENTRY
 #
-# ENTRY is first, linters, library_linters, loops, programs, standins, incident, leases, service,
-# hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if that is set.
+# ENTRY is first, linters, library_linters, loops, reuse, programs, standins, incident, leases,
+# service, hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if that is set.
 set -eu
 
 # shellcheck source=tests/skipping.sh
@@ -53,6 +53,8 @@ in_gopath() (
 
 # shellcheck source=tests/go/comparing.sh
 . tests/go/comparing.sh
+# shellcheck source=tests/go/reusing.sh
+. tests/go/reusing.sh
 
 # finds TRANSPORT BUG TEXT OPTION...: a sweep of the service with this bug fails, and says so.
 finds() {
@@ -127,6 +129,10 @@ case $entry in
     if [ -x /usr/bin/go ] && [ "$(/usr/bin/go env GOVERSION)" != "$(go env GOVERSION)" ]; then
       compare_versions /usr/bin/go
     fi
+    ;;
+  reuse)
+    own_folder
+    check_reuse
     ;;
   programs)
     own_folder

@@ -29,16 +29,21 @@ type listedPackage struct {
 	startsGoroutines bool
 }
 
+// Asked for all fields, Go would read every file to tell which packages are stale.
+const listedFields = "Dir,ImportPath,Name,Root,Standard,GoFiles,CgoFiles,CFiles,HFiles,SFiles," +
+	"EmbedFiles,Imports,ImportMap,Module,Error"
+
 type module struct{ Path, GoVersion string }
 
 // list returns the first problem too. `target` is an import path, or "." for the user's folder.
 func (w *workspace) list(target string, environment ...string,
 ) (all []*listedPackage, problem string) {
-	output, err := w.run(w.folder, environment, "list", "-e", "-json", "-deps", "-tags", w.tags,
-		target)
+	output, err := w.run(w.folder, environment, "list", "-e", "-json="+listedFields, "-deps",
+		"-tags", w.tags, target)
 	if err != nil {
 		return nil, err.Error()
 	}
+	w.note(digest(output))
 	for reader := json.NewDecoder(bytes.NewReader(output)); reader.More(); {
 		p := &listedPackage{}
 		check(reader.Decode(p))

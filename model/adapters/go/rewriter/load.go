@@ -1,4 +1,4 @@
-// Decides which packages to rewrite, and type-checks those.
+// Decides which packages to rewrite, and reads and type-checks those.
 
 package main
 
@@ -125,7 +125,6 @@ func load(w *workspace) *project {
 		}
 	}
 	p.root = p.packages[len(p.packages)-1]
-	p.typeCheck()
 	return p
 }
 
@@ -151,6 +150,7 @@ func (p *project) layOut(all []*listedPackage) {
 
 func (p *project) add(one *listedPackage, isRewritten bool) {
 	p.chooseLanguage(one)
+	p.note(one.path, fmt.Sprint(one.version, isRewritten))
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
 	if !isRewritten {
 		p.copyFiles(one, one.CFiles)
@@ -173,6 +173,7 @@ func (p *project) add(one *listedPackage, isRewritten bool) {
 	for _, name := range one.GoFiles {
 		name = filepath.Join(one.Dir, name)
 		text := must(os.ReadFile(name))
+		p.note(name, digest(text))
 		file, err := parser.ParseFile(p.fset, name, text, parser.ParseComments)
 		if list, ok := err.(scanner.ErrorList); ok {
 			fail("%s: %s", p.place(list[0].Pos), list[0].Msg)

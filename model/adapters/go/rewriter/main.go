@@ -51,9 +51,10 @@ func main() {
 	p := load(w)
 	answer := ""
 	if verb == "draft" {
+		p.typeCheck()
 		answer = draft(p)
 	} else {
-		answer = w.build(p, verb == "program")
+		answer = p.program(verb == "program")
 	}
 	check(json.NewEncoder(os.Stdout).Encode(answer))
 }

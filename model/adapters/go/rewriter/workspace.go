@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"go/build"
+	"hash"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,6 +29,7 @@ type workspace struct {
 	tags      string
 	flags     []string // that choose each package's version of the language
 	lock      *os.File
+	inputs    hash.Hash // see note
 
 	hasOtherVersions bool                         // see listModule
 	standInNames     map[string]map[string]string // see standIns
@@ -36,16 +38,20 @@ type workspace struct {
 // The rewriter is built by the user's Go, so this is the user's version too: 19 for Go 1.19.
 var toolchain = len(build.Default.ReleaseTags)
 
+const day = 24 * time.Hour
+
 func digest(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content))[:16] }
 
 func openWorkspace(goCommand, sources, typed string) *workspace {
 	w := &workspace{goCommand: goCommand, sources: sources, typed: typed,
-		standInNames: map[string]map[string]string{}}
+		inputs: sha256.New(), standInNames: map[string]map[string]string{}}
 	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
-	check(json.Unmarshal(must(w.run(w.folder, nil, "env", "-json", "GOMOD", "GOWORK", "GOPATH",
-		"GOFLAGS", "GOEXPERIMENT")), &w.env))
+	variables, all := must(w.run(w.folder, nil, "env", "-json")), map[string]string{}
+	check(json.Unmarshal(variables, &w.env))
+	check(json.Unmarshal(variables, &all))
+	delete(all, "GOGCCFLAGS") // it names a temporary folder
+	w.note(all)
 	w.tags = w.env.tags()
-	const day = 24 * time.Hour
 	prune(filepath.Dir(sources), 30*day, sources)
 	w.path = filepath.Join(sources, "packages", digest([]byte(w.folder+goCommand)))
 	prune(filepath.Dir(w.path), 7*day, w.path)
@@ -96,6 +102,7 @@ func (w *workspace) runInside(verb string, words ...string) ([]byte, error) {
 }
 
 func (w *workspace) write(importPath, name string, content []byte) {
+	w.note(importPath, name, digest(content))
 	file := filepath.Join(w.path, "src", importPath, name)
 	check(os.MkdirAll(filepath.Dir(file), 0o777))
 	check(os.WriteFile(file, content, 0o666))
@@ -122,22 +129,21 @@ var conflictingLine = regexp.MustCompile(`([^/\s]+\.go:\d+):.*/standin/os"\.File
 
 // build returns the program. Its name is its digest, since a running check may still start copies
 // of the one before.
-func (w *workspace) build(p *project, isProgram bool) string {
-	last := filepath.Join(w.path, "last")
+func (p *project) build(isProgram bool) string {
+	last := filepath.Join(p.path, "last")
 	rewrite(p, isProgram)
-	_, err := w.runInside("build", "-ldflags=-w", "-o", last, p.mainPath)
+	_, err := p.runInside("build", "-ldflags=-w", "-o", last, p.mainPath)
 	line := conflictingLine.FindStringSubmatch(fmt.Sprint(err))
 	if line != nil && p.fileConflict == "" {
 		p.fileConflict = line[1]
-		return w.build(p, isProgram)
+		return p.build(isProgram)
 	} else if err != nil {
 		fail("%s does not compile on Scrutineer's runtime. If a lock or a timer goes to a package "+
-			"that runs as it is, add %s PACKAGE to the adapter:\n%v", w.typed, rewriteDirective, err)
+			"that runs as it is, add %s PACKAGE to the adapter:\n%v", p.typed, rewriteDirective, err)
 	}
-	program := filepath.Join(w.path, "programs", digest(must(os.ReadFile(last))))
+	program := filepath.Join(p.path, "programs", digest(must(os.ReadFile(last))))
 	if err := os.Link(last, program); !os.IsExist(err) {
 		check(err)
 	}
-	prune(filepath.Dir(program), 7*24*time.Hour, program)
 	return program
 }
