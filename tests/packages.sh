@@ -87,6 +87,7 @@ exits 1 scrutineer sweep --go examples/go/incident/split-brain
 said '^VIOLATED: election_safety in 2 steps'
 exits 1 env PYTHONPATH=model/adapters/python scrutineer sweep --time-limit 20m \
   --node '/usr/bin/python3 examples/nodes/sql/adapter.py' --set token=false --set lease=1 \
-  --set memory=1 --max-term 2 --servers 2
+  --set memory=1 --max-term 2 --servers 2 --set max_delay=1 --set max_failures=0 \
+  --set max_crashes=0 --set max_orphans=0
 said '^VIOLATED: fencing'
 echo "ok: the tarball sweeps the incident and a lease in Python"

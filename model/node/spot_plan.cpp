@@ -288,7 +288,7 @@ void SpotPlan::add_series(const Edges& beginnings, std::size_t round) {
 // Timers are the usual counters, so inputs and ticks come before messages.
 void SpotPlan::add_all_series(std::size_t first_round, std::size_t end_round, std::uint64_t until) {
   std::vector<std::size_t> kinds = kinds_by_chance();
-  std::ranges::stable_partition(kinds, [&](std::size_t kind) {
+  std::stable_partition(kinds.begin(), kinds.end(), [&](std::size_t kind) {
     return graph_.by_kind[kind][0]->row->request.kind != Request::Kind::deliver;
   });
   for (std::size_t round = first_round; round < end_round; ++round) {

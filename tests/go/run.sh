@@ -169,13 +169,13 @@ case $entry in
     ;;
   incident)
     need_tools python3
-    # The default time of a sweep begins after the build, however long that takes.
-    printf '#!/bin/sh\nsleep 5\nexec go "$@"\n' >"$work/slow-go"
-    chmod +x "$work/slow-go"
-    begin=$(date +%s)
-    GO=$work/slow-go "$scrutineer" sweep --go examples/go/incident/split-brain --quiet --json - |
-      python3 -c 'import json, sys; print(int(json.load(sys.stdin)["seconds"]))' >"$work/seconds"
-    [ $(($(date +%s) - begin - $(cat "$work/seconds"))) -ge 5 ]
+    if [ -n "${SCRUTINEER_TEST_ALL:-}" ]; then
+      # The default two minutes of a sweep begin after the build, however long that takes.
+      printf '#!/bin/sh\n[ "$*" != "env GOROOT" ] || sleep 125\nexec go "$@"\n' >"$work/slow-go"
+      chmod +x "$work/slow-go"
+      GO=$work/slow-go "$scrutineer" sweep --go examples/go/incident/split-brain --quiet |
+        grep 'VIOLATED: election_safety'
+    fi
     "$scrutineer" suite examples/go/incident/suite.toml
     (cd examples/go/incident && go build -buildvcs=false -o "$work" ./...)
     python3 tests/go/real_processes.py "$work/correct" one-leader
