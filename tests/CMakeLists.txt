@@ -12,9 +12,11 @@ if(NOT SCRUTINEER_SANITIZE)
   list(REMOVE_ITEM quick_names ${long_names})
 elseif(SCRUTINEER_SANITIZE MATCHES "thread")
   list(FILTER quick_names INCLUDE REGEX "${with_threads}")
+  set(long_here ${long_with_threads})
 else()
   list(FILTER quick_names INCLUDE REGEX "${with_addresses}")
   list(FILTER quick_names EXCLUDE REGEX "_slow$")
+  set(long_here ${long_with_addresses})
 endif()
 
 string(COMPARE NOTEQUAL "${SCRUTINEER_SANITIZE}" "" is_sanitized)
@@ -154,9 +156,8 @@ set(CTEST_CUSTOM_POST_TEST "sort -u \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
 function(add_entry name)
   add_test(NAME ${name} COMMAND ${ARGN})
   set(labels long slow)
-  if(name IN_LIST first_tier OR
-     (is_sanitized AND NOT (SCRUTINEER_SANITIZE MATCHES address AND
-                            name MATCHES "^(${long_with_addresses})$")))
+  if((is_sanitized AND NOT name MATCHES "^(${long_here})$") OR
+     (NOT is_sanitized AND name IN_LIST first_tier))
     set(labels quick)
   elseif(name IN_LIST only_with_all)
     set(labels all)
@@ -209,8 +210,8 @@ add_entry(installed_package
 # An example against our sources, which it fetches by git.
 add_entry(fetched_package
   ${here}/fetched_package.sh ${PROJECT_SOURCE_DIR} ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
-add_entry(packages
-  ${here}/packages.sh ${PROJECT_BINARY_DIR} ${CMAKE_CPACK_COMMAND} ${PROJECT_VERSION})
+add_entry(packages ${here}/packages.sh
+  ${PROJECT_BINARY_DIR} ${CMAKE_CPACK_COMMAND} ${PROJECT_VERSION} ${CMAKE_CXX_COMPILER})
 add_dependencies(scrutineer_long_tests scrutineer_portable_program scrutineer_portable_library)
 # The linters on node programs, and the suites of real code.
 foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp

@@ -1,16 +1,17 @@
 #!/bin/sh
 # The two packages of a build: they have all that a user looks for, and need no checkout.
 #
-#   packages.sh BINARY_DIR CPACK VERSION
+#   packages.sh BINARY_DIR CPACK VERSION COMPILER
 set -eu
 
-if [ $# -ne 3 ]; then
-  echo "usage: packages.sh BINARY_DIR CPACK VERSION" >&2
+if [ $# -ne 4 ]; then
+  echo "usage: packages.sh BINARY_DIR CPACK VERSION COMPILER" >&2
   exit 64
 fi
 binary_dir=$1
 cpack=$2
 version=$3
+compiler=$4
 # shellcheck source=tests/skipping.sh
 . "$(dirname "$0")/skipping.sh"
 need_tools dpkg-deb dpkg-shlibdeps file objdump go /usr/bin/python3
@@ -60,7 +61,10 @@ is_whole() {
 exits 0 "$cpack" --config "$binary_dir/CPackConfig.cmake" -B made
 
 # Older processors lack these instructions and registers, and a tuned build has thousands of them.
-objdump --disassemble --no-show-raw-insn "$binary_dir/portable/libscrutineer.a" >code
+# On the archive itself, with a section for each function, objdump would take minutes.
+"$compiler" -shared -o whole.so \
+  -Wl,--whole-archive "$binary_dir/portable/libscrutineer.a" -Wl,--no-whole-archive
+objdump --disassemble --no-show-raw-insn whole.so >code
 grep -q 'scrutineer' code || fail "objdump shows no code"
 exits 1 grep -E -m 5 '%[yz]mm|[[:space:]](popcnt|lzcnt|shlx|blsr|mulx) ' code
 

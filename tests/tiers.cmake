@@ -26,6 +26,8 @@ list(APPEND only_with_all nodes/hashicorp)
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
 set(with_threads "^explorer/|^cli/(threads|cover)$")
+# These compare many searches, whose threads the other tests have too. So they are long there.
+set(long_with_threads "explorer/(ranks|sleep_sets|word_store)")
 
 # The address sanitizer runs the engine, all that reads a user's input, the sweep and leases.
 set(with_addresses "^(explorer|model|audit|cli|traces)/|^checks/subject$")
@@ -35,4 +37,4 @@ string(JOIN "|" long_with_addresses explorer/sleep_sets
   "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 
 # The longest begin first, so that no processor is idle at the end.
-set(longest packages released/documents docs/commands oracle/preservation_slow cli/sweep_slow)
+set(longest checks/spot_checks_slow cli/sweep_slow docs/commands released/documents)
