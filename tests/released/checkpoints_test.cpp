@@ -39,7 +39,7 @@ TEST_CASE("released: checkpoints of format 2 go on from where they were") {
   }
 }
 
-// Those of programs in Python are in `programs_slow_test.cpp`.
+// The checkpoints of programs in Python are in `programs_slow_test.cpp`.
 TEST_CASE("released: the checkpoints of de478f2 and 0840cc01 go on") {
   std::vector<StoredJob> jobs = jobs_of_both;
   jobs.push_back({"job-lua", "check log.lua", 302'846});
