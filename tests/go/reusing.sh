@@ -20,10 +20,10 @@ check_reuse() {
 package main
 
 import (
-	_ "embed"
-	"fmt"
+  _ "embed"
+  "fmt"
 
-	"b.test/library"
+  "b.test/library"
 )
 
 //go:embed word.txt
