@@ -38,7 +38,7 @@ target_compile_definitions(scrutineer_test_needs INTERFACE DOCTEST_CONFIG_SUPER_
 
 # ---- the programs
 # With CMAKE_UNITY_BUILD the files of a target are compiled in a few units, because each unit parses
-# the same headers again. The large folders have units of their own.
+# the same headers again. In a large target, large folders have units of their own.
 function(add_cases target options)
   if(NOT ARGN)
     return()
@@ -48,7 +48,8 @@ function(add_cases target options)
   target_compile_options(${target} PRIVATE ${options})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   set(own_units cli)
-  if(target MATCHES "long_tests_plain")
+  list(LENGTH ARGN count)
+  if(count GREATER 60)
     set(own_units "audit|checks|cli|formats|oracle|traces")
   endif()
   foreach(source ${ARGN})
