@@ -29,7 +29,7 @@ inline nlohmann::json result_in(const ProgramResult& result) {
 
 inline const std::string never_bad = R"(--holds 'a.seen ~= "bad"' )";
 
-// With --go, each of a hundred checks would link the program again.
+// With --go, each of a hundred checks would ask Go whether the package has changed.
 inline const std::string& odd_program() {
   static const TemporaryFolder folder;
   static const std::string path = [] {

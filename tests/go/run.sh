@@ -183,7 +183,7 @@ case $entry in
     ;;
   leases)
     [ "$(wc -l <examples/go/incident/lease/scrutineer.go)" -le 30 ]
-    # With --go, each run would link the program again.
+    # With --go, each run would ask Go whether the package has changed.
     own_folder
     client=$(rewritten go build tests/go/leases)
     cp "$client" "$work/client"
