@@ -25,3 +25,9 @@ func (Dice) Read(bytes []byte) (int, error) {
 	}
 	return len(bytes), nil
 }
+
+// Draws is what a step has drawn.
+type Draws struct{}
+
+// BeginDraws takes the numbers of the node's tokens that still exist.
+func BeginDraws([]int) {}

@@ -144,6 +144,11 @@ func Spawn(site *Site, f func()) *Goroutine {
 	return g
 }
 
+func spawnCallback(t *Timer) *Goroutine { return Spawn(t.Site, t.f) }
+
+// MainReturns is deferred first in the function main of package main.
+func MainReturns() {}
+
 func (t *thread) serve() {
 	ownGoroutines[realGoroutine()] = true
 	// Only runtime.Goexit leaves the loop.

@@ -12,6 +12,7 @@ type Step struct {
 	Choices int      // in how many other ways it could have gone so far
 	Bounds  []string // what was cut
 	Trail   []string // what has happened, while Watching
+	Draws
 
 	births   []*Site
 	choice   int // the way that it is to take, from 1 on

@@ -157,7 +157,7 @@ func (t *Timer) FireAlone() {
 	}
 	g := t.waiter()
 	if t.f != nil {
-		g = Spawn(t.Site, t.f)
+		g = spawnCallback(t)
 	} else if t.context != nil {
 		t.context.Expire()
 	} else if t.sleeper != nil {

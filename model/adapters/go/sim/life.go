@@ -61,6 +61,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
 	begins := !l.hasBegun && (r.Type == "start" && !hasTicks() || r.Name == "begin")
 	sched.BeginStep(begins, r.Choice)
+	sched.BeginDraws(r.Taken)
 	if sched.Live.IsOver() || !l.hasBegun && !begins {
 		return nil
 	} else if r.Type == "tick" {
@@ -136,7 +137,7 @@ func (p *program) begin(node int) {
 func (p *program) inputs(v view) []string {
 	all := []string{"timeout"}
 	if hasTicks() {
-		all = []string{}
+		all = earlyInputs()
 	} else if v.leads() {
 		all[0] = "heartbeat"
 	}
@@ -192,5 +193,7 @@ func (l *life) take(input string) {
 		l.written = written{term, l.writtenIn(term) + 1}
 		value := fmt.Sprintf("w%s%c", term, 'a'+l.written.count-1)
 		sched.Spawn(writes, func() { l.Write(value) })
+	default:
+		l.takeEarly(input)
 	}
 }

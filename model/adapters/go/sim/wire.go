@@ -21,11 +21,17 @@ import (
 	"scrutineer/sched"
 )
 
+// Traces of edition 1 have other random numbers.
+const edition = 2
+
 type request struct {
 	Type, Node, Name, Src, Call string
 	Nodes                       []string
 	Settings, Disk, Body        json.RawMessage
-	Choice                      int
+	Choice, At, Edition         int
+	Fail                        string
+	Taken                       []int
+	Files                       []string
 	Replay, Explain             bool
 
 	node    int // that starts, or has sent
@@ -46,6 +52,7 @@ type settings struct {
 	PowerLoss   bool `json:"power_loss"`
 	MaxHandlers int  `json:"max_handlers"`
 	MaxWrites   int  `json:"max_writes"`
+	Memory      int
 }
 
 type program struct {
@@ -112,7 +119,8 @@ func parseRequest(line []byte) *request {
 		r.key = r.message.key(r.node)
 	}
 	hash := fnv.New64a()
-	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, r.Choice, string(r.Disk), string(r.Body))
+	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, r.Choice, string(r.Disk), string(r.Body),
+		r.Fail, r.At, r.Taken)
 	r.hash = hash.Sum64()
 	return r
 }
@@ -134,6 +142,7 @@ func (p *program) hello(r *request) []byte {
 		p.settings.Clock, p.settings.Undo = "exact", false
 		delete(declared, "clock")
 		delete(declared, "undo")
+		p.declareTime(declared)
 	}
 	if r.Settings != nil {
 		if err := json.Unmarshal(r.Settings, &p.settings); err != nil {
@@ -141,9 +150,11 @@ func (p *program) hello(r *request) []byte {
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
+	p.takeTimeAndChance(r)
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
-		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"}}
+		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
+		"edition": edition, "coverage": "go"}
 	if hasTicks() {
 		usual := Object{"servers": 2}
 		if storeOptions.hasFencing() {
@@ -160,6 +171,8 @@ func (p *program) hello(r *request) []byte {
 func (p *program) answer(r *request) []byte {
 	if r.Type == "hello" {
 		return p.hello(r)
+	} else if r.Type == "blocks" {
+		return blocksAnswer(r.Files)
 	}
 	if sched.Intrusion != "" {
 		return p.fullAnswer(r, effects{})
@@ -174,6 +187,7 @@ func (p *program) answer(r *request) []byte {
 		return p.store.answer(r)
 	}
 	p.goBack()
+	forgetBlocks()
 	var done effects
 	// A reply that no call waits for runs no code.
 	if r.message == nil || !r.message.isReply || live.awaitedCall(r.key) != nil {
@@ -220,11 +234,11 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 	case sched.Intrusion != "":
 		return append(appendMember(text, "unsupported", sched.Intrusion), '}')
 	case sched.Live.Unsupported != "":
-		return append(appendMember(text, "unsupported", sched.Live.Unsupported), '}')
+		return append(appendAsks(appendMember(text, "unsupported", sched.Live.Unsupported)), '}')
 	case sched.Live.Panic != "":
 		text = appendMember(text, "panic", sched.Live.Panic)
 	default:
-		text = p.appendEffects(append(text, p.report...), done)
+		text = appendRan(appendTokens(p.appendEffects(append(text, p.report...), done), done))
 	}
 	if len(done.Trail) > 0 {
 		text = appendMember(append(text, ','), "note", done.Trail)
