@@ -1,0 +1,41 @@
+"""Runs the program on small elections in Go and Python. SCRUTINEER names the program."""
+import json
+import os
+import pathlib
+import subprocess
+import sys
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+
+
+def run(*words, cwd=ROOT, **variables):
+    """Returns the finished process, with both of its streams in `stdout`."""
+    return subprocess.run([os.environ["SCRUTINEER"], *map(str, words)], cwd=cwd, text=True,
+                          env={**os.environ, **variables}, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, check=False)
+
+
+def result_of(*words, cwd=ROOT, **variables):
+    """Returns what `--json` writes."""
+    done = subprocess.run([os.environ["SCRUTINEER"], *map(str, words), "--json", "-"], cwd=cwd,
+                          text=True, env={**os.environ, **variables}, capture_output=True,
+                          check=False)
+    assert done.stdout, done.stderr
+    return json.loads(done.stdout)
+
+
+def python(path):
+    """Returns the options that name a program in Python."""
+    return ["--node", f"'{sys.executable}' '{path}'"]
+
+
+def sets(**settings):
+    return [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
+
+
+def expect(done, status, *parts):
+    assert done.returncode == status, f"exit {done.returncode}, not {status}:\n{done.stdout}"
+    text = " ".join(done.stdout.split())
+    for part in parts:
+        assert part in text, f"no '{part}' in:\n{done.stdout}"
