@@ -154,7 +154,7 @@ func (p *program) hello(r *request) []byte {
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
 		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
-		"edition": edition, "coverage": "go"}
+		"edition": edition, "coverage": "go", "events": true}
 	if hasTicks() {
 		usual := Object{"servers": 2}
 		if storeOptions.hasFencing() {
