@@ -83,7 +83,8 @@ class Server(wire.WireServer):
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
         Chance.cycle = self.settings["tokens"]
-        answer: Json = {"version": 1, **self.hello, "assumes": [*self.hello["assumes"], *ASSUMES]}
+        answer: Json = {"version": 1, **self.hello, "events": True, "edition": 2,
+                        "assumes": [*self.hello["assumes"], *ASSUMES]}
         if self.adapter.leave_out:
             answer["assumes"].append("the members that the state leaves out decide nothing "
                                      f"({', '.join(self.adapter.leave_out)})")
