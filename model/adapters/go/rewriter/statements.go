@@ -84,10 +84,18 @@ func (r *rewriter) statements(list []ast.Stmt) string {
 	return all.String()
 }
 
+// opening returns what comes before the first statement of a block. The process ends with main.
+func (r *rewriter) opening(n *ast.BlockStmt) string {
+	if r.source.Name == "main" && n == r.bodies[r.source.types.Scope().Lookup("main")] {
+		return "defer __s.MainReturns(); "
+	}
+	return ""
+}
+
 func (r *rewriter) statementAlone(n ast.Stmt) string {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
-		return "{" + r.statements(n.List) + r.line(n.Rbrace) + "}"
+		return "{" + r.opening(n) + r.statements(n.List) + r.line(n.Rbrace) + "}"
 	case *ast.BranchStmt:
 		if n.Label != nil && n.Tok != token.GOTO {
 			return fmt.Sprint(n.Tok, " __", n.Label)
