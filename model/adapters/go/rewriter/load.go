@@ -16,6 +16,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"scrutineer/loggers"
 )
 
 const (
@@ -31,6 +33,7 @@ type sourcePackage struct {
 	types       *types.Package
 	initOrder   []*types.Initializer
 	shortFolder string // what traces put before the name of a file
+	isOwn       bool   // it is the user's, and no logger
 }
 
 type project struct {
@@ -43,6 +46,7 @@ type project struct {
 	root     *sourcePackage
 	foreign  map[string]bool // imports beyond the standard library that run as they are
 	mainPath string
+	coverage coverage
 	// fileConflict is a line that does not compile with the stand-in of os.File, since it mixes that
 	// type with a dependency's. The code then keeps the real type, and may open no file.
 	fileConflict string
@@ -117,7 +121,9 @@ func load(w *workspace) *project {
 			isRewritten = isRewritten || rewritten[imported]
 		}
 		rewritten[one.ImportPath] = isRewritten
-		p.add(one, isRewritten)
+		if p.add(one, isRewritten); isOwn(one, root) && !loggers.Has(one.path, true) {
+			p.packages[len(p.packages)-1].isOwn = true
+		}
 	}
 	for _, top := range named {
 		if !isMet[top] {

@@ -22,7 +22,8 @@ func (p *project) fingerprint(isProgram bool) string {
 		}
 	}
 	directives, hasNewTimers := p.debugDirectives()
-	p.note(p.typed, directives, fmt.Sprint(isProgram, hasNewTimers, p.hasOtherVersions))
+	p.note(p.typed, directives,
+		fmt.Sprint(isProgram, hasNewTimers, p.hasOtherVersions, p.findsImportPaths()))
 	return fmt.Sprintf("%x", p.inputs.Sum(nil))
 }
 

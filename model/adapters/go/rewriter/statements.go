@@ -14,6 +14,7 @@ import (
 func (r *rewriter) statement(n ast.Stmt) string {
 	gotoLabels, loopLabel := "", ""
 	for labelled, ok := n.(*ast.LabeledStmt); ok; labelled, ok = n.(*ast.LabeledStmt) {
+		gotoLabels += r.counter(n.Pos())
 		// A goto has to pass the At, but break and continue need a label on the statement itself.
 		if n = labelled.Stmt; r.isTarget(labelled.Label, true) {
 			gotoLabels += labelled.Label.Name + ": "
@@ -22,15 +23,15 @@ func (r *rewriter) statement(n ast.Stmt) string {
 			loopLabel = "__" + labelled.Label.Name + ": "
 		}
 	}
-	before := ""
+	before := r.counter(n.Pos())
 	if branch, ok := n.(*ast.BranchStmt); ok && r.goesBack(branch) {
-		before = r.mayRest(n.Pos())
+		before += r.mayRest(n.Pos())
 	} else if r.waits(head(n)) {
-		before = r.at(n.Pos(), head(n)) + "; "
+		before += r.at(n.Pos(), head(n)) + "; "
 	}
 	switch n := n.(type) {
 	case *ast.EmptyStmt:
-		return gotoLabels
+		return gotoLabels + before
 	case *ast.ForStmt:
 		return gotoLabels + before + r.forLoop(n, loopLabel+r.line(n.Pos()))
 	case *ast.RangeStmt:
@@ -76,7 +77,11 @@ func (r *rewriter) mayRest(at token.Pos) string {
 	return fmt.Sprintf("if __s.Spins() { %s; __s.Rest() }; ", r.at(at, nil))
 }
 
-func (r *rewriter) statements(list []ast.Stmt) string {
+// `end` is the closing brace of the list, or the colon of its clause.
+func (r *rewriter) statements(list []ast.Stmt, end token.Pos) string {
+	if len(list) == 0 {
+		return r.counter(end)
+	}
 	var all strings.Builder
 	for _, one := range list {
 		all.WriteString(r.statement(one) + ";\n")
@@ -95,7 +100,7 @@ func (r *rewriter) opening(n *ast.BlockStmt) string {
 func (r *rewriter) statementAlone(n ast.Stmt) string {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
-		return "{" + r.opening(n) + r.statements(n.List) + r.line(n.Rbrace) + "}"
+		return "{" + r.opening(n) + r.statements(n.List, n.Rbrace) + r.line(n.Rbrace) + "}"
 	case *ast.BranchStmt:
 		if n.Label != nil && n.Tok != token.GOTO {
 			return fmt.Sprint(n.Tok, " __", n.Label)
@@ -137,7 +142,7 @@ func (r *rewriter) clauses(block *ast.BlockStmt) string {
 		} else {
 			text += "case " + strings.Join(values, ", ") + ": "
 		}
-		text += r.statements(clause.Body) + "\n"
+		text += r.statements(clause.Body, clause.Colon) + "\n"
 	}
 	return text + "}"
 }
@@ -180,7 +185,7 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 		if clause.Comm != nil {
 			names = append(names, name)
 		}
-		clauses += label + r.statements(clause.Body) + "\n"
+		clauses += label + r.statements(clause.Body, clause.Colon) + "\n"
 	}
 	first, function := "", "TrySelect"
 	if names != nil {
