@@ -7,6 +7,8 @@ from collections.abc import Iterable
 from types import FrameType
 from typing import NoReturn
 
+import greenlet
+
 import wire
 
 RUNTIME = (os.path.dirname(__file__) + os.sep, wire.__file__, "<")
@@ -57,9 +59,12 @@ def here() -> str:
     return place and f" at {place}"
 
 
-def refuse(what: str, advice: str) -> NoReturn:
+def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:
+    """`asks` has the least value of each setting that the advice names."""
     text = f"{what}{here()}; {advice}"
-    Failure.answer = Failure.answer or {"unsupported": text}
+    if Failure.answer and (scheduler := greenlet.getcurrent().parent):
+        scheduler.switch()  # a loop that catches everything would try again for ever
+    Failure.answer = Failure.answer or {"unsupported": text, **({"asks": asks} if asks else {})}
     raise Stop(text)
 
 

@@ -18,11 +18,12 @@ from .chance import Chance
 from .clock import Clock, duration_text
 from .module_globals import ModuleGlobals
 from .notes import Narrator
-from .parties import Host, Node, NodeParty, StoreParty
+from .parties import Host, Node, NodeParty
 from .places import Failure, Stop, panic
 from .scheduler import Scheduler
 from .state import Dumper
 from .store import Calls, Store, is_ignored
+from .store_party import StoreParty
 
 ANCIENT_S = 100_000
 MEMORY_TICKS_MIN = 4
@@ -137,6 +138,8 @@ class Server(wire.WireServer):
         WireStep.bounds += self.remarks[0]
         WireStep.gaps |= self.remarks[1]
         members = {"state": self.state, **self.party.report()}
+        if Failure.answer:  # the view has caught its refusal
+            raise Stop
         # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
         node: Any = types.SimpleNamespace(report=lambda: members)
         return self.report(Scheduler.host, node)
@@ -278,11 +281,13 @@ class Server(wire.WireServer):
                 enough = middle
             else:
                 too_few = middle
-        advice = f"try --set memory={self.memory + enough}"
+        text = (f"the time stamp in {names} still decides something when it is older than "
+                f"{self.memory_text()}; ")
         if Clock.jumps or enough > far // 2:
-            advice = "if the code only keeps a statistic of it, name that in leave_out"
-        return {"unsupported": f"the time stamp in {names} still decides something when it is "
-                               f"older than {self.memory_text()}; {advice}"}
+            return {"unsupported": text + "if the code only keeps a statistic of it, name that in "
+                                          "leave_out"}
+        return {"unsupported": text + f"try --set memory={self.memory + enough}",
+                "asks": {"memory": self.memory + enough}}
 
 
 def move(old: list[tuple[stamps.Stamp, int]]) -> bool:

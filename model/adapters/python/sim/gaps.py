@@ -1,0 +1,57 @@
+"""Turns whatever a stand-in lacks into a refusal.
+
+An AttributeError or a TypeError would be an error that the code under test can catch, or be blamed
+for, although the real thing has no such error.
+"""
+from collections.abc import Callable
+from typing import Any, NoReturn, TypeVar
+
+from .places import refuse
+
+Kind = TypeVar("Kind", bound=type)
+PROTOCOLS = {f"__{name}__" for name in (
+    "enter exit aenter aexit iter next aiter anext await len getitem setitem delitem contains call"
+).split()}
+
+
+class Gap:
+    """A member that only the real class has. To read, set or delete it is refused."""
+
+    def __init__(self, name: str, advice: str) -> None:
+        self.name, self.advice = name, advice
+
+    def __get__(self, instance: object, _: object = None) -> Any:
+        return self if instance is None else self()
+
+    def __call__(self, *_: object, **__: object) -> NoReturn:
+        refuse(f"{self.name} is used, which its stand-in lacks", self.advice)
+
+    __set__ = __delete__ = __call__
+
+
+def public_names(kind: type) -> set[str]:
+    return {name for name in dir(kind) if not name.startswith("_") or name in PROTOCOLS}
+
+
+def stands_in_for(real: type, advice: str) -> Callable[[Kind], Kind]:
+    """Decorates a class, which then refuses each public member of `real` that it lacks.
+
+    An attribute that only its objects have must be annotated in the class.
+    """
+    def close_gaps(kind: Kind) -> Kind:
+        annotated = {name for base in kind.__mro__ for name in getattr(base, "__annotations__", ())}
+        for name in public_names(real) - public_names(kind) - annotated:
+            setattr(kind, name, Gap(f"{real.__name__}.{name}", advice))
+        return kind
+    return close_gaps
+
+
+def refusal(what: str, advice: str) -> Callable[..., NoReturn]:
+    """Returns a stand-in for a function that cannot be imitated."""
+    return lambda *_, **__: refuse(what, advice)
+
+
+def refuse_options(function: str, options: dict[str, Any], advice: str) -> None:
+    """Refuses the keyword arguments that a stand-in has taken with ** and does not know."""
+    if options:
+        refuse(f"{function} gets the argument {min(options)}, which its stand-in lacks", advice)
