@@ -31,3 +31,6 @@ type Draws struct{}
 
 // BeginDraws takes the numbers of the node's tokens that still exist.
 func BeginDraws([]int) {}
+
+// IsDrawing says whether the goroutine waits for the value of its jitter.
+func (*Goroutine) IsDrawing() bool { return false }
