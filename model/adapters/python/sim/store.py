@@ -40,6 +40,9 @@ class Store:
     def tick(self) -> None:
         """The clock has advanced."""
 
+    def end_step(self) -> None:
+        """A node's step is over. A fake may refuse here what its client has left undone."""
+
     def view(self) -> Json:
         return {}
 
@@ -85,6 +88,7 @@ class Calls:
     open: dict[int, Any] = {}  # the strand or the future that waits for each call
     heard = 0  # the last grant of which the node has heard
     kept: Json = {}  # what a fake's client remembers for the whole node
+    is_first_edition = False  # whether calls and replies must be as in the first traces
 
 
 def need_store(kind: type[Store]) -> Any:
