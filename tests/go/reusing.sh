@@ -58,3 +58,47 @@ END
   rm "$own"/packages/*/programs/*
   prints 'new new new new'
 }
+
+# ends STATUS TEXT COMMAND...: after this command, a build of $module ends so and prints the text.
+ends() {
+  expected=$1 text=$2 status=0
+  shift 2
+  complaint=$("$@" && rewritten go program "$module" 2>&1) || status=$?
+  echo "$complaint"
+  [ "$status" -eq "$expected" ]
+  echo "$complaint" | grep -q "$text"
+}
+
+# It follows check_reuse. Not even root can write past a limit, or below a file.
+check_unwritable_caches() {
+  edit main.go 's/Println("new"/Println("big"/'
+  ends 74 "^Go's cache (.*word.txt/cache) cannot be written: .*not a directory" \
+    export GOCACHE="$module/word.txt/cache"
+  ends 74 'cannot be written: .*file too large' ulimit -f 0
+  ends 74 'cannot be written: .*file too large' ulimit -f 1000 # only the program is larger
+  mv "$own/packages" "$own/aside"
+  ends 74 "^$own cannot be written: .*packages: not a directory" touch "$own/packages"
+  rm "$own/packages"
+  mv "$own/aside" "$own/packages"
+  mv "$own"/rewriter-* "$work"
+  ends 74 'cannot be written: .*file too large' ulimit -f 0
+  mv "$work"/rewriter-* "$own"
+  ends 0 /programs/ export TMPDIR="$module/word.txt" GOTMPDIR="$module/word.txt"
+  echo 'var _ int = "build cache: no space left on device"' >>"$module/main.go"
+  ends 1 'main.go:[0-9]*: cannot use' true
+  edit main.go '/no space/d'
+}
+
+check_killed_build() {
+  edit main.go 's/Println("big"/Println("cut"/'
+  setsid sh "$own/src/scrutineer/rewriter/run" program "$module" >"$work/answer" &
+  until [ -s "$work/answer" ] || [ -n "$(find "$own"/packages/*/temporary -name b001 2>&-)" ]; do
+    kill -0 $!
+    sleep 0.02
+  done
+  kill -s KILL -- -$! || [ -s "$work/answer" ]
+  mkdir "$own/building-1"
+  touch -t 200001010000 "$own/building-1"
+  prints 'cut new new new'
+  [ -z "$(find "$own"/packages/*/temporary "$own" -maxdepth 1 -name '*build*')" ]
+}

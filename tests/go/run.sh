@@ -133,6 +133,8 @@ case $entry in
   reuse)
     own_folder
     check_reuse
+    check_unwritable_caches
+    check_killed_build
     ;;
   programs)
     own_folder

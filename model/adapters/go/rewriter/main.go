@@ -6,6 +6,7 @@
 //	rewriter GO SOURCES draft FOLDER     the text of an adapter
 //
 // SOURCES is a GOPATH with the runtime. The answer is one JSON string, or a text on standard error.
+// The script `run` starts this program, and tells a failure of the cache from one of the code.
 //
 // Rejected: testing/synctest, which hangs on a mutex that is held across a call, and shows no
 // variables; a patched runtime, which is tied to one release of Go.

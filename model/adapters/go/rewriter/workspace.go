@@ -25,6 +25,7 @@ type workspace struct {
 	typed     string // the user's folder, as they have named it
 	folder    string // the same in full
 	path      string
+	temporary string // a folder for all that is not whole yet
 	env       environment
 	tags      string
 	flags     []string // that choose each package's version of the language
@@ -46,19 +47,23 @@ func openWorkspace(goCommand, sources, typed string) *workspace {
 	w := &workspace{goCommand: goCommand, sources: sources, typed: typed,
 		inputs: sha256.New(), standInNames: map[string]map[string]string{}}
 	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
-	variables, all := must(w.run(w.folder, nil, "env", "-json")), map[string]string{}
-	check(json.Unmarshal(variables, &w.env))
-	check(json.Unmarshal(variables, &all))
-	delete(all, "GOGCCFLAGS") // it names a temporary folder
-	w.note(all)
-	w.tags = w.env.tags()
 	prune(filepath.Dir(sources), 30*day, sources)
 	w.path = filepath.Join(sources, "packages", digest([]byte(w.folder+goCommand)))
 	prune(filepath.Dir(w.path), 7*day, w.path)
 	check(os.MkdirAll(filepath.Join(w.path, "programs"), 0o777))
 	w.lock = must(os.Open(w.path))
 	check(syscall.Flock(int(w.lock.Fd()), syscall.LOCK_EX))
+	// A build may be killed at any moment. The next one removes what it has left.
+	w.temporary = filepath.Join(w.path, "temporary")
+	check(os.RemoveAll(w.temporary))
+	check(os.Mkdir(w.temporary, 0o777))
 	check(os.RemoveAll(filepath.Join(w.path, "src")))
+	variables, all := must(w.run(w.folder, nil, "env", "-json")), map[string]string{}
+	check(json.Unmarshal(variables, &w.env))
+	check(json.Unmarshal(variables, &all))
+	delete(all, "GOGCCFLAGS") // it names a new temporary folder each time
+	w.note(all)
+	w.tags = w.env.tags()
 	return w
 }
 
@@ -71,7 +76,11 @@ func prune(folder string, age time.Duration, inUse string) {
 	for _, entry := range entries {
 		info, err := entry.Info()
 		if err == nil && isDigest.MatchString(entry.Name()) && time.Since(info.ModTime()) > age {
-			_ = os.RemoveAll(filepath.Join(folder, entry.Name())) // the next run tries again
+			// Half a folder must not keep its name. After an error, a later run tries again.
+			doomed := filepath.Join(folder, digest([]byte(entry.Name())))
+			_ = os.RemoveAll(doomed)
+			_ = os.Rename(filepath.Join(folder, entry.Name()), doomed)
+			_ = os.RemoveAll(doomed)
 		}
 	}
 }
@@ -79,7 +88,8 @@ func prune(folder string, age time.Duration, inUse string) {
 // run returns the output of Go, or its complaint as an error.
 func (w *workspace) run(folder string, environment []string, words ...string) ([]byte, error) {
 	command := exec.Command(w.goCommand, words...)
-	command.Dir, command.Env = folder, append(os.Environ(), "PWD="+folder, "GOOS=", "GOARCH=")
+	command.Dir, command.Env = folder, append(os.Environ(), "PWD="+folder, "GOOS=", "GOARCH=",
+		"GOTMPDIR="+w.temporary, "TMPDIR="+w.temporary)
 	if os.Getenv("CGO_ENABLED") == "" {
 		command.Env = append(command.Env, "CGO_ENABLED=0")
 	}
@@ -130,9 +140,11 @@ var conflictingLine = regexp.MustCompile(`([^/\s]+\.go:\d+):.*/standin/os"\.File
 // build returns the program. Its name is its digest, since a running check may still start copies
 // of the one before.
 func (p *project) build(isProgram bool) string {
-	last := filepath.Join(p.path, "last")
+	// Go links nothing if the last program is up to date. It would also take half a program for that.
+	last, next := filepath.Join(p.path, "last"), filepath.Join(p.temporary, "next")
+	_ = os.Rename(last, next) // there may be none
 	rewrite(p, isProgram)
-	_, err := p.runInside("build", "-ldflags=-w", "-o", last, p.mainPath)
+	_, err := p.runInside("build", "-ldflags=-w", "-o", next, p.mainPath)
 	line := conflictingLine.FindStringSubmatch(fmt.Sprint(err))
 	if line != nil && p.fileConflict == "" {
 		p.fileConflict = line[1]
@@ -141,6 +153,7 @@ func (p *project) build(isProgram bool) string {
 		fail("%s does not compile on Scrutineer's runtime. If a lock or a timer goes to a package "+
 			"that runs as it is, add %s PACKAGE to the adapter:\n%v", p.typed, rewriteDirective, err)
 	}
+	check(os.Rename(next, last))
 	program := filepath.Join(p.path, "programs", digest(must(os.ReadFile(last))))
 	if err := os.Link(last, program); !os.IsExist(err) {
 		check(err)
