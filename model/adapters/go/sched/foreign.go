@@ -3,11 +3,14 @@
 package sched
 
 import (
+	"errors"
 	"fmt"
+	"net"
 	"reflect"
 	"regexp"
 	"runtime"
 	"strings"
+	"syscall"
 	"unsafe"
 
 	"scrutineer/loggers"
@@ -31,6 +34,23 @@ func Guarded[F any](f F, why string) F {
 		return f
 	}
 	return Refused(f, why)
+}
+
+// Watched stands around what may be a dial of a dependency. It refuses the error of a real one.
+func Watched[F any](f F, why string) F {
+	v := reflect.ValueOf(f)
+	if v.Kind() != reflect.Func || v.IsNil() || v.Type().IsVariadic() || v.Type().NumOut() != 2 {
+		return f
+	}
+	return reflect.MakeFunc(v.Type(), func(arguments []reflect.Value) []reflect.Value {
+		results := v.Call(arguments)
+		err, _ := results[1].Interface().(error)
+		isReal := errors.Is(err, syscall.EMFILE) || errors.As(err, new(*net.DNSError))
+		if isReal && ownGoroutines[realGoroutine()] && me != loader {
+			Refuse(why)
+		}
+		return results
+	}).Interface().(F)
 }
 
 // RefusedType stands around an interface whose method is refused for this type.

@@ -12,6 +12,8 @@ type Site struct {
 	Names   []string // of the variables; one that may change has a leading &
 	Starts  string   // the function that a go statement here names
 	Unlocks bool     // the goroutine born here unlocks what its parent has locked
+
+	TouchesLater bool // after a wait, the statement may go on to touch what others change
 }
 
 func (s *Site) isBefore(other *Site) bool {

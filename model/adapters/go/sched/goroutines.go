@@ -39,7 +39,8 @@ type Goroutine struct {
 	Serves string // the call that it answers
 	// IsFresh says that it has not waited or locked since its birth or its last message. A delay
 	// here would be the same as a delay of that event.
-	IsFresh bool
+	IsFresh    bool
+	hasTouched bool // what others change, since then
 
 	thread    *thread
 	f         func()

@@ -110,6 +110,9 @@ func mayBeDelayed(what string) {
 	g.IsFresh = false
 }
 
+// Touch says that the running goroutine reads or writes something that others change.
+func Touch() { me.hasTouched = true }
+
 // Poll says that the running goroutine has looked at something that others change.
 func Poll() { me.polls++ }
 
