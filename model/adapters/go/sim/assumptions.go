@@ -35,8 +35,12 @@ func (p *program) assumptions() []string {
 			"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
 				"first four timers")
 	}
-	all = append(all,
-		"maps are walked in the order of their keys, and random numbers are fixed",
+	chance := "maps are walked in the order of their keys, random ids never collide, and other " +
+		"random numbers are fixed"
+	if hasTicks() {
+		chance += " but for jitter"
+	}
+	all = append(all, chance,
 		"a dial succeeds, and but for max_delays, the open calls of a node fail together",
 		"it decides nothing which slices share an array, or what a pending defer has evaluated")
 	add(!sched.IsClockExact, "a timeout is a long pause, after which short timers fire first")

@@ -65,7 +65,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	if sched.Live.IsOver() || !l.hasBegun && !begins {
 		return nil
 	} else if r.Type == "tick" {
-		sched.Live.Now += sched.Tick
+		l.tick()
 		return nil
 	} else if hasTicks() && !begins {
 		l.prepareStep()
@@ -118,7 +118,9 @@ func (p *program) begin(node int) {
 		sched.Initialise()
 		l.Node, hasStarted = p.start(host), true
 	})
-	sched.Settle()
+	if sched.Settle(); g.IsDrawing() { // it goes on in the next step
+		return
+	}
 	for k := 0; !hasStarted && g.Calls == "" && !sched.Live.IsOver() && k < roundsMax; k++ {
 		if t := sched.Earliest(); t != nil && !hasTicks() { // a constructor may sleep
 			sched.Live.Now = t.When

@@ -75,6 +75,7 @@ func (p *program) keepsHandler(r *request, handler *sched.Goroutine) bool {
 }
 
 func (p *program) replay(history []*request) {
+	defer sched.UnmarkBlocks(sched.MarkedBlocks()) // these blocks have run for earlier requests
 	for _, r := range history {
 		p.apply(r, true, false)
 	}

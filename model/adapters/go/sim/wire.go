@@ -236,7 +236,7 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 	case sched.Live.Unsupported != "":
 		return append(appendAsks(appendMember(text, "unsupported", sched.Live.Unsupported)), '}')
 	case sched.Live.Panic != "":
-		text = appendMember(text, "panic", sched.Live.Panic)
+		text = appendRan(appendMember(text, "panic", sched.Live.Panic))
 	default:
 		text = appendRan(appendTokens(p.appendEffects(append(text, p.report...), done), done))
 	}
