@@ -69,12 +69,14 @@ ends() {
   echo "$complaint" | grep -q "$text"
 }
 
+use_small_cache() { export GOCACHE="$work/cache" && ulimit -f 1; }
+
 # It follows check_reuse. Not even root can write past a limit, or below a file.
 check_unwritable_caches() {
   edit main.go 's/Println("new"/Println("big"/'
-  ends 74 "^Go's cache (.*word.txt/cache) cannot be written: .*not a directory" \
+  ends 74 "^Go's cache cannot be written: .*word.txt: not a directory" \
     export GOCACHE="$module/word.txt/cache"
-  ends 74 'cannot be written: .*file too large' ulimit -f 0
+  ends 74 "^Go's cache.* cannot be written: .*ile too large; GOCACHE" use_small_cache
   ends 74 'cannot be written: .*file too large' ulimit -f 1000 # only the program is larger
   mv "$own/packages" "$own/aside"
   ends 74 "^$own cannot be written: .*packages: not a directory" touch "$own/packages"
