@@ -20,12 +20,13 @@ type analysis struct {
 	isShadowed map[token.Pos]bool    // local variables, by their declaration
 	isReplaced map[types.Object]bool // by sim.Replace
 	usesStore  bool
+	sharing    *sharing // only while the code is rewritten
 }
 
 func analyse(p *project) *analysis {
 	a := &analysis{p, map[*types.Package]bool{}, map[types.Object]bool{},
 		map[types.Object]*ast.BlockStmt{}, map[types.Object]bool{}, map[token.Pos]bool{},
-		map[types.Object]bool{}, false}
+		map[types.Object]bool{}, false, nil}
 	for _, one := range p.packages {
 		a.isSource[one.types] = true
 		for _, file := range one.files {
@@ -265,6 +266,10 @@ func (a *analysis) callWaits(call *ast.CallExpr) bool {
 	}
 	if a.isSource[f.Pkg()] {
 		return false
+	}
+	// Beside a store, a draw of jitter waits for its value.
+	if a.usesStore && hasName("math/rand math/rand/v2 crypto/rand", f.Pkg().Path()) {
+		return true
 	}
 	// A dependency may serve a port, or call the user's code through an interface.
 	if path := f.Pkg().Path(); !a.isStandard(path) && !loggers.Has(path, false) {

@@ -88,6 +88,7 @@ func withoutSystem(text, ownPath string) string {
 		done = n.End()
 		return false
 	}
+	isDial := dialsIn(parsed)
 	ast.Inspect(parsed, func(n ast.Node) bool {
 		if address, ok := n.(*ast.UnaryExpr); ok && address.Op == token.AND {
 			if made, ok := address.X.(*ast.CompositeLit); ok {
@@ -105,6 +106,10 @@ func withoutSystem(text, ownPath string) string {
 			return put(n, "__s.Guarded(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
 				"and calls %s.%s; add %s %s to the adapter, or use sim.Replace", ownPath,
 				path.Base(importPath), name, rewriteDirective, ownPath))
+		} else if isDial[n] {
+			return put(n, "__s.Watched(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
+				"and dials; add %s %s to the adapter, or use sim.Replace", ownPath, rewriteDirective,
+				ownPath))
 		}
 		return true
 	})

@@ -62,6 +62,7 @@ func rewrite(p *project, isProgram bool) {
 	r := &rewriter{analysis: analyse(p), usedStandIns: map[string]bool{},
 		twins: map[string]int{}, kept: map[ast.Node]string{}}
 	r.hiddenMethods, p.coverage = r.refusedMethods(), coverage{}
+	r.sharing = newSharing(r.analysis)
 	entry := "__s.Run(__main)"
 	if !isProgram {
 		r.adapter = r.findAdapter()

@@ -29,6 +29,7 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	} else if r.waits(head(n)) {
 		before += r.at(n.Pos(), head(n)) + "; "
 	}
+	before += r.sharing.before(n)
 	switch n := n.(type) {
 	case *ast.EmptyStmt:
 		return gotoLabels + before
