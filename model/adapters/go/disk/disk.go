@@ -68,6 +68,7 @@ type Place struct {
 func Find(name string) (Place, error) {
 	sched.Admit()
 	sched.Poll()
+	sched.Touch()
 	at := Place{Inode: Root}
 	if name == "" {
 		return at, syscall.ENOENT
@@ -113,9 +114,20 @@ func Changed(verb, name string) {
 	AfterChange(what)
 }
 
+// Fails comes before each operation that changes or syncs the disk. It returns `number` if the
+// search lets the operation fail, which then changes nothing.
+func Fails(verb, name string, number syscall.Errno) error {
+	if sched.Fails(sched.WriteFault, verb, name) {
+		return number
+	}
+	return nil
+}
+
 // MissFolder notes that a file could not be made for want of its folder.
 func MissFolder(file string) {
-	if missedFolders == nil {
+	if sched.Live.HasHadTrouble { // the code may have failed to make it
+		return
+	} else if missedFolders == nil {
 		missedFolders = map[string]string{}
 	}
 	missedFolders[path.Dir(file)] = sched.Callers()

@@ -85,6 +85,7 @@ func Len(of any) int {
 		return v.Len()
 	}
 	Poll()
+	Touch()
 	c := channelOf(v)
 	if c == nil || c.timer != nil && HasSynchronousTimers {
 		return 0
@@ -119,6 +120,7 @@ func Close(of any) {
 		panic(runtimeError("close of closed channel"))
 	}
 	c.isClosed = true
+	Touch()
 	for c.wake(true) != nil || c.wake(false) != nil {
 	}
 }

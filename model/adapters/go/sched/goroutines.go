@@ -6,10 +6,8 @@
 package sched
 
 import (
-	"fmt"
 	"sort"
 	"strings"
-	"syscall"
 	"time"
 	"unsafe"
 )
@@ -17,10 +15,15 @@ import (
 // A Life is all that happens between a start of the program and its crash.
 type Life struct {
 	Now         time.Duration // since the start
-	Panic       string        // if one of these two is set, nothing runs any more
+	Panic       string        // if one of these three is set, nothing runs any more
+	Exit        string        // that is no bug
 	Unsupported string
-	Held        []*Goroutine // the delayed goroutines, oldest first
-	BoundOfView string       // what Compared has met outside a step
+	Advice      string // what follows the Panic in a report
+	// HasHadTrouble says that a write or a dial has failed, or a signal has come. An exit is then meant.
+	HasHadTrouble bool
+	Ignored       Signals
+	Held          []*Goroutine // the delayed goroutines, oldest first
+	BoundOfView   string       // what Compared has met outside a step
 	Step
 
 	all          []*Goroutine // by the place of their birth, then by age
@@ -30,38 +33,44 @@ type Life struct {
 	closures     map[unsafe.Pointer]Frame
 	companions   map[unsafe.Pointer]any
 	replacements map[string]any
+	listeners    []listener
 	isEnding     bool
+	hasSucceeded bool // the exit has the status 0
 }
 
 // A Goroutine is one goroutine of the rewritten code.
 type Goroutine struct {
 	Calls  string // the call whose reply it waits for
 	Serves string // the call that it answers
-	// IsFresh says that it has not waited or locked since its birth or its last message. A delay
-	// here would be the same as a delay of that event.
-	IsFresh    bool
-	hasTouched bool // what others change, since then
+
+	// A fresh goroutine has not waited or locked since its birth or its last message. A delay here
+	// is the same as a delay of that event, unless it has touched what others change.
+	IsFresh, hasTouched bool
 
 	thread    *thread
 	f         func()
 	born      *Site
 	birthStep int // 0 for the start
 	locks     []*RWMutex
-	visits    []*Site // where it has had a choice in this step
-	step      int     // of the visits
-	cause     string  // what has woken it, for the trail
+	cause     string // what has woken it, for the trail
+	setsUp    bool
+
+	visits, furtherVisits []*Site // where it has had a choice in this step
+	step                  int     // of the visits
+	repeatsIn             int     // the step in which it is one of many runs of a timer's function
 
 	// What it waits for.
-	isParked bool
-	on       *Mark
-	lock     *RWMutex
-	reads    bool // it wants `lock` for reading
-	cases    []*Case
-	chosen   int
-	sleep    *Timer
+	isParked    bool
+	on          *Mark
+	lock        *RWMutex
+	reads       bool // it wants `lock` for reading
+	isUntouched bool // it has come to `lock` fresh, and had touched nothing
+	cases       []*Case
+	chosen      int
+	sleep       *Timer
 
-	turns, polls                         int // since it last waited
-	isResting, isDone, isDead, hasLocked bool
+	turns, polls              int // since it last waited
+	isResting, isDone, isDead bool
 }
 
 // A thread is a real goroutine. Threads are used again, since a new stack takes long to grow.
@@ -108,7 +117,7 @@ func Outside(f func()) {
 
 // Go is the go statement. The variables are what the goroutine takes along.
 func Go(f func(), site *Site, variables ...any) {
-	if site.Unlocks {
+	if Touch(); site.Unlocks {
 		me.handOverLocks()
 	}
 	g := Spawn(site, func() {
@@ -145,11 +154,6 @@ func Spawn(site *Site, f func()) *Goroutine {
 	return g
 }
 
-func spawnCallback(t *Timer) *Goroutine { return Spawn(t.Site, t.f) }
-
-// MainReturns is deferred first in the function main of package main.
-func MainReturns() {}
-
 func (t *thread) serve() {
 	ownGoroutines[realGoroutine()] = true
 	// Only runtime.Goexit leaves the loop.
@@ -177,77 +181,6 @@ func (g *Goroutine) run() {
 	}()
 	if !Live.isEnding {
 		g.f()
-	}
-}
-
-// notePanic ends the life. Call it from the deferred function that has recovered the panic.
-func notePanic(cause any) {
-	if _, isOurs := cause.(killed); isOurs || Live.isEnding || Live.IsOver() {
-		return
-	}
-	Live.end("panic: " + textOfPanic(cause))
-}
-
-// The cause's own Error or String method may take a lock.
-func textOfPanic(cause any) (text string) {
-	Outside(func() { text = fmt.Sprint(cause) })
-	return text
-}
-
-// Survive notes a panic that a server has recovered. Call it from the deferred function.
-func Survive(cause any) {
-	Bound("a handler panics, and its server recovers: " + textOfPanic(cause) + " at " + Callers())
-}
-
-// end takes the last words of the process. They are no finding if the simulation has caused them.
-func (l *Life) end(text string) {
-	switch {
-	case strings.Contains(text, "interface conversion: net.") &&
-		strings.Contains(text, ", not *net."):
-		l.Unsupported = Callers() + ": a listener or a connection has only the methods of its " +
-			"interface here; put another function in the place of this one with sim.Replace"
-	case strings.Contains(text, syscall.EMFILE.Error()):
-		l.Unsupported = Callers() + ": code that runs as it is has asked for a real file or socket " +
-			"(" + text + "); name its package with //scrutineer:rewrite, or use sim.Replace"
-	default:
-		l.Panic = text + " at " + Callers()
-	}
-}
-
-// Recovered stands around each recover, so that no goroutine outlives its life.
-func Recovered(cause any) any {
-	if _, isOurs := cause.(killed); isOurs {
-		panic(cause)
-	}
-	return cause
-}
-
-// IsOver says whether the life has ended by itself.
-func (l *Life) IsOver() bool { return l.Panic != "" || l.Unsupported != "" || Intrusion != "" }
-
-// Exit ends the life as the end of the process would.
-func Exit(why string) { stop(why, Live.end) }
-
-// Refuse ends the life because the code needs something that we do not simulate.
-func Refuse(what string) {
-	if where := Callers(); where != "" {
-		what = where + ": " + what
-	}
-	stop(what, func(text string) { Live.Unsupported = text })
-}
-
-func stop(text string, note func(string)) {
-	if me == loader {
-		failToLoad(text)
-	}
-	if !Live.IsOver() && !Live.isEnding {
-		note(text)
-	}
-	if me == outside {
-		panic(killed{})
-	}
-	for {
-		Park(nil)
 	}
 }
 
@@ -286,6 +219,7 @@ func (g *Goroutine) Wake(cause string) {
 
 // WakeAll wakes the goroutines that wait on the mark.
 func WakeAll(on *Mark) {
+	Touch()
 	for _, g := range Live.all {
 		if g.on == on {
 			g.Wake("")
@@ -295,6 +229,7 @@ func WakeAll(on *Mark) {
 
 // WakeOne wakes one of them, if there is any.
 func WakeOne(on *Mark) {
+	Touch()
 	if g := first(func(g *Goroutine) bool { return g.on == on }); g != nil {
 		g.Wake("")
 	}
@@ -358,6 +293,7 @@ func Settle() (hasRun bool) {
 			break
 		}
 		wasResting := g.isResting
+		beginObserving()
 		g.resume()
 		hasRun, hasNews = true, hasNews || !wasResting || !g.isResting
 		if Watching {

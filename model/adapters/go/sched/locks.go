@@ -31,12 +31,16 @@ func (m *RWMutex) blockers(reads bool) []*Goroutine {
 // Take is Lock or RLock.
 func (m *RWMutex) Take(reads bool) {
 	g := me
+	if g == outside && Live.way.FurtherChoice > 0 {
+		Live.seen.taken = append(Live.seen.taken, m)
+	}
 	if g == outside || Live.isEnding {
 		return
 	}
+	isUntouched := g.IsFresh && !g.hasTouched
 	mayBeDelayed("lock")
 	for !m.Try(reads) {
-		g.lock, g.reads = m, reads
+		g.lock, g.reads, g.isUntouched = m, reads, isUntouched
 		Park(&m.mark)
 		g.lock = nil
 	}
@@ -49,11 +53,13 @@ func (m *RWMutex) Try(reads bool) bool {
 		return true
 	}
 	Poll()
+	Touch()
 	if len(m.blockers(reads)) > 0 {
 		return false
 	}
+	g.observe()
 	m.isWritten, m.owners = !reads, append(m.owners, g)
-	g.locks, g.hasLocked = append(g.locks, m), true
+	g.locks = append(g.locks, m)
 	return true
 }
 
@@ -63,8 +69,10 @@ func (m *RWMutex) Give(reads bool) {
 		return
 	}
 	if len(m.owners) == 0 || m.isWritten == reads {
-		Exit("fatal error: sync: unlock of unlocked mutex")
+		abort("fatal error: sync: unlock of unlocked mutex")
 	}
+	me.observe()
+	Live.seen.guarding = Without(Live.seen.guarding, m)
 	owner := m.owners[0]
 	for _, g := range m.owners {
 		if g == me {
@@ -86,8 +94,9 @@ func (g *Goroutine) handOverLocks() {
 	g.locks = nil
 }
 
-// WaitsForFirstLock says whether the goroutine waits for a lock, and has never had one.
-func (g *Goroutine) WaitsForFirstLock() bool { return g.lock != nil && !g.hasLocked }
+// WaitsForFirstLock says whether the goroutine waits for a lock, and has done nothing else that it
+// could not as well do later.
+func (g *Goroutine) WaitsForFirstLock() bool { return g.lock != nil && g.isUntouched }
 
 // deadlock describes a cycle; it is empty if there is none.
 func deadlock() string {

@@ -186,8 +186,10 @@ func Restorer[T any](global *T) func() {
 func runUntil(isDone func() bool) {
 	for Settle(); !isDone(); Settle() {
 		next := Earliest()
-		if Live.IsOver() {
-			failToLoad(Live.Panic + Live.Unsupported + Intrusion)
+		if Live.hasSucceeded {
+			os.Exit(0)
+		} else if Live.IsOver() {
+			failToLoad(Live.Exit + Live.Panic + Live.Unsupported + Intrusion)
 		} else if next == nil {
 			failToLoad("fatal error: all goroutines are asleep")
 		}

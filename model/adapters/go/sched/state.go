@@ -108,6 +108,10 @@ func (d *dumper) roots(packages []Package) {
 		replacement := Live.replacements[key]
 		d.member("("+key+")", reflect.ValueOf(&replacement).Elem())
 	}
+	d.listeners()
+	if Live.HasHadTrouble {
+		d.put(`"(a failure or a signal has come)":true,`)
+	}
 	for _, p := range packages {
 		for _, global := range p.Globals {
 			if !LeftOut[global.Name] {

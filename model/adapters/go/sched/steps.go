@@ -9,20 +9,33 @@ import (
 
 // Step is what the current event has met.
 type Step struct {
-	Choices int      // in how many other ways it could have gone so far
-	Bounds  []string // what was cut
-	Trail   []string // what has happened, while Watching
+	Choices        int      // in how many other ways it could have gone so far
+	FurtherChoices int      // see delays.go
+	Writes, Dials  int      // that could have failed
+	Failure        string   // the one that has
+	Bounds         []string // what was cut
+	Trail          []string // what has happened, while Watching
 	Draws
 
-	births   []*Site
-	choice   int // the way that it is to take, from 1 on
-	number   int // 0 for the start
-	turnsMax int // 0: no limit
+	births    []*Site
+	callbacks []*Site
+	way       Way
+	seen      observation
+	number    int // 0 for the start
+	turnsMax  int // 0: no limit
+}
+
+// A Way says how a step is to differ from the usual one. The numbers count from 1.
+type Way struct {
+	Choice, FurtherChoice int
+	Fault                 Fault
+	FaultAt               int
+	CountsFaults          bool // a replay need not
 }
 
 // BeginStep begins the next event of a node. The start is the first.
-func BeginStep(isStart bool, choice int) {
-	Live.Step = Step{choice: choice, number: Live.number + 1, turnsMax: 20000}
+func BeginStep(isStart bool, way Way) {
+	Live.Step = Step{way: way, number: Live.number + 1, turnsMax: 20000}
 	if isStart {
 		Live.number = 0
 	}
@@ -53,65 +66,13 @@ func Choose(n int) int {
 	if Live.number == 0 || Live.isEnding || n < 2 {
 		return 0
 	}
-	way := Live.choice - Live.Choices
+	way := Live.way.Choice - Live.Choices
 	Live.Choices += n - 1
 	if way < 0 || way >= n {
 		return 0
 	}
 	return way
 }
-
-// A loop that polls comes to the same place hundreds of times in a step.
-const visitsMax = 2
-
-func choose(n int, site *Site) int {
-	g := me
-	if g == outside || Live.number == 0 {
-		return 0
-	}
-	if g.step != Live.number {
-		g.step, g.visits = Live.number, g.visits[:0]
-	}
-	// A loop starts a goroutine for each peer, and each may be the late one.
-	if site == g.site() && g.visitsOf(site) >= visitsMax {
-		return 0
-	}
-	g.visits = append(g.visits, site)
-	return Choose(n)
-}
-
-func (g *Goroutine) visitsOf(site *Site) (count int) {
-	for _, one := range g.visits {
-		if one == site {
-			count++
-		}
-	}
-	return count
-}
-
-func (g *Goroutine) hold(note string) {
-	g.isParked, Live.Held = true, append(Live.Held, g)
-	Say(note)
-}
-
-// Release lets a delayed goroutine go on.
-func (g *Goroutine) Release() {
-	Live.Held = Without(Live.Held, g)
-	g.Wake("after its delay")
-}
-
-// A delay inside a lock would only let the others wait for that lock.
-func mayBeDelayed(what string) {
-	g := me
-	if !g.IsFresh && len(g.locks) == 0 && choose(2, g.site()) == 1 {
-		g.hold(g.name() + " is delayed before the " + what + " at " + g.Where())
-		Park(nil)
-	}
-	g.IsFresh = false
-}
-
-// Touch says that the running goroutine reads or writes something that others change.
-func Touch() { me.hasTouched = true }
 
 // Poll says that the running goroutine has looked at something that others change.
 func Poll() { me.polls++ }

@@ -139,12 +139,40 @@ func Callers() string {
 		if strings.HasSuffix(frame.File, ".pb.go") { // a generated stub
 			continue
 		}
-		for _, p := range Packages {
+		if p := packageOf(frame.File); p != nil {
 			line := fmt.Sprintf("%s%s:%d", p.ShortFolder, path.Base(frame.File), frame.Line)
-			if path.Dir(frame.File) == p.Folder && (lines == nil || lines[len(lines)-1] != line) {
+			if lines == nil || lines[len(lines)-1] != line {
 				lines = append(lines, line)
 			}
 		}
 	}
 	return strings.Join(lines, ", called from ")
+}
+
+// packageOf returns nil unless the file is rewritten.
+func packageOf(file string) *Package {
+	for i := range Packages {
+		if path.Dir(file) == Packages[i].Folder {
+			return &Packages[i]
+		}
+	}
+	return nil
+}
+
+// innermostFrame returns the innermost call of rewritten code, or of a function with this prefix.
+func innermostFrame(prefix string) runtime.Frame {
+	counters := make([]uintptr, 64)
+	frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
+	for {
+		frame, more := frames.Next()
+		isNamed := prefix != "" && strings.HasPrefix(frame.Function, prefix)
+		if !more || isNamed || packageOf(frame.File) != nil {
+			return frame
+		}
+	}
+}
+
+// IsCalledBy says whether a function with this prefix stands between the user's code and here.
+func IsCalledBy(prefix string) bool {
+	return strings.HasPrefix(innermostFrame(prefix).Function, prefix)
 }

@@ -41,8 +41,12 @@ func (p *program) assumptions() []string {
 		chance += " but for jitter"
 	}
 	all = append(all, chance,
-		"a dial succeeds, and but for max_delays, the open calls of a node fail together",
+		"but for max_delays, the open calls of a node fail together",
+		"no goroutine is delayed between two atomic accesses, or under a lock once it has changed "+
+			"the view there",
 		"it decides nothing which slices share an array, or what a pending defer has evaluated")
+	add(assumedOfExits() != "", assumedOfExits())
+	add(build.HasFiles, "a write that fails writes nothing")
 	add(!sched.IsClockExact, "a timeout is a long pause, after which short timers fire first")
 	add(build.HasServers,
 		"a handler does not learn that its caller has gone, and TLS refuses nobody")

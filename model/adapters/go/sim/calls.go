@@ -148,7 +148,9 @@ func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, e
 		sched.Park(nil)
 	}
 	// A late reply is dropped if the context has ended, so it cannot stand for a delay after it.
-	c.goroutine.Calls, c.goroutine.IsFresh = "", c.context == nil
+	if c.goroutine.Calls = ""; c.context == nil {
+		c.goroutine.Refresh()
+	}
 	if c.reply != nil {
 		return c.reply, nil
 	}
@@ -190,7 +192,7 @@ func (l *life) endCall(c *openCall, reply *message) {
 }
 
 func (l *life) send(dest int, body []byte, what string) {
-	if dest == sched.Node {
+	if sched.Touch(); dest == sched.Node {
 		l.deliver(dest, parseBody(body))
 		return
 	}

@@ -27,8 +27,9 @@ func (l *life) passTime() {
 	open := append([]*openCall(nil), l.calls...)
 	shows := func(t *sched.Timer) bool {
 		t.Fire()
-		return sched.Settle() && (sched.Live.IsOver() || len(sched.Live.Held) != held ||
-			l.hasSentBeyond(open) || l.view().text != view)
+		hasRun := sched.Settle()
+		return len(sched.Live.Held) != held ||
+			hasRun && (sched.Live.IsOver() || l.hasSentBeyond(open) || l.view().text != view)
 	}
 	last, begin := "", sched.Live.Now
 	for round := 1; ; round++ {
@@ -152,17 +153,20 @@ func (p *program) pauseIn(r *request, sent []sentMessage) (why string) {
 		p.replay(p.history)
 	}()
 	// The same race has another number under the other clock.
-	other := *r
-	choices := 0
-	for other.Choice = 0; other.Choice <= choices; other.Choice++ {
+	choices, further := 0, 0
+	for k := 0; k <= choices+further; k++ {
+		other := *r
+		if other.Choice, other.furtherChoice = k, 0; k > choices {
+			other.Choice, other.furtherChoice = 0, k-choices
+		}
 		history := append(p.exactHistory[:len(p.exactHistory):len(p.exactHistory)], &other)
 		p.replay(history)
 		if live.visible(live.sent) == expected {
 			p.exactHistory = history
 			return ""
 		}
-		if other.Choice == 0 && r.Choice > 0 {
-			choices = sched.Live.Choices
+		if k == 0 && r.Choice+r.furtherChoice > 0 {
+			choices, further = sched.Live.Choices, sched.Live.FurtherChoices
 		}
 	}
 	p.exactHistory = nil
@@ -172,7 +176,7 @@ func (p *program) pauseIn(r *request, sent []sentMessage) (why string) {
 // visible returns what the others and the properties see of a step.
 func (l *life) visible(sent []sentMessage) string {
 	if sched.Live.IsOver() {
-		return sched.Live.Panic
+		return sched.Live.Panic + sched.Live.Exit
 	}
 	parts := map[string]bool{l.view().text: true}
 	for _, one := range sent {

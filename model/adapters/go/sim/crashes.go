@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"sort"
 	"strings"
-	"syscall"
 
 	"scrutineer/disk"
 	"scrutineer/sched"
@@ -53,13 +52,18 @@ func (l *life) mount(tree any) {
 	}
 }
 
-func (l *life) diskText(loss disk.Loss) []byte {
+func (l *life) ownDiskText() []byte {
 	own := []byte("null")
 	if l.Disk != nil {
 		read("Disk", func() { own = encode(nil, reflect.ValueOf(l.Disk()), true) })
 	} else if l.disk != nil { // the start has not returned yet
 		own, _ = json.Marshal(l.disk)
 	}
+	return own
+}
+
+func (l *life) diskText(loss disk.Loss) []byte {
+	own := l.ownDiskText()
 	var files []string
 	for name, content := range loss.Image() {
 		value := []byte("true")
@@ -110,16 +114,9 @@ func withoutDisk(points []crashPoint, text []byte) (others []crashPoint) {
 	return others
 }
 
-// A first start that dies for want of a file, such as its settings, is no finding.
-func refuseMissingFile() {
-	if l := sched.Live; strings.Contains(l.Panic, syscall.ENOENT.Error()) {
-		l.Unsupported = l.Panic + "; the disk starts empty, so let the adapter write that file"
-	}
-}
-
 // The wire has one disk for a crash between two steps, so the milder losses are crash points.
 func (l *life) endDiskStep() {
-	if disk.EndStep(); !disk.LosesPower || sched.Live.IsOver() {
+	if disk.EndStep(); !disk.LosesPower || sched.Live.IsOver() && sched.Live.Exit == "" {
 		return
 	}
 	what := ""

@@ -60,7 +60,8 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	l := live
 	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
 	begins := !l.hasBegun && (r.Type == "start" && !hasTicks() || r.Name == "begin")
-	sched.BeginStep(begins, r.Choice)
+	sched.BeginStep(begins, sched.Way{Choice: r.Choice, FurtherChoice: r.furtherChoice,
+		Fault: r.Fail, FaultAt: r.At, CountsFaults: !isReplay})
 	sched.BeginDraws(r.Taken)
 	if sched.Live.IsOver() || !l.hasBegun && !begins {
 		return nil
@@ -79,12 +80,14 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	case begins:
 		p.begin(sched.Node)
 		if l.isFirst {
-			refuseMissingFile()
+			refuseEndAtFirstStart()
 		}
 	case r.Src == storeName:
 		l.takeStoreReply(r.Call, r.Body)
 	case r.Type == "deliver":
 		handler = l.deliver(r.node, r.message)
+	case strings.HasPrefix(r.Name, "(SIG"):
+		sched.Raise(strings.Trim(r.Name, "()"))
 	default:
 		l.take(r.Name)
 	}
@@ -93,6 +96,8 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	sched.EndStep(len(l.addresses) - 1)
 	if sched.SetVerbose(false); watches {
 		sched.Live.Trail = sched.Unwatch()
+	} else if sched.Live.Failure != "" && p.explains {
+		sched.Live.Trail = []string{sched.Live.Failure}
 	}
 	return handler
 }
@@ -115,6 +120,7 @@ func (p *program) begin(node int) {
 	}
 	hasStarted := false
 	g := sched.Spawn(starts, func() {
+		sched.SetsUp()
 		sched.Initialise()
 		l.Node, hasStarted = p.start(host), true
 	})

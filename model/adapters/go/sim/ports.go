@@ -155,6 +155,24 @@ func (p Packet) body(route string) []byte {
 	return append(encode(body, reflect.ValueOf(p.Envelope), false), "},"...)
 }
 
+// Dial comes before a new connection. Its error is the context's, or a net.Error.
+func Dial(ctx context.Context, address string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	peer := numberOf(address)
+	if peer == sched.Node || !sched.Fails(sched.DialFault, "dial", address) {
+		return nil
+	}
+	host, port := split(address)
+	ip := net.ParseIP(host)
+	if peer >= 0 {
+		ip = TCPAddress(peer).IP
+	}
+	return &net.OpError{Op: "dial", Net: "tcp", Addr: &net.TCPAddr{IP: ip, Port: port},
+		Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
+}
+
 // Exchange sends a request, and waits for the response. Its error is the context's, or a net.Error.
 func Exchange(ctx context.Context, protocol, address string, request Packet) (Received, error) {
 	peer := Number(address)
@@ -198,6 +216,7 @@ func (l *life) answer(src int, m *message) {
 	if src == sched.Node {
 		own = l.openCall(m.key(src))
 	}
+	sched.ForgetTouches()
 	port.server.Answer(ctx, Received{src, m}, func(p Packet) {
 		if s.isCut {
 			l.sendReply(src, m, failure(`"cut":true,`, "connection reset"))

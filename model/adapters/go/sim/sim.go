@@ -7,6 +7,7 @@ package sim
 import (
 	"fmt"
 	"reflect"
+	"runtime"
 	"strings"
 
 	"scrutineer/sched"
@@ -40,6 +41,7 @@ func Main(name string, start func(Host) Node, leaveOut ...string) {
 	for _, one := range leaveOut {
 		sched.LeftOut[one] = true
 	}
+	_, sched.AdapterFile, _, _ = runtime.Caller(1)
 	serve(&program{name: name, start: start, leaveOut: leaveOut})
 }
 

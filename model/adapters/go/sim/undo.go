@@ -60,10 +60,13 @@ func (p *program) keepsHandler(r *request, handler *sched.Goroutine) bool {
 		}
 		handler = p.apply(r, r.Replay, p.explains && !r.Replay)
 	}
-	// Copies of a call would pile up without end.
+	// Copies of a call would pile up without end. Those that are delayed have max_delays as a bound.
+	if handler.IsHeld() {
+		return true
+	}
 	waiting := 0
 	for _, g := range sched.Goroutines() {
-		if g.Serves != "" {
+		if g.Serves != "" && !g.IsHeld() {
 			waiting++
 		}
 	}

@@ -29,21 +29,25 @@ type request struct {
 	Nodes                       []string
 	Settings, Disk, Body        json.RawMessage
 	Choice, At, Edition         int
-	Fail                        string
+	Fail                        sched.Fault
 	Taken                       []int
 	Files                       []string
 	Replay, Explain             bool
 
-	node    int // that starts, or has sent
-	disk    any
-	message *message
-	key     string // of the call
-	hash    uint64 // of all but Replay
+	node          int // that starts, or has sent
+	disk          any
+	message       *message
+	key           string // of the call
+	hash          uint64 // of all but Replay
+	usualHash     uint64 // of all but Replay and Choice
+	furtherChoice int    // see withOwnChoice
 }
 
 // after returns a hash of a history that ends with this request.
-func (r *request) after(history uint64) uint64 {
-	return (history<<23 | history>>41 ^ r.hash) * 0x9e3779b97f4a7c15
+func (r *request) after(history uint64) uint64 { return mixed(history, r.hash) }
+
+func mixed(first, second uint64) uint64 {
+	return (first<<23 | first>>41 ^ second) * 0x9e3779b97f4a7c15
 }
 
 type settings struct {
@@ -72,7 +76,8 @@ type program struct {
 	disk         []byte
 	reportBounds []string // what the report has cut
 	keptWays     map[uint64]bool
-	exactHistory []*request // see pauseIn; nil after a pause
+	firstChoices map[uint64]int // how many come before the further ones, by usualWay
+	exactHistory []*request     // see pauseIn; nil after a pause
 }
 
 func serve(p *program) {
@@ -119,8 +124,10 @@ func parseRequest(line []byte) *request {
 		r.key = r.message.key(r.node)
 	}
 	hash := fnv.New64a()
-	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, r.Choice, string(r.Disk), string(r.Body),
-		r.Fail, r.At, r.Taken)
+	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, string(r.Disk), string(r.Body), r.Fail, r.At,
+		r.Taken)
+	r.usualHash = hash.Sum64()
+	fmt.Fprint(hash, r.Choice)
 	r.hash = hash.Sum64()
 	return r
 }
@@ -150,6 +157,7 @@ func (p *program) hello(r *request) []byte {
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
+	p.firstChoices = map[uint64]int{}
 	p.takeTimeAndChance(r)
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
@@ -187,12 +195,16 @@ func (p *program) answer(r *request) []byte {
 		return p.store.answer(r)
 	}
 	p.goBack()
+	r = p.withOwnChoice(r)
 	forgetBlocks()
 	var done effects
 	// A reply that no call waits for runs no code.
 	if r.message == nil || !r.message.isReply || live.awaitedCall(r.key) != nil {
 		done.isKept = p.stepWithTrial(r)
 		done.Step, p.isAhead = sched.Live.Step, !done.isKept
+		if !r.Replay {
+			p.rememberChoices(r, done.Step)
+		}
 		// A step that is taken back may have written a file twice, and a crash may come in between.
 		for _, point := range live.crashPoints {
 			if done.isKept || point.sent == 0 {
@@ -236,7 +248,9 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 	case sched.Live.Unsupported != "":
 		return append(appendAsks(appendMember(text, "unsupported", sched.Live.Unsupported)), '}')
 	case sched.Live.Panic != "":
-		text = appendRan(appendMember(text, "panic", sched.Live.Panic))
+		text = appendRan(appendMember(text, "panic", sched.Live.Panic+sched.Live.Advice))
+	case sched.Live.Exit != "":
+		text = appendRan(p.appendExit(text, done))
 	default:
 		text = appendRan(appendTokens(p.appendEffects(append(text, p.report...), done), done))
 	}
@@ -270,6 +284,9 @@ func (p *program) describe() {
 	sched.HasMetUnsafePointer = false
 	p.report = fmt.Appendf(nil, `"view":%s,"disk":%s,`, v.text, p.disk)
 	p.report = appendMember(p.report, "inputs", p.inputs(v))
+	if signals := sched.AwaitedSignals(); signals != nil {
+		p.report = appendMember(append(p.report, ','), "signals", signals)
+	}
 	p.report = append(append(p.report, `,"state":`...), sched.State()...)
 	if sched.HasMetUnsafePointer {
 		p.reportBounds = append(p.reportBounds, "the state lacks what an unsafe pointer leads to")
@@ -301,8 +318,11 @@ func (p *program) appendEffects(text []byte, done effects) []byte {
 		text = closed(text, ']')
 	}
 	text = appendCrashPoints(text, done.crashPoints, p.disk, &step)
-	if step.Choices > 0 {
-		text = append(text, `,"choices":`+strconv.Itoa(step.Choices)...)
+	if choices := step.Choices + step.FurtherChoices; choices > 0 {
+		text = append(text, `,"choices":`+strconv.Itoa(choices)...)
+	}
+	if step.Writes+step.Dials > 0 {
+		text = fmt.Appendf(text, `,"faults":{"write":%d,"dial":%d}`, step.Writes, step.Dials)
 	}
 	if len(step.Bounds) > 0 {
 		text = appendMember(append(text, ','), "bound", strings.Join(step.Bounds, "; "))

@@ -27,6 +27,7 @@ func (s *scope) Done() <-chan struct{} { return s.done }
 
 func (s *scope) Err() error {
 	sched.Poll()
+	sched.Touch()
 	return s.err
 }
 

@@ -65,13 +65,36 @@ func OfDialer(d *net.Dialer) dialer { return dialer{d} }
 
 func (dialer) Dial(network, peer string) (net.Conn, error) { return Dial(network, peer) }
 
-func (dialer) DialContext(_ context.Context, network, peer string) (net.Conn, error) {
-	return Dial(network, peer)
+func (dialer) DialContext(ctx context.Context, network, peer string) (net.Conn, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, &net.OpError{Op: "dial", Net: network, Addr: address(peer), Err: ended{err}}
+	} else if strings.HasPrefix(network, "udp") { // such a dial asks nobody
+		return connection{address(peer)}, nil
+	} else if err := sim.Dial(ctx, peer); err != nil {
+		return nil, err
+	}
+	return connection{address(peer)}, nil
+}
+
+// ended is the error of a dial whose context has ended.
+type ended struct{ cause error }
+
+func (e ended) Is(other error) bool { return other == e.cause }
+func (e ended) Timeout() bool       { return e.cause == context.DeadlineExceeded }
+func (e ended) Temporary() bool     { return e.Timeout() }
+
+func (e ended) Error() string {
+	if e.Timeout() {
+		return "i/o timeout"
+	}
+	return "operation was canceled"
 }
 
 type connection struct{ peer address }
 
-func Dial(_, peer string) (net.Conn, error) { return connection{address(peer)}, nil }
+func Dial(network, peer string) (net.Conn, error) {
+	return dialer{}.DialContext(context.Background(), network, peer)
+}
 
 func DialTimeout(network, peer string, _ time.Duration) (net.Conn, error) {
 	return Dial(network, peer)
@@ -81,7 +104,7 @@ func (c connection) Read(bytes []byte) (int, error) { return c.Write(bytes) }
 
 func (connection) Write([]byte) (int, error) {
 	sched.Refuse("the bytes of a connection are not simulated; let the adapter replace the " +
-		"function that sends (sim.Replace) by one that uses sim.Call")
+		"function that sends (sim.Replace) by one that uses sim.Call, or rpc.NewClient for a codec")
 	return 0, nil
 }
 

@@ -77,6 +77,9 @@ func OpenFile(name string, flags int, _ fs.FileMode) (*File, error) {
 	}
 	at, err := disk.Find(name)
 	creates := flags&os.O_CREATE != 0
+	if !creates && at.Inode == nil {
+		refuseSystemFile(name)
+	}
 	switch {
 	case err == syscall.ENOENT && creates && name != "":
 		disk.MissFolder(name)
@@ -84,9 +87,7 @@ func OpenFile(name string, flags int, _ fs.FileMode) (*File, error) {
 	case at.Inode == nil && !creates:
 		err = syscall.ENOENT
 	case at.Inode == nil:
-		at.Inode = &disk.Inode{IsLog: isLeftOut(at.Name)}
-		at.Put(at.Inode)
-		disk.Changed("creates", name)
+		at.Inode, err = create(name, at)
 	case creates && flags&os.O_EXCL != 0:
 		err = syscall.EEXIST
 	case at.IsFolder() && (creates || flags&syscall.O_ACCMODE != os.O_RDONLY):
@@ -98,6 +99,18 @@ func OpenFile(name string, flags int, _ fs.FileMode) (*File, error) {
 		return nil, failure("open", name, err)
 	}
 	return &File{name: name, inode: at.Inode, flags: flags}, nil
+}
+
+func create(name string, at disk.Place) (*disk.Inode, error) {
+	n := &disk.Inode{IsLog: isLeftOut(at.Name)}
+	if !n.IsLog {
+		if err := disk.Fails("create", name, syscall.ENOSPC); err != nil {
+			return nil, err
+		}
+	}
+	at.Put(n)
+	disk.Changed("creates", name)
+	return n, nil
 }
 
 func isLeftOut(name string) bool {
@@ -128,6 +141,9 @@ func truncate(name string, n *disk.Inode, size int64) error {
 	} else if size < 0 {
 		return syscall.EINVAL
 	} else if size != int64(len(n.Data)) && !n.IsLog {
+		if err := disk.Fails("truncate", name, syscall.EIO); err != nil {
+			return err
+		}
 		n.Data = resized(name, n.Data, size)
 		disk.Changed("truncates", name)
 	}
@@ -183,7 +199,7 @@ func (f *File) ReadAt(into []byte, offset int64) (int, error) {
 		return 0, err
 	}
 	n := f.content()
-	if f.name == "/dev/stdin" {
+	if sched.Touch(); f.name == "/dev/stdin" {
 		sched.Refuse("os.Stdin is not supported: let the adapter make the node without its console")
 	} else if n.IsLog {
 		sched.Refuse(f.name + " is read, but what a logger writes, or a file that is left out, is " +
@@ -203,7 +219,9 @@ func (f *File) WriteString(text string) (int, error) {
 	if f.flags&os.O_APPEND != 0 {
 		f.offset = int64(len(f.content().Data))
 	}
-	if f.store(text, f.offset) {
+	if isStored, err := f.store(text, f.offset); err != nil {
+		return 0, err
+	} else if isStored {
 		f.offset += int64(len(text))
 	}
 	return len(text), nil
@@ -218,13 +236,14 @@ func (f *File) WriteAt(data []byte, offset int64) (int, error) {
 		return 0, err
 	} else if offset < 0 {
 		return 0, failure("writeat", f.name, errors.New("negative offset"))
+	} else if _, err := f.store(string(data), offset); err != nil {
+		return 0, err
 	}
-	f.store(string(data), offset)
 	return len(data), nil
 }
 
 // store returns false for the console and for a log.
-func (f *File) store(text string, offset int64) bool {
+func (f *File) store(text string, offset int64) (isStored bool, _ error) {
 	n, end := f.inode, offset+int64(len(text))
 	if n != nil && sched.IsLogging() {
 		n.IsLog = true
@@ -233,10 +252,12 @@ func (f *File) store(text string, offset int64) bool {
 		if sched.Verbose && f.name != os.DevNull {
 			_, _ = Real(&File{name: f.name}).WriteString(text) // nobody needs a line that is lost
 		}
-		return false
+		return false, nil
 	}
-	if text == "" {
-		return true
+	if sched.Touch(); text == "" {
+		return true, nil
+	} else if err := disk.Fails("write", f.name, syscall.ENOSPC); err != nil {
+		return false, failure("write", f.name, err)
 	} else if end > int64(len(n.Data)) {
 		n.Data = resized(f.name, n.Data, end)
 	}
@@ -244,7 +265,7 @@ func (f *File) store(text string, offset int64) bool {
 		n.Sync()
 	}
 	disk.Changed("writes", f.name)
-	return true
+	return true, nil
 }
 
 func (f *File) Seek(offset int64, whence int) (int64, error) {
@@ -265,11 +286,13 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 
 func (f *File) Sync() error {
 	err := f.check("sync", anyAccess)
-	if err == nil && f.inode != nil && !f.inode.IsLog && disk.LosesPower {
+	if err != nil || f.inode == nil || f.inode.IsLog {
+		return err
+	} else if err = disk.Fails("sync", f.name, syscall.EIO); err == nil && disk.LosesPower {
 		f.inode.Sync()
 		disk.Changed("syncs", f.name)
 	}
-	return err
+	return failure("sync", f.name, err)
 }
 
 func (f *File) Truncate(size int64) error {

@@ -8,7 +8,7 @@ import (
 	"scrutineer/sched"
 )
 
-func Exit(status int) { sched.Exit(fmt.Sprintf("os.Exit(%d)", status)) }
+func Exit(status int) { sched.ExitWith(status) }
 
 // Copies of the program must answer alike.
 func Getpid() int { return 1000 + sched.Node }

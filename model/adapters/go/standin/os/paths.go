@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -41,10 +42,14 @@ func describe(name string, n *disk.Inode) fs.FileInfo {
 func (i information) Name() string { return i.name }
 func (i information) Size() int64  { return i.size }
 func (i information) IsDir() bool  { return i.isFolder }
-func (information) Sys() any       { return nil }
+
+func (information) Sys() any {
+	refuseForUser("a file has no owner or number here")
+	return nil
+}
 
 func (information) ModTime() time.Time {
-	sched.Bound("the code reads the time of a file, which is always 1970")
+	refuseForUser("a file has no time here")
 	return time.Unix(0, 0).UTC()
 }
 
@@ -55,9 +60,27 @@ func (i information) Mode() fs.FileMode {
 	return 0o600
 }
 
+// Loggers and metrics decide nothing, and a file server does without the time of a file.
+func refuseForUser(gap string) {
+	if !sched.IsLoading() && !sched.IsLogging() && !sched.IsCalledBy("net/http.") {
+		sched.Refuse(gap + "; put another function in the place of this one with sim.Replace")
+	}
+}
+
+var systemFile = regexp.MustCompile(`^/(proc|sys)/|^/dev/(u?random|zero|null|tty|std|fd/)|` +
+	`^/etc/(hostname|hosts|machine-id|resolv\.conf)$`)
+
+// refuseSystemFile takes a file that is missing, though every real machine may have it.
+func refuseSystemFile(name string) {
+	if path.IsAbs(name) && systemFile.MatchString(path.Clean(name)) {
+		refuseForUser("the disk in memory lacks the system's " + name)
+	}
+}
+
 func stat(operation, name string) (fs.FileInfo, error) {
 	at, err := disk.Existing(name)
 	if err != nil {
+		refuseSystemFile(name)
 		return nil, failure(operation, name, err)
 	}
 	return describe(name, at.Inode), nil
@@ -76,6 +99,9 @@ func Mkdir(name string, _ fs.FileMode) error {
 	if err == nil && at.Inode != nil {
 		err = syscall.EEXIST
 	} else if err == nil {
+		err = disk.Fails("make the folder", name, syscall.ENOSPC)
+	}
+	if err == nil {
 		at.Put(disk.NewFolder())
 		disk.Changed("makes the folder", name)
 	}
@@ -132,7 +158,10 @@ func Remove(name string) error {
 	at, err := disk.Existing(name)
 	if err == nil && (len(at.Entries) > 0 || at.Folder == nil) {
 		err = syscall.ENOTEMPTY
-	} else if err == nil {
+	} else if err == nil && !at.IsLog {
+		err = disk.Fails("remove", name, syscall.EIO)
+	}
+	if err == nil {
 		at.Put(nil)
 		disk.Changed("removes", name)
 	}
@@ -145,8 +174,14 @@ func RemoveAll(name string) error {
 	if err == syscall.ENOENT {
 		return nil
 	}
+	var first error // as the real one, it removes what it can
 	for k, names := 0, at.Names(); err == nil && k < len(names); k++ {
-		err = RemoveAll(name + "/" + names[k])
+		if failed := RemoveAll(name + "/" + names[k]); first == nil {
+			first = failed
+		}
+	}
+	if first != nil {
+		return first
 	}
 	return Remove(name)
 }
@@ -168,6 +203,8 @@ func Rename(old, fresh string) error {
 		err = syscall.ENOTDIR
 	case from.Folder == nil || strings.HasPrefix(path.Clean("/"+fresh), path.Clean("/"+old)+"/"):
 		err = syscall.EINVAL
+	case !from.IsLog && disk.Fails("rename", old, syscall.ENOSPC) != nil:
+		err = syscall.ENOSPC
 	default:
 		from.Put(nil)
 		to.Put(from.Inode)

@@ -94,7 +94,11 @@ func roundTrip(ctx context.Context, r *http.Request) (*http.Response, error) {
 	if sent.Host == "" {
 		sent.Host = r.URL.Host
 	}
-	received, err := sim.Exchange(ctx, protocol, net.JoinHostPort(r.URL.Hostname(), port),
+	address := net.JoinHostPort(r.URL.Hostname(), port)
+	if err := sim.Dial(ctx, address); err != nil {
+		return nil, err
+	}
+	received, err := sim.Exchange(ctx, protocol, address,
 		sim.Packet{Name: sent.name(), Shown: shown(text, sent.Method, sent.URI), Envelope: sent})
 	if err != nil {
 		return nil, err

@@ -35,6 +35,10 @@ func OfServer(s *http.Server) server { return server{s} }
 func (s server) running() *running { return sched.Companion[running](s.Server) }
 
 func (s server) Serve(listener net.Listener) error {
+	if s.ConnContext != nil {
+		sched.Refuse("a server has no connections here, so it cannot call ConnContext; let the " +
+			"adapter make the server without it")
+	}
 	r := s.running()
 	if r.handler = s.Handler; r.handler == nil {
 		r.handler = http.DefaultServeMux
@@ -83,7 +87,7 @@ func (s server) Shutdown(ctx context.Context) error {
 	r := s.running()
 	r.Stop(false)
 	for _, f := range r.onShutdown {
-		sched.Spawn(onShutdown, f)
+		sched.GoLater(onShutdown, f)
 	}
 	return r.Drain(ctx)
 }

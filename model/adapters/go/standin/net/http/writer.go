@@ -2,9 +2,11 @@ package http
 
 import (
 	"bufio"
+	"io"
 	"net"
 	"net/http"
 	"strconv"
+	"time"
 
 	"scrutineer/sched"
 )
@@ -98,6 +100,15 @@ func (w *writer) sendAll(hasReturned bool) {
 	}
 	w.send(sent, status)
 }
+
+// These serve a ResponseController. The network may lose any response, with a deadline or without.
+func (*writer) SetReadDeadline(time.Time) error  { return nil }
+func (*writer) SetWriteDeadline(time.Time) error { return nil }
+func (*writer) EnableFullDuplex() error          { return nil }
+
+func (w *writer) WriteString(text string) (int, error) { return w.Write([]byte(text)) }
+
+func (w *writer) ReadFrom(r io.Reader) (int64, error) { return io.Copy(struct{ io.Writer }{w}, r) }
 
 func (*writer) CloseNotify() <-chan bool { return nil }
 

@@ -1,18 +1,63 @@
-// Package signal delivers no signal: a node ends only by a crash.
+// Package signal lets the search send the signals that the code listens for.
 package signal
 
 import (
 	"context"
 	"os"
 
-	standin "scrutineer/standin/context"
+	"scrutineer/sched"
+	contexts "scrutineer/standin/context"
 )
 
-func Notify(chan<- os.Signal, ...os.Signal) {}
-func Stop(chan<- os.Signal)                 {}
-func Ignore(...os.Signal)                   {}
-func Reset(...os.Signal)                    {}
+func Notify(c chan<- os.Signal, signals ...os.Signal) {
+	if c == nil {
+		panic("os/signal: Notify using nil channel")
+	}
+	sched.Listen(c, sched.SignalsOf(signals))
+}
 
-func NotifyContext(parent context.Context, _ ...os.Signal) (context.Context, context.CancelFunc) {
-	return standin.WithCancel(parent)
+func Stop(c chan<- os.Signal) {
+	if c != nil {
+		sched.Unlisten(c, sched.AllSignals)
+	}
+}
+
+func Reset(signals ...os.Signal) { sched.Unlisten(nil, sched.SignalsOf(signals)) }
+
+func Ignore(signals ...os.Signal) {
+	Reset(signals...)
+	sched.Live.Ignored |= sched.SignalsOf(signals)
+}
+
+func Ignored(one os.Signal) bool { return sched.Live.Ignored&sched.SignalsOf([]os.Signal{one}) != 0 }
+
+// From Go 1.26 on, this is the cause of a context that a signal has ended.
+type received string
+
+func (r received) Error() string     { return string(r) + " signal received" }
+func (received) Is(other error) bool { return other == context.Canceled }
+
+var site = &sched.Site{Where: "signal.NotifyContext", Names: []string{"context", "signals"}}
+
+func NotifyContext(parent context.Context, signals ...os.Signal,
+) (context.Context, context.CancelFunc) {
+	ctx, cancel := contexts.WithCancelCause(parent)
+	c := make(chan os.Signal, 1)
+	Notify(c, signals...)
+	sched.Spawn(site, func() {
+		frame := sched.Enter()
+		defer frame.Leave()
+		frame.At(site, &ctx, &c)
+		signal := sched.In[os.Signal](c)
+		if sched.Select(signal.Case, sched.In(ctx.Done()).Case) > 0 {
+			return
+		} else if sched.Build.Toolchain >= 26 {
+			cancel(received(signal.Value().String()))
+		}
+		cancel(nil)
+	})
+	return ctx, sched.Closure(func() {
+		cancel(nil)
+		Stop(c)
+	}, site, &ctx, &c)
 }

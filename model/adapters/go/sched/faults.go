@@ -1,0 +1,50 @@
+// Writes and dials that fail.
+
+package sched
+
+import (
+	"strings"
+	"syscall"
+)
+
+// A Fault is a kind of operation that may fail, by its name on the wire.
+type Fault string
+
+const (
+	WriteFault Fault = "write"
+	DialFault  Fault = "dial"
+)
+
+// AdapterFile is the path of the file that calls sim.Main.
+var AdapterFile string
+
+// SetsUp says that the running goroutine runs the adapter's start.
+func SetsUp() { me.setsUp = true }
+
+// Fails counts an operation that may fail, and says whether it does. `what` is for a trace.
+func Fails(kind Fault, what ...string) bool {
+	if !Live.way.CountsFaults && Live.way.Fault != kind || me == outside || me == loader ||
+		Live.isEnding || IsLogging() || me.setsUp && innermostFrame("").File == AdapterFile {
+		return false
+	}
+	count := &Live.Writes
+	if kind == DialFault {
+		count = &Live.Dials
+	}
+	if *count++; kind != Live.way.Fault || *count != Live.way.FaultAt {
+		return false
+	}
+	Live.HasHadTrouble = true
+	Live.Failure = me.name() + " fails to " + strings.Join(what, " ") + " at " + Callers()
+	Say(Live.Failure)
+	return true
+}
+
+func quotesFailure(text string) bool {
+	for _, number := range []syscall.Errno{syscall.ENOSPC, syscall.EIO, syscall.ECONNREFUSED} {
+		if strings.Contains(text, number.Error()) {
+			return true
+		}
+	}
+	return false
+}
