@@ -134,7 +134,8 @@ func (r *rewriter) at(place token.Pos, code ast.Node) string {
 		r.kept[e] = r.newRange()
 		hidden = append(hidden, "*"+r.kept[e]+".Cleared()")
 	}
-	return "__f.At(" + r.site(place, r.live(r.function, place), "", hidden...) + ")"
+	more := r.sharing.ofSite(place, r.function.body)
+	return "__f.At(" + r.site(place, r.live(r.function, place), more, hidden...) + ")"
 }
 
 // noting returns an expression in the head of a statement, with its own At if it may wait.
