@@ -234,7 +234,7 @@ def cleans_up(seen):
 
 
 def draws(seen):
-    seen.extend([round(random.uniform(1, 3), 3), uuid.uuid4().hex, uuid.uuid4().hex,
+    seen.extend([float(f"{random.uniform(1, 3):.2f}"), uuid.uuid4().hex, uuid.uuid4().hex,
                  secrets.token_hex(4), random.randrange(10**6), random.getrandbits(32)])
 
 

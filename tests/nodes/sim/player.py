@@ -47,6 +47,12 @@ class Player:
         self.tick(ticks)
         return self.input("wake")
 
+    def finish_work(self):
+        """Lets the threads that are held up go on."""
+        while "worker" in self.last.get("inputs", []) + self.last.get("due", []):
+            self.input("worker")
+        return self.last
+
     def reply(self, body, call="c1", **members):
         return self.ask("deliver", src="store", call=call, body=body, **members)
 

@@ -31,6 +31,7 @@ class Time(Case):
         self.node.hello(case="sleeps")
         first = self.node.start()
         self.assertEqual((first["inputs"], first.get("due")), (["begin"], None))
+        first.pop("ran")
         self.assertEqual(self.node.tick(5), first)
 
     def test_a_tick_runs_no_timer(self):
@@ -56,6 +57,7 @@ class Time(Case):
                 self.node.begin(case, memory=3)
                 self.node.wake(), self.node.wake()
                 self.assertRegex(self.node.wake()["unsupported"], "`began`.* 3s; .*memory=9$")
+                self.assertEqual(self.node.last["asks"], {"memory": 9})
                 self.node.begin(case, memory=9)
                 self.assertEqual([self.node.wake()["view"]["seen"] for _ in range(9)],
                                  [[]] * 8 + [["late"]])
@@ -159,9 +161,10 @@ class State(Case):
 
 class Threads(Case):
     def test_the_primitives_of_threading(self):
-        self.node.begin("synchronises")
+        self.node.begin("synchronises"), self.node.finish_work()
         self.assertEqual(self.seen(), [False, "a", "b", False])
-        self.node.wake(), self.node.wake()
+        for _ in range(2):
+            self.node.wake(), self.node.finish_work()
         self.assertEqual(self.seen()[4:], ["main", False, False, True, 3])
         self.assertNotIn("bound", self.node.last)
 
@@ -172,10 +175,13 @@ class Threads(Case):
         self.assertEqual(self.seen(), ["b", "a"])
 
     def test_asyncio(self):
-        answers = [self.node.begin("runs_asyncio"), self.node.wake(), self.node.wake()]
+        def begin():
+            return self.node.begin("runs_asyncio") and self.node.finish_work()
+
+        answers = [begin(), self.node.wake(), self.node.wake()]
         self.assertEqual(self.seen(), ["job", 2, "timeout", "ended"])
         self.assertEqual([one.get("bound") for one in answers], [None] * 3)
-        self.assertEqual([self.node.begin("runs_asyncio"), self.node.wake()], answers[:2])
+        self.assertEqual([begin(), self.node.wake()], answers[:2])
 
     def test_a_call_fails_times_out_or_returns_under_one_name(self):
         call = [{"dest": "store", "call": "c1", "body": {"type": "Ask"}}]

@@ -1,24 +1,78 @@
-"""The stand-ins for `random`, `secrets`, `os.urandom` and `uuid`.
+"""The stand-ins for `random`, `secrets`, `os.urandom`, `uuid`, and what names a machine.
 
-A real generator would never repeat a state. So a draw is near the middle of its range, and a token
-depends only on the node, the thread, and how many tokens the step has drawn.
+A real generator would never repeat a state. So a draw is near the middle of its range, where each
+node has a value of its own. tokens.py makes the values that are meant to be unique, and jitter.py
+follows those that become durations. What a generator with a fixed seed gives depends on that seed,
+and not on the node.
 """
 import hashlib
 import os
+import platform
 import random
+import secrets
+import socket
+import sys
 import uuid
+from collections.abc import Callable, Sequence
+from types import FrameType
 from typing import Any
 
+from . import jitter, stamps, tokens
+from .clock import Clock
+from .exits import Life
+from .places import owner_of
 from .scheduler import Scheduler
+from .tokens import Tokens, noise
 
 NARROW = 16  # a wider range may serve as an id, so the nodes draw different numbers from it
+SEEDED_TOKENS = 4  # a generator with a fixed seed cycles through so many
+SHARED: Any = getattr(random, "_inst")  # behind the functions of `random`
+real_randrange: Any = random.Random.randrange
+real_choice: Any = random.Random.choice
+real_choices: Any = random.Random.choices
+real_sample: Any = random.Random.sample
 
 
 class Chance:
-    node = 0
+    is_importing = True
+    import_has_drawn = False  # then each node needs an import of its own
+    open_draws: list[jitter.Draw] = []  # of an import
+    # For edition 1, in which a token depends on the node, the thread and the step's earlier ones.
     tokens_in_step = 0
     cycle = 1  # the setting `tokens`
     turn = 0  # where in that cycle the node is; a part of the state
+
+
+def is_plain() -> bool:
+    """Says whether to draw as edition 1 does. So do the store and the first import."""
+    if Chance.is_importing and not Chance.import_has_drawn:
+        Chance.import_has_drawn = is_in_users_import(sys._getframe(1))
+    return Life.edition == 1 or Tokens.node == 0
+
+
+def is_in_users_import(frame: FrameType | None) -> bool:
+    while frame and frame.f_code.co_name != "<module>":
+        if frame.f_globals.get("__package__") == __package__ and frame.f_globals is not globals():
+            return False  # a store sets itself up
+        frame = frame.f_back
+    return frame is not None and owner_of(frame.f_code.co_filename) == "user"
+
+
+def set_seed(generator: Any, a: object = None, version: int = 2) -> None:
+    vars(generator).pop("_fixed", None)
+    if a is not None and stamps.distance_of(a) is None:
+        generator._fixed = noise(a), 0  # the seed, and the number of its next token
+
+
+def seed_of(generator: object) -> int | None:
+    fixed = getattr(generator, "_fixed", None)
+    return fixed[0] if fixed else None
+
+
+def next_seeded(generator: Any) -> tuple[int, int]:
+    key: tuple[int, int] = generator._fixed
+    generator._fixed = key[0], (key[1] + 1) % SEEDED_TOKENS
+    return key
 
 
 def end_of_range() -> int:
@@ -26,39 +80,181 @@ def end_of_range() -> int:
     return 0 if Scheduler.current is Scheduler.outside else Scheduler.host.choose(3)
 
 
-def fraction(_: object = None) -> float:
-    return (0.5 + Chance.node * 2**-40, 0.0, 1 - 2**-40)[end_of_range()]
+def with_range(low: int, high: int, value: float) -> Any:
+    if Clock.jumps or low == high:  # among peers, any timer may fire at any time
+        return value
+    draw = jitter.Draw(low, high, value)
+    if Chance.is_importing:
+        Chance.open_draws.append(draw)
+    return jitter.number(draw, isinstance(value, int))
 
 
-def below(_: object, bound: int) -> int:
+def can_try_all(generator: object, count: int) -> bool:
+    return (1 < count <= jitter.FEW and not Clock.jumps and seed_of(generator) is None
+            and Scheduler.current is not Scheduler.outside)
+
+
+def fraction(generator: object) -> Any:
+    if is_plain():
+        return (0.5 + Tokens.node * 2**-40, 0.0, 1 - 2**-40)[end_of_range()]
+    seed = seed_of(generator)
+    own = Tokens.node * 2**-13 if seed is None else seed % 2**20 * 2**-30
+    return with_range(0, 1, (0.5 + own, own * 2**-20, 1 - 2**-40 - own * 2**-20)[end_of_range()])
+
+
+def below(generator: object, bound: int) -> int:
     if bound < 2:
         return 0
-    return ((bound // 2 + Chance.node * (bound > NARROW)) % bound, 0, bound - 1)[end_of_range()]
+    seed = None if is_plain() else seed_of(generator)
+    if bound >= tokens.WIDE and not is_plain():
+        return wide_number(generator, 0, bound)
+    own = Tokens.node if seed is None else seed % (bound // 4 + 1)
+    return ((bound // 2 + own * (bound > NARROW)) % bound, 0, bound - 1)[end_of_range()]
 
 
-def next_token() -> tuple[int, int, int, int]:
+def wide_number(generator: object, start: int, width: int) -> int:
+    if seed_of(generator) is None:
+        return tokens.new_number(start, width)
+    return tokens.number_of(next_seeded(generator), start, width)
+
+
+def randrange(generator: object, start: Any, stop: Any = None, step: Any = 1) -> Any:
+    start, stop = (0, start) if stop is None and step == 1 else (start, stop)
+    start, stop = jitter.plain(start), jitter.plain(stop)
+    if is_plain() or not type(start) is type(stop) is type(step) is int or step < 1:
+        return real_randrange(generator, start, stop, step)
+    count = -((start - stop) // step)
+    if count >= tokens.WIDE and step == 1:
+        return wide_number(generator, start, count)
+    if can_try_all(generator, count):
+        return jitter.one_of(range(start, stop, step))
+    value = real_randrange(generator, start, stop, step)
+    return value if count >= tokens.WIDE else with_range(start, start + (count - 1) * step, value)
+
+
+def are_letters(population: Any) -> bool:
+    if isinstance(population, str):
+        return len(population) >= 4
+    return (isinstance(population, (list, tuple)) and len(population) >= 10
+            and all(isinstance(one, str) and len(one) == 1 for one in population))
+
+
+def letter(generator: Any, letters: Sequence[str]) -> str:
+    if seed_of(generator) is None:
+        return tokens.new_letter(letters)
+    if not Tokens.seeded_letters:
+        next_seeded(generator)
+    Tokens.seeded_letters += 1
+    return letters[noise(generator._fixed, Tokens.seeded_letters) % len(letters)]
+
+
+def choice(generator: object, seq: Any) -> Any:
+    if not is_plain():
+        if are_letters(seq):
+            return letter(generator, seq)
+        if can_try_all(generator, len(seq)):
+            return seq[jitter.one_of(range(len(seq)))]
+    return real_choice(generator, seq)
+
+
+def choices(generator: object, population: Any, weights: Any = None, *, cum_weights: Any = None,
+            k: int = 1) -> Any:
+    if not is_plain() and weights is None and cum_weights is None and are_letters(population):
+        return [letter(generator, population) for _ in range(k)]
+    return real_choices(generator, population, weights, cum_weights=cum_weights, k=k)
+
+
+def sample(generator: object, population: Any, k: int, *, counts: Any = None) -> Any:
+    if is_plain() or counts or not are_letters(population) or not 0 <= k <= len(population):
+        return real_sample(generator, population, k, counts=counts)
+    left = list(population)
+    return [left.pop(left.index(letter(generator, left))) for _ in range(k)]
+
+
+def plain_token() -> tuple[int, int, int, int]:
     Chance.tokens_in_step += 1
     Chance.turn = (Chance.turn + 1) % Chance.cycle
-    return Chance.node, Scheduler.current.number, Chance.tokens_in_step, Chance.turn
+    return Tokens.node, Scheduler.current.number, Chance.tokens_in_step, Chance.turn
 
 
 def token_bytes(count: int) -> bytes:
-    return hashlib.shake_128(repr(next_token()).encode()).digest(count)
+    if is_plain():
+        return hashlib.shake_128(repr(plain_token()).encode()).digest(count)
+    return tokens.new_bytes(count)
 
 
-def bits(count: int) -> int:
-    return int.from_bytes(token_bytes((count + 7) // 8), "big") >> -count % 8
+def randbytes(generator: object, n: int) -> bytes:
+    if is_plain():
+        return token_bytes(n)[::1 if isinstance(generator, random.SystemRandom) else -1]
+    if seed_of(generator) is None:
+        return tokens.new_bytes(n)
+    return hashlib.shake_128(repr(next_seeded(generator)).encode()).digest(n)
+
+
+def bits(generator: object, k: int) -> int:
+    if is_plain():
+        return int.from_bytes(token_bytes((k + 7) // 8), "big") >> -k % 8
+    return below(generator, 1 << k)
 
 
 def new_uuid(*_: object, **__: object) -> uuid.UUID:
-    """Begins with the node and the thread, so that a trace shows whose token it is."""
-    return uuid.UUID("{:02x}{:02x}{:02x}{:02x}".format(*(n % 256 for n in next_token())) + "0" * 24,
-                     version=4)
+    if is_plain():
+        head = "".join(f"{number % 256:02x}" for number in plain_token())
+        return uuid.UUID(head + "0" * 24, version=4)
+    return uuid.UUID(bytes=tokens.new_bytes(16))
+
+
+def by_node(real: Callable[..., Any], own: Callable[..., Any]) -> Callable[..., Any]:
+    return lambda *args: real(*args) if is_plain() else own(*args)
+
+
+def machine_stand_ins() -> list[tuple[Any, str, Any]]:
+    real_uname, real_pid, real_platform = os.uname, os.getpid, platform.uname
+    inherited, variable = os.environ.get("HOSTNAME"), type(os.environ).__getitem__
+
+    def name(given: str = "") -> str:
+        return given or Scheduler.host.name
+
+    def uname() -> os.uname_result:
+        system, _, *rest = real_uname()
+        return os.uname_result((system, name(), *rest))  # type: ignore[arg-type]
+
+    def fresh_platform() -> Any:
+        setattr(platform, "_uname_cache", None)
+        return real_platform()
+
+    def pid() -> int:
+        # Loggers and pools ask for it too, which is no reason to import anything again.
+        if Chance.is_importing and owner_of(sys._getframe(1).f_code.co_filename) != "user":
+            return real_pid()
+        return real_pid() if is_plain() else 1000 + Tokens.node
+
+    def environment(self: Any, key: str) -> Any:
+        if key == "HOSTNAME" and self._data.get(b"HOSTNAME") == (inherited and inherited.encode()):
+            return variable(self, key) if is_plain() else name()
+        return variable(self, key)
+
+    return [(socket, "gethostname", by_node(socket.gethostname, name)),
+            (socket, "getfqdn", by_node(lambda given="": given or socket.gethostname(), name)),
+            (os, "uname", by_node(real_uname, uname)), (platform, "uname", fresh_platform),
+            (os, "getpid", pid), (type(os.environ), "__getitem__", environment),
+            (uuid, "getnode", by_node(lambda: 2 << 40, lambda: (2 << 40) + Tokens.node))]
 
 
 def stand_ins() -> list[tuple[Any, str, Any]]:
-    methods = {"random": fraction, "_randbelow": below, "getrandbits": lambda _, count: bits(count)}
-    return [*((kind, name, method) for kind in (random.Random, random.SystemRandom)
-              for name, method in methods.items()),
-            (random, "random", fraction), (random, "getrandbits", bits),
-            (os, "urandom", token_bytes), (uuid, "uuid1", new_uuid), (uuid, "uuid4", new_uuid)]
+    def set_state(generator: Any, state: Any) -> None:
+        vars(generator).update(_fixed=state)
+
+    draws = {"random": fraction, "_randbelow": below, "getrandbits": bits, "randrange": randrange,
+             "randbytes": randbytes, "choice": choice, "choices": choices, "sample": sample}
+    methods: dict[str, Any] = {**draws, "seed": set_seed, "setstate": set_state,
+                               "getstate": lambda generator: vars(generator).get("_fixed")}
+    system = getattr(secrets, "_sysrand")
+    return [*((random.Random, name, one) for name, one in methods.items()),
+            *((random.SystemRandom, name, one) for name, one in draws.items()),
+            *((random, name, one.__get__(SHARED)) for name, one in methods.items()
+              if name != "_randbelow"),
+            (secrets, "choice", choice.__get__(system)),
+            (secrets, "randbits", bits.__get__(system)), (os, "urandom", token_bytes),
+            (os, "getrandom", lambda size, flags=0: token_bytes(size)),
+            (uuid, "uuid1", new_uuid), (uuid, "uuid4", new_uuid), *machine_stand_ins()]

@@ -4,13 +4,18 @@ import bisect
 import collections
 import contextlib
 import contextvars
+import functools
+import signal
 from collections.abc import Callable
 from typing import Any
 
+from . import signals
 from .clock import monotonic
+from .exits import Life, excuse_of, judge
 from .places import Stop, panic
 from .scheduler import (Alarm, Scheduler, Strand, alarms_after, block, count_turn, lowest_free,
                         spawn, wake)
+from .workers import hand_back, hand_over
 
 # These bases are Any, because the code needs private members that their stubs lack.
 BaseLoop: Any = asyncio.BaseEventLoop
@@ -18,7 +23,23 @@ PythonTask: Any = getattr(asyncio.tasks, "_PyTask")  # the dump can read it
 PythonFuture: Any = getattr(asyncio.futures, "_PyFuture")
 
 
+class Unread:
+    """The tasks that have failed, and whose exception nobody has asked for yet."""
+
+    tasks: list["Task"] = []
+
+    @classmethod
+    def remaining(cls) -> list["Task"]:
+        cls.tasks = [task for task in cls.tasks if task._log_traceback]
+        return cls.tasks
+
+
+class Future(PythonFuture):  # type: ignore[misc]
+    __class__: Any = property(lambda _: asyncio.Future)  # isinstance asks this too
+
+
 class Task(PythonTask):  # type: ignore[misc]
+    __class__: Any = property(lambda _: asyncio.Task)
     _log_destroy_pending = False
     number: int
 
@@ -41,6 +62,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         self.alarms: list[Alarm] = []
         self.tasks: list[Task] = []
         self.idle: Strand | None = None  # the loop's strand, while it has nothing to run
+        self.signals: list[int] = []
         self._thread_id: int | None = None
         self._stopping = False
         Scheduler.cleanups.append(self.drop_tasks)
@@ -57,11 +79,13 @@ class Loop(BaseLoop):  # type: ignore[misc]
         return monotonic()
 
     def create_future(self) -> Any:
-        return PythonFuture(loop=self)
+        return Future(loop=self)
 
     def create_task(self, coroutine: Any, *, name: str | None = None, **options: Any) -> Task:
+        self._check_closed()
         task = Task(coroutine, self, name, **options)
         self.tasks.append(task)
+        Scheduler.born.append(task)
         return task
 
     def call_at(self, when: float, callback: Callable[..., object], *args: Any,
@@ -70,12 +94,15 @@ class Loop(BaseLoop):  # type: ignore[misc]
         handle = asyncio.TimerHandle(when, callback, args, loop, context)
         for alarm in alarms_after(when - self.time(), handle):
             bisect.insort(self.alarms, alarm, key=lambda one: float(one.handle.when()))
+            Scheduler.born.append(alarm)
         return handle
 
     def _timer_handle_cancelled(self, handle: asyncio.TimerHandle) -> None:
         self.alarms[:] = [alarm for alarm in self.alarms if alarm.handle is not handle]
 
     def _call_soon(self, *args: Any) -> Any:
+        if Scheduler.current.client:
+            hand_back(Scheduler.strands.get(self._thread_id or 0))
         self._write_to_self()
         return super()._call_soon(*args)
 
@@ -104,8 +131,11 @@ class Loop(BaseLoop):  # type: ignore[misc]
         if not self._ready and not self._stopping:
             self.forget_ended_tasks()
             self.idle = Scheduler.current
-            alarm = block(self.alarms)
-            self.idle = None
+            hand_over()
+            try:
+                alarm = block(self.alarms)
+            finally:
+                self.idle = None
             if alarm in self.alarms:
                 self.alarms.remove(alarm)
                 self._ready.append(alarm.handle)
@@ -119,37 +149,60 @@ class Loop(BaseLoop):  # type: ignore[misc]
 
     def forget_ended_tasks(self) -> None:
         for task in self.tasks:
-            if task.done() and task._log_traceback:  # nobody has asked for its exception
-                panic(task.exception())
+            if task.done() and task._log_traceback and not excuse_of(task._exception):
+                if Life.edition == 1 or task.get_name() == "on_message":
+                    panic(task._exception)
+                Unread.tasks.append(task)
         self.tasks = [task for task in self.tasks if not task.done()]
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
         if "handle" in context and not Scheduler.is_dropping:  # the rest comes from finalizers
-            panic(context["exception"])
+            judge(context["exception"])
 
-    def run_in_executor(self, executor: object, work: Callable[..., object], *args: Any) -> Any:
-        if executor is not None:
-            return super().run_in_executor(executor, work, *args)
+    def run_in_executor(self, executor: object, func: Callable[..., object], *args: Any) -> Any:
+        if executor is not None or self._default_executor is not None:
+            return super().run_in_executor(executor, func, *args)
         future = self.create_future()
 
         def run() -> None:
             try:
-                result = work(*args)
-            except Exception as error:
-                if not future.done():
-                    future.set_exception(error)
-            else:
-                if not future.done():
-                    future.set_result(result)
+                settle, outcome = future.set_result, func(*args)
+            except (Exception, SystemExit) as error:
+                settle, outcome = future.set_exception, error
+            hand_back(Scheduler.strands.get(self._thread_id or 0))
+            if not future.done():
+                settle(outcome)
 
         spawn(run, "executor")
         return future
 
-    def add_signal_handler(self, *_: object) -> None:
-        """No signal ever comes."""
+    def add_signal_handler(self, sig: int, callback: Callable[..., object], *args: Any) -> None:
+        if asyncio.iscoroutine(callback) or asyncio.iscoroutinefunction(callback):
+            raise TypeError("coroutines cannot be used with add_signal_handler()")
+        if not Scheduler.current.is_main:
+            raise RuntimeError("set_wakeup_fd only works in main thread of the main interpreter")
+        signals.set_handler(sig, functools.partial(self.take_signal, callback, args))
+        self.signals = sorted({*self.signals, sig})
 
-    def remove_signal_handler(self, _: int) -> bool:
-        return False
+    def take_signal(self, callback: Callable[..., object], args: Any, *_: object) -> None:
+        self.call_soon_threadsafe(callback, *args)
+
+    def remove_signal_handler(self, sig: int) -> bool:
+        if sig not in self.signals:
+            return False
+        self.signals.remove(sig)
+        signals.set_handler(sig, signals.default_of(signal.Signals(sig).name))
+        return True
+
+    def close(self) -> None:
+        super().close()
+        for number in list(self.signals):
+            self.remove_signal_handler(number)
+
+    def cancel_tasks(self) -> None:
+        """Does what asyncio.run does at its end."""
+        if tasks := [task for task in self.tasks if task.cancel()]:
+            self.run_until_complete(asyncio.gather(*tasks, return_exceptions=True))
 
 
 class Policy(asyncio.DefaultEventLoopPolicy):

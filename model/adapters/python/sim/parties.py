@@ -1,5 +1,4 @@
 """What a node does with a request, and what it reports."""
-import asyncio
 import dataclasses
 import functools
 import inspect
@@ -9,14 +8,18 @@ from typing import Any
 import wire
 from wire import Json
 
-from . import scheduler, stamps
+from . import exits, main_thread, process, scheduler, signals, stamps, workers
 from .chance import Chance
 from .clock import Clock
-from .module_globals import ModuleGlobals
+from .event_loop import Unread
+from .exits import Life
+from .imports import Import, Imports
 from .places import refuse
 from .scheduler import Scheduler
+from .signals import Signals
 from .state import Dumper
-from .store import Calls, end_call
+from .store import Calls, end_call, is_ignored
+from .workers import Workers
 
 HANDLERS_MAX = 3
 
@@ -41,59 +44,77 @@ class Host(wire.Host):
             super().send(dest, stamps.to_wire(body, False, "a message"))
 
     def store(self, value: Any) -> None:
-        super().store(stamps.to_wire(value, False, "the disk"))
+        value = stamps.to_wire(value, False, "the disk")
+        exits.begin_write()
+        super().store(value)
 
 
 class NodeParty:
-    def __init__(self, host: Host, start: Callable[[Host], Node], modules: ModuleGlobals) -> None:
-        self.host, self.start, self.modules = host, start, modules
+    def __init__(self, host: Host, imports: Imports) -> None:
+        self.host, self.imports = host, imports
+        self.imported: Import | None = None  # once the node has begun
         self.node: Node | None = None
-        self.loop: Any = None
-        self.has_begun = False
-        modules.reset()
+        self.has_led = False  # before this step; known only if the end of `run` asks for it
+        Signals.handlers, Signals.sleeper, Unread.tasks = {}, [], []
+        Workers.may_be_held, Workers.overtakers = False, 0
 
     def begin(self) -> None:
-        self.has_begun = True
-        scheduler.spawn(self.run_main, "main")
+        self.imported = self.imports.begin_life()
+        main = scheduler.spawn(functools.partial(process.run_as_main, self.run_main), "main")
+        main.is_main, Scheduler.main_strand = True, main
 
-    def run_main(self) -> None:
-        node = self.start(self.host)
-        if not isinstance(node, Node) or node.leads is None and node.view is None:
-            refuse(f"start returns {type(node).__name__}", "return a sim.Node with leads or view")
-        for name, one in vars(node).items():
-            if one is not None and not callable(one):
-                refuse(f"sim.Node has {name}={one!r}", "pass the function, and do not call it")
-        self.node = node
-        work = node.run() if node.run else None
-        if inspect.iscoroutine(work) or inspect.iscoroutinefunction(node.on_message):
-            self.loop = asyncio.get_event_loop()
-            if inspect.iscoroutine(work):
-                self.loop.create_task(work)
-            self.loop.run_forever()
+    def run_main(self) -> str:
+        assert self.imported
+        node = self.node = checked(self.imported.start(self.host))
+        Workers.may_be_held = Life.edition > 1
+        Life.may_return = node.run is not None and node.on_message is None
+        return main_thread.run(node.run, inspect.iscoroutinefunction(node.on_message),
+                               self.has_just_won)
+
+    def has_just_won(self) -> bool:
+        return not self.has_led and self.is_leader()
 
     def handle(self, request: Json) -> None:
+        if request["type"] == "tick":
+            return
+        self.has_led = Life.may_return and bool(Scheduler.main_strand) and self.is_leader()
+        Life.is_first_step = self.imported is None
         if request["type"] == "start":
             # With a common clock, nodes that all began at once would poll in step for ever.
             if Clock.jumps:
                 self.begin()
         elif request["type"] == "input":
             self.take_input(request["name"])
-        elif request["type"] == "deliver" and request["src"] == "store":
-            end_call(request["call"], request["body"], request.get("age", 0))
-        elif request["type"] == "deliver":
-            self.take_message(request["src"], stamps.from_wire(request["body"], 0))
+        elif request["type"] == "deliver" and not is_ignored(request):
+            workers.overtake()
+            if request["src"] == "store":
+                end_call(request["call"], request["body"], request.get("age", 0))
+            else:
+                self.take_message(request["src"], stamps.from_wire(request["body"], 0))
         scheduler.run_ready()
+        if Life.has_signal and not Life.is_ending and main_thread.has_last_thread_ended():
+            scheduler.spawn(lambda: process.end("the last thread ends"), "main").is_main = True
+            scheduler.run_ready()
+        workers.end_step()
+        if Calls.store:
+            Calls.store.end_step()
 
     def take_input(self, name: str) -> None:
-        if not self.has_begun:
+        if self.imported is None:
             return self.begin()
+        if name.startswith("(SIG"):
+            return signals.deliver(name[1:-1])
         strand, value, _ = self.offers()[name]
+        if value is None:
+            return scheduler.resume(strand)
+        if may_overtake(strand, value):
+            workers.overtake()
         if Clock.jumps and isinstance(value, scheduler.Alarm):
             Clock.ticks += 1
         scheduler.wake(strand, value)
 
     def take_message(self, src: str, body: Json) -> None:
-        if self.node is None:
+        if self.node is None or Life.exit:
             return
         handler = self.node.on_message
         if handler is None:
@@ -106,14 +127,17 @@ class NodeParty:
             wire.bound(f"a message is lost if {HANDLERS_MAX} handlers wait at its node")
         elif loop:
             loop.create_task(handle_in_loop(handler, src, body), name="on_message")
-        else:
-            work = functools.partial(handle_in_thread, handler, src, body)
-            scheduler.spawn(work, "on_message").is_handler = True
+        elif not (Life.is_ending and inspect.iscoroutinefunction(handler)):
+            strand = scheduler.spawn(functools.partial(handle_in_thread, handler, src, body),
+                                     "on_message")
+            strand.is_handler = strand.is_daemon = True
 
     def offers(self) -> dict[str, tuple[scheduler.Strand, Any, bool]]:
-        if not Clock.jumps:
-            return scheduler.offers("wake")
-        return scheduler.offers("heartbeat" if self.is_leader() else "timeout")
+        timer = "wake" if not Clock.jumps else "heartbeat" if self.is_leader() else "timeout"
+        offers = scheduler.offers(timer)
+        if workers.has_no_room():
+            return {name: one for name, one in offers.items() if not may_overtake(*one[:2])}
+        return offers
 
     def is_leader(self) -> bool:
         return str(self.view().get("role")).lower().endswith("leader")
@@ -136,9 +160,12 @@ class NodeParty:
             Scheduler.current, Scheduler.is_viewing = current, False
 
     def state(self, dumper: Dumper) -> Any:
-        parts = {"node": self.node and vars(self.node), "globals": self.modules.state(),
+        if self.imported is None:
+            return {}
+        parts = {"node": self.node and vars(self.node), **self.imported.state(), **Life.state(),
                  "calls": Calls.open, "grant": Calls.heard, "client": Calls.kept,
-                 "token": Chance.turn, "has_begun": self.has_begun}
+                 "token": Chance.turn, "has_begun": True, "signals": Signals.handlers,
+                 "overtakers": Workers.overtakers, "unread": Unread.remaining()}
         dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})
         for number, strand in sorted(Scheduler.strands.items()):
@@ -149,9 +176,24 @@ class NodeParty:
         offers = self.offers()
         inputs = [name for name, (_, _, is_due) in offers.items() if not is_due]
         report = {"view": stamps.to_wire(self.view(), False, "the view"),
-                  "inputs": inputs if self.has_begun else ["begin"]}
-        due = [name for name in offers if name not in inputs]
-        return {**report, "due": due} if due else report
+                  "inputs": inputs if self.imported else ["begin"]}
+        more = {"due": [name for name in offers if name not in inputs],
+                "signals": signals.listened_for()}
+        return {**report, **{name: one for name, one in more.items() if one}}
+
+
+def checked(node: object) -> Node:
+    if not isinstance(node, Node) or node.leads is None and node.view is None:
+        refuse(f"start returns {type(node).__name__}", "return a sim.Node with leads or view")
+    for name, one in vars(node).items():
+        if one is not None and not callable(one):
+            refuse(f"sim.Node has {name}={one!r}", "pass the function, and do not call it")
+    return node
+
+
+def may_overtake(strand: scheduler.Strand, value: Any) -> bool:
+    """Says whether an input is an event, and neither a worker's turn nor a pick."""
+    return isinstance(value, scheduler.Alarm) or value is not None and not strand.are_inputs_due
 
 
 async def handle_in_loop(handler: Callable[[str, Json], Any], src: str, body: Json) -> None:

@@ -1,14 +1,19 @@
 """Puts the stand-ins into Python's library, and refuses what would reach the real world."""
 import asyncio
 import concurrent.futures
+import contextlib
 import os
+import re
 import select
 import sys
+import time
+from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
-from . import chance, clock, threads
+from . import chance, clock, coverage, jitter, process, signals, threads
 from .event_loop import Loop, Policy
+from .gaps import refusal
 from .places import owner_of, refuse
 
 NETWORK = ("a real socket is used", "reach a store through a fake, and peers through host.send")
@@ -22,12 +27,15 @@ ALWAYS_REFUSED = dict.fromkeys(
 REFUSED_IN_NODES = {
     **dict.fromkeys(["socket.__new__", "socket.bind"], NETWORK),
     **dict.fromkeys(["subprocess.Popen", "os.system", "os.fork", "os.forkpty", "os.exec",
-                     "os.posix_spawn", "os.kill"], PROCESS),
+                     "os.posix_spawn"], PROCESS),
+    **dict.fromkeys(["os.kill", "os.killpg"], signals.SIGNAL_TO_ITSELF),
     **dict.fromkeys(["_thread.start_new_thread", "_thread.start_joinable_thread"], THREAD),
     **dict.fromkeys(["open", "os.remove", "os.rename", "os.mkdir", "os.rmdir", "os.truncate",
                      "os.link", "os.symlink", "fcntl.flock", "fcntl.lockf"], FILE),
     "sqlite3.connect": ("a real database is opened", "import sim.sql, and give main its Store"),
 }
+LOOP_SOCKETS = re.compile(r"(sock|connect)_.*|.*_(connection|server|endpoint|reader|writer)|"
+                          r"get(addr|name)info|sendfile|start_tls")
 refused = dict(ALWAYS_REFUSED)
 
 
@@ -37,14 +45,6 @@ def audit(event: str, arguments: tuple[Any, ...]) -> None:
                                 or not arguments[2] & (os.O_WRONLY | os.O_RDWR | os.O_CREAT)):
             return
         refuse(*refused[event])
-
-
-def refuse_network(*_: object, **__: object) -> None:
-    refuse(*NETWORK)
-
-
-def refuse_process(*_: object, **__: object) -> None:
-    refuse(*PROCESS)
 
 
 def user_modules() -> list[ModuleType]:
@@ -59,25 +59,30 @@ def install() -> None:
     if early:
         sys.exit(f"sim: import sim before {early[0]}, which has got the real clock and threads")
     readers = {}
-    for owner, name, stand_in in clock.stand_ins() + threads.stand_ins() + chance.stand_ins():
+    parts: list[Any] = [clock, threads, chance, jitter, signals, process]
+    for owner, name, stand_in in [one for part in parts for one in part.stand_ins()]:
+        if not hasattr(owner, name):  # it depends on the system
+            continue
         if isinstance(owner, ModuleType) and name not in ("get_ident", "_allocate_lock", "Lock"):
             readers[id(getattr(owner, name))] = getattr(owner, name), stand_in
         setattr(owner, name, stand_in)
     # Modules that are loaded already may have said `from time import monotonic`.
     for name, module in list(sys.modules.items()):
         if isinstance(module, ModuleType) and name.split(".")[0] != __package__ and (
-                name == "__main__" or not name.startswith("_")):
+                name == "__main__" or not name.startswith("_") and name != "posix"):
             for key, value in list(vars(module).items()):
                 if id(value) in readers:
                     setattr(module, key, readers[id(value)][1])
     asyncio.set_event_loop_policy(Policy())
-    for name in ("getaddrinfo", "create_connection", "create_server", "create_datagram_endpoint",
-                 "create_unix_connection", "create_unix_server", "add_reader", "add_writer"):
-        setattr(Loop, name, refuse_network)
+    for name in dir(asyncio.AbstractEventLoop):
+        if LOOP_SOCKETS.fullmatch(name):
+            setattr(Loop, name, refusal(*NETWORK))
     for name in ("subprocess_exec", "subprocess_shell"):
-        setattr(Loop, name, refuse_process)
+        setattr(Loop, name, refusal(*PROCESS))
+    setattr(Loop, "set_task_factory", refusal("a factory of tasks is set", "do without it"))
     # The names of a pool's threads would count the pools of all starts.
     setattr(concurrent.futures.ThreadPoolExecutor, "_counter", staticmethod(lambda: 0))
+    coverage.install()
     sys.addaudithook(audit)
 
 
@@ -85,4 +90,16 @@ def close_the_world() -> None:
     """Ends the time of imports."""
     sys.dont_write_bytecode = True
     refused.update(REFUSED_IN_NODES)
-    setattr(select, "select", refuse_network)
+    setattr(select, "select", refusal(*NETWORK))
+    for name in ("process_time", "thread_time", "process_time_ns", "thread_time_ns"):
+        setattr(time, name, refusal("the processor's time is read", "use time.monotonic"))
+
+
+@contextlib.contextmanager
+def open_for_imports() -> Iterator[None]:
+    for event in REFUSED_IN_NODES:
+        del refused[event]
+    try:
+        yield
+    finally:
+        refused.update(REFUSED_IN_NODES)

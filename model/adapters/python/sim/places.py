@@ -53,6 +53,13 @@ def place_of(frame: FrameType | None) -> str:
     return place_in(traceback.walk_stack(frame)) if frame else ""
 
 
+def adapter_frame() -> FrameType | None:
+    """Returns the frame of the adapter's top level."""
+    frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()))
+    return next((one for one in frames if one.f_code.co_name == "<module>"
+                 and one.f_globals.get("__name__") == "__main__"), None)
+
+
 def here() -> str:
     """Returns " at file:line" for the running code, or "" if only the runtime is running."""
     place = place_of(sys._getframe())
@@ -68,8 +75,9 @@ def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:
     raise Stop(text)
 
 
-def panic(error: BaseException) -> None:
+def panic(error: BaseException, advice: str = "") -> None:
     if not Failure.answer:
         place = place_in(reversed(list(traceback.walk_tb(error.__traceback__))))
-        Failure.answer = {"panic": f"{type(error).__name__}: {error}" + (place and f" at {place}")}
+        place = place and f" at {place}"
+        Failure.answer = {"panic": f"{type(error).__name__}: {error}{place}{advice}"}
         traceback.print_exception(error, file=sys.stdout)

@@ -1,6 +1,5 @@
 """`sim.main`: describes the program to Scrutineer, and serves it."""
 import gc
-import os
 import re
 import sys
 import warnings
@@ -10,9 +9,12 @@ from typing import Any, NoReturn
 import wire
 from wire import Json
 
-from . import patches
+from . import coverage, patches, process
 from .clock import Clock
+from .exits import Life
+from .imports import Import, Repeated
 from .parties import Host, Node
+from .places import Failure
 from .server import Adapter, Server
 from .store import Calls, Store
 
@@ -31,19 +33,26 @@ def seconds_of(tick: str) -> float:
 def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None,
          tick: str | None = None, settings: Json | None = None, usual: Json | None = None,
          sentence: str = "", assumes: Sequence[str] = (), hides: Sequence[str] = (),
-         leave_out: Sequence[str] = (), round_up: bool = False) -> NoReturn:
+         leave_out: Sequence[str] = (), round_up: bool = False,
+         may_exit: bool | Sequence[str] = False) -> NoReturn:
     """Serves an election through `store`, or among peers if there is none.
 
     `start` makes a node, again after each crash. `settings` has the default of each setting of your
     own, or its description as in wire.Program. `leave_out` names attributes and variables that are
     no part of the state. With `round_up`, a wait that ends between two ticks lasts until the next.
+    `may_exit` says that an exit with a status other than 0 is meant: each, or those whose message
+    or place has one of these texts.
     """
+    if Import.is_repeating:
+        raise Repeated(Import(start))
+    if Failure.answer:  # an import has caught its refusal
+        sys.exit(f"sim: {Failure.answer['unsupported']}")
     if store is not None and not isinstance(store, Store):
         sys.exit(f"sim.main: store must be an object of a class Store, got {store!r}")
     if tick and store is None:
         sys.exit("sim.main: a tick needs a store; among peers, a timer may fire at any time")
-    if any(isinstance(names, str) for names in (assumes, hides, leave_out)):
-        sys.exit("sim.main: assumes, hides and leave_out must be lists of texts")
+    if any(isinstance(names, str) for names in (assumes, hides, leave_out, may_exit)):
+        sys.exit("sim.main: assumes, hides, leave_out and may_exit must be lists of texts")
     own = {key: one if isinstance(one, dict) else {"default": one}
            for key, one in (settings or {}).items()}
     ours = {**TOKENS, **MEMORY, **store.settings} if store else TOKENS
@@ -57,7 +66,8 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         hello.update(service="store", tick=tick or "1s", usual={**bounds, **(usual or {})},
                      hides=[*hides, *store.hides, "form", "grant"])
     Clock.configure(seconds_of(hello["tick"]) if store else HOUR_S, store is None, round_up)
-    Calls.store = store
+    Calls.store, Life.may_exit = store, may_exit
+    coverage.end_imports()
     serve(Server(hello, Adapter(start, store, leave_out, list(own))))
 
 
@@ -72,4 +82,4 @@ def serve(server: Server) -> NoReturn:
     unused: Any = None
     wire.serve(wire.Program(server.hello["name"], unused))
     sys.stderr.flush()
-    os._exit(0)  # Python would unwind the threads that still wait, and run their code
+    process.real_exit(0)  # Python would unwind the threads that still wait, and run their code

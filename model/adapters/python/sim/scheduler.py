@@ -11,7 +11,8 @@ import greenlet
 import wire
 
 from .clock import Clock, whole_ticks
-from .places import Failure, Stop, panic, refuse
+from .exits import Life, judge
+from .places import Failure, Stop, refuse
 
 STRANDS_MAX = 32
 TURNS_MAX = 10_000  # in one step
@@ -43,28 +44,40 @@ def lowest_free(taken: Iterable[int]) -> int:
 class Strand:
     """The running part of a thread."""
 
-    def __init__(self, number: int, label: str) -> None:
+    def __init__(self, number: int, label: str, is_main: bool = False) -> None:
         self.number, self.label = number, label
+        self.work: Callable[[], object] | None = None  # until it begins
         self.green: Any = None
         self.thread: Any = None  # its threading.Thread, once somebody needs one
         self.locals: list[tuple[Any, dict[str, Any]]] = []  # of each threading.local
         self.loop: Any = None  # what asyncio.get_event_loop returns
-        self.is_handler = False
+        self.is_main = is_main  # a signal's handler passes for the main thread too
+        self.is_handler = self.is_daemon = self.is_timer = False
         self.is_waiting = False
         self.alarms: Sequence[Alarm] = ()
         self.inputs: Sequence[str] = ()
         self.are_inputs_due = False
         self.handled: BaseException | None = None  # what a bare `raise` would raise
+        self.error: BaseException | None = None  # what a signal's handler has raised in it
+        self.client = 0  # the number of the thread that waits for its work
+        self.must_be_held = False
+        self.held: list[Any] = []  # if it could run but is held: what its wait will return
 
 
 class Scheduler:
     host: wire.Host
     main = greenlet.getcurrent()
-    outside = Strand(0, "main")  # imports, the view and the store run here, and cannot wait
+    outside = Strand(0, "main", True)  # imports, the view and the store run here, and cannot wait
     current = outside
     strands: dict[int, Strand] = {}
     ready: collections.deque[tuple[Strand, Any]] = collections.deque()
     ran: list[Any] = []  # the strands and tasks of this step
+    born: list[Any] = []  # the strands, tasks and timers of event loops that this step has made
+    woken: list[Strand] = []  # whom the running strand has started or woken in this turn
+    served: Strand | None = None  # the client to which it has handed its work back in this turn
+    has_held = False  # whether any strand has ever been held; most programs need not look for one
+    main_strand: Strand | None = None  # while it lives
+    interrupted: Strand | None = None  # it stands still while a signal's handler runs
     turns = 0
     is_viewing = False
     is_dropping = False
@@ -76,41 +89,65 @@ def spawn(work: Callable[[], object], label: str) -> Strand:
     if len(Scheduler.strands) == STRANDS_MAX:
         refuse(f"more than {STRANDS_MAX} threads pile up", "let the old ones end")
     strand = Strand(lowest_free(Scheduler.strands), label)
-
-    def live(_: object) -> None:
-        try:
-            work()
-        except Stop:
-            pass
-        except BaseException as error:
-            if not Scheduler.is_dropping:
-                panic(error)
-
-    strand.green = greenlet.greenlet(live, Scheduler.main)
+    strand.work, strand.green = work, greenlet.greenlet(live, Scheduler.main)
     Scheduler.strands[strand.number] = strand
     Scheduler.ready.append((strand, None))
+    Scheduler.born.append(strand)
+    Scheduler.woken.append(strand)
     return strand
 
 
-def block(alarms: Sequence[Alarm] = (), inputs: Sequence[str] = (), is_due: bool = False) -> Any:
+def live(_: object) -> None:
+    strand = Scheduler.current
+    work, strand.work = strand.work, None
+    assert work
+    try:
+        try:
+            work()
+        except Stop:
+            raise
+        except BaseException as error:
+            if not Scheduler.is_dropping:
+                judge(error)
+        if strand.thread and not Scheduler.is_dropping and not strand.is_main:
+            strand.thread._end()
+    except Stop:
+        pass
+
+
+def block(alarms: Sequence[Alarm] = (), inputs: Sequence[str] = (), is_due: bool = False,
+          is_held: bool = False) -> Any:
     """Waits. Returns the alarm that fired, the input that came, or what `wake` was given."""
     strand = Scheduler.current
     if strand is Scheduler.outside:
         refuse("code waits outside a node's threads",
                "imports, the view and the store's commands must not wait")
     strand.alarms, strand.inputs, strand.are_inputs_due = alarms, inputs, is_due
-    strand.is_waiting, strand.handled = True, sys.exc_info()[1]
+    strand.is_waiting, strand.handled = not is_held, sys.exc_info()[1]
+    if is_held:
+        strand.held, Scheduler.has_held = [None], True
     loop = asyncio._get_running_loop()  # Python keeps it for each real thread
     try:
-        return Scheduler.main.switch()
+        value = Scheduler.main.switch()
     finally:
         asyncio._set_running_loop(loop)
+    if strand.error:
+        error, strand.error = strand.error, None
+        raise error
+    return value
 
 
 def wake(strand: Strand, value: Any = None) -> None:
     if strand.is_waiting:
         strand.is_waiting, strand.alarms, strand.inputs = False, (), ()
         Scheduler.ready.append((strand, value))
+        if strand is not Scheduler.served:
+            Scheduler.woken.append(strand)
+
+
+def resume(strand: Strand) -> None:
+    if strand.held:
+        Scheduler.ready.append((strand, strand.held.pop()))
 
 
 def count_turn() -> None:
@@ -120,18 +157,25 @@ def count_turn() -> None:
 
 
 def run_ready() -> None:
-    while Scheduler.ready and not Failure.answer:
+    while Scheduler.ready and not Failure.answer and not Life.exit:
         count_turn()
         first = Scheduler.host.choose(len(Scheduler.ready))
         strand, value = Scheduler.ready[first]
         del Scheduler.ready[first]
-        Scheduler.current = strand
+        if strand.must_be_held or strand is Scheduler.interrupted is Scheduler.main_strand:
+            strand.held, strand.must_be_held, Scheduler.has_held = [value], False, True
+            continue
+        Scheduler.current, Scheduler.woken, Scheduler.served = strand, [], None
         Scheduler.ran.append(strand)
         strand.green.switch(value)
         asyncio._set_running_loop(None)
         Scheduler.current = Scheduler.outside
         if strand.green.dead:
             del Scheduler.strands[strand.number]
+            if strand is Scheduler.main_strand:
+                Scheduler.main_strand = None
+            elif strand.is_main:
+                Scheduler.interrupted = None
 
 
 def offers(timer: str) -> dict[str, tuple[Strand, Any, bool]]:
@@ -146,6 +190,8 @@ def offers(timer: str) -> dict[str, tuple[Strand, Any, bool]]:
         for alarm in strand.alarms if Clock.jumps else strand.alarms[:1]:
             if Clock.jumps or alarm.tick <= Clock.ticks:
                 add(timer, strand, alarm, not Clock.jumps)
+        if strand.held and strand is not Scheduler.interrupted:
+            add("worker", strand, None, not Clock.jumps)
         for word in strand.inputs:
             add(word, strand, word, strand.are_inputs_due and not Clock.jumps)
     return found
@@ -166,13 +212,8 @@ def drop_all() -> None:
     for cleanup in Scheduler.cleanups:
         cleanup()
     Scheduler.strands, Scheduler.cleanups, Scheduler.is_dropping = {}, [], False
+    Scheduler.main_strand = Scheduler.interrupted = Scheduler.served = None
     Scheduler.ready.clear()
-
-
-def sleep(seconds: float) -> None:
-    if seconds < 0:
-        raise ValueError("sleep length must be non-negative")
-    block(alarms_after(seconds))
 
 
 def wait_for(name: str) -> None:

@@ -13,10 +13,12 @@ from typing import Any, NamedTuple
 import wire
 from wire import Json, WireStep
 
-from . import scheduler, stamps
+from . import coverage, foresight, scheduler, stamps
 from .chance import Chance
 from .clock import Clock, duration_text
-from .module_globals import ModuleGlobals
+from .event_loop import Unread
+from .exits import Life, Writes
+from .imports import Imports
 from .notes import Narrator
 from .parties import Host, Node, NodeParty
 from .places import Failure, Stop, panic
@@ -24,14 +26,16 @@ from .scheduler import Scheduler
 from .state import Dumper
 from .store import Calls, Store, is_ignored
 from .store_party import StoreParty
+from .tokens import Tokens
 
 ANCIENT_S = 100_000
 MEMORY_TICKS_MIN = 4
 STARTS_PER_COLLECTION = 100
 ASSUMES = [
     "threads and tasks switch only where they wait",
-    "a random draw is near the middle of its range",
-    "a thread draws the same tokens (uuid, urandom) in each step and after a restart",
+    "only one message, reply or timer comes while a worker thread is held up",
+    "a random number is near the middle of its range, unless it is a lease's jitter",
+    "a token (uuid, urandom) may come again once no state or message shows it",
     "the globals of libraries, what imports have put into closures, the order of dicts, and what a "
     "function in C keeps while code that it has called waits decide nothing",
     "only differences of times decide anything",
@@ -64,7 +68,7 @@ class Silence(io.TextIOBase):
 class Server(wire.WireServer):
     def __init__(self, hello: Json, adapter: Adapter) -> None:
         self.hello, self.adapter, self.has_host, self.named = hello, adapter, True, set()
-        self.modules = ModuleGlobals()
+        self.imports = Imports(adapter.start)
         self.party: NodeParty | StoreParty | None = None
         self.narrator: Narrator | None = None
         self.explains = False
@@ -83,9 +87,10 @@ class Server(wire.WireServer):
         self.places, self.tried = {}, set()
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
-        Chance.cycle = self.settings["tokens"]
+        Chance.cycle, Life.edition = self.settings["tokens"], request.get("edition", 2)
+        Calls.is_first_edition = Life.edition == 1
         answer: Json = {"version": 1, **self.hello, "events": True, "edition": 2,
-                        "assumes": [*self.hello["assumes"], *ASSUMES]}
+                        "coverage": "lcov", "assumes": [*self.hello["assumes"], *ASSUMES]}
         if self.adapter.leave_out:
             answer["assumes"].append("the members that the state leaves out decide nothing "
                                      f"({', '.join(self.adapter.leave_out)})")
@@ -110,34 +115,61 @@ class Server(wire.WireServer):
     def span_ticks(self) -> int:
         """A store compares its stamps with those in calls, which have aged on their way."""
         store = self.adapter.store
-        has_both = isinstance(self.party, StoreParty) and store and store.has_stamps
-        return 2 * self.memory if has_both else self.memory
+        if not (store and isinstance(self.party, StoreParty)):
+            return self.memory
+        return self.memory * (2 if store.has_stamps else 1) + store.extra_span_ticks()
 
     def answer(self, request: Json) -> Json:
         if request["type"] == "hello":
             return self.greet(request)
+        if request["type"] == "blocks":
+            return coverage.blocks()
         try:
+            if Life.exit and request["type"] != "start":
+                return {"exit": Life.exit, "disk": Scheduler.host.load()}
             if request.get("replay"):
                 self.take(request, is_replay=True)
                 return {}
             if self.state is not None and is_ignored(request):  # spot checks send thousands
-                WireStep.begin(is_replay=False, choice=0)
+                begin_step({}, is_replay=False)
                 return self.full_report()
             if request["type"] != "start" and self.place.has_old:
-                return self.answer_with_old_stamps(request)
-            self.take(request, is_replay=False)
-            return self.full_report()
+                answer = self.answer_with_old_stamps(request)
+            else:
+                self.take(request, is_replay=False)
+                answer = self.full_report(request["type"] == "start")
+            if Unread.tasks and "state" in answer and request["type"] != "tick":
+                self.look_for_reader()
+            return answer
         except Stop:
             pass
         except Exception as error:
             panic(error)
         return Failure.answer or {}
 
-    def full_report(self) -> Json:
+    def look_for_reader(self) -> None:
+        """A task's exception is a panic unless the node will read it."""
+        if isinstance(self.party, NodeParty) and Unread.remaining():
+            history = list(self.history)
+            error = foresight.unread_error(
+                self.party, lambda request: self.run_step(request, is_replay=True))
+            if error:
+                Failure.answer = None
+                self.set_logging(self.explains)
+                panic(error)
+                raise Stop
+            self.replay(history)
+
+    def full_report(self, is_start: bool = False) -> Json:
         assert self.party
-        WireStep.bounds += self.remarks[0]
-        WireStep.gaps |= self.remarks[1]
-        members = {"state": self.state, **self.party.report()}
+        members: Json = {"exit": Life.exit}
+        if not Life.exit:
+            WireStep.bounds += self.remarks[0]
+            WireStep.gaps |= self.remarks[1]
+            members = {"state": self.state, **self.party.report()}
+        more = {"faults": Writes.count and {"write": Writes.count}, "tokens": Tokens.report(),
+                "ran": coverage.report(is_start)}
+        members.update((name, one) for name, one in more.items() if one)
         if Failure.answer:  # the view has caught its refusal
             raise Stop
         # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
@@ -161,14 +193,15 @@ class Server(wire.WireServer):
             gc.collect()  # here, because what finalizers do in a step would count
         stamps.Moved.restore()
         Clock.ticks, Chance.turn = 0, 0
+        Life.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
         Scheduler.host = host = Host(name, self.nodes, self.settings, disk)
         self.history = []
         if self.adapter.store and name == "store":
-            Chance.node, self.party = 0, StoreParty(self.adapter.store)
+            Tokens.node, self.party = 0, StoreParty(self.adapter.store)
         else:
-            Chance.node = self.nodes.index(name) + 1
-            self.party = NodeParty(host, self.adapter.start, self.modules)
+            Tokens.node = self.nodes.index(name) + 1
+            self.party = NodeParty(host, self.imports)
             self.narrator = Narrator(self.party) if self.explains else None
 
     def set_logging(self, is_on: bool) -> None:
@@ -182,9 +215,8 @@ class Server(wire.WireServer):
             self.start_party(request["node"], request.get("disk"))
         if self.party is None:
             raise ValueError("no node has been started")
-        WireStep.begin(is_replay, request.get("choice", 0))
-        Failure.answer, Scheduler.ran, self.state = None, [], None
-        Clock.readings = Scheduler.turns = Chance.tokens_in_step = 0
+        begin_step(request, is_replay)
+        self.state = None
         self.set_logging(self.explains and not is_replay and not is_trial)
         if request["type"] == "tick":
             Clock.ticks += 1
@@ -211,6 +243,9 @@ class Server(wire.WireServer):
         state, known = self.state, self.places.get(step)
         self.run_step(request, is_replay)
         self.history.append(request)
+        if Life.exit:
+            self.place = Place(0, False, False)
+            return
         # A tick runs no code of a node, so one that has left this state as it was will do so again.
         if is_idle and known and known.digest == self.place.digest:
             self.state = state
@@ -241,6 +276,8 @@ class Server(wire.WireServer):
     def outcome(self) -> Any:
         """Returns all that the last step has done, but not how old its past stamps are."""
         assert self.party
+        if Life.exit:
+            return without_past(WireStep.sent), Life.exit, Scheduler.host.load()
         return (without_past(WireStep.sent), self.party.report(), Scheduler.host.load(),
                 self.dump(hides_past=True)[0])
 
@@ -288,6 +325,15 @@ class Server(wire.WireServer):
                                           "leave_out"}
         return {"unsupported": text + f"try --set memory={self.memory + enough}",
                 "asks": {"memory": self.memory + enough}}
+
+
+def begin_step(request: Json, is_replay: bool) -> None:
+    WireStep.begin(is_replay, request.get("choice", 0))
+    Tokens.begin_step(request.get("taken", ()))
+    coverage.RAN.clear()
+    Failure.answer, Scheduler.ran, Scheduler.born, Scheduler.served = None, [], [], None
+    Clock.readings = Scheduler.turns = Chance.tokens_in_step = Writes.count = 0
+    Writes.failing = request["at"] if request.get("fail") == "write" else 0
 
 
 def move(old: list[tuple[stamps.Stamp, int]]) -> bool:

@@ -49,10 +49,32 @@ def rounded(distance: float) -> float:
 
 def to_wire(value: Any, may_have_stamps: bool, where: str) -> Any:
     """Copies a body, with each stamp as its distance from now."""
+    try:
+        return copy_of(value, may_have_stamps, where)
+    except RecursionError:
+        pass
+    refuse(f"{where} has a cycle in `{cycle_in(value, [], '').lstrip('.')}`",
+           "JSON has none, so put a name in the place of the link back")
+
+
+def cycle_in(value: Any, outer: list[Any], path: str) -> str:
+    """Returns the path to the first part that contains itself, or that is nested too deeply."""
+    if not isinstance(value, (dict, list, tuple)):
+        return ""
+    if len(outer) == 100 or any(value is one for one in outer):
+        return path
+    parts = value.items() if isinstance(value, dict) else enumerate(value)
+    paths = (cycle_in(part, [*outer, value], f"{path}.{key}") for key, part in parts)
+    return next(filter(None, paths), "")
+
+
+def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
+    if value is None or value is True or value is False:
+        return value
     if isinstance(value, dict):
-        return {key: to_wire(part, may_have_stamps, where) for key, part in value.items()}
+        return {key: copy_of(part, may_have_stamps, where) for key, part in value.items()}
     if isinstance(value, (list, tuple)):
-        return [to_wire(part, may_have_stamps, where) for part in value]
+        return [copy_of(part, may_have_stamps, where) for part in value]
     if isinstance(value, str):
         if len(value) > 9 and IN_TEXT.search(value):
             refuse(f"{where} has a time stamp inside a text",
@@ -60,7 +82,10 @@ def to_wire(value: Any, may_have_stamps: bool, where: str) -> Any:
         return value
     distance = distance_of(value)
     if distance is None:
-        return value
+        if not isinstance(value, (int, float)):
+            refuse(f"{where} has an object of the class {type(value).__name__}",
+                   "give it only what JSON has: dicts, lists, texts, numbers and truth values")
+        return value.plain() if hasattr(value, "draw") else value  # see jitter.py
     if not may_have_stamps:
         refuse(f"{where} has a time stamp",
                "only the calls and replies of a store that is made with stamps=True can have one")

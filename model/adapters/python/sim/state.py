@@ -21,8 +21,10 @@ from . import stamps
 from .clock import WALL_EPOCH, Clock, RealDatetime, duration_text, is_between_ticks
 from .event_loop import Loop
 from .frames import read_frame
+from .jitter import Drawn
 from .places import refuse
 from .scheduler import Alarm, Strand
+from .tokens import digits_of
 
 # Equal values of these classes are interchangeable, so their identity is no part of the state.
 VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinMethodType,
@@ -31,7 +33,7 @@ DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
 # A started thread is in the frames. Any other is made on demand, even by a line of logging.
 NO_STATE = ("green", "number", "is_waiting", "thread")
-opaque_classes: list[type] = [wire.Host, random.Random, logging.Handler, types.TracebackType]
+opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
 
 
 def make_opaque(*classes: type) -> None:
@@ -64,6 +66,8 @@ class Dumper(wire.WireDumper):
         shape = shape_of(kind)
         if shape == "opaque":
             return kind.__name__
+        if shape is Drawn and not value.is_open():
+            return self.tree(value.plain(), name)
         if kind is Strand:
             return f"thread {value.number}"
         if kind is tuple:
@@ -119,6 +123,8 @@ class Dumper(wire.WireDumper):
     def number(self, value: Any, name: str) -> Any:
         distance = stamps.distance_of(value)
         if distance is None:
+            if type(value) is int and value.bit_length() >= 64:  # Scrutineer would round it
+                return {"int": digits_of(value) or hex(value)}
             return repr(value) if type(value) is float else super().tree(value, name)
         self.stamps[id(value)] = distance, value, name
         distance = stamps.rounded(distance)
@@ -196,7 +202,10 @@ PARTS: dict[Any, Callable[[Any], wire.Json]] = {
     Alarm: lambda alarm: {"ticks": 0 if Clock.jumps else max(alarm.tick - Clock.ticks, 0),
                           "handle": alarm.handle},
     Loop: lambda loop: {"alarms": loop.alarms, "ready": list(loop._ready), "stops": loop._stopping,
-                        "tasks": sorted(loop.tasks, key=hash), "is_closed": loop.is_closed()},
+                        "tasks": sorted(loop.tasks, key=hash), "is_closed": loop.is_closed(),
+                        "pool": loop._default_executor, "signals": loop.signals or None},
+    Drawn: vars,
+    random.Random: vars,
     asyncio.Handle: lambda handle: {"callback": handle._callback, "args": handle._args,
                                     "context": handle._context},
     asyncio.Future: future_parts,

@@ -3,26 +3,43 @@
 Only Lock, Thread, Timer and local are new. Python builds RLock, Condition, Event, Semaphore,
 Barrier and the queues from these, so the code under test gets the real ones.
 """
+import _thread
 import queue
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from . import jitter
+from .exits import Life
+from .gaps import refusal, stands_in_for
 from .places import refuse
-from .scheduler import Scheduler, Strand, alarms_after, block, sleep, spawn, wake
+from .scheduler import Scheduler, Strand, alarms_after, block, spawn, wake
+from .workers import hand_back, hand_over
+
+ADVICE = "do without it, or replace the function that uses it"
+
+
+def sleep(seconds: float) -> None:
+    seconds = jitter.waited(seconds)
+    if seconds < 0:
+        raise ValueError("sleep length must be non-negative")
+    block(alarms_after(seconds))
 
 
 def wait_in(waiters: list[Strand], timeout: float | None) -> bool:
     """Waits until somebody takes this strand off the list. Returns False after the timeout."""
     waiters.append(Scheduler.current)
-    block(alarms_after(timeout))
-    if Scheduler.current not in waiters:
-        return True
-    waiters.remove(Scheduler.current)
-    return False
+    hand_over()
+    try:
+        block(alarms_after(timeout))
+    finally:
+        if is_left := Scheduler.current in waiters:
+            waiters.remove(Scheduler.current)
+    return not is_left
 
 
+@stands_in_for(_thread.LockType, ADVICE)
 class Lock:
     def __init__(self) -> None:
         self.is_held = False
@@ -31,6 +48,8 @@ class Lock:
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         if Scheduler.is_viewing:  # the view passes all locks
             return True
+        if self.is_held and blocking:
+            timeout = jitter.waited(timeout)
         if not self.is_held:
             self.is_held = True
             return True
@@ -44,12 +63,16 @@ class Lock:
         if not self.is_held:
             raise RuntimeError("release unlocked lock")
         if self.waiters:
+            hand_back(self.waiters[0])
+        if self.waiters:
             wake(self.waiters.pop(0))
         else:
             self.is_held = False
 
     def locked(self) -> bool:
         return self.is_held
+
+    acquire_lock, release_lock, locked_lock = acquire, release, locked
 
     def __enter__(self) -> bool:
         return self.acquire()
@@ -64,6 +87,7 @@ class Lock:
 PythonRLock: Any = getattr(threading, "_PyRLock")
 
 
+@stands_in_for(_thread.RLock, ADVICE)
 class RLock(PythonRLock):  # type: ignore[misc]  # the stubs lack this private class
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         return Scheduler.is_viewing or bool(super().acquire(blocking, timeout))
@@ -75,14 +99,20 @@ class RLock(PythonRLock):  # type: ignore[misc]  # the stubs lack this private c
     __enter__ = acquire
 
 
+@stands_in_for(threading.Thread, ADVICE)
 class Thread:
+    name: str
+    daemon: bool
+    ident: int | None
+
     def __init__(self, group: None = None, target: Callable[..., object] | None = None,
                  name: str | None = None, args: Iterable[Any] = (),
                  kwargs: Mapping[str, Any] | None = None, *, daemon: bool | None = None) -> None:
         self._target, self._args, self._kwargs = target, args, kwargs or {}
         self.name = name or str(getattr(target, "__name__", type(self).__name__))
-        self.daemon = bool(daemon)
-        self.ident: int | None = None
+        creator = Scheduler.current.thread
+        self.daemon = bool(creator and creator.daemon if daemon is None else daemon)
+        self.ident = None
         self._is_alive = False
         self._joiners: list[Strand] = []
 
@@ -96,12 +126,20 @@ class Thread:
             refuse("a thread starts outside a node", "start it in the adapter's start or run")
         strand = spawn(self._live, self.name)
         strand.thread, self.ident, self._is_alive = self, strand.number, True
+        strand.is_daemon, strand.is_timer = self.daemon, isinstance(self, Timer)
 
     def _live(self) -> None:
         try:
             self.run()
         except SystemExit:
             pass  # it ends only this thread
+        if Scheduler.main_strand and not (self.daemon or self._joiners or Scheduler.current.is_timer
+                                          or is_pooled(Scheduler.current)):
+            Life.has_loose_thread = Life.may_return
+
+    def _end(self) -> None:
+        if self._joiners:
+            hand_back(self._joiners[0])
         self._is_alive = False
         while self._joiners:
             wake(self._joiners.pop(0))
@@ -113,16 +151,49 @@ class Thread:
     def join(self, timeout: float | None = None) -> None:
         if self.ident is None:
             raise RuntimeError("cannot join thread before it is started")
-        if self is Scheduler.current.thread:
+        if self is current_thread():
             raise RuntimeError("cannot join current thread")
+        if isinstance(self, MainThread):
+            refuse("a thread joins the main thread", "wait for an Event that the main thread sets")
+        timeout = jitter.waited(timeout)
         if self._is_alive:
             wait_in(self._joiners, timeout)
 
     def is_alive(self) -> bool:
         return self._is_alive
 
-    def setDaemon(self, daemon: bool) -> None:
-        self.daemon = daemon
+    @property
+    def native_id(self) -> int | None:
+        return self.ident
+
+    def isDaemon(self) -> bool:
+        return self.daemon
+
+    def setDaemon(self, daemonic: bool) -> None:
+        self.daemon = daemonic
+
+    def getName(self) -> str:
+        return self.name
+
+    def setName(self, name: str) -> None:
+        self.name = name
+
+
+class MainThread(Thread):
+    """It outlives a `run` that leaves the node to other threads."""
+
+    def __init__(self) -> None:
+        super().__init__(name="MainThread", daemon=False)
+        self.ident = 1
+
+    def __deepcopy__(self, _: object) -> "MainThread":
+        return self
+
+    def is_alive(self) -> bool:
+        return not Life.is_ending
+
+
+MAIN_THREAD = MainThread()
 
 
 class Timer(Thread):
@@ -183,19 +254,50 @@ def values_of(local: Local) -> dict[str, Any]:
     return values_of(local)
 
 
-def current_thread() -> Thread:
-    strand = Scheduler.current
+def is_pooled(strand: Strand) -> bool:
+    target = getattr(strand.thread, "_target", None)
+    return getattr(target, "__module__", "") == "concurrent.futures.thread"
+
+
+def pool_of(strand: Strand) -> Any:
+    return strand.thread._args[0]() if is_pooled(strand) else None
+
+
+def thread_of(strand: Strand) -> Thread:
+    if strand.is_main:
+        return MAIN_THREAD
     if strand.thread is None:
-        strand.thread = Thread(name=strand.label)
+        strand.thread = Thread(name=strand.label, daemon=False)
         strand.thread.ident, strand.thread._is_alive = strand.number, True
     thread: Thread = strand.thread
     return thread
 
 
+def current_thread() -> Thread:
+    return thread_of(Scheduler.current)
+
+
+def all_threads() -> list[Thread]:
+    return [MAIN_THREAD, *(thread_of(one) for _, one in sorted(Scheduler.strands.items())
+                           if not one.is_main)]
+
+
+def get_ident() -> int:
+    strand = Scheduler.current
+    if strand.is_main and strand.number:  # it may be a signal's handler
+        return (Scheduler.main_strand or strand).number
+    return strand.number
+
+
 def stand_ins() -> list[tuple[Any, str, Any]]:
+    hooks = refusal("threads are traced", ADVICE)
     names = {"Lock": Lock, "_allocate_lock": Lock, "RLock": RLock, "Thread": Thread, "Timer": Timer,
              "local": Local, "current_thread": current_thread,
-             "get_ident": lambda: Scheduler.current.number,
+             "main_thread": lambda: MAIN_THREAD, "enumerate": all_threads,
+             "active_count": lambda: len(all_threads()), "get_ident": get_ident,
+             "get_native_id": get_ident, "settrace": hooks, "setprofile": hooks,
              "_shutdown": lambda: None}  # it would not know the main thread, and wait for it
     return [*((threading, name, one) for name, one in names.items()), (time, "sleep", sleep),
+            (_thread, "interrupt_main", refusal("a thread interrupts the main thread",
+                                                "set an Event for which the main thread waits")),
             (queue, "SimpleQueue", getattr(queue, "_PySimpleQueue"))]

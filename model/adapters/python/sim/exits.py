@@ -1,0 +1,89 @@
+"""What has happened to a node's process in this life, and which of its exits are no bug."""
+import errno
+import os
+import traceback
+from collections.abc import Callable, Sequence
+
+import wire
+
+from .places import panic, place_in
+
+ADVICE = "if this exit is meant, give sim.main may_exit=True"
+
+
+class Life:
+    may_exit: bool | Sequence[str] = False  # the adapter's word
+    # Scrutineer replays a trace of edition 1 with that edition's draws, and without later events.
+    edition = 1
+    may_return = False  # whether the end of `run` can end the process without a signal or a failure
+    is_first_step = True
+    has_signal = False
+    has_failure = False
+    # A thread that is no daemon has ended unjoined. It may stand for work that goes on.
+    has_loose_thread = False
+    is_ending = False
+    at_exit: list[Callable[[], object]] = []
+    exit = ""  # how the process has ended
+
+    @classmethod
+    def begin(cls) -> None:
+        cls.has_signal = cls.has_failure = cls.has_loose_thread = cls.is_ending = False
+        cls.may_return, cls.is_first_step, cls.at_exit, cls.exit = False, True, [], ""
+
+    @classmethod
+    def state(cls) -> wire.Json:
+        return {"has_signal": cls.has_signal, "has_failure": cls.has_failure,
+                "has_loose_thread": cls.has_loose_thread, "is_ending": cls.is_ending,
+                "at_exit": cls.at_exit}
+
+
+class Writes:
+    count = 0  # in this step
+    failing = 0  # the one that Scrutineer lets fail, from 1 on
+
+
+def begin_write() -> None:
+    Writes.count += 1
+    if Writes.count == Writes.failing:
+        Life.has_failure = True
+        error = OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+        setattr(error, "_is_injected", True)
+        raise error
+
+
+def is_injected(error: BaseException | None, depth: int = 0) -> bool:
+    """Says whether an error is a failure that Scrutineer has made, or was raised because of one."""
+    if error is None or depth > 10:
+        return False
+    causes = [error.__cause__, error.__context__, *getattr(error, "exceptions", ())]
+    return hasattr(error, "_is_injected") or any(is_injected(one, depth + 1) for one in causes)
+
+
+def is_meant(status: object, text: str) -> bool:
+    if Life.edition == 1:
+        return False
+    if status in (0, None) or Life.has_signal or Life.has_failure:
+        return True
+    if isinstance(Life.may_exit, bool):
+        return Life.may_exit
+    return any(part in text for part in Life.may_exit)
+
+
+def excuse_of(error: BaseException) -> str:
+    """Describes an uncaught exception that is no bug. Returns "" for any other."""
+    place = place_in(reversed(list(traceback.walk_tb(error.__traceback__))))
+    place = place and f" ({place})"
+    if isinstance(error, SystemExit):
+        text = f"sys.exit({'' if error.code is None else repr(error.code)}){place}"
+        return text if is_meant(error.code, f"{text} {error.code}") else ""
+    if is_injected(error) or isinstance(error, KeyboardInterrupt) and Life.has_signal:
+        return f"uncaught {type(error).__name__}{place}"
+    return ""
+
+
+def judge(error: BaseException) -> str:
+    """Returns the excuse of an uncaught exception. If it has none, the step is a panic."""
+    excuse = excuse_of(error)
+    if not excuse:
+        panic(error, f"; {ADVICE}" if isinstance(error, SystemExit) else "")
+    return excuse

@@ -1,0 +1,118 @@
+"""What importing the user's modules has made: a node's process begins with that.
+
+One import serves all nodes, unless it draws a token or asks for the host's name. Such a value may
+end up anywhere: in a global, a default argument, a closure or a hash. So each node then gets the
+user's modules imported anew, once for each set of tokens.
+"""
+import sys
+import types
+from collections.abc import Callable
+from typing import Any
+
+import wire
+
+from . import coverage, patches
+from .chance import SHARED, Chance
+from .clock import Clock
+from .exits import Life
+from .module_globals import ModuleGlobals
+from .places import Stop, adapter_frame, refuse
+from .signals import Signals
+from .tokens import Tokens
+
+
+class Import:
+    """Made by sim.main, at the end of the adapter."""
+
+    is_repeating = False
+
+    def __init__(self, start: Callable[[Any], Any]) -> None:
+        self.start, self.globals = start, ModuleGlobals()
+        self.modules = own_modules()
+        self.handlers, self.at_exit = dict(Signals.handlers), list(Life.at_exit)
+        self.seed = SHARED.getstate()
+        self.tokens = list(Tokens.drawn)
+        self.draws = [(draw, dict(vars(draw))) for draw in Chance.open_draws]
+
+    def restore(self) -> None:
+        self.globals.reset()
+        Signals.handlers, Life.at_exit = dict(self.handlers), list(self.at_exit)
+        SHARED.setstate(self.seed)
+        for draw, members in self.draws:
+            vars(draw).update(members)
+
+    def state(self) -> wire.Json:
+        """Globals that never change are no part of the state, but their tokens still exist."""
+        return {"globals": self.globals.state(), "seed": SHARED.getstate(),
+                "imported": [texts[0] for _, texts in self.tokens if texts],
+                "draws": [draw for draw, _ in self.draws]}
+
+
+class Repeated(BaseException):
+    """Leaves the adapter when it reaches sim.main again."""
+
+
+def own_modules() -> dict[str, types.ModuleType]:
+    """Returns the user's modules in Python, and their packages that have no file."""
+    users = [one for one in patches.user_modules() if not str(one.__file__).endswith(".so")]
+    names = {name for name, one in sys.modules.items() if any(one is user for user in users)}
+    parents = {name[:at] for name in names for at, sign in enumerate(name) if sign == "."}
+    names |= {name for name in parents & sys.modules.keys()
+              if not getattr(sys.modules[name], "__file__", None)}
+    return {name: sys.modules[name] for name in names | {"__main__"}}
+
+
+class Imports:
+    def __init__(self, start: Callable[[Any], Any]) -> None:
+        Chance.is_importing = False
+        self.first = self.current = Import(start)
+        frame = adapter_frame()
+        self.code = frame and frame.f_code
+        self.again: dict[tuple[Any, ...], Import] = {}
+        self.token_count = 0  # the most that an import has drawn
+
+    def begin_life(self) -> Import:
+        chosen = self.first
+        if Chance.import_has_drawn and Life.edition > 1:
+            chosen = self.again.get(self.key()) or self.repeat()
+            Tokens.drawn = list(chosen.tokens)
+        if chosen is not self.current:
+            sys.modules.update(chosen.modules)
+        self.current = chosen
+        chosen.restore()
+        return chosen
+
+    def key(self) -> tuple[Any, ...]:
+        return Tokens.node, *Tokens.free()[:self.token_count]
+
+    def repeat(self) -> Import:
+        for name in self.current.modules:
+            del sys.modules[name]
+        main = sys.modules["__main__"] = types.ModuleType("__main__")
+        vars(main).update({name: one for name, one in vars(self.first.modules["__main__"]).items()
+                           if name in ("__file__", "__package__", "__spec__", "__loader__")})
+        ticks, ran, failure = Clock.ticks, dict(coverage.RAN), "it does not reach sim.main"
+        Signals.handlers, Life.at_exit, Chance.open_draws, Clock.ticks = {}, [], [], 0
+        SHARED.setstate(None)
+        Import.is_repeating = Chance.is_importing = True
+        try:
+            with patches.open_for_imports():
+                exec(self.code or "", vars(main))
+        except Repeated as repeated:
+            made: Import = repeated.args[0]
+            self.token_count = max(self.token_count, len({number for number, _ in made.tokens}))
+            Tokens.begin_step(Tokens.taken)
+            self.again[self.key()] = made
+            return made
+        except Stop:
+            raise
+        except BaseException as error:
+            failure = f"{type(error).__name__}: {error}"
+        finally:
+            Import.is_repeating = Chance.is_importing = False
+            Clock.ticks = ticks
+            coverage.RAN.clear()
+            coverage.RAN.update(ran)
+            sys.modules.update(self.current.modules)
+        refuse(f"an import draws an id, so each node needs its own, but a second one fails "
+               f"({failure})", "draw the id in the adapter's start, or in a function that it calls")

@@ -1,0 +1,299 @@
+"""Random numbers that may become durations, for nodes beside a store.
+
+When the code draws a number, nobody knows whether it will be an id or a part of a wait. So the
+number keeps its range through sums and products. If it becomes a wait or is added to a time stamp,
+Scrutineer picks each whole tick of that range, as an input. For any other use it is one value near
+the middle.
+"""
+import copyreg
+import datetime
+import math
+import operator
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+import wire
+
+from . import stamps
+from .clock import Clock, duration_text
+from .places import here, refuse
+from .scheduler import Scheduler, pick
+
+FEW = 8  # Scrutineer picks each value of so small a range at once
+TICKS_MAX = 32
+SLACK = 1e-6
+RealTimedelta = datetime.timedelta
+Timeout = TypeVar("Timeout")
+
+
+class Draw:
+    """What is known of a random number. All numbers that are computed from it share this."""
+
+    def __init__(self, low: float, high: float, value: float) -> None:
+        self.low, self.high, self.value = low, high, value
+
+
+class Drawn:
+    """The number `offset + scale * draw`. Code in C reads the value that it had at first."""
+
+    draw: Draw
+    scale: float
+    offset: float
+    is_ms = False  # whether it is a duration times 1000
+
+    def plain(self) -> Any:
+        value = self.offset + self.scale * self.draw.value
+        if isinstance(self, int):
+            return round(value)
+        return float(value if self.is_open() else round(value, 9))
+
+    def is_open(self) -> bool:
+        return self.draw.low < self.draw.high
+
+    def ends(self) -> list[float]:
+        return sorted(self.offset + self.scale * one for one in (self.draw.low, self.draw.high))
+
+    def narrow(self, low: float, high: float) -> None:
+        draw = self.draw
+        draw.low, draw.high = sorted((one - self.offset) / self.scale for one in (low, high))
+        if not draw.low <= draw.value <= draw.high:
+            draw.value = (draw.low + draw.high) / 2
+
+    def __deepcopy__(self, _: object) -> "Drawn":
+        return self
+
+    def __reduce_ex__(self, _: object) -> Any:
+        return type(self.plain()), (self.plain(),)
+
+    def __neg__(self) -> Any:
+        return combine(operator.mul, self, -1)
+
+    def __abs__(self) -> Any:
+        return self if self.ends()[0] >= 0 else abs(self.plain())
+
+    def __round__(self, digits: int | None = None) -> Any:
+        return self if digits and digits > 0 else whole(self, round)
+
+    def __floor__(self) -> Any:
+        return whole(self, math.floor)
+
+    def __ceil__(self) -> Any:
+        return whole(self, math.ceil)
+
+    def __trunc__(self) -> Any:
+        return whole(self, math.trunc)
+
+    def __int__(self) -> int:
+        return operator.index(plain(whole(self, math.trunc)))
+
+    def __float__(self) -> float:
+        low, high = self.ends()
+        is_duration = (self.scale, self.offset) != (1, 0) and isinstance(self, float) and (
+            Clock.tick_s <= high - low <= TICKS_MAX * Clock.tick_s)
+        return float(in_ticks(self, 1) if is_duration else self.plain())
+
+    def as_integer_ratio(self) -> Any:
+        if self.is_open():
+            refuse("a timedelta is multiplied by a random number",
+                   "put that number first, or into timedelta(seconds=...)")
+        return self.plain().as_integer_ratio()
+
+
+class DrawnFloat(Drawn, float):
+    pass
+
+
+class DrawnInt(Drawn, int):
+    pass
+
+
+def number(draw: Draw, is_int: bool, scale: float = 1, offset: float = 0) -> Any:
+    value = offset + scale * draw.value
+    if scale == 0:
+        return round(value) if is_int else float(value)
+    made: Drawn = DrawnInt(round(value)) if is_int else DrawnFloat(value)
+    made.draw, made.scale, made.offset = draw, scale, offset
+    return made
+
+
+def plain(value: Any) -> Any:
+    return value.plain() if isinstance(value, Drawn) else value
+
+
+def can_pick() -> bool:
+    if Scheduler.is_viewing:
+        refuse("the view depends on a random duration",
+               "add it to a time stamp in the node's own code, and let the view read the sum")
+    return Scheduler.current is not Scheduler.outside
+
+
+def one_of(values: range) -> int:
+    return int(pick(*(f"draw_{one}".replace("-", "minus_") for one in values))
+               .removeprefix("draw_").replace("minus_", "-"))
+
+
+def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
+    """Fixes a duration at one whole tick of its range."""
+    if not value.is_open() or not can_pick():
+        return value.plain()
+    low, high = (one / per_second for one in value.ends())
+    rounds_up = is_wait and Clock.rounds_up
+    first = math.ceil(low / Clock.tick_s - SLACK)
+    last = (math.ceil(high / Clock.tick_s - SLACK) if rounds_up else
+            math.floor(high / Clock.tick_s + SLACK))
+    what = f"a random time from {duration_text(round(low, 3))} to {duration_text(round(high, 3))}"
+    tick = duration_text(Clock.tick_s)
+    if first > last:
+        refuse(f"{what} has no whole tick of {tick}", "give sim.main a tick that divides its ends" +
+               (", or round_up=True if waits may be longer" if is_wait else ""))
+    if last - first > TICKS_MAX:
+        refuse(f"{what} has more than {TICKS_MAX} ticks of {tick}", "give sim.main a longer tick")
+    if max(abs(first * Clock.tick_s - low), abs(last * Clock.tick_s - high)) > 1.5e-3:
+        wire.bound(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
+                                         "takes only the whole ticks") + f" of {tick}")
+    ticks = first
+    if first < last:
+        ticks = ticks_of(pick(*map(name_of, range(first, last + 1))), first)
+    if value.is_open():  # another thread may have fixed it meanwhile
+        value.narrow(*[ticks * Clock.tick_s * per_second] * 2)
+    return value.plain()
+
+
+def name_of(ticks: int) -> str:
+    return "jitter_" + duration_text(ticks * Clock.tick_s).replace("-", "minus_")
+
+
+def ticks_of(name: str, first: int) -> int:
+    return next(one for one in range(first, first + TICKS_MAX + 1) if name_of(one) == name)
+
+
+def waited(seconds: Timeout) -> Timeout:
+    """Returns a timeout as a plain number. This may end the step, so call it before all else."""
+    fixed: Timeout = in_ticks(seconds, 1, is_wait=True) if isinstance(seconds, Drawn) else seconds
+    return fixed
+
+
+def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
+    if value.is_ms:
+        return rounding(in_ticks(value, 1000))
+    if isinstance(value, int) or not value.is_open():
+        return value if value.is_open() else rounding(value.plain())
+    low, high = value.ends()
+    first, last = rounding(low + SLACK), rounding(high - SLACK)
+    if first >= last:
+        return rounding(value.plain())
+    if last - first >= FEW or Scheduler.current is Scheduler.outside:
+        return number(Draw(first, last, rounding(value.plain())), is_int=True)
+    result = one_of(range(first, last + 1))
+    value.narrow(*[min(max(result, low + SLACK), high - SLACK)] * 2)
+    return result
+
+
+def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
+    """Adds, subtracts, multiplies or divides."""
+    drawn, other = (left, right) if isinstance(left, Drawn) and left.is_open() else (right, left)
+    if not (isinstance(drawn, Drawn) and drawn.is_open()):
+        return operation(plain(left), plain(right))
+    if operation is operator.mul and isinstance(other, RealTimedelta):
+        return Timedelta(seconds=drawn * other.total_seconds())
+    if not isinstance(other, (int, float)) or operation is operator.truediv and drawn is right:
+        return operation(plain(left), plain(right))
+    is_int = operation is not operator.truediv and isinstance(left, int) and isinstance(right, int)
+    if isinstance(other, Drawn) and other.is_open():
+        if operation is operator.truediv or other.draw is drawn.draw:
+            return combine(operation, left, plain(right))
+        ends = [operation(one, two) for one in left.ends() for two in right.ends()]
+        return number(Draw(min(ends), max(ends), operation(left.plain(), right.plain())), is_int)
+    other = plain(other)
+    if operation in (operator.add, operator.sub) and (scale := stamps.scale_of(other)):
+        in_ticks(drawn, stamps.UNITS[scale[1]])
+        return operation(plain(left), plain(right))
+    if not math.isfinite(other):
+        return operation(plain(left), plain(right))
+    if operation in (operator.mul, operator.truediv):
+        made = number(drawn.draw, is_int, operation(drawn.scale, other),
+                      operation(drawn.offset, other))
+        if operation is operator.mul and other == 1000 and (drawn.scale, drawn.offset) != (1, 0):
+            made.is_ms = True
+        return made
+    if drawn is left:
+        return number(drawn.draw, is_int, drawn.scale, operation(drawn.offset, other))
+    return number(drawn.draw, is_int, operation(0, drawn.scale), operation(other, drawn.offset))
+
+
+def compare(operation: Callable[[Any, Any], Any], drawn: Drawn, other: Any) -> Any:
+    """Tries both answers if the other number is a duration, as in min(wait, 5)."""
+    other = plain(other)
+    if not isinstance(other, (int, float)) or not drawn.is_open():
+        return operation(drawn.plain(), other)
+    low, high = drawn.ends()
+    if not low < other < high:
+        return operation(drawn.plain() if isinstance(drawn, int) else (low + high) / 2, other)
+    ticks = other / Clock.tick_s
+    is_below = drawn.plain() < other
+    if isinstance(drawn, float) and abs(ticks - round(ticks)) < 1e-4 and can_pick():
+        is_below = pick("jitter_shorter", "jitter_longer") == "jitter_shorter"
+        drawn.narrow(*((low, other) if is_below else (other, high)))
+        return operation(low if is_below else high, other)
+    if drawn.plain() != other and Scheduler.current is not Scheduler.outside:
+        drawn.narrow(*((low, other) if is_below else (other, high)))
+    return operation(drawn.plain(), other)
+
+
+def define_operators() -> None:
+    def define(name: str, method: Callable[..., Any]) -> None:
+        setattr(Drawn, f"__{name}__", method)
+
+    def on_plain(operation: Any, left: Any, right: Any) -> Any:
+        return operation(plain(left), plain(right))
+
+    for names, way in (("add sub mul truediv", combine), ("floordiv mod pow", on_plain)):
+        for name in names.split():
+            one = getattr(operator, name)
+            define(name, lambda self, other, one=one, way=way: way(one, self, other))
+            define("r" + name, lambda self, other, one=one, way=way: way(one, other, self))
+    for names, way in (("lt le gt ge", compare), ("eq ne", on_plain)):
+        for name in names.split():
+            define(name, lambda self, other, one=getattr(operator, name), way=way:
+                   way(one, self, other))
+    # A text must not fix the number, since only traces write the lines of a log.
+    for function in (repr, str, format, hash, bool):
+        define(function.__name__, lambda self, *more, one=function: one(self.plain(), *more))
+
+
+define_operators()
+
+
+class AnyTimedelta(type):
+    """Makes the stand-in pass for the real class, of which all objects are."""
+
+    def __instancecheck__(cls, value: object) -> bool:
+        return cls.__subclasscheck__(type(value))
+
+    def __subclasscheck__(cls, kind: type) -> bool:
+        return issubclass(kind, RealTimedelta) if cls is Timedelta else cls in kind.__mro__
+
+    def __eq__(cls, other: object) -> bool:
+        return cls is other or cls is Timedelta and other is RealTimedelta
+
+    def __hash__(cls) -> int:
+        return hash(RealTimedelta)
+
+
+class Timedelta(RealTimedelta, metaclass=AnyTimedelta):
+    __slots__ = ()
+    PER_SECOND = {"days": 1 / 86400, "seconds": 1, "microseconds": 1e6, "milliseconds": 1e3,
+                  "minutes": 1 / 60, "hours": 1 / 3600, "weeks": 1 / 604800}
+
+    def __new__(cls, *args: Any, **parts: Any) -> Any:
+        parts = dict(**dict(zip(cls.PER_SECOND, args)), **parts)
+        for name in sorted(parts):
+            if isinstance(parts[name], Drawn):
+                parts[name] = in_ticks(parts[name], cls.PER_SECOND[name])
+        return RealTimedelta.__new__(RealTimedelta if cls is Timedelta else cls, **parts)
+
+
+def stand_ins() -> list[tuple[Any, str, Any]]:
+    # pickle finds a class by its name, which now is the stand-in's.
+    copyreg.pickle(RealTimedelta, lambda one: (Timedelta, one.__reduce__()[1]))
+    return [(datetime, "timedelta", Timedelta)]

@@ -1,0 +1,99 @@
+"""Runs a node's `run`, and decides whether its end is the end of the process.
+
+In life it is. But an adapter's `run` may only set the node going, and stand for a program that goes
+on. A node that wrongly counts as ended hides its bugs. One that wrongly lives on only lacks a
+restart, which a crash gives it too. So in doubt the node lives on.
+"""
+import asyncio
+import inspect
+import os
+from collections.abc import Callable
+from typing import Any
+
+from . import exits, process, threads
+from .event_loop import Task
+from .exits import Life
+from .places import Stop, owner_of
+from .scheduler import Alarm, Scheduler, Strand
+
+Test = Callable[[], bool]
+
+
+def run(function: Callable[[], Any] | None, needs_loop: bool, has_just_won: Test) -> str:
+    """Returns how the process ends, or "" if it does not."""
+    work = function() if function else None
+    if inspect.iscoroutine(work):
+        return run_task(asyncio.get_event_loop(), work, has_just_won)
+    if function and is_end(None, has_just_won):
+        return returning(getattr(function, "__code__", None))
+    if needs_loop:
+        asyncio.get_event_loop().run_forever()
+    return ""
+
+
+def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
+    task = loop.create_task(work)
+    task.add_done_callback(lambda _: loop.stop())
+    try:
+        loop.run_forever()
+        if task.done() and not task.cancelled():
+            task.result()
+        if not is_end(task, has_just_won):
+            if task.done():
+                loop.run_forever()
+            return ""
+    except Stop:
+        raise
+    except BaseException as error:
+        if not Scheduler.is_dropping and exits.excuse_of(error):
+            loop.cancel_tasks()
+        raise
+    Life.is_ending = True
+    loop.cancel_tasks()
+    return returning(work.cr_code)
+
+
+def returning(code: Any) -> str:
+    if code is None or owner_of(code.co_filename) == "runtime":
+        return "run returns"
+    return f"run returns ({os.path.basename(code.co_filename)}:{code.co_firstlineno})"
+
+
+def is_end(task: Task | None, has_just_won: Test) -> bool:
+    if Life.edition == 1 or Scheduler.is_dropping:
+        return False
+    if Life.has_signal:
+        return True
+    loop = Scheduler.current.loop
+    others: list[Strand | Task | Alarm] = [
+        one for one in Scheduler.strands.values() if one is not Scheduler.current]
+    if task and loop:
+        others += [*(one for one in loop.tasks if not one.done()), *loop.alarms]
+    if any(one is new for one in others for new in Scheduler.born):
+        return False  # `run` has just set them going
+    if Life.has_failure and not Life.is_first_step:
+        return True
+    if not Life.may_return or Life.has_loose_thread:
+        return False
+    if Life.is_first_step:
+        return Life.has_failure
+    if not all(map(threads.is_pooled, process.awaited())) or others and not was_awaiting_end(task):
+        return False
+    return not has_just_won()
+
+
+def was_awaiting_end(task: Task | None) -> bool:
+    """Says whether `run` has gone on after its own timer or call, or after the end of a thread or a
+    task. Otherwise it may have waited only until those that it has started are ready."""
+    if task:
+        tasks = [one for one in Scheduler.ran if isinstance(one, Task)]
+        return bool(tasks and tasks[0].done())
+    return Scheduler.ran[0] is Scheduler.current or bool(Scheduler.ran[0].green.dead)
+
+
+def has_last_thread_ended() -> bool:
+    """After `run` has left the node to its threads, a signal may end them and so the process."""
+    if Scheduler.main_strand or Scheduler.interrupted or not Life.may_return or process.awaited():
+        return False
+    return any(isinstance(one, Strand) and not (one.is_daemon or one.is_main or one.is_timer)
+               for one in Scheduler.ran)

@@ -1,0 +1,133 @@
+"""The stand-ins for `signal`. A signal is an input, which comes while the main thread waits.
+
+The handler may wait itself, while the main thread's own wait ends. So it gets a strand of its own,
+which passes for the main thread. That thread stands still meanwhile, and gets what the handler
+raises.
+"""
+import signal
+from collections.abc import Callable
+from typing import Any
+
+from . import process, scheduler
+from .exits import Life
+from .gaps import refusal
+from .places import Stop, owner_of, refuse
+from .scheduler import Scheduler, Strand
+
+# What an operator or a supervisor sends. The others never come.
+SENT = ("SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2")
+SIGNAL_TO_ITSELF = ("the code sends a signal", "call the handler, or sys.exit")
+
+
+class Signals:
+    handlers: dict[str, Any] = {}  # only those that differ from the default
+    sleeper: list[Strand] = []  # in signal.pause
+
+
+def default_of(name: str) -> Any:
+    return signal.default_int_handler if name == "SIGINT" else signal.SIG_DFL
+
+
+def name_of(number: int) -> str:
+    if not 0 < number < signal.NSIG:
+        raise ValueError("signal number out of range")
+    return next((one.name for one in signal.Signals if one == number), str(number))
+
+
+def get_handler(signalnum: int) -> Any:
+    name = name_of(signalnum)
+    return Signals.handlers.get(name, default_of(name))
+
+
+def set_handler(signalnum: int, handler: Any) -> Any:
+    if not Scheduler.current.is_main:
+        raise ValueError("signal only works in main thread of the main interpreter")
+    name, old = name_of(signalnum), get_handler(signalnum)
+    if not callable(handler) and handler not in (signal.SIG_DFL, signal.SIG_IGN):
+        raise TypeError("signal handler must be signal.SIG_IGN, signal.SIG_DFL, or a callable "
+                        "object")
+    if name in ("SIGKILL", "SIGSTOP"):
+        raise OSError(22, "Invalid argument")
+    Signals.handlers[name] = handler
+    if handler == default_of(name):
+        del Signals.handlers[name]
+    return old
+
+
+def pause() -> None:
+    if not Scheduler.current.is_main:
+        refuse("a thread waits for a signal", "wait for an Event that the handler sets")
+    Signals.sleeper.append(Scheduler.current)
+    try:
+        scheduler.block()
+    finally:
+        Signals.sleeper.remove(Scheduler.current)
+
+
+def catches_interrupt() -> bool:
+    main = Scheduler.main_strand
+    frame = main.green.gr_frame if main else None
+    while frame:
+        code = frame.f_code
+        if "KeyboardInterrupt" in code.co_names and owner_of(code.co_filename) != "runtime":
+            return True
+        frame = frame.f_back
+    return False
+
+
+def listened_for() -> list[str]:
+    if Life.edition == 1 or Scheduler.interrupted:
+        return []
+    names = [name for name in SENT if name in Signals.handlers or name == "SIGINT"]
+    return [name for name in names if is_listening(name, get_handler(getattr(signal, name)))]
+
+
+def is_listening(name: str, handler: Any) -> bool:
+    # The handlers of Python and of asyncio.run only end the program, unless it catches that.
+    is_stock = (handler is signal.default_int_handler
+                or getattr(getattr(handler, "func", None), "__module__", "") == "asyncio.runners")
+    return catches_interrupt() if is_stock and name == "SIGINT" else callable(handler)
+
+
+def deliver(name: str) -> None:
+    if name not in listened_for():
+        return
+    number, main = getattr(signal, name), Scheduler.main_strand
+    handler = get_handler(number)
+    Life.has_signal = True
+    if main is None:  # `run` has returned, and left the node to its threads
+        def run() -> None:
+            process.run_as_main(lambda: handler(int(number), None) and "")
+    else:
+        def run() -> None:
+            interrupt(main, lambda: handler(int(number), None))
+    strand = scheduler.spawn(run, name)
+    strand.is_main = strand.is_daemon = True
+    Scheduler.interrupted = main or strand
+    if main:
+        strand.locals, strand.loop = main.locals, main.loop
+
+
+def interrupt(main: Strand, handler: Callable[[], object]) -> None:
+    try:
+        handler()
+    except Stop:
+        raise
+    except BaseException as error:
+        main.error = error
+    if main.error or main in Signals.sleeper:
+        scheduler.wake(main)
+    scheduler.resume(main)
+
+
+def stand_ins() -> list[tuple[Any, str, Any]]:
+    waits = refusal("the code waits for a signal, or blocks one", "use signal.signal")
+    timers = refusal("the code sets an alarm signal", "use a timeout, or threading.Timer")
+    others = {**dict.fromkeys(["sigwait", "sigwaitinfo", "sigtimedwait", "pthread_sigmask",
+                               "set_wakeup_fd"], waits),
+              **dict.fromkeys(["alarm", "setitimer"], timers),
+              **dict.fromkeys(["raise_signal", "pthread_kill", "pidfd_send_signal"],
+                              refusal(*SIGNAL_TO_ITSELF))}
+    return [(signal, "signal", set_handler), (signal, "getsignal", get_handler),
+            (signal, "pause", pause),
+            *((signal, name, one) for name, one in others.items() if hasattr(signal, name))]

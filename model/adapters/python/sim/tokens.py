@@ -1,0 +1,115 @@
+"""Unique values: uuids, random bytes, wide random numbers and runs of random letters.
+
+A node has a few tokens, and the node and the token's number decide its value. The answer names
+pieces of each token that the step has drawn. If Scrutineer finds one in the state, it asks again
+and says that this number is taken. So a new token differs from each that exists, in few states.
+"""
+import base64
+import functools
+import hashlib
+import string
+from collections.abc import Sequence
+
+import wire
+
+from . import stamps
+
+NUMBERS = 8
+TEXT_MIN = 8
+WIDE = 10**8  # a number from such a range has a text that is long enough
+
+
+class Tokens:
+    node = 0
+    taken: Sequence[int] = ()
+    drawn: list[tuple[int, Sequence[str]]] = []  # in this step: the numbers, with their texts
+    letters: list[str] = []  # all random letters of a step are one token
+    number_of_letters = 0
+    seeded_letters = 0  # how many letters generators with a fixed seed have given in this step
+
+    @classmethod
+    def begin_step(cls, taken: Sequence[int]) -> None:
+        cls.taken, cls.drawn, cls.letters, cls.seeded_letters = taken, [], [], 0
+
+    @classmethod
+    def free(cls) -> list[int]:
+        used = {*cls.taken, *(number for number, _ in cls.drawn)}
+        return [number for number in range(NUMBERS) if number not in used]
+
+    @classmethod
+    def report(cls) -> list[wire.Json]:
+        texts: dict[int, list[str]] = {}
+        for number, some in cls.drawn:
+            texts.setdefault(number, []).extend(some)
+        return [{"number": number, "texts": some} for number, some in texts.items() if some]
+
+
+def next_number() -> int:
+    if free := Tokens.free():
+        return free[0]
+    wire.bound(f"a node has only {NUMBERS} different tokens (uuid, urandom) at a time")
+    return len(Tokens.drawn) % NUMBERS
+
+
+def noise(*parts: object) -> int:
+    return int.from_bytes(hashlib.shake_128(repr(parts).encode()).digest(8), "big")
+
+
+def long_enough(*texts: str) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(text for text in texts if len(text) >= TEXT_MIN))
+
+
+@functools.cache
+def bytes_of(node: int, number: int, count: int) -> tuple[bytes, tuple[str, ...]]:
+    """Begins with the node and the number, so that a trace shows whose token it is: 6130 is the
+    first of n1. Letters follow, which JSON does not escape. It has the bits of a uuid4."""
+    value = bytearray(hashlib.shake_128(repr((node, number)).encode()).digest(max(count, 9)))
+    value[:8] = bytes([(0x60 + node) % 256, 0x30 + number,
+                       *(ord(string.ascii_lowercase[one % 26]) for one in value[2:8])])
+    value[6], value[8] = 0x41 + value[6] % 15, 0x80 | value[8] & 0x3f
+    token = bytes(value[:count])
+    heads = [encode(token).decode().rstrip("=")[:TEXT_MIN] for encode in
+             (base64.b64encode, base64.urlsafe_b64encode, base64.b32encode, base64.b16encode)]
+    numbers = [str(int.from_bytes(token[:32], "big")), str(int.from_bytes(token[:32], "little"))]
+    return token, long_enough(token.hex()[:TEXT_MIN], token.hex()[-TEXT_MIN:], *heads, *numbers,
+                              token[:TEXT_MIN].decode("latin-1"))
+
+
+def new_bytes(count: int) -> bytes:
+    number = next_number()
+    token, texts = bytes_of(Tokens.node, number, count)
+    Tokens.drawn.append((number, texts))
+    return token
+
+
+def number_of(key: object, start: int, width: int) -> int:
+    """Returns a number from the upper half of the range that does not look like a time stamp."""
+    for attempt in range(20):
+        digest = hashlib.shake_128(repr((key, attempt)).encode()).digest(width.bit_length())
+        value = start + width - 1 - int.from_bytes(digest, "big") % (width // 2)
+        if not stamps.scale_of(value) and not stamps.IN_TEXT.search(digits_of(value)):
+            break
+    return value
+
+
+def digits_of(value: int) -> str:
+    return str(abs(value)) if value.bit_length() < 4096 else ""  # Python refuses far longer ones
+
+
+def new_number(start: int, width: int) -> int:
+    number = next_number()
+    value = number_of((Tokens.node, number), start, width)
+    Tokens.drawn.append((number, long_enough(digits_of(value), f"{abs(value):x}"[:16])))
+    return value
+
+
+def new_letter(letters: Sequence[str]) -> str:
+    if not Tokens.letters:
+        Tokens.number_of_letters = next_number()
+        Tokens.drawn.append((Tokens.number_of_letters, ()))
+    place, number = len(Tokens.letters), Tokens.number_of_letters
+    index = (Tokens.node, number)[place] if place < 2 else noise(Tokens.node, number, place)
+    Tokens.letters.append(letters[index % len(letters)])
+    if len(Tokens.letters) % TEXT_MIN == 0:
+        Tokens.drawn.append((number, ["".join(Tokens.letters[-TEXT_MIN:])]))
+    return Tokens.letters[-1]

@@ -1,0 +1,63 @@
+"""Lets things happen to a node while it waits for a worker thread.
+
+A thread that starts or wakes another and then waits for a lock, a condition or its event loop has
+handed over some work. The worker is then held twice: before it begins, and before it wakes its
+client. Each time the step ends, and the input `worker` lets it go on. Beside a store that input is
+due, so time passes there only in a pause.
+"""
+from . import scheduler
+from .exits import Life
+from .scheduler import Scheduler, Strand
+
+# Queues would grow without end if any number of events could pass a worker that is held.
+OVERTAKERS_MAX = 1
+
+
+class Workers:
+    may_be_held = False
+    overtakers = 0  # the messages, replies and timers since no worker was held
+
+
+def hand_over() -> None:
+    """The running thread is about to wait for other threads."""
+    if Workers.may_be_held:
+        for worker in Scheduler.woken:
+            if not worker.is_timer:
+                worker.client = Scheduler.current.number
+                worker.must_be_held = not Life.is_first_step  # there it may set the node up
+
+
+def hand_back(client: Strand | None) -> None:
+    """The running thread is about to wake another. This may end the step."""
+    worker = Scheduler.current
+    if client and worker.client == client.number and not Scheduler.is_dropping:
+        worker.client = 0
+        if Workers.may_be_held:
+            scheduler.block(is_held=True)
+        Scheduler.served = client
+
+
+def held() -> list[Strand]:
+    return [strand for _, strand in sorted(Scheduler.strands.items())
+            if strand.held and strand is not Scheduler.interrupted]
+
+
+def has_no_room() -> bool:
+    return Workers.overtakers >= OVERTAKERS_MAX
+
+
+def overtake() -> None:
+    """An event comes. If too many have passed the held workers, these finish first."""
+    if has_no_room():
+        Workers.may_be_held = False
+        for strand in held():
+            scheduler.resume(strand)
+        scheduler.run_ready()
+        Workers.may_be_held, Workers.overtakers = True, 0
+    elif Scheduler.has_held and held():
+        Workers.overtakers += 1
+
+
+def end_step() -> None:
+    if Workers.overtakers and not held():
+        Workers.overtakers = 0
