@@ -210,14 +210,15 @@ def by_node(real: Callable[..., Any], own: Callable[..., Any]) -> Callable[..., 
 
 def machine_stand_ins() -> list[tuple[Any, str, Any]]:
     real_uname, real_pid, real_platform = os.uname, os.getpid, platform.uname
-    inherited, variable = os.environ.get("HOSTNAME"), type(os.environ).__getitem__
+    inherited = os.environb.get(b"HOSTNAME")
+    variable: Any = type(os.environ).__getitem__
 
     def name(given: str = "") -> str:
         return given or Scheduler.host.name
 
     def uname() -> os.uname_result:
         system, _, *rest = real_uname()
-        return os.uname_result((system, name(), *rest))  # type: ignore[arg-type]
+        return os.uname_result((system, name(), *rest))
 
     def fresh_platform() -> Any:
         setattr(platform, "_uname_cache", None)
@@ -230,7 +231,7 @@ def machine_stand_ins() -> list[tuple[Any, str, Any]]:
         return real_pid() if is_plain() else 1000 + Tokens.node
 
     def environment(self: Any, key: str) -> Any:
-        if key == "HOSTNAME" and self._data.get(b"HOSTNAME") == (inherited and inherited.encode()):
+        if key == "HOSTNAME" and self._data.get(b"HOSTNAME") == inherited:  # the adapter may set it
             return variable(self, key) if is_plain() else name()
         return variable(self, key)
 

@@ -5,6 +5,7 @@ number keeps its range through sums and products. If it becomes a wait or is add
 Scrutineer picks each whole tick of that range, as an input. For any other use it is one value near
 the middle.
 """
+import builtins
 import copyreg
 import datetime
 import math
@@ -71,7 +72,7 @@ class Drawn:
     def __abs__(self) -> Any:
         return self if self.ends()[0] >= 0 else abs(self.plain())
 
-    def __round__(self, digits: int | None = None) -> Any:
+    def __round__(self, digits: Any = None, /) -> Any:
         return self if digits and digits > 0 else whole(self, round)
 
     def __floor__(self) -> Any:
@@ -195,7 +196,7 @@ def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
     if not (isinstance(drawn, Drawn) and drawn.is_open()):
         return operation(plain(left), plain(right))
     if operation is operator.mul and isinstance(other, RealTimedelta):
-        return Timedelta(seconds=drawn * other.total_seconds())
+        return Timedelta(seconds=combine(operation, drawn, other.total_seconds()))
     if not isinstance(other, (int, float)) or operation is operator.truediv and drawn is right:
         return operation(plain(left), plain(right))
     is_int = operation is not operator.truediv and isinstance(left, int) and isinstance(right, int)
@@ -221,7 +222,7 @@ def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
     return number(drawn.draw, is_int, operation(0, drawn.scale), operation(other, drawn.offset))
 
 
-def compare(operation: Callable[[Any, Any], Any], drawn: Drawn, other: Any) -> Any:
+def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any:
     """Tries both answers if the other number is a duration, as in min(wait, 5)."""
     other = plain(other)
     if not isinstance(other, (int, float)) or not drawn.is_open():
@@ -247,6 +248,7 @@ def define_operators() -> None:
     def on_plain(operation: Any, left: Any, right: Any) -> Any:
         return operation(plain(left), plain(right))
 
+    way: Any
     for names, way in (("add sub mul truediv", combine), ("floordiv mod pow", on_plain)):
         for name in names.split():
             one = getattr(operator, name)
@@ -257,8 +259,8 @@ def define_operators() -> None:
             define(name, lambda self, other, one=getattr(operator, name), way=way:
                    way(one, self, other))
     # A text must not fix the number, since only traces write the lines of a log.
-    for function in (repr, str, format, hash, bool):
-        define(function.__name__, lambda self, *more, one=function: one(self.plain(), *more))
+    for name in ("repr", "str", "format", "hash", "bool"):
+        define(name, lambda self, *more, one=getattr(builtins, name): one(self.plain(), *more))
 
 
 define_operators()
@@ -290,10 +292,11 @@ class Timedelta(RealTimedelta, metaclass=AnyTimedelta):
         for name in sorted(parts):
             if isinstance(parts[name], Drawn):
                 parts[name] = in_ticks(parts[name], cls.PER_SECOND[name])
-        return RealTimedelta.__new__(RealTimedelta if cls is Timedelta else cls, **parts)
+        return RealTimedelta(**parts) if cls is Timedelta else super().__new__(cls, **parts)
 
 
 def stand_ins() -> list[tuple[Any, str, Any]]:
     # pickle finds a class by its name, which now is the stand-in's.
-    copyreg.pickle(RealTimedelta, lambda one: (Timedelta, one.__reduce__()[1]))
+    copyreg.pickle(RealTimedelta,
+                   lambda one: (Timedelta, (one.days, one.seconds, one.microseconds)))
     return [(datetime, "timedelta", Timedelta)]

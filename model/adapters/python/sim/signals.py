@@ -95,12 +95,16 @@ def deliver(name: str) -> None:
     number, main = getattr(signal, name), Scheduler.main_strand
     handler = get_handler(number)
     Life.has_signal = True
-    if main is None:  # `run` has returned, and left the node to its threads
-        def run() -> None:
-            process.run_as_main(lambda: handler(int(number), None) and "")
-    else:
-        def run() -> None:
-            interrupt(main, lambda: handler(int(number), None))
+
+    def handle() -> None:
+        handler(int(number), None)
+
+    def run() -> None:
+        if main:
+            interrupt(main, handle)
+        else:  # `run` has returned, and left the node to its threads
+            process.run_as_main(handle)
+
     strand = scheduler.spawn(run, name)
     strand.is_main = strand.is_daemon = True
     Scheduler.interrupted = main or strand

@@ -85,7 +85,7 @@ def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
         if not isinstance(value, (int, float)):
             refuse(f"{where} has an object of the class {type(value).__name__}",
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
-        return value.plain() if hasattr(value, "draw") else value  # see jitter.py
+        return getattr(value, "plain")() if hasattr(value, "draw") else value  # see jitter.py
     if not may_have_stamps:
         refuse(f"{where} has a time stamp",
                "only the calls and replies of a store that is made with stamps=True can have one")

@@ -87,7 +87,7 @@ class Lock:
 PythonRLock: Any = getattr(threading, "_PyRLock")
 
 
-@stands_in_for(_thread.RLock, ADVICE)
+@stands_in_for(type(threading.RLock()), ADVICE)
 class RLock(PythonRLock):  # type: ignore[misc]  # the stubs lack this private class
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         return Scheduler.is_viewing or bool(super().acquire(blocking, timeout))

@@ -68,8 +68,9 @@ def bytes_of(node: int, number: int, count: int) -> tuple[bytes, tuple[str, ...]
                        *(ord(string.ascii_lowercase[one % 26]) for one in value[2:8])])
     value[6], value[8] = 0x41 + value[6] % 15, 0x80 | value[8] & 0x3f
     token = bytes(value[:count])
-    heads = [encode(token).decode().rstrip("=")[:TEXT_MIN] for encode in
-             (base64.b64encode, base64.urlsafe_b64encode, base64.b32encode, base64.b16encode)]
+    heads = [one.decode().rstrip("=")[:TEXT_MIN] for one in (
+        base64.b64encode(token), base64.urlsafe_b64encode(token), base64.b32encode(token),
+        base64.b16encode(token))]
     numbers = [str(int.from_bytes(token[:32], "big")), str(int.from_bytes(token[:32], "little"))]
     return token, long_enough(token.hex()[:TEXT_MIN], token.hex()[-TEXT_MIN:], *heads, *numbers,
                               token[:TEXT_MIN].decode("latin-1"))
