@@ -227,12 +227,12 @@ def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any
     other = plain(other)
     if not isinstance(other, (int, float)) or not drawn.is_open():
         return operation(drawn.plain(), other)
-    low, high = drawn.ends()
+    (low, high), is_int = drawn.ends(), isinstance(drawn, int)
     if not low < other < high:
-        return operation(drawn.plain() if isinstance(drawn, int) else (low + high) / 2, other)
+        return operation(drawn.plain() if is_int else (low + high) / 2, other)
     ticks = other / Clock.tick_s
     is_below = drawn.plain() < other
-    if isinstance(drawn, float) and abs(ticks - round(ticks)) < 1e-4 and can_pick():
+    if not is_int and abs(ticks - round(ticks)) < 1e-4 and can_pick():
         is_below = pick("jitter_shorter", "jitter_longer") == "jitter_shorter"
         drawn.narrow(*((low, other) if is_below else (other, high)))
         return operation(low if is_below else high, other)

@@ -117,7 +117,8 @@ class Server(wire.WireServer):
         store = self.adapter.store
         if not (store and isinstance(self.party, StoreParty)):
             return self.memory
-        return self.memory * (2 if store.has_stamps else 1) + store.extra_span_ticks()
+        extra: int = getattr(store, "extra_span_ticks", int)()
+        return self.memory * (2 if store.has_stamps else 1) + extra
 
     def answer(self, request: Json) -> Json:
         if request["type"] == "hello":
