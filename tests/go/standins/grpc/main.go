@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"standins/events/outside"
 	"standins/grpc/pb"
 )
 
@@ -120,4 +121,12 @@ func main() {
 	fmt.Println(<-ended, status.Code(err), server.Serve(listener))
 	fmt.Println(cc.Close(), cc.GetState(), cc.Close())
 	show(client.Say(always, &pb.Note{}))
+
+	for _, option := range []grpc.DialOption{grpc.WithTimeout(50 * time.Millisecond),
+		grpc.FailOnNonTempDialError(true)} {
+		_ = outside.DialClosedPort(func(to string) error {
+			_, err := grpc.Dial(to, grpc.WithInsecure(), grpc.WithBlock(), option)
+			return err
+		})
+	}
 }

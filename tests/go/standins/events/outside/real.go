@@ -1,0 +1,27 @@
+//go:build !scrutineer
+
+// Package outside brings about what comes from outside a process: really, or as the search does.
+package outside
+
+import (
+	"os"
+	"syscall"
+	"time"
+)
+
+// Signal returns when the signal has arrived.
+func Signal(_ string, number syscall.Signal) {
+	_ = syscall.Kill(os.Getpid(), number)
+	time.Sleep(100 * time.Millisecond)
+}
+
+// WithoutRoom runs f while no file can grow. Its first write is its change number `at` of the disk.
+func WithoutRoom(at int, f func()) {
+	var usual syscall.Rlimit
+	_ = syscall.Getrlimit(syscall.RLIMIT_FSIZE, &usual)
+	_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Max: usual.Max})
+	defer func() { _ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &usual) }()
+	f()
+}
+
+func failNextDial() {}

@@ -1,0 +1,22 @@
+//go:build scrutineer
+
+package outside
+
+import (
+	"syscall"
+	"time"
+
+	"scrutineer/sim"
+)
+
+func Signal(name string, _ syscall.Signal) {
+	sim.SendSignal(name)
+	time.Sleep(time.Millisecond)
+}
+
+func WithoutRoom(at int, f func()) {
+	sim.SendFailure("write", at)
+	f()
+}
+
+func failNextDial() { sim.SendFailure("dial", 1) }
