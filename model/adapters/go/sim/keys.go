@@ -51,6 +51,8 @@ type keyStore struct {
 func (s *keyStore) answer(r *request) []byte {
 	answer := Object{}
 	switch r.Type {
+	case "start":
+		answer["renews"] = false
 	case "tick":
 		s.tick()
 	case "deliver":
@@ -58,7 +60,11 @@ func (s *keyStore) answer(r *request) []byte {
 		if err := json.Unmarshal(r.Body, &call); err != nil {
 			panic(err)
 		}
+		before, term := s.Keys[call.Key], s.Term
 		answer["send"] = []Object{{"dest": r.Src, "body": s.serve(r.Src, call)}}
+		if s.Term == term && s.hasRenewed(call, before) {
+			answer["renews"] = true
+		}
 	}
 	if r.Replay {
 		return []byte("{}")
@@ -66,6 +72,18 @@ func (s *keyStore) answer(r *request) []byte {
 	answer["state"], answer["view"] = s, s.view()
 	text, _ := json.Marshal(answer) // texts and numbers
 	return text
+}
+
+// hasRenewed says whether the call has given a lease more time. Without fencing, any key with a ttl
+// may be the lease. A blind write of another value takes it over.
+func (s *keyStore) hasRenewed(call storeCall, before storedValue) bool {
+	after := s.Keys[call.Key]
+	if before.TicksLeft == 0 || after.TicksLeft <= before.TicksLeft {
+		return false
+	} else if storeOptions.hasFencing() {
+		return storeOptions.isLease(call.Key)
+	}
+	return after.Value == before.Value || call.Type == "CompareAndSet"
 }
 
 // A key is gone at the very tick at which its ttl ends. One tick more would hide a client that

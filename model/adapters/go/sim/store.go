@@ -144,7 +144,9 @@ func (g *grants) addToken(token int64) {
 	sort.Slice(g.Tokens, func(i, j int) bool { return g.Tokens[i] < g.Tokens[j] })
 }
 
-// A slow goroutine may still write with the token of an earlier grant.
+// behind returns the grant for which a write counts: the sender's grant whose token it carries, as
+// a slow goroutine's write does, or else the last of which the sender has heard. fencing.py has the
+// same rule for Python.
 func (g grants) behind(write storeCall) int64 {
 	for _, token := range g.Tokens {
 		if token == write.Token {
