@@ -17,6 +17,7 @@ import time
 SCHEMA = """
 create table lease (name text primary key, holder text, until real, since text);
 create table data (value text);
+create table grants (number integer primary key, holder text, twice as (2 * number));
 insert into lease values ('a', '', 0, '');
 insert into data values ('');
 """
@@ -34,7 +35,7 @@ def start(host):
              "sqlite3": sqlite3, "asyncio": asyncio, "__name__": "case",
              sys.argv[1]: sys.modules.get(sys.argv[1])}
     body = "".join(f"    {line}\n" for line in host.settings["case"].splitlines())
-    exec(compile("def run():\n" + body, "case.py", "exec"), names)
+    exec(compile(f"def run():\n{body}    sim.wait_for('end')", "case.py", "exec"), names)
     return sim.Node(run=names["run"], view=lambda: {"seen": [repr(one) for one in seen]})
 
 

@@ -68,24 +68,25 @@ def fake_replies(store, plan):
     return replies
 
 
-class Expiry(unittest.TestCase):
-    def start_server(self):
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            port = probe.getsockname()[1]
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        server = self.enterContext(subprocess.Popen(
-            ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--dir",
-             folder], stdout=subprocess.PIPE, text=True))
-        self.addCleanup(server.terminate)
-        self.assertTrue(any("Ready to accept" in line for line in server.stdout))
-        client = redis.Redis("127.0.0.1", port, decode_responses=True)
-        client.response_callbacks.clear()
-        self.addCleanup(client.close)
-        return client
+def start_server(case):
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        port = probe.getsockname()[1]
+    folder = case.enterContext(tempfile.TemporaryDirectory())
+    server = case.enterContext(subprocess.Popen(
+        ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--dir",
+         folder], stdout=subprocess.PIPE, text=True))
+    case.addCleanup(server.terminate)
+    case.assertTrue(any("Ready to accept" in line for line in server.stdout))
+    client = redis.Redis("127.0.0.1", port, decode_responses=True)
+    client.response_callbacks.clear()
+    case.addCleanup(client.close)
+    return client
 
+
+class Expiry(unittest.TestCase):
     def test_the_fake_answers_as_redis_does(self):
-        store, client = Player("clients.py", "redis", f"{TICK_MS}ms"), self.start_server()
+        store, client = Player("clients.py", "redis", f"{TICK_MS}ms"), start_server(self)
         self.addCleanup(store.close)
         store.hello()
         plans = [rounds_for(f"key{number}") for number in range(KEYS)]

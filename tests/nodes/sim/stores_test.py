@@ -6,6 +6,7 @@ from player import Player
 
 class Case(unittest.TestCase):
     fake = ""
+    picks = ("second_begins", "ttl_is_exact")
 
     @classmethod
     def setUpClass(cls):
@@ -19,10 +20,14 @@ class Case(unittest.TestCase):
 
     def settle(self, name="n1"):
         """Serves the node's calls until it makes no more, and returns its last answer."""
-        while self.node.last.get("send"):
+        while True:
+            picks = set(self.picks).intersection(self.node.last.get("due", ()))
+            if picks:
+                self.node.input(picks.pop())
+            if not self.node.last.get("send"):
+                return self.node.last
             call = self.node.last["send"][0]
             self.node.reply(self.store.serve(call["body"], name), call["call"])
-        return self.node.last
 
     def seen(self, code, name="n1"):
         self.node.begin(code, name)
@@ -31,7 +36,23 @@ class Case(unittest.TestCase):
 
     def refusal(self, code):
         self.node.begin(code)
-        return self.settle()["unsupported"]
+        self.assertIn("unsupported", self.settle(), code)
+        return self.node.last["unsupported"]
+
+    def renews(self, code, name="n1"):
+        """Says whether the last call of the code has extended the lease."""
+        self.seen(code, name)
+        return self.store.last.get("renews", False)
+
+    def expect_refusals(self, start, table):
+        """No code can catch a refusal, which names its line."""
+        for code, text in table:
+            with self.subTest(code=code):
+                self.store.start("store")
+                line = start.count("\n") + 3
+                self.assertRegex(
+                    self.refusal(f"{start}try:\n    {code}\nexcept BaseException:\n    pass"),
+                    f"{text}.*case.py:{line}")
 
 
 class Redis(Case):
@@ -48,6 +69,11 @@ class Redis(Case):
         call = self.node.begin(self.client + "r.set('leader', 'x', px=1500)")["send"][0]
         answer = self.store.ask("deliver", src="n1", body=call["body"])
         self.assertIn("lifetime of 1500ms is no whole number", answer["unsupported"])
+
+    def test_a_random_lifetime_takes_each_tick(self):
+        code = "import random\nredis.Redis().set('leader', 'x', px=random.randint(2000, 4000))"
+        self.assertEqual(self.node.begin(code)["due"], ["jitter_2s", "jitter_3s", "jitter_4s"])
+        self.assertEqual(self.node.input("jitter_4s")["send"][0]["body"]["args"][-1], "4000")
 
     def test_fencing_has_three_grants_by_default(self):
         self.assertEqual(self.store.hello()["usual"]["max_term"], 3)
@@ -82,10 +108,51 @@ asyncio.run(main())"""), ["True", "False"])
         self.assertRegex(self.node.wake(2)["panic"], "^TimeoutError")
 
     def test_what_the_fake_lacks_is_refused(self):
-        for code, text in (("r.pipeline()", "a pipeline"), ("r.blpop('l')", "BLPOP"),
-                           ("r.eval('return redis.call(\"time\")', 0)", "TIME"),
-                           ("r.set('leader', time.time())", "a time stamp")):
-            self.assertRegex(self.refusal(self.client + code), f"{text}.*case.py:3")
+        scripts = (("return redis.call('time')", "TIME"), ("return cjson.encode(1)", "cjson"),
+                   ("pcall(function() return cmsgpack end)", "cmsgpack"),
+                   ("return struct.pack('i', 1)", "struct"), ("return bit.band(1, 1)", "bit"),
+                   ("redis.pcall('sp' .. 'op', 's')", "SPOP"), ("redis.setresp(3)", "setresp"),
+                   ("pcall(redis.call, 'set', 'a', 1, 'ifeq', 1)", "SET has arguments"),
+                   ("return math.random()", "math.random"), ("x = 1", "global variable x"),
+                   ("return return", "does not compile"))
+        self.expect_refusals(self.client, 2 * [  # a second call finds the result of the first
+            *((f"r.eval({script!r}, 0)", text) for script, text in scripts),
+            ("r.pipeline()", "a pipeline"), ("r.blpop('l')", "BLPOP"), ("r.info()", "INFO"),
+            ("r.zadd('z', {'a': 1}, gt=True)", "ZADD has arguments"), ("r.script_flush()", "FLUSH"),
+            ("r.set('a', 1, exat=5)", "SET has arguments"),
+            ("r.set('leader', time.time())", "a time stamp")])
+
+    def test_an_unknown_script_is_the_error_of_redis_py(self):
+        code = self.client + """
+import hashlib
+digest = hashlib.sha1(b'return 1').hexdigest()
+try:
+    r.evalsha(digest, 0)
+except redis.exceptions.NoScriptError:
+    seen.extend([r.script_exists(digest), r.evalsha(r.script_load('return 1'), 0), r.mget([])])"""
+        for _ in range(2):  # the next start knows nothing of it
+            self.assertEqual(self.seen(code), ["[False]", "1", "[]"])
+
+    def test_ttl_rounds_either_way_but_never_grows(self):
+        self.seen(self.client + "r.set('leader', 'x', ex=5)")
+        shown = []
+        for pick, ticks in ("up", 1), ("up", 1), ("down", 0), ("up", 1), ("up", 0):
+            self.picks = ["ttl_rounds_" + pick]
+            shown += self.seen(self.client + "seen.append(r.ttl('leader'))")
+            for _ in range(ticks):
+                self.store.tick()
+        self.assertEqual(shown, ["5", "5", "2", "2", "2"])
+
+    def test_renewals(self):
+        self.assertIs(self.store.last["renews"], False)
+        for code, name, renews in (
+                ("r.set('leader', me, ex=3)", "n1", False), ("r.get('leader')", "n1", False),
+                ("r.expire('leader', 3)", "n1", True), ("r.expire('leader', 1)", "n1", False),
+                ("r.set('leader', me, ex=3)", "n1", False), ("r.set('a', 1, ex=3)", "n1", False),
+                ("r.set('leader', me, ex=3)", "n2", False), ("r.setex('leader', 3, 2)", "n2", True)
+        ):
+            self.assertEqual(self.renews(self.client + code, name), renews, code)
+            self.store.tick()
 
     def test_a_late_write_counts_for_the_grant_under_which_it_left(self):
         code = self.client + "r.set('leader', me, nx=True, ex=1), r.set('data', 'same')"
@@ -142,6 +209,26 @@ def attempt(body):
         assumes = self.node.hello(connection_errors=False)["assumes"]
         self.assertIn("never a connection error", " ".join(assumes))
 
+    def test_objects_and_errors_have_their_members(self):
+        seen = self.seen(self.create + """
+kubernetes.config.new_client_from_config().set_default_header('a', 'b')
+seen.extend([one.kind, one.to_dict()['metadata']['name']])
+seen.append(datetime.datetime.strptime('7', '%d').day)
+try:
+    api.create_namespaced_config_map('ns', one, pretty='true')
+except kubernetes.client.ApiException as error:
+    seen.extend([error.reason, 'AlreadyExists' in error.body])""")
+        self.assertEqual(seen, ["'ConfigMap'", "'lock'", "7", "'Conflict'", "True"])
+
+    def test_renewals(self):
+        self.assertIs(self.store.last["renews"], False)
+        api = "kubernetes.client.CoordinationV1Api()."
+        lease = "'ns', {'metadata': {'name': 'lock'}, 'spec': {'holderIdentity': me}})"
+        self.assertFalse(self.renews(api + "create_namespaced_lease(" + lease))
+        self.assertFalse(self.renews(api + "read_namespaced_lease('lock', 'ns')"))
+        self.assertTrue(self.renews(api + "replace_namespaced_lease('lock', " + lease))
+        self.assertFalse(self.renews(api + "replace_namespaced_lease('lock', " + lease, "n2"))
+
     def test_the_times_of_a_lease_travel(self):
         api = "api = kubernetes.client.CoordinationV1Api()\nnow = datetime.datetime.now()\n"
         self.seen(api + "api.create_namespaced_lease('ns', {'metadata': {'name': 'lock'}, "
@@ -151,8 +238,18 @@ def attempt(body):
                                    "seen.append((now - spec.renew_time).seconds)", "n2"), ["2"])
 
     def test_what_the_fake_lacks_is_refused(self):
-        self.assertIn("GET /api/v1/pods", self.refusal(
-            self.client + "api.list_pod_for_all_namespaces()"))
+        read = "api.read_namespaced_config_map('lock', 'ns'"
+        self.expect_refusals(self.create + "\n", [
+            ("api.list_pod_for_all_namespaces()", "GET /api/v1/pods"),
+            (read + ", async_req=True)", "async_req"),
+            (read + ", _preload_content=False)", "_preload_content"),
+            ("api.replace_namespaced_config_map('lock', 'ns', one, dry_run='All')", "dry_run"),
+            ("one.metadata.uid", "metadata.uid"), ("api.api_client.rest_client", "rest_client"),
+            ("int(one.metadata.resource_version)", "read as a number"),
+            ("datetime.datetime.fromisoformat('(made-up date 1)')", "is parsed"),
+            ("api.replace_namespaced_config_map('a', 'ns', {'immutable': True})", "immutable"),
+            ("kubernetes.config.list_kube_config_contexts()", "contexts")])
+        self.store.start("store")
         self.assertIn("two calls", self.refusal(
             self.create + "\nimport threading\n"
             "threading.Thread(target=attempt, args=[one]).start()\nattempt(one)"))
@@ -160,18 +257,84 @@ def attempt(body):
 
 class Sql(Case):
     fake = "sql"
-    client = "db = sqlite3.connect('any.db')\n"
+    client = "db = sqlite3.connect('any.db', isolation_level=None)\n"
 
     def test_the_clock_of_the_database(self):
         self.seen(self.client + "db.execute('update lease set since = current_timestamp')")
         ask = self.client + """seen.extend(db.execute('''select unixepoch() - unixepoch(since),
-            since <= datetime('now', '-2 seconds'), strftime('%s') - now()
+            since <= datetime('now', '-2 seconds'), now() - strftime('%s') < 0.01
             from lease''').fetchone())"""
         self.store.tick()
-        self.assertEqual(self.seen(ask), ["1", "0", "0.0"])
+        self.assertEqual(self.seen(ask), ["1", "0", "1"])
         self.store.tick()
-        self.assertEqual(self.seen(ask), ["2", "1", "0.0"])
+        self.assertEqual(self.seen(ask), ["2", "1", "1"])
         self.assertEqual(self.store.tick(10)["state"], self.store.tick(3)["state"])
+
+    def test_the_second_turns_once_in_a_tick(self):
+        self.seen(self.client + "db.execute('update lease set until = unixepoch()')")
+        self.store.tick()
+        ages = []
+        for pick in "ends", "ends", "begins", "ends":
+            self.picks = ["second_" + pick]
+            ages += self.seen(self.client + "seen.extend(db.execute("
+                              "'select unixepoch() - until from lease').fetchone())")
+            ages.append("rounds down" in self.store.last.get("note", ""))
+        self.assertEqual(ages, ["0.0", True, "0.0", True, "1.0", False, "1.0", False])
+
+    def test_a_fine_clock_has_moved_on_at_the_very_tick(self):
+        for clock in ("now() + %d", "julianday('now') + %d / 86400.0", "unixepoch('subsec') + %d",
+                      "cast((now() + %d) * 1000 as integer)",
+                      "datetime('now', 'subsec', '%d seconds')"):
+            self.store.start("store")
+            self.seen(f"{self.client}db.execute({'update lease set until = ' + clock % 1!r})")
+            ask = f"select until < {clock % 0} from lease"
+            ask = f"{self.client}seen.extend(db.execute({ask!r}).fetchone())"
+            before, _, after = self.seen(ask), self.store.tick(), self.seen(ask)
+            self.assertEqual((before, after), (["0"], ["1"]), clock)
+            self.assertNotIn("bound", self.store.last, clock)
+
+    def test_only_whole_seconds_need_a_pick(self):
+        whole = ["unixepoch()", "CURRENT_TIMESTAMP", "strftime('%s')", "strftime('%s', 'now')",
+                 "datetime('now', '+3 seconds')", "cast(now() as integer)", "datetime(:word)"]
+        fine = ["now()", "julianday('now')", "unixepoch('subsec')", "unixepoch('now', 'subsec')",
+                "strftime('%Y-%m-%d %H:%M:%f', 'now')", "datetime(since)", "1"]
+        for text in whole + fine:
+            values = {"word": "now"} if ":word" in text else {}
+            answer = self.node.begin(f"{self.client}db.execute({'select ' + text!r}, {values})")
+            self.assertEqual(bool(answer["send"]), text in fine, text)
+
+    def test_the_first_edition_does_not_round(self):
+        self.node.ask("hello", version=1, nodes=["n1"], edition=1,
+                      settings={"case": self.client + "db.execute('select unixepoch()')"})
+        self.node.start()
+        self.assertEqual(self.node.input("begin")["send"][0]["body"], {
+            "type": "SELECT", "table": None, "sql": "select unixepoch()", "args": [], "grant": 0})
+
+    def test_renewals(self):
+        self.assertIs(self.store.last["renews"], False)
+        take = "db.execute('update lease set holder = ?, until = now() + 2', [me])"
+        for code, name, renews in ((take, "n1", False), (take, "n1", True), (take, "n2", False),
+                                   ("db.execute('update data set value = 1')", "n2", False),
+                                   (take, "n2", False)):
+            self.assertEqual(self.renews(self.client + code, name), renews, code)
+            self.store.tick()
+
+    def test_what_the_fake_lacks_is_refused(self):
+        statements = (("select nothing from lease", "SQLite cannot run"),
+                      ("select changes()", "changes"), ("select random()", "random"),
+                      ("select rowid from data", "rowid"), ("pragma query_only = 1", "query_only"),
+                      ("create temp table t (a)", "schema"), ("drop table data", "schema"),
+                      ("attach 'b.db' as b", "one database"), ("/**/ begin", "transactions"))
+        self.expect_refusals(self.client, [
+            *((f"db.execute({sql!r})", text) for sql, text in statements),
+            ("db.total_changes", "total_changes"), ("db.create_function", "create_function"),
+            ("db.execute('insert into data values (1)').lastrowid", "lastrowid"),
+            ("db.execute('select ?', [{}])", "type dict"),
+            ("sqlite3.connect(':memory:')", "memory"),
+            ("sqlite3.connect('a', detect_types=1)", "detect_types"),
+            ("sim.sql.AsyncConnection().commit", "commit")])
+        self.assertIn("another thread", self.refusal(
+            self.client + "import threading\nthreading.Thread(target=db.cursor).start()"))
 
     def test_a_stamp_of_a_client_ages_on_its_way(self):
         self.assertEqual(self.node.hello()["ages"], 4)
@@ -188,17 +351,18 @@ class Sql(Case):
         self.assertRegex(self.settle()["panic"], "^IntegrityError: UNIQUE")
         self.node.begin(self.client + "db.execute('select 1')")
         self.assertRegex(self.node.reply(None)["panic"], "^OperationalError")
-        call = self.node.begin(self.client + "db.execute('select nothing from lease')")["send"][0]
-        self.assertIn("SQLite cannot run",
-                      self.store.ask("deliver", src="n1", body=call["body"])["unsupported"])
 
     def test_what_needs_a_transaction_is_refused(self):
-        write = "db.execute('update data set value = 1')\n"
-        self.assertEqual(self.seen(self.client + write + "db.commit()\n" + write), [])
+        client, write = "db = sqlite3.connect('a')\n", "db.execute('update data set value = 1')\n"
+        commit = "db.execute('select 1'), db.commit()\n"
+        self.assertEqual(self.seen(client + 2 * (write + commit)), [])
         for code, text in ((write * 2, "a second write"), (write + "db.rollback()", "rolled back"),
+                           (write + "db.close()", "closed before"), (write, "the write"),
+                           (write + "time.sleep(1), db.commit()", "the write"),
+                           (write + "sqlite3.connect('a').execute('select 1')", "the write"),
                            ("db.execute('BEGIN')", "a transaction is begun"),
                            ("db.execute('select ?', [time.monotonic()])", "monotonic clock")):
-            self.assertRegex(self.refusal(self.client + code), f"{text}.* at case.py:")
+            self.assertRegex(self.refusal(client + code), f"{text}.* at case.py:")
 
 
 if __name__ == "__main__":

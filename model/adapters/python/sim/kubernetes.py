@@ -9,6 +9,7 @@ That is exact while a node makes one call at a time, and a second call is refuse
 outdated bit, so it may succeed where Kubernetes would refuse it. That adds runs and removes none.
 """
 import functools
+import http
 import json
 import re
 from typing import Any
@@ -20,6 +21,7 @@ from kubernetes.client.rest import ApiException
 from wire import Json
 
 from . import store
+from .kubernetes_gaps import Metadata, Version, check_options, close_gaps
 from .places import refuse
 from .scheduler import Scheduler, pick
 from .state import DATE, make_opaque
@@ -37,6 +39,7 @@ class Store(store.Store):
 
     numbers_dates = True
     hides = ("record", "bit", "name")
+    tells_renewals = True
 
     def __init__(self, stamps: bool = False, connection_errors: bool = True) -> None:
         self.has_stamps = stamps
@@ -59,10 +62,11 @@ class Store(store.Store):
         if body.get("version") == "stale" or (body.get("version") == "last seen"
                                               and found["bits"].get(src) != body["bit"]):
             return {"type": "Conflict"}
+        renews = body["type"] == "Replace" and is_renewal(found["record"], body["record"])
         if body["type"] != "Read":
             found = self.data[body["name"]] = {"record": body["record"], "bits": {}}
         return {"type": "OK", "holder": holder_in(found["record"]), "record": found["record"],
-                "bit": found["bits"].setdefault(src, int(not body["bit"]))}
+                "bit": found["bits"].setdefault(src, int(not body["bit"])), "renews": renews}
 
     def view(self) -> Json:
         holders = (holder_in(found["record"]) for _, found in sorted(self.data.items()))
@@ -72,6 +76,11 @@ class Store(store.Store):
 def holder_in(record: Json) -> str | None:
     match = HOLDER.search(json.dumps(record, default=str))
     return match[1] if match else None
+
+
+def is_renewal(old: Json, new: Json) -> bool:
+    """Each write changes the version. In a ConfigMap, the holder may be under any name."""
+    return holder_in(old) == holder_in(new) and (holder_in(new) is not None or "spec" not in new)
 
 
 def with_texts(value: Any, change: Any) -> Any:
@@ -91,6 +100,8 @@ def record_of(kind: str, body: Any) -> Json:
     record = {name: member(member(body, "metadata"), name) for name in ("annotations", "labels")}
     if kind == "ConfigMap":
         record["data"] = member(body, "data")
+        if member(body, "binary_data") or member(body, "immutable"):
+            refuse("a ConfigMap has binary_data, or is immutable", "the fake keeps only its data")
     else:
         record["spec"] = {name: member(member(body, "spec"), name)
                           for name in client.V1LeaseSpec.attribute_map}
@@ -102,13 +113,14 @@ def record_of(kind: str, body: Any) -> Json:
 
 def model_of(kind: str, namespace: str, name: str, seen: Json) -> Any:
     record, shared = with_texts(seen["record"], str), {"local_vars_configuration": CONFIGURATION}
-    metadata = client.V1ObjectMeta(
-        name=name, namespace=namespace, resource_version=seen["version"],
+    metadata = Metadata(
+        name=name, namespace=namespace, resource_version=Version(seen["version"]),
         annotations=record.get("annotations"), labels=record.get("labels"), **shared)
     if kind == "ConfigMap":
-        return client.V1ConfigMap(metadata=metadata, data=record.get("data"), **shared)
-    return client.V1Lease(metadata=metadata, spec=client.V1LeaseSpec(**record["spec"], **shared),
-                          **shared)
+        return client.V1ConfigMap(api_version="v1", kind=kind, metadata=metadata,
+                                  data=record.get("data"), **shared)
+    return client.V1Lease(api_version="coordination.k8s.io/v1", kind=kind, metadata=metadata,
+                          spec=client.V1LeaseSpec(**record["spec"], **shared), **shared)
 
 
 class MadeUp:
@@ -138,14 +150,19 @@ def exchange(request: Json, timeout: Any) -> Json:
             raise urllib3.exceptions.MaxRetryError(None, "store")
         reply = {"type": "Timeout"}
     if reply["type"] != "OK":
-        error = ApiException(CODES[reply["type"]], reply["type"])
-        error.body = json.dumps({"kind": "Status", "code": error.status, "reason": error.reason})
+        error = ApiException(CODES[reply["type"]], http.HTTPStatus(CODES[reply["type"]]).phrase)
+        error.headers = {"Content-Type": "application/json"}
+        error.body = json.dumps({"kind": "Status", "status": "Failure", "code": error.status,
+                                 "reason": reply["type"], "message": error.reason})
         raise error
     return reply
 
 
 def access(verb: str, kind: str, namespace: str, name: str, body: Any, options: Json) -> Any:
     store.need_store(Store)
+    check_options(verb, options)
+    if not name:
+        refuse(f"a {kind} has no name", "the fake does not generate one")
     key, record = f"{kind} {namespace}/{name}", None
     seen = Calls.kept.get(key, {"bit": None, "version": None})
     request: Json = {"type": verb, "name": key, "bit": seen["bit"]}
@@ -190,6 +207,7 @@ def connect_clients() -> None:
 
     def make_client(self: Any, *_: object, **__: object) -> None:
         self.configuration, self.client_side_validation, self._pool = CONFIGURATION, True, None
+        self.default_headers, self.cookie, self.pool_threads = {"User-Agent": "python"}, None, 1
 
     def copy_configuration(self: Any, *_: object, **__: object) -> None:
         self.__dict__.update(vars(CONFIGURATION))
@@ -199,11 +217,14 @@ def connect_clients() -> None:
         for function in (read, create, replace):
             setattr(api, f"{function.__name__}_namespaced_{word}", method_of(function, kind))
     client.ApiClient.__init__, client.ApiClient.call_api = make_client, refuse_call
-    for name in ("load_config", "load_kube_config", "load_incluster_config"):
-        setattr(config, name, lambda *_, **__: None)
+    for module in config, config.kube_config, config.incluster_config:
+        for name in list(vars(module)):
+            if re.fullmatch(r"load_(kube_|incluster_)?config(_from_dict)?", name):
+                setattr(module, name, lambda *_, **__: None)  # new_client_from_config calls these
     client.Configuration.__init__ = copy_configuration
     client.Configuration.get_default_copy = client.Configuration
     make_opaque(client.ApiClient, client.Configuration)
+    close_gaps()
 
 
 connect_clients()

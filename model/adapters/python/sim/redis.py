@@ -1,44 +1,48 @@
 """A Redis server as the store. Importing this file connects every client of redis-py to it.
 
-fakeredis runs the commands and the scripts, but the keys and their expiry are kept here. fakeredis
-keeps a key at its last instant. In Redis that is a millisecond; here it would be a whole tick.
+redis_commands.py and redis_scripts.py run a call, but the keys and their expiry are kept here.
+Redis keeps a key at its last instant. There that is a millisecond; here it would be a whole tick.
 """
 import functools
 import hashlib
-import importlib.util
 import re
-import sys
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import redis
 import redis.asyncio
 
-from wire import Json
+from wire import Json, WireStep
 
-from . import store
+from . import jitter, redis_scripts, store
 from .clock import Clock, whole_ticks
+from .gaps import refusal
 from .places import refuse
+from .redis_commands import INTEGER, SEE_MANUAL, SHAPES, Error, Session, ask, engine
+from .scheduler import Scheduler
 from .state import make_opaque
+from .store import Calls
 
 # How to read and write each type of value.
 ACCESS = {"string": (["GET"], "SET"), "hash": (["HGETALL"], "HSET"), "set": (["SMEMBERS"], "SADD"),
           "list": (["LRANGE", "0", "-1"], "RPUSH"),
           "zset": (["ZRANGE", "0", "-1", "WITHSCORES"], "ZADD")}
-UNSUPPORTED = re.compile(r"WATCH|MULTI|SELECT|TIME|WAIT|P?EXPIRE(AT|TIME)|[PS]?SUBSCRIBE|"
-                         r"B[LRZ]M?(POP|MOVE).*")
-Key = tuple[str, str, tuple[str, ...], int]  # name, type, contents, ms left or -1
-scripts: dict[str, str] = {}  # by their hashes
+ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
+NO_SCRIPT = "No matching script. Please use EVAL."
+# A key's name, type and contents, the ms that it has left or -1, and the most that TTL may show.
+Key = tuple[str, str, tuple[str, ...], int, int]
+imported_scripts: dict[str, str] = {}  # by their hashes
 
 
 class Store(store.Store):
     """`lease` is the key that the view shows. With `protects`, writes to that key are fenced."""
 
-    hides = ("script",)
+    hides = ("script", "rounds")
+    tells_renewals = True
 
     def __init__(self, lease: str, protects: str | None = None) -> None:
         self.lease, self.protects, self.is_fenced = lease, protects, protects is not None
-        engine()  # it may do at this time what a node may not
+        engine(), redis_scripts.lua()  # they may do at this time what a node may not
 
     def assumes(self, settings: Json) -> list[str]:
         return ["all clients reach one database of one Redis server, which never loses a write",
@@ -52,26 +56,50 @@ class Store(store.Store):
 
     def grant(self) -> Any:
         entry = self.entry()
-        return entry and entry[2]
+        return entry and with_sorted_fields(entry)[2]
 
     def tick(self) -> None:
         tick_ms = round(Clock.tick_s * 1000)
-        self.data["keys"] = tuple((*key[:3], key[3] - tick_ms) if key[3] > 0 else key
+        self.data["keys"] = tuple((*key[:3], key[3] - tick_ms, key[4]) if key[3] > 0 else key
                                   for key in self.data["keys"] if not 0 <= key[3] <= tick_ms)
         self.data["holder"] = self.grant() and self.data["holder"]
 
     def serve(self, src: str, body: Json) -> Json:
         command = (body["type"], *([body["script"]] if "script" in body else []), *body["args"])
-        before = self.grant()
-        self.data["keys"], value, has_written = execute(self.data["keys"], command, self.protects)
-        for key in self.data["keys"]:
+        rounds, shift_ms = 0 if Calls.is_first_edition else body.get("rounds"), None
+        if rounds is not None:  # by less than a tick, and by at most what changes the second
+            shift_ms = rounds * min(round(Clock.tick_s * 1000) - 1, 500 + (rounds < 0))
+        grant, entry, holder = self.grant(), self.entry(), self.data["holder"]
+        result = execute(self.data["keys"], command, self.protects, shift_ms)
+        for key in result.keys:
             whole_ticks(max(key[3], 0) / 1000, f"the key {key[0]}'s lifetime")
-        if self.grant() != before:
+        self.data["keys"] = result.keys
+        if Calls.is_first_edition:
+            self.data["keys"] = tuple(map(with_sorted_fields, result.keys))
+        if self.grant() != grant:
             self.data["holder"] = self.grant() and src
-        reply = {"type": "Reply", "value": value}
-        if has_written or self.protects in command:
-            reply["write"] = has_written
+        WireStep.notes += result.notes
+        reply = {"type": "Reply", "value": result.value}
+        if result.has_written or self.protects in command:
+            reply["write"] = result.has_written
+        after = self.entry()
+        if entry and after and 0 < entry[3] < after[3] and holder == self.data["holder"]:
+            reply["renews"] = True
         return reply
+
+    def counters(self) -> dict[str, int]:
+        places = {f"{name} {field}": value for name, kind, parts, _, _ in self.data["keys"]
+                  if name != self.protects and kind in ("string", "hash")
+                  for field, value in pairs_of(parts if kind == "hash" else ("", *parts))}
+        return {place: int(value) for place, value in places.items()
+                if len(value) < 10 and INTEGER.fullmatch(value)}
+
+    def is_about_lease(self, body: Json) -> bool:
+        return self.lease in body["args"] or self.lease in body.get("script", "")
+
+    def values_in(self, body: Json) -> Sequence[Any]:
+        values: list[str] = body["args"][1:]  # the first is a key, or the number of keys
+        return values[:1] if body["type"] == "SET" else values
 
     def view(self) -> Json:
         entry = self.entry()
@@ -79,110 +107,126 @@ class Store(store.Store):
                 "ttl": -(-entry[3] // round(Clock.tick_s * 1000)) if entry else 0}
 
 
-@functools.cache
-def engine() -> Any:
-    try:
-        import lupa
-        # fakeredis runs scripts with this module, but Debian's lupa has only one Lua.
-        if importlib.util.find_spec("lupa.lua51") is None:
-            sys.modules["lupa.lua51"] = lupa
-        import fakeredis
-    except ImportError as error:
-        raise SystemExit(f"sim.redis: {error}; install fakeredis and lupa") from None
-    pool = fakeredis.FakeStrictRedis(server=fakeredis.FakeServer()).connection_pool
-    connections = pool.make_connection(), pool.make_connection()
-    for connection in connections:
-        connection.connect()
-    return connections
+def pairs_of(parts: Sequence[str]) -> list[tuple[str, str]]:
+    return list(zip(parts[::2], parts[1::2]))
 
 
-def ask(*words: str, line: int = 0) -> Any:
-    connection = engine()[line]
-    connection.send_command(*(word.encode("latin-1") for word in words))
-    try:
-        return as_json(connection.read_response())
-    except redis.ResponseError as error:
-        if "unknown command" in str(error).lower():
-            refuse(f"fakeredis does not know a command ({error})", "try a newer fakeredis")
-        return as_json(error)
+def with_sorted_fields(key: Key) -> Key:
+    """Redis shows the fields of a small hash in the order of their arrival."""
+    if key[1] != "hash":
+        return key
+    return key[0], key[1], sum(sorted(pairs_of(key[2])), tuple[str, ...]()), key[3], key[4]
 
 
-def as_json(value: Any) -> Any:
-    if isinstance(value, dict):
-        value = [part for pair in value.items() for part in pair]
-    if isinstance(value, (list, set, tuple)):
-        return [as_json(part) for part in value]
-    if isinstance(value, Exception):
-        return {"error": str(value)}
-    return value.decode("latin-1") if isinstance(value, bytes) else value
-
-
-def read_key(name: str) -> Key:
+def read_key(name: str, session: Session) -> Key:
     kind = ask("TYPE", name)
-    if kind not in ACCESS:
-        refuse(f"the key {name} is a {kind}", f"the fake keeps only these: {', '.join(ACCESS)}")
     command, *options = ACCESS[kind][0]
     parts = ask(command, name, *options)
-    if kind in ("hash", "zset"):
-        pairs = sorted(zip(parts[::2], parts[1::2]))
-        parts = [part for pair in pairs for part in (pair if kind == "hash" else pair[::-1])]
+    if kind == "zset":
+        parts = [part for pair in sorted(pairs_of(parts)) for part in pair[::-1]]
     parts = [parts] if kind == "string" else sorted(parts) if kind == "set" else parts
-    return name, kind, tuple(map(str, parts)), ask("PTTL", name)
+    left_ms = ask("PTTL", name)
+    return name, kind, tuple(map(str, parts)), left_ms, session.ceilings[name] if left_ms > 0 else 0
+
+
+class Result(NamedTuple):
+    keys: tuple[Key, ...]
+    value: Any
+    has_written: bool  # to the watched key
+    notes: list[str]
 
 
 @functools.lru_cache(maxsize=100_000)  # a script takes a millisecond, and replays repeat it
-def execute(keys: tuple[Key, ...], command: tuple[str, ...],
-            watched: str | None) -> tuple[tuple[Key, ...], Any, bool]:
-    """Returns the keys after the command, its reply, and whether `watched` was written."""
+def execute(keys: tuple[Key, ...], command: tuple[str, ...], watched: str | None,
+            shift_ms: int | None) -> Result:
     ticks, Clock.ticks = Clock.ticks, 0  # the result must not depend on the time
     try:
+        ask("UNWATCH", line=1)
         ask("FLUSHALL")
-        for name, kind, parts, left_ms in keys:
+        for name, kind, parts, left_ms, _ in keys:
             ask(ACCESS[kind][1], name, *parts)
             if left_ms > 0:
                 ask("PEXPIRE", name, str(left_ms))
         ask("WATCH", watched or "", line=1)
-        reply = ask(*command)
+        session = Session({key[0]: key[4] for key in keys}, shift_ms)
+        value = reply_to(session, *command)
         ask("MULTI", line=1)
         has_written = ask("EXEC", line=1) is None
-        after = map(read_key, sorted(ask("KEYS", "*")))
-        return tuple(key for key in after if key[3] not in (0, -2)), reply, has_written
+        after = (read_key(name, session) for name in sorted(ask("KEYS", "*")))
+        return Result(tuple(after), value, has_written, session.notes)
     finally:
         Clock.ticks = ticks
+
+
+def reply_to(session: Session, name: str, *words: str) -> Any:
+    try:
+        if name == "EVALSHA":  # the client has not found the script, and the server keeps none
+            raise Error(NO_SCRIPT)
+        value = (redis_scripts.evaluate(session, *words) if name == "EVAL"
+                 else session.run(name, *words))
+    except Error as error:
+        return {"error": str(error)}
+    return str(value) if isinstance(value, str) else value
+
+
+def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
+    """A random lifetime takes each whole tick of its range."""
+    words = list(arguments)
+    for place, one in enumerate(words):
+        if isinstance(one, jitter.Drawn):
+            unit = str(words[place - 1 if words[0] in ("SET", "GETEX") else 0])
+            if unit in ("EX", "PX") or place == 2 and re.fullmatch("P?(EXPIRE|SETEX)", unit):
+                words[place] = round(jitter.in_ticks(one, 1000 if unit[0] == "P" else 1))
+    return words
 
 
 def body_of(client: Any, arguments: Sequence[Any]) -> Json:
     store.need_store(Store)
     encoder = client.get_encoder()
-    command, rest = arguments[0], arguments[1:]
-    texts: list[str] = command.split()
+    command, rest = arguments[0], with_whole_ticks(arguments)[1:]
+    texts: list[str] = (command.decode() if isinstance(command, bytes) else command).split()
     name, *words = texts + [bytes(encoder.encode(one)).decode("latin-1") for one in rest]
     body: Json = {"type": name.upper(), "args": words}
-    if body["type"] == "EVALSHA" and words[0] in scripts:
-        body["type"], words[0] = "EVAL", scripts[words[0]]
-    used = [body["type"]]
-    if body["type"] == "EVAL":
-        used = re.findall(r"""redis\.p?call\(\s*["'](\w+)""", words[0])
+    if body["type"] == "EVALSHA" and words and (script := script_of(words[0])):
+        body["type"], words[0] = "EVAL", script
+    used = [] if body["type"] in ("EVALSHA", "SCRIPT") else [body["type"]]
+    if body["type"] == "EVAL" and words:
+        used = re.findall(r"""redis\.p?call\(\s*["'](\w+)["']\s*[,)]""", words[0])
         body.update(script=words.pop(0), calls=" ".join(dict.fromkeys(used)))
     for one in used:
-        if UNSUPPORTED.fullmatch(one.upper()):
-            refuse(f"the Redis command {one.upper()} is used", "the fake does not have it")
+        if one.upper() not in SHAPES:
+            refuse(f"the Redis command {one.upper()} is used", SEE_MANUAL)
+    reads_ttl = body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I)
+    if reads_ttl and not Calls.is_first_edition:
+        body["rounds"] = ROUNDINGS[store.pick_before_call(*ROUNDINGS)]
     return body
 
 
-def loaded_script(body: Json) -> str | None:
-    """Scripts travel with each call, so the server's cache of them is no part of the state."""
-    if body["type"] != "SCRIPT" or body["args"][0].upper() != "LOAD":
-        return None
-    digest = hashlib.sha1(body["args"][1].encode("latin-1")).hexdigest()
-    scripts[digest] = body["args"][1]
+def script_of(digest: str) -> str | None:
+    """Scripts travel with each call, so only their node must remember them."""
+    return imported_scripts.get(digest.lower()) or Calls.kept.get(f"script {digest.lower()}")
+
+
+def answer_locally(body: Json) -> Any:
+    """Returns the reply to SCRIPT."""
+    verb, *words = body["args"] or [""]
+    if verb.upper() == "EXISTS" and words:
+        return [int(script_of(digest) is not None) for digest in words]
+    if verb.upper() != "LOAD" or len(words) != 1:
+        refuse(f"the Redis command SCRIPT {verb.upper()} is used", SEE_MANUAL)
+    digest = hashlib.sha1(words[0].encode("latin-1")).hexdigest()
+    if Scheduler.current is Scheduler.outside:
+        imported_scripts[digest] = words[0]
+    else:
+        Calls.kept[f"script {digest}"] = words[0]
     return digest
 
 
 def result_of(client: Any, command: str, value: Any, options: Json) -> Any:
     def raw(part: Any) -> Any:
         if isinstance(part, dict):
-            return redis.ResponseError(part["error"])
+            kind = redis.exceptions.NoScriptError if part["error"] == NO_SCRIPT else None
+            return (kind or redis.ResponseError)(part["error"])
         if isinstance(part, str):
             return client.get_encoder().decode(part.encode("latin-1"))
         return [raw(one) for one in part] if isinstance(part, list) else part
@@ -204,21 +248,27 @@ def failure_of(error: OSError) -> Any:
 
 
 def execute_command(client: Any, *arguments: Any, **options: Any) -> Any:
+    if "EMPTY_RESPONSE" in options:  # MGET without keys, whose error redis-py hides
+        return options["EMPTY_RESPONSE"]
     body, command = body_of(client, arguments), arguments[0]
     try:
-        return loaded_script(body) or result_of(
-            client, command, store.call(body, timeout_of(client))["value"], options)
+        value = (answer_locally(body) if body["type"] == "SCRIPT"
+                 else store.call(body, timeout_of(client))["value"])
     except OSError as error:
         raise failure_of(error) from None
+    return result_of(client, command, value, options)
 
 
 async def execute_async(client: Any, *arguments: Any, **options: Any) -> Any:
+    if "EMPTY_RESPONSE" in options:
+        return options["EMPTY_RESPONSE"]
     body, command = body_of(client, arguments), arguments[0]
     try:
-        return loaded_script(body) or result_of(
-            client, command, (await store.acall(body, timeout_of(client)))["value"], options)
+        value = (answer_locally(body) if body["type"] == "SCRIPT"
+                 else (await store.acall(body, timeout_of(client)))["value"])
     except OSError as error:
         raise failure_of(error) from None
+    return result_of(client, command, value, options)
 
 
 def run_script(script: Any, keys: Any = None, args: Any = None, client: Any = None) -> Any:
@@ -226,16 +276,13 @@ def run_script(script: Any, keys: Any = None, args: Any = None, client: Any = No
     return client.eval(script.script, len(keys or ()), *keys or (), *args or ())
 
 
-def refuse_connection(*_: object, **__: object) -> None:
-    refuse("a pipeline, a subscription or a connection of Redis is used",
-           "the fake takes single commands and scripts")
-
-
 def connect_clients() -> None:
     for module, method in ((redis, execute_command), (redis.asyncio, execute_async)):
         setattr(module.Redis, "execute_command", method)
         for name in ("pipeline", "pubsub", "monitor"):
-            setattr(module.Redis, name, refuse_connection)
+            setattr(module.Redis, name, refusal(
+                "a pipeline, a subscription or a connection of Redis is used",
+                "the fake takes single commands and scripts"))
         make_opaque(module.Redis, module.ConnectionPool)
     for name in ("Script", "AsyncScript"):
         setattr(getattr(redis.commands.core, name), "__call__", run_script)

@@ -1,18 +1,25 @@
-"""The base of all stores, the calls that reach one, and the counters of fencing."""
+"""The base of all stores, and the calls that reach one."""
 import asyncio
 from collections.abc import Sequence
 from typing import Any
 
 from wire import Json, WireStep
 
-from . import stamps
+from . import jitter, stamps
 from .places import refuse
-from .scheduler import Scheduler, Strand, alarms_after, block, lowest_free, wake
+from .scheduler import Scheduler, Strand, alarms_after, block, lowest_free, pick, wake
 from .state import make_opaque
+
+REFUSED = "(refused)"  # in a reply
 
 
 class CallFailed(ConnectionError):
     """The call has failed. It may have taken effect, or may still do so."""
+
+
+class Unsupported(Exception):
+    """`serve` raises Unsupported(what, advice) for a call that it cannot imitate, and changes
+    nothing. The caller refuses the reply, since only the caller knows the user's line."""
 
 
 class Store:
@@ -22,6 +29,7 @@ class Store:
     has_stamps = False  # whether time stamps travel in calls and replies
     numbers_dates = False  # whether clients only compare the dates in texts for equality
     is_fenced = False  # whether to count grants and protected writes
+    tells_renewals = False  # whether a reply has "renews" if its call has extended the lease
     hides: Sequence[str] = ()
     settings: Json = {}
 
@@ -32,6 +40,9 @@ class Store:
         """Sets `data` to its first value."""
         raise NotImplementedError
 
+    def arrive(self, body: Json) -> None:
+        """A call is about to be served. The clock may advance within its tick, and end a lease."""
+
     def serve(self, src: str, body: Json) -> Json:
         """Returns the reply. With fencing, `"write"` in it says whether a protected write was
         accepted; the replies to other calls lack that member."""
@@ -39,6 +50,10 @@ class Store:
 
     def tick(self) -> None:
         """The clock has advanced."""
+
+    def extra_span_ticks(self) -> int:
+        """A store whose clock may lag must let its stamps age for that much longer."""
+        return 0
 
     def end_step(self) -> None:
         """A node's step is over. A fake may refuse here what its client has left undone."""
@@ -50,35 +65,20 @@ class Store:
         """For fencing: returns a value that changes with each grant, or None if nobody holds it."""
         return None
 
+    def counters(self) -> dict[str, int]:
+        """For fencing: returns the whole numbers outside the protected data, by their places."""
+        return {}
+
+    def is_about_lease(self, body: Json) -> bool:
+        """For fencing: says whether the call that was served last may have read the lease."""
+        return True
+
+    def values_in(self, body: Json) -> Sequence[Any]:
+        """For fencing: returns the values of a call among which a token may be."""
+        return ()
+
 
 make_opaque(Store)
-
-
-class Fencing:
-    """Numbers the grants of a lease. The code under test never sees these numbers.
-
-    A reply to the holder has the number of its grant, and each call has the last number that its
-    sender has heard. So a write that arrives late still counts for the grant under which it left.
-    """
-
-    def __init__(self) -> None:
-        self.term, self.write_term = 0, 0
-        self.grant: Any = None
-        self.holder: str | None = None
-
-    def follow(self, grant: Any, src: str | None) -> None:
-        if grant is None:
-            self.holder = None
-        elif grant != self.grant and src:
-            self.term, self.holder = self.term + 1, src
-        self.grant = grant
-
-    def sign(self, src: str, heard: int, reply: Json) -> None:
-        if reply.get("write"):
-            self.write_term = heard
-        # The reply to a write says nothing about the lease.
-        if "write" not in reply and src == self.holder:
-            reply["grant"] = self.term
 
 
 class Calls:
@@ -97,10 +97,20 @@ def need_store(kind: type[Store]) -> Any:
     return Calls.store
 
 
-def begin_call(body: Json, waiter: Any) -> int:
-    store = need_store(Store)
+def need_thread() -> None:
     if Scheduler.current is Scheduler.outside:
         refuse("the store is called outside a node's threads", "imports and views must not call it")
+
+
+def pick_before_call(*names: str) -> str:
+    """A store has no choices of its own, so its client picks for it and sends the pick along."""
+    need_thread()
+    return pick(*names)
+
+
+def begin_call(body: Json, waiter: Any) -> int:
+    store = need_store(Store)
+    need_thread()
     number = lowest_free(Calls.open)
     Calls.open[number] = waiter
     if not WireStep.is_replay:
@@ -121,8 +131,8 @@ def end_call(name: str, body: Json | None, age_ticks: int) -> None:
     if waiter is None:  # its caller has given up
         return
     reply = stamps.from_wire(body, age_ticks)
-    if reply:
-        Calls.heard = reply.pop("grant", Calls.heard)
+    if reply and "grant" in reply:  # it may have been overtaken by that of a later grant
+        Calls.heard = max(reply.pop("grant"), 0 if Calls.is_first_edition else Calls.heard)
     if isinstance(waiter, Strand):
         wake(waiter, reply)
     elif not waiter.done():
@@ -131,26 +141,32 @@ def end_call(name: str, body: Json | None, age_ticks: int) -> None:
 
 def call(body: Json, timeout: float | None = None) -> Json:
     """Calls the store and waits for its reply. Raises CallFailed, or TimeoutError."""
+    timeout = jitter.waited(timeout)
     number = begin_call(body, Scheduler.current)
     try:
         reply = block(alarms_after(timeout))
     finally:
         del Calls.open[number]
-    if reply is None:
-        raise CallFailed("the call to the store has failed")
-    if not isinstance(reply, dict):
+    if reply is not None and not isinstance(reply, dict):
         raise TimeoutError("the store has not answered in time")
-    return reply
+    return checked(reply)
 
 
 async def acall(body: Json, timeout: float | None = None) -> Json:
     """The same for asyncio. A task that is cancelled ignores the reply."""
+    timeout = jitter.waited(timeout)
     future: asyncio.Future[Json | None] = asyncio.get_running_loop().create_future()
     number = begin_call(body, future)
     try:
         reply = await asyncio.wait_for(future, timeout)
     finally:
         del Calls.open[number]
+    return checked(reply)
+
+
+def checked(reply: Json | None) -> Json:
     if reply is None:
         raise CallFailed("the call to the store has failed")
+    if REFUSED in reply:
+        refuse(*reply[REFUSED])
     return reply

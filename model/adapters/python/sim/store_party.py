@@ -5,17 +5,21 @@ import wire
 from wire import Json
 
 from . import stamps
+from .fencing import Fencing
 from .state import Dumper
-from .store import Fencing, Store
+from .store import REFUSED, Calls, Store, Unsupported
 
 
 class StoreParty:
     def __init__(self, store: Store) -> None:
         self.store = store
         self.fencing = Fencing() if store.is_fenced else None
+        self.renews: bool | None = None  # what the answer to this step says
 
     def handle(self, request: Json) -> None:
+        self.renews = None
         if request["type"] == "start":
+            self.renews = False if self.store.tells_renewals else None
             self.store.start()
         elif request["type"] == "tick":
             self.store.tick()
@@ -26,13 +30,33 @@ class StoreParty:
             self.fencing.follow(self.store.grant(), None)
 
     def serve(self, src: str, body: Json) -> None:
-        heard = body.pop("grant") if self.fencing else 0
-        reply = dict(self.store.serve(src, body))
-        if self.fencing:
-            self.fencing.follow(self.store.grant(), src)
-            self.fencing.sign(src, heard, reply)
+        self.store.arrive(body)
+        try:
+            reply = (self.serve_fenced(self.fencing, src, body) if self.fencing
+                     else dict(self.store.serve(src, body)))
+        except Unsupported as gap:
+            reply = {"type": "Refused", REFUSED: gap.args}
+        if self.store.tells_renewals and reply.pop("renews", False):
+            self.renews = True
         if not wire.WireStep.is_replay:
             wire.wire_send(src, stamps.to_wire(reply, self.store.has_stamps, "the store's reply"))
+
+    def serve_fenced(self, fencing: Fencing, src: str, body: Json) -> Json:
+        store, heard, is_old = self.store, body.pop("grant"), Calls.is_first_edition
+        fencing.follow(store.grant(), None)
+        counters = store.counters() if fencing.may_have_tokens() else {}
+        reply = dict(store.serve(src, body))
+        has_won = fencing.follow(store.grant(), src) and not is_old
+        if has_won:
+            fencing.note_tokens(counters, store.counters(), src)
+        if reply.get("write"):
+            fencing.write_term = (fencing.term if has_won else
+                                  fencing.term_of_write(src, heard, store.values_in(body)))
+        # The reply to a write, or to a call about other data, says nothing of the lease.
+        tells = "write" not in reply and (is_old or store.is_about_lease(body))
+        if has_won or tells and src == fencing.holder:
+            reply["grant"] = fencing.term
+        return reply
 
     def state(self, dumper: Dumper) -> Any:
         return dumper.members({"data": self.store.data, "fencing": self.fencing})
@@ -41,4 +65,4 @@ class StoreParty:
         view = self.store.view()
         if self.fencing:
             view = {**view, "term": self.fencing.term, "write_term": self.fencing.write_term}
-        return {"view": view}
+        return {"view": view} if self.renews is None else {"view": view, "renews": self.renews}

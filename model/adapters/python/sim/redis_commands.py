@@ -1,0 +1,211 @@
+"""Runs one command of Redis: only those that a test compares with a real redis-server.
+
+fakeredis keeps the values while a command runs. Its versions lack different commands and options,
+and say so by ordinary errors. So the options of expiry are done here, and only the errors that
+depend on the data reach the client.
+"""
+import functools
+import re
+from collections.abc import Callable
+from typing import Any
+
+import redis
+
+from .store import Unsupported
+
+# Patterns for the arguments of each command: "." is any argument, and <A|B> one of these words.
+SHAPES = {name: shape for shape, names in {
+    "": "DBSIZE FLUSHALL FLUSHDB PING",
+    ".": "DECR ECHO GET GETDEL HGETALL HKEYS HLEN HVALS INCR KEYS LLEN PERSIST PTTL SCARD SMEMBERS "
+         "STRLEN TTL TYPE ZCARD",
+    "..": "APPEND DECRBY GETBIT GETSET HEXISTS HGET HSTRLEN INCRBY INCRBYFLOAT LINDEX PUBLISH "
+          "RENAME RENAMENX RPOPLPUSH SETNX SISMEMBER ZRANK ZREVRANK ZSCORE",
+    "...": "GETRANGE HINCRBY HINCRBYFLOAT HSETNX LRANGE LREM LSET LTRIM PSETEX SETBIT SETEX "
+           "SETRANGE SMOVE ZCOUNT ZINCRBY ZREMRANGEBYRANK ZREMRANGEBYSCORE",
+    ".+": "DEL EXISTS MGET SDIFF SINTER SUNION UNLINK",
+    "..+": "HDEL HMGET LPUSH LPUSHX RPUSH RPUSHX SADD SMISMEMBER SREM ZREM",
+    "(..)+": "MSET MSETNX",
+    ".(..)+": "HMSET HSET",
+    "..?": "LPOP RPOP",
+    ".<BEFORE|AFTER>..": "LINSERT",
+    "..<LEFT|RIGHT><LEFT|RIGHT>": "LMOVE",
+    "..<NX|XX|GT|LT>?": "EXPIRE PEXPIRE",
+    ".(<EX|PX>.|<PERSIST>)?": "GETEX",
+    "..(<NX|XX|GET|KEEPTTL>|<EX|PX>.)*": "SET",
+    ".<NX|XX>?<CH>?(<[-+0-9.E]+|[-+]?INF>.)+": "ZADD",
+    "...<WITHSCORES>?": "ZRANGE ZREVRANGE",
+    "...(<WITHSCORES>|<LIMIT>..)*": "ZRANGEBYSCORE ZREVRANGEBYSCORE",
+    "<0>(<MATCH|COUNT>.)*": "SCAN",
+}.items() for name in names.split()}
+STATUS_REPLIES = "FLUSHALL FLUSHDB HMSET LSET LTRIM MSET PING RENAME TYPE".split()
+REAL_ERRORS = ("WRONGTYPE Operation against a key holding the wrong kind of value", "no such key",
+               "value is not an integer or out of range", "value is not a valid float",
+               "index out of range", "increment or decrement would overflow")
+INTEGER = re.compile(r"0|-?[1-9]\d{0,14}")
+SEE_MANUAL = "docs/ordinary-python.md lists what the fake has"
+
+
+class Status(str):
+    """A reply such as OK. Only a script can tell it from a text."""
+
+
+class Error(Exception):
+    """An error that a real server gives too."""
+
+
+@functools.cache
+def engine() -> Any:
+    try:
+        import fakeredis
+    except ImportError as error:
+        raise SystemExit(f"sim.redis: {error}; install fakeredis and lupa") from None
+    pool = fakeredis.FakeStrictRedis(server=fakeredis.FakeServer()).connection_pool
+    connections = pool.make_connection(), pool.make_connection()
+    for connection in connections:
+        connection.connect()
+    return connections
+
+
+def ask(*words: str, line: int = 0) -> Any:
+    """Gives fakeredis a command as it is."""
+    connection = engine()[line]
+    try:
+        connection.send_command(*(word.encode("latin-1") for word in words))
+        return as_json(connection.read_response())
+    except Exception as error:
+        if not isinstance(error, redis.ResponseError) or str(error) not in REAL_ERRORS:
+            raise Unsupported(f"fakeredis answers {words[0]} with `{error}`",
+                              "mend the command, or try a newer fakeredis") from None
+        if words[0].startswith("HINCRBY") and str(error).startswith("value"):
+            kind = "an integer" if words[0] == "HINCRBY" else "a float"
+            if re.fullmatch(r"-?\d+" if words[0] == "HINCRBY" else r"-?[\d.]+", words[3]):
+                raise Error(f"hash value is not {kind}") from None
+        raise Error(str(error)) from None
+
+
+def as_json(value: Any) -> Any:
+    if isinstance(value, dict):
+        value = [part for pair in value.items() for part in pair]
+    if isinstance(value, (list, set, tuple)):
+        return [as_json(part) for part in value]
+    return value.decode("latin-1") if isinstance(value, bytes) else value
+
+
+@functools.cache
+def pattern_of(shape: str) -> re.Pattern[str]:
+    pattern: str = re.sub(r"<(.*?)>|\.", lambda one: f"(({one[1] or '[^ ]*'}) )", shape)
+    return re.compile(pattern)
+
+
+def check_shape(name: str, arguments: tuple[str, ...]) -> None:
+    if name not in SHAPES:
+        raise Unsupported(f"the Redis command {name} is used", SEE_MANUAL)
+    words = "".join(one.upper().replace(" ", "_") + " " for one in arguments)
+    if not pattern_of(SHAPES[name]).fullmatch(words):
+        raise Unsupported(f"the Redis command {name} has arguments that the fake does not take",
+                          SEE_MANUAL)
+
+
+def milliseconds(unit: str, amount: str) -> int:
+    if not INTEGER.fullmatch(amount):
+        raise Error("value is not an integer or out of range")
+    return int(amount) * (1 if unit.startswith("P") else 1000)
+
+
+def lifetime(command: str, unit: str, amount: str) -> int:
+    if milliseconds(unit, amount) <= 0:
+        raise Error(f"invalid expire time in '{command.lower()}' command")
+    return milliseconds(unit, amount)
+
+
+class Session:
+    """The commands of one call, during which the clock stands still.
+
+    TTL rounds to whole seconds, and a real call lies somewhere between two ticks. So TTL sees
+    `shift_ms` more than is left; without that number it is refused. But it never shows more than
+    `ceilings` has for the key: the time that the key was given, or what TTL has shown before.
+    """
+
+    def __init__(self, ceilings: dict[str, int], shift_ms: int | None) -> None:
+        self.ceilings, self.shift_ms = ceilings, shift_ms
+        self.fresh: set[str] = set()  # the keys that have got their time in this call
+        self.notes: list[str] = []
+
+    def run(self, name: str, *arguments: str) -> Any:
+        name = name.upper()
+        check_shape(name, arguments)
+        if name in OWN_COMMANDS:
+            return OWN_COMMANDS[name](self, name, *arguments)
+        reply = ask(name, *arguments)
+        if name == "SCAN" and str(reply[0]) != "0":
+            raise Unsupported("SCAN does not end in one call", "give it a larger count")
+        if name.startswith("RENAME") and reply and arguments[0] in self.ceilings:
+            self.ceilings[arguments[1]] = self.ceilings[arguments[0]]
+        return Status(reply) if name in STATUS_REPLIES else reply
+
+    def give_time(self, key: str, ms: int) -> None:
+        ask(*(("PEXPIRE", key, str(ms)) if ms > 0 else ("DEL", key)))
+        self.ceilings[key] = (ms + 500) // 1000
+        self.fresh.add(key)
+
+    def put(self, _: str, key: str, value: str, *words: str) -> Any:
+        options = [word.upper() for word in words]
+        units = [word for word in options if word in ("EX", "PX", "KEEPTTL")]
+        if len(units) > 1 or "NX" in options and "XX" in options:
+            raise Unsupported("the options of SET contradict each other", "mend the command")
+        ms = 0
+        if units and units != ["KEEPTTL"]:
+            ms = lifetime("SET", units[0], (*words, "")[options.index(units[0]) + 1])
+        old, left = ask("GET", key) if "GET" in options else None, ask("PTTL", key)
+        if ("XX" if left == -2 else "NX") in options:
+            return old
+        ask("SET", key, value)
+        if ms:
+            self.give_time(key, ms)
+        elif units and left > 0:
+            ask("PEXPIRE", key, str(left))
+        return old if "GET" in options else Status("OK")
+
+    def put_for(self, name: str, key: str, amount: str, value: str) -> Any:
+        return self.put(name, key, value, "PX", str(lifetime(name, name, amount)))
+
+    def expire(self, name: str, key: str, amount: str, option: str = "") -> int:
+        ms, left = milliseconds(name, amount), ask("PTTL", key)
+        # A little time has passed since an earlier call, so the same time again is a greater one.
+        is_longer = left >= 0 and (ms > left or ms == left and key not in self.fresh)
+        allows = {"": True, "NX": left < 0, "XX": left >= 0, "GT": is_longer,
+                  "LT": left < 0 or ms < left}
+        if left == -2 or not allows[option.upper()]:
+            return 0
+        self.give_time(key, ms)
+        return 1
+
+    def get_and_change(self, name: str, key: str, option: str = "", amount: str = "") -> Any:
+        value = ask("GET", key)
+        if value is not None and option.upper() in ("EX", "PX"):
+            self.give_time(key, lifetime(name, option.upper(), amount))
+        elif value is not None and (option or name == "GETDEL"):
+            ask("PERSIST" if option else "DEL", key)
+        return value
+
+    def ttl(self, _: str, key: str) -> int:
+        left: int = ask("PTTL", key)
+        if left < 0:
+            return left
+        exact = (left + 500) // 1000
+        if key in self.fresh:
+            return exact
+        if self.shift_ms is None:
+            raise Unsupported("a script calls TTL indirectly", "write its name into the script")
+        shown = min(max(left + self.shift_ms + 500, 0) // 1000, self.ceilings.get(key, exact))
+        self.ceilings[key] = shown
+        if shown * 1000 != left:
+            self.notes.append(f"the store's clock rounds: TTL shows {shown} s for {key}, since "
+                              f"the call falls inside a second ({left / 1000:g} s at this tick)")
+        return shown
+
+
+OWN_COMMANDS: dict[str, Callable[..., Any]] = {
+    "SET": Session.put, "SETEX": Session.put_for, "PSETEX": Session.put_for,
+    "EXPIRE": Session.expire, "PEXPIRE": Session.expire, "TTL": Session.ttl,
+    "GETEX": Session.get_and_change, "GETDEL": Session.get_and_change}
