@@ -9,7 +9,7 @@ def start(host: sim.Host) -> sim.Node:
     return sim.Node(run=candidate.run, leads=candidate.leads)
 
 
-store = sim.sql.Store(SCHEMA, holder="select holder from lease where until > unixepoch()",
+store = sim.sql.Store(SCHEMA, holder="select holder from lease where until >= julianday('now')",
                       protects="report")
 sim.main("sql", start, store=store, settings={"lease": 3, "token": True},
          sentence="an election on an SQL row, with a fencing token")

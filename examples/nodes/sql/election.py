@@ -5,14 +5,14 @@ import time
 from typing import Any
 
 SCHEMA = """
-create table lease (holder text, token integer, until integer);
-create table report (author text, token integer);
-insert into lease values ('', 0, 0);
-insert into report values ('', 0);
+create table lease (holder text, token integer, until real); insert into lease values ('', 0, 0);
+create table report (author text, token integer); insert into report values ('', 0);
 """
+# unixepoch() drops the fraction of a second, so with it a row could be free a second too early.
 TAKE = """
-update lease set token = token + (until <= unixepoch()), holder = :me, until = unixepoch() + :lease
-where holder = :me or until <= unixepoch() returning token
+update lease set token = token + (until < julianday('now')), holder = :me,
+    until = julianday('now', :lease || ' seconds')
+where holder = :me or until < julianday('now') returning token
 """
 WRITE = "update report set author = :me, token = :token"
 
