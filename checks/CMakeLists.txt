@@ -24,7 +24,7 @@ target_sources(scrutineer_words PRIVATE
   protocols/node_checks.cpp protocols/own_subject.cpp
   protocols/raft/examples.cpp protocols/raft/subject.cpp
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
-  report/text.cpp
+  report/coverage.cpp report/text.cpp
   subject/evidence.cpp subject/ignored_settings.cpp subject/subject.cpp
   suite/baseline.cpp suite/judged_result.cpp suite/outcome_record.cpp suite/suite.cpp
   suite/suite_search.cpp
@@ -32,6 +32,6 @@ target_sources(scrutineer_words PRIVATE
   suite/reports/markdown.cpp suite/reports/sarif.cpp suite/reports/source_place.cpp
   suite/reports/suite_report.cpp suite/reports/text.cpp
   sweep/finding.cpp sweep/ladder.cpp sweep/margins.cpp sweep/report.cpp sweep/searches.cpp
-  sweep/sweep.cpp sweep/verdict.cpp
+  sweep/faults.cpp sweep/sweep.cpp sweep/verdict.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

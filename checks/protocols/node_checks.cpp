@@ -11,6 +11,7 @@
 #include "checks/safety/learner.h"
 #include "checks/safety/thresholds.h"
 #include "checks/subject/evidence.h"
+#include "model/node/coverage.h"
 #include "model/node/spot_checks.h"
 #include "model/user_text.h"
 #include "properties/lua/question_text.h"
@@ -112,12 +113,40 @@ void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Rem
   }
 }
 
-void remark_on_delays(const Rules& rules, const Check& check, CheckOutcome& outcome) {
-  const bool has_delays = kit::bounds_of(check.settings).has_delays();
-  if (outcome.stop != StopReason::exhausted || has_delays == rules.program().has_choices()) return;
-  outcome.remarks.push_back(
-      has_delays ? Remark{"max_delays", "max_delays tests nothing: no step has had choices", true}
-                 : notice("max_delays", "max_delays 0 leaves out the races inside a node"));
+void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outcome) {
+  struct EventWords {
+    std::string_view budget, left_out, idle;
+  };
+  static constexpr std::array<EventWords, 4> events = {
+      {{kit::detour_texts[kit::Detour::delay].budget, "the races inside a node",
+        "no step has had choices"},
+       {kit::signal_budget, "the signals that the code listens for",
+        "no node has listened for a signal"},
+       {kit::detour_texts[kit::Detour::failed_write].budget, "that a write to the disk may fail",
+        "no node has written to its disk"},
+       {kit::detour_texts[kit::Detour::failed_dial].budget, "that a dial may fail",
+        "no node has dialled"}}};
+  if (outcome.stop != StopReason::exhausted) return;
+  const kit::Bounds bounds = kit::bounds_of(check.settings);
+  for (const auto& [budget, left_out, idle] : events) {
+    const bool is_set = bounds.has_budget(budget);
+    if (is_set == rules.program().has_event(budget)) continue;
+    const std::string key = kit::budget_key(budget);
+    outcome.remarks.push_back(
+        is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, idle), true}
+               : notice(key, fmt::format("{} 0 leaves out {}", key, left_out)));
+  }
+  if (!rules.program().lacks_renewals()) return;
+  outcome.remarks.push_back(notice(
+      "renewal", "no holder was ever seen to renew the lease, so a faulty renewal would not show"));
+}
+
+// A limit has no time left for it, and the verdict does not need it.
+std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
+  if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
+  return std::make_shared<const Coverage>(coverage_of(program));
+} catch (const kit::OutOfTime&) {
+  return nullptr;
 }
 
 void remark_on_settings(const Rules& rules, const Check& check, CheckOutcome& outcome) {
@@ -179,6 +208,7 @@ std::string fit_options(const served::Rulebook& rulebook, const Settings& values
     options.closure_rows_max = 0;
     options.table_rows_max = options.table_rows_max.value_or(threshold::service_rows);
   }
+  if (program->rules(values)->glances()) options.guesses = false;  // it has no tables
   if (growth.empty()) return growth;
   options.closure_rows_max = options.table_rows_max = 0;
   options.guesses = false;
@@ -225,6 +255,7 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
   outcome.code = {all.calls,     all.local_states,     all.replays, tests.all,
                   all.has_state, all.has_crash_points, tests.aimed, std::move(all.assumptions)};
   outcome.code->has_service = rules->environment().has_service();
+  if (!is_trial) outcome.code->coverage = coverage_if_any(rules->program());
 }
 
 void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutcome& outcome) {
@@ -233,7 +264,7 @@ void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutc
   remark_on_view(rules->words(), check, outcome.remarks);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);
   remark_on_settings(*rules, check, outcome);
-  remark_on_delays(*rules, check, outcome);
+  remark_on_events(*rules, check, outcome);
 }
 
 std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values) {
@@ -293,7 +324,9 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
     if (one.request.kind == Request::Kind::start) one.request.what = disks[at(one.server)];
     if (one.request.kind != Request::Kind::input) return;
     const auto name = nlohmann::json::parse(kit::datum_of(one.request.what).json);
-    if (!last[at(one.server)]->inputs.contains(name)) depart(one, "no longer offers this input");
+    const Answer& now = *last[at(one.server)];
+    if (now.inputs.contains(name) || now.signals.contains(name)) return;
+    depart(one, "no longer offers this input");
   };
   const auto compare = [&](const Exchange& one) {
     const Answer& now = *(last[at(one.server)] = one.answer);

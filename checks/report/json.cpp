@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checks/report/coverage.h"
 #include "checks/report/records.h"
 #include "checks/subject/subject.h"
 #include "model/version.h"
@@ -170,6 +171,7 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
                     {"state_tests", code->state_tests},
                     {"assumes", code->assumptions},
                     {"growth", growth.empty() ? Json() : Json(growth)}};
+    if (code->coverage != nullptr) json["code"]["coverage"] = coverage_json(*code->coverage);
   }
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/report/advice.h"
+#include "checks/report/coverage.h"
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
 #include "explorer/graph/step_graph.h"
@@ -492,6 +493,9 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
                         });
   text += has_search(outcome) ? counts_text(check, outcome, is_brief)
                               : code_text(outcome, is_brief) + advice_text(outcome);
+  if (outcome.verdict == Verdict::holds && outcome.code) {
+    text += coverage_text(outcome.code->coverage, std::string_view("rests on    ").size());
+  }
   return text + masked_text(check, outcome) + unasked_text(check) + verdict_line(check, outcome);
 }
 

@@ -30,6 +30,9 @@ struct Shortest {
 };
 
 struct LivenessResult;
+namespace node {
+struct Coverage;
+}  // namespace node
 
 /// What became of a property, but for the trace that shows it.
 struct PropertySummary {
@@ -136,6 +139,7 @@ struct CodeSummary {
   std::uint64_t aimed_tests = 0;              // of `state_tests`: at the members under `leave_out`
   std::vector<std::string> assumptions = {};  // of the adapter
   bool has_service = false;
+  std::shared_ptr<const node::Coverage> coverage = nullptr;  // if the program tells what runs
 };
 
 /// What a covering search (`checks/cover/cover.h`) has come to.

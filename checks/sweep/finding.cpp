@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/sweep/faults.h"
 #include "properties/node/view_properties.h"
 #include "traces/judge.h"
 #include "traces/kit/uses.h"
@@ -20,10 +22,19 @@ struct Needed {
   bool delay = false;
   bool duplicate = false;
   bool reordering = false;
+  std::set<std::string_view> events;  // by key
 };
 
 struct Uses : served::Uses {
   bool pause = false;
+
+  [[nodiscard]] bool has(const Fault& event) const {
+    const auto is_taken = [&](kit::Detour one) {
+      return event.budget == kit::detour_texts[one].budget && detour[one] > 0;
+    };
+    return event.budget == kit::signal_budget ? signal > 0
+                                              : std::ranges::any_of(kit::detours, is_taken);
+  }
 };
 
 Uses uses_of(const Attempt& attempt) {
@@ -76,11 +87,20 @@ class Refiner {
     };
     if (uses.crash > 0) add("a crash", needed_.crash);
     if (uses.pause) add("a pause", false);
-    if (uses.delay > 0) add("a delay", needed_.delay);
+    if (uses.detour[kit::Detour::delay] > 0) add("a delay", needed_.delay);
+    for (const Fault& one : events()) {
+      if (uses.has(one)) add(std::string(one.need), needed_.events.contains(one.key));
+    }
     if (uses.duplicate > 0) add("a duplicate", needed_.duplicate);
     if (uses.reordering > 0) add("reordering", needed_.reordering);
     if (servers == 2 && are_servers_needed_) add("two servers", true);
     if (servers > 3) add(fmt::format("{} servers", words.at(at(servers - 4))), are_servers_needed_);
+    if (const std::string_view key = fault_that_erases(finding.attempt); !key.empty()) {
+      finding.advice = fmt::format(
+          "a node without a disk forgets everything in a restart. Give it a disk for what it must "
+          "remember; or, if nodes never restart, say --set {}=0",
+          key);
+    }
     return finding;
   }
 
@@ -143,6 +163,9 @@ class Refiner {
     }
     needed_.crash = is_absent_without("max_crashes");
     needed_.delay = is_absent_without("max_delays");
+    for (const Fault& one : events()) {
+      if (is_absent_without(one.key)) needed_.events.insert(one.key);
+    }
     const auto is_network = [](const auto& one) { return one.first == "network"; };
     if (searches_.target.fixed.contains("network") ||
         std::ranges::any_of(ladder_.varied, is_network)) {
@@ -183,6 +206,18 @@ class Refiner {
 };
 
 }  // namespace
+
+std::string_view fault_that_erases(const Attempt& attempt) {
+  const auto& program =
+      static_cast<const served::KitSubject&>(*attempt.check.protocol).rulebook().described.program;
+  if (program == nullptr || program->program_for(attempt.check.settings)->has_disk()) return "";
+  const Uses uses = uses_of(attempt);
+  if (uses.going_down == 0) return "";
+  if (uses.crash > 0) return "max_crashes";
+  const auto event =
+      std::ranges::find_if(events(), [&](const Fault& one) { return uses.has(one); });
+  return event == events().end() ? "" : event->key;
+}
 
 Finding refined(Attempt found, const Ladder& ladder, Rung rung, const Searches& searches,
                 Seconds patience) {

@@ -16,9 +16,14 @@ struct Finding {
   std::vector<std::string> needs = {};
   /// The needs for which no search has shown that the property holds without them.
   std::vector<std::string> unsure = {};
+  std::string advice = {};  // the ways on, if a node without a disk goes down in its run
 
   [[nodiscard]] const CheckedProperty& property() const { return attempt.outcome.properties[0]; }
 };
+
+/// If a fault takes down a node without a disk in the run of the violation, returns the key of that
+/// fault's bound; else "". REQUIRES: the attempt has a violation.
+[[nodiscard]] std::string_view fault_that_erases(const Attempt& attempt);
 
 /// Lowers the bounds, looks for a run that needs less, and then for a shortest one. Each search
 /// takes at most `patience`. REQUIRES: the attempt was on this rung, and has a violation.

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/sweep/faults.h"
 #include "checks/sweep/searches.h"
 #include "model/user_text.h"
 #include "properties/node/checked_program.h"
@@ -21,30 +22,35 @@ enum Column : std::uint8_t {
   of_crashes,
   of_budgets,
   of_queue,
-  of_delays
+  of_delays,
+  of_events  // one for each of `events()`
 };
 
 // Servers; terms and entries beyond the first state; crashes; the budget of an endless input; the
-// room of a queue beyond the target's own; delays, where a row has any. A row with delays follows
-// its twin without them, so a target that has no choices loses only these rows. Two
-// terms with a crash come early: that one proof saves the spot checks of the two rows before it.
+// room of a queue beyond the target's own; and where a row has any, delays, signals, failed writes
+// and failed dials. Such a row follows its twin without them, so a target that has none loses only
+// these rows. A failed write comes with a crash, since only a restart reads the disk. Two terms
+// with a crash come early: that one proof saves the spot checks of the two rows before it.
 // clang-format off
-constexpr std::array<std::array<int, 7>, 32> table = {{
+constexpr std::array<std::array<int, 10>, 40> table = {{
     {3, 1, 1, 0,  2, 0}, {2, 2, 2, 0,  4, 1}, {3, 1, 1, 1,  2, 0}, {3, 2, 1, 0,  3, 0},
     {3, 2, 1, 1,  3, 0}, {3, 1, 1, 0,  2, 0, 1},
+    {3, 1, 1, 0,  2, 0, 0, 1}, {3, 1, 1, 1,  2, 0, 0, 0, 1}, {3, 1, 1, 0,  2, 0, 0, 0, 0, 1},
     {4, 1, 1, 0,  2, 0}, {5, 1, 1, 0,  2, 0}, {3, 1, 1, 0,  2, 2}, {2, 3, 2, 1,  8, 0},
     {3, 2, 2, 0,  4, 0}, {3, 3, 1, 0,  4, 0},
     {3, 2, 1, 0,  3, 0, 1},
+    {3, 2, 1, 0,  3, 0, 0, 1}, {3, 2, 1, 1,  3, 0, 0, 0, 1}, {3, 2, 1, 0,  3, 0, 0, 0, 0, 1},
     {3, 1, 3, 1, 12, 1},
     {4, 2, 1, 0,  3, 0}, {3, 2, 2, 0, 24, 1}, {3, 4, 1, 0,  6, 0}, {3, 3, 2, 0,  6, 0},
     {3, 2, 3, 0,  8, 2}, {3, 2, 2, 1,  4, 0}, {3, 2, 1, 2,  3, 0}, {3, 3, 1, 1,  6, 0},
     {3, 3, 1, 0,  4, 0, 1}, {3, 2, 1, 1, 3, 0, 1}, {3, 2, 1, 0, 3, 0, 2},
+    {3, 2, 1, 0,  3, 0, 0, 2, 0, 2}, {3, 2, 1, 1,  3, 0, 0, 1, 2, 1},
     {5, 2, 1, 0,  3, 0}, {3, 4, 2, 0,  8, 1}, {2, 4, 3, 2, 48, 2}, {3, 3, 3, 1, 12, 1},
     {4, 3, 2, 1,  8, 1}, {5, 3, 2, 1,  8, 1}, {3, 4, 3, 2, 48, 2}}};
 // clang-format on
 
 // The values of a column, moved by `first`, as far as the setting accepts them.
-Axis axis_of(const Setting& row, Column column, int first = 0) {
+Axis axis_of(const Setting& row, std::size_t column, int first = 0) {
   Axis axis{{std::string(row.key)}, {}, column};
   for (const auto& rung : table) {
     axis.values.push_back(std::clamp(first + rung.at(column), row.min, row.max));
@@ -56,8 +62,11 @@ Axis axis_of(const Setting& row, Column column, int first = 0) {
 
 class LadderMaker {
  public:
-  LadderMaker(const Target& target, Assignments varied)
-      : target_(target), ladder_{std::move(varied)} {
+  LadderMaker(const Target& target, Assignments varied, Assignments raised)
+      : target_(target), ladder_{.varied = std::move(varied), .raised = std::move(raised)} {
+    for (const auto& [key, value] : ladder_.raised) {
+      ladder_.notes.push_back(printable(fmt::format("the program needs {} {}", key, value)));
+    }
     for (const auto& [key, value] : ladder_.varied) fixed_.insert(key);
   }
 
@@ -100,6 +109,7 @@ class LadderMaker {
   [[nodiscard]] Check check_with(Assignments more) const {
     std::erase_if(more, [&](const auto& one) { return fixed_.contains(one.first); });
     more.insert(more.begin(), ladder_.varied.begin(), ladder_.varied.end());
+    more.insert(more.end(), ladder_.raised.begin(), ladder_.raised.end());
     return target_.check_with(more);
   }
 
@@ -120,7 +130,12 @@ class LadderMaker {
     }
     add_side("max_orphans", {0, 1});
     add_side("max_crashes", {0, 1});
-    if (program.program_for(usual.settings)->has_choices()) add_side("max_delays", {0, 1});
+    if (program.program_for(usual.settings)->has_choices(kit::Detour::delay)) {
+      add_side("max_delays", {0, 1});
+    }
+    for (const Fault& one : events()) {
+      if (can_happen(one, usual)) add_side(std::string(one.key), {0, 1});
+    }
     ladder_.rungs = {Rung(ladder_.axes.size())};
     ladder_.has_margins = true;
     const Check first = target_.check_with(ladder_.settings_of(ladder_.rungs[0], target_));
@@ -134,7 +149,7 @@ class LadderMaker {
   }
 
   // Returns false if the user has set this bound, or if there is none.
-  bool add(const Check& check, std::string_view key, Column column, int first = 0) {
+  bool add(const Check& check, std::string_view key, std::size_t column, int first = 0) {
     const Setting* const row = find_setting(check.settings.table(), key);
     if (row == nullptr || fixed_.contains(std::string(key))) return false;
     ladder_.axes.push_back(axis_of(*row, column, first));
@@ -155,14 +170,12 @@ class LadderMaker {
       probe.emplace_back("max_entries", std::to_string(first.entries + 2));
     }
     const Check bounded = check_with(probe);
-    if (program.program_for(bounded.settings)->has_disk()) {
-      (void)add(usual, "max_crashes", of_crashes);
-    } else if (!fixed_.contains("max_crashes")) {
-      ladder_.notes.emplace_back("the program gives no disk, so no server crashes");
-      probe.emplace_back("max_crashes", "0");
-    }
-    if (program.program_for(bounded.settings)->has_choices())
+    (void)add(usual, "max_crashes", of_crashes);
+    if (program.program_for(bounded.settings)->has_choices(kit::Detour::delay))
       (void)add(usual, "max_delays", of_delays);
+    for (std::size_t k = 0; k < events().size(); ++k) {
+      if (can_happen(events()[k], bounded)) (void)add(usual, events()[k].key, of_events + k);
+    }
     add_budgets(probe);
     return probe;
   }
@@ -261,7 +274,20 @@ Assignments Ladder::settings_of(const Rung& rung, const Target& target) const {
       all.emplace_back(key, axes[a].text_at(rung[a]));
     }
   }
+  all.insert(all.end(), raised.begin(), raised.end());
   return all;
+}
+
+bool Ladder::is_of_fault(std::size_t axis) const {
+  const std::string& key = axes[axis].keys[0];
+  return key == "max_crashes" || std::ranges::count(events(), key, &Fault::key) > 0;
+}
+
+bool Ladder::has_fault(const Rung& rung) const {
+  for (std::size_t a = 0; a < axes.size(); ++a) {
+    if (rung[a] > 0 && is_of_fault(a)) return true;
+  }
+  return false;
 }
 
 std::optional<std::size_t> Ladder::place_of(std::string_view key) const {
@@ -271,8 +297,8 @@ std::optional<std::size_t> Ladder::place_of(std::string_view key) const {
   return std::nullopt;
 }
 
-Ladder ladder_for(const Target& target, Assignments varied) {
-  return LadderMaker(target, std::move(varied)).make();
+Ladder ladder_for(const Target& target, Assignments varied, Assignments raised) {
+  return LadderMaker(target, std::move(varied), std::move(raised)).make();
 }
 
 std::vector<Assignments> variations(const Settings& settings,

@@ -61,17 +61,22 @@ struct Ladder {
   bool has_covers = true;               // else its proofs are plain checks
   std::vector<std::string> notes = {};  // what it has decided for the user
   bool has_margins = false;             // it has one rung, and `margins.h` adds the others
+  Assignments raised = {};              // the program's own settings, as it has asked for them
 
   /// The varied settings and the bounds, without the keys that the user has set.
   [[nodiscard]] Assignments settings_of(const Rung& rung, const Target& target) const;
   /// The place of this bound's axis, if the sweep raises it.
   [[nodiscard]] std::optional<std::size_t> place_of(std::string_view key) const;
+  /// Whether the axis is of crashes, signals, failed writes or failed dials; and whether the rung
+  /// raises such an axis.
+  [[nodiscard]] bool is_of_fault(std::size_t axis) const;
+  [[nodiscard]] bool has_fault(const Rung& rung) const;
   [[nodiscard]] int servers_of(const Rung& rung) const { return axes[0].values[rung[0]]; }
 };
 
 /// Counts terms and entries from the first state, and finds the inputs that need a budget. Throws
 /// what `check_with` throws.
-[[nodiscard]] Ladder ladder_for(const Target& target, Assignments varied);
+[[nodiscard]] Ladder ladder_for(const Target& target, Assignments varied, Assignments raised = {});
 
 /// All combinations of values of these settings, the values of `settings` first. Throws
 /// SettingError.

@@ -7,6 +7,7 @@
 
 #include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
+#include "checks/sweep/faults.h"
 #include "properties/node/checked_program.h"
 #include "traces/text/amounts.h"
 
@@ -19,7 +20,9 @@ struct BoundWords {
   std::string_view any = {};
 };
 
-const BoundWords& words_of(const Axis& axis) {
+BoundWords words_of(const Axis& axis) {
+  const auto event = std::ranges::find(events(), axis.keys[0], &Fault::key);
+  if (event != events().end()) return {event->need};
   static const std::map<std::string_view, BoundWords> all = {
       {"max_delay", {"a call that takes {}", "a call takes at most {}", "a call takes any time"}},
       {"max_pause",
@@ -52,6 +55,7 @@ class MarginSearch {
     const bool is_settled = is_bounded_ && base_ == asked;
     Rung passing = base_;
     if (is_settled) raise_sides(passing);
+    if (!is_bounded_) try_events();
     bool is_open = false;
     std::vector<std::size_t> held(axes_.size());
     for (std::size_t a = 0, left = 4; a < axes_.size(); ++a) {
@@ -202,7 +206,7 @@ class MarginSearch {
     }
     if (!judge(rung_at(held))) held = base_[a];
     Margin& margin = climb_.margins.emplace_back(Margin{axes_[a].keys[0]});
-    const BoundWords& words = words_of(axes_[a]);
+    const BoundWords words = words_of(axes_[a]);
     if (holds(rung_at(held))) margin.held = axes_[a].values[held];
     margin.text = fmt::format(
         "{} while {}", margin.held ? "holds" : "is not put to the test",
@@ -230,13 +234,30 @@ class MarginSearch {
     return passing;
   }
 
+  // Only a restart reads the disk, so a failed write comes with a crash.
+  [[nodiscard]] Rung with_side(Rung rung, std::size_t a) const {
+    rung[a] = 1;
+    const auto crashes = climb_.ladder.place_of("max_crashes");
+    if (crashes && axes_[a].keys[0] == "max_write_failures") rung[*crashes] = 1;
+    return rung;
+  }
+
+  // Every lease falls to some pause or drift. What falls without any is a plain bug, and so it is
+  // the finding to show.
+  void try_events() {
+    for (const Fault& one : events()) {
+      const auto a = climb_.ladder.place_of(one.key);
+      if (!a || search(with_side(base_, *a), 0.1) != Result::violated) continue;
+      count(finding_at(with_side(base_, *a), a));
+    }
+  }
+
   // The first axis, of servers, costs most and comes last.
   void raise_sides(const Rung& from) {
     for (std::size_t k = 1; k <= axes_.size(); ++k) {
       const std::size_t a = k % axes_.size();
       if (axes_[a].is_of_time || axes_[a].values.size() == 1) continue;
-      Rung rung = from;
-      rung[a] = 1;
+      const Rung rung = with_side(from, a);
       const Result result = search(rung, is_bounded_ ? 0.2 : 0.5);
       Margin& margin = climb_.margins.emplace_back(Margin{axes_[a].keys[0]});
       const std::string_view with = words_of(axes_[a]).need;

@@ -3,8 +3,8 @@
 //
 // Idea: a client with a flag falls to a long enough pause, and every lease to enough drift. So a
 // bare *violated* tells little, and no fixed bound suits all. Each bound on time rises alone, from
-// the user's bounds if they hold, else from 0. Orphans, crashes, races and a third node follow one
-// at a time, within bounds on time that are known to hold.
+// the user's bounds if they hold, else from 0. Orphans, crashes, races, the events of `faults.h`
+// and a third node follow one at a time, within bounds on time that are known to hold.
 #pragma once
 
 #include "checks/sweep/sweep.h"

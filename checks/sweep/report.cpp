@@ -10,6 +10,7 @@
 #include "checks/report/json.h"
 #include "checks/subject/evidence.h"
 #include "checks/suite/suite_search.h"
+#include "checks/sweep/faults.h"
 #include "model/user_text.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
@@ -37,12 +38,18 @@ bool is_worth_a_row(const Climb& climb, const RungResult& result) {
 
 std::string rows_text(const Climb& climb) {
   const std::vector<Axis>& axes = climb.ladder.axes;
+  const auto has_axis = [&](const Fault& one) {
+    return climb.ladder.place_of(one.key).has_value();
+  };
+  const bool are_heads_short = climb.ladder.has_margins || std::ranges::any_of(events(), has_axis);
   const auto line = [&](std::string_view status, const auto& cell, std::string_view states,
                         std::string_view time) {
     std::string text = fmt::format("{:<11}", status);
     for (std::size_t a = 0; a < axes.size(); ++a) {
       std::string head = axes[a].keys.size() > 1 ? "max_inputs" : printable(axes[a].keys[0]);
-      if (climb.ladder.has_margins && a > 0) head.erase(0, std::string_view("max_").size());
+      if (are_heads_short && a > 0) head.erase(0, std::string_view("max_").size());
+      if (are_heads_short && head.ends_with("_failures"))
+        head.replace(head.find('_'), head.npos, "s");
       text += fmt::format("  {:>{}}", cell(a, head), head.size());
     }
     text += fmt::format("  {:>11}  {:>7}", states, time);
@@ -69,6 +76,14 @@ std::string rows_text(const Climb& climb) {
   return text;
 }
 
+std::vector<const Attempt*> judged_attempts(const Climb& climb) {
+  std::vector<const Attempt*> all;
+  for (const RungResult& one : climb.rungs) {
+    if (one.is_judged) all.push_back(&*one.proof);
+  }
+  return all;
+}
+
 std::vector<std::string> notes_of(const Climb& climb) {
   std::vector<std::string> notes = climb.ladder.notes;
   for (const RungResult& one : climb.rungs) {
@@ -91,7 +106,61 @@ std::vector<std::string> notes_of(const Climb& climb) {
       if (is_of_program && std::ranges::none_of(notes, is_told)) notes.push_back(remark.text);
     }
   }
+  // One proof in which a holder renews is enough.
+  const Remark* unrenewed = nullptr;
+  for (const Attempt* proof : judged_attempts(climb)) {
+    const std::vector<Remark>& remarks = proof->outcome.remarks;
+    const auto found = std::ranges::find(remarks, "renewal", &Remark::subject);
+    if (found == remarks.end()) return notes;
+    unrenewed = &*found;
+  }
+  if (unrenewed != nullptr) notes.push_back(unrenewed->text);
   return notes;
+}
+
+// A bound of 0 says nothing where the next line lists the faults that no proof had.
+std::string bounds_text(const Attempt& proof) {
+  Assignments all = {{"servers", std::to_string(proof.check.settings["servers"])}};
+  for (const Setting& row : proof.check.settings.table()) {
+    const int value = proof.check.settings.get(row);
+    const auto is_it = [&](const auto& one) { return one.first == row.key; };
+    const bool is_bound = row.key.starts_with("max_");
+    const bool is_chosen = std::ranges::any_of(proof.settings, is_it);
+    const bool is_shown =
+        is_chosen ? !is_bound || value != 0 || row.says_any : is_bound && value != row.usual;
+    if (is_shown && row.key != "servers") all.emplace_back(row.key, value_text(row, value));
+  }
+  return text_of(all);
+}
+
+std::vector<std::string> faults_left_out(const SweepResult& result) {
+  std::vector<const Check*> checks;
+  for (const ProvedRun& one : proved_runs(result)) checks.push_back(&one.proof->check);
+  return sweep::faults_left_out(checks);
+}
+
+// The lines below the verdict.
+std::string worth_text(const SweepResult& result) {
+  std::string text;
+  for (const Finding& one : result.findings) {
+    if (!one.advice.empty() && text.empty()) text = fmt::format("  {}\n", one.advice);
+  }
+  if (!result.findings.empty()) return text;
+  for (const ProvedRun& one : proved_runs(result)) {
+    text += fmt::format("  proved with {}\n", bounds_text(*one.proof));
+  }
+  const std::vector<std::string> faults = faults_left_out(result);
+  return faults.empty() ? text : text + fmt::format("  no proof had {}\n", fmt::join(faults, ", "));
+}
+
+Assignments not_varied(const SweepResult& result, const Invocation& invocation) {
+  Assignments all = invocation.not_varied;
+  if (result.climbs.empty()) return all;
+  for (auto& [key, value] : all) {
+    for (const auto& [raised, to] : result.climbs[0].ladder.raised)
+      value = raised == key ? to : value;
+  }
+  return all;
 }
 
 std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses) {
@@ -183,13 +252,22 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   }
   text += "not tried    any larger bounds\n";
   if (!invocation.not_varied.empty()) {
-    text +=
-        fmt::format("not varied   {}; --vary NAME varies one\n", text_of(invocation.not_varied));
+    text += fmt::format("not varied   {}; --vary NAME varies one\n",
+                        text_of(not_varied(result, invocation)));
   }
   for (const std::string& one : invocation.assumptions) {
     text += fmt::format("assumes      {}\n", printable(one));
   }
-  return text;
+  if (result.verdict != Verdict::holds) return text;
+  return text + coverage_text(coverage_of(result), std::string_view("not tried    ").size());
+}
+
+SharedCoverage coverage_of(const SweepResult& result) {
+  std::vector<const CheckOutcome*> outcomes;
+  for (const Climb& climb : result.climbs) {
+    for (const Attempt* proof : judged_attempts(climb)) outcomes.push_back(&proof->outcome);
+  }
+  return coverage_in(outcomes);
 }
 
 std::string verdict_text(const SweepResult& result) {
@@ -210,7 +288,8 @@ std::string verdict_text(const SweepResult& result) {
     const std::vector<std::string> seen = names_of(result, true);
     if (!seen.empty()) text += fmt::format("; witnessed: {}", fmt::join(seen, ", "));
   }
-  return printable(text) + (result.is_interrupted ? " (the sweep was interrupted)\n" : "\n");
+  return printable(text) + (result.is_interrupted ? " (the sweep was interrupted)\n" : "\n") +
+         worth_text(result);
 }
 
 std::string json_text(const SweepResult& result, const Invocation& invocation) {
@@ -250,11 +329,15 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
          {"shortest", one.is_shortest},
          {"needs", one.needs},
          {"unsure", one.unsure},
+         {"advice", one.advice.empty() ? Json() : Json(one.advice)},
          {"command", command_text_of(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
   }
-  json["not_varied"] = object_of(invocation.not_varied);
+  json["not_varied"] = object_of(not_varied(result, invocation));
   json["assumes"] = invocation.assumptions;
+  json["no_proof_had"] = faults_left_out(result);
+  if (const SharedCoverage coverage = coverage_of(result))
+    json["coverage"] = coverage_json(*coverage);
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -299,6 +382,13 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
     }
   }
   return all;
+}
+
+std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file) {
+  std::string text = printable(fmt::format("gate         {} checks these bounds, and no others:",
+                                           file == "-" ? "the suite" : file));
+  for (const ProvedRun& one : runs) text += "\n               " + bounds_text(*one.proof);
+  return text + '\n';
 }
 
 SuiteReport suite_report_of(const SweepResult& result, const Check& check) {

@@ -9,6 +9,7 @@
 #include "checks/cover/cover_check.h"
 #include "checks/protocols/kit_subject.h"
 #include "model/user_text.h"
+#include "properties/node/checked_program.h"
 #include "properties/node/view_properties.h"
 #include "properties/ready_premises.h"
 
@@ -56,6 +57,31 @@ CheckOptions Searches::options_for(Seconds time_max) const {
   return options;
 }
 
+void Searches::raise_if_asked(const Check& check) const {
+  const auto& program = rulebook_of(check).described.program;
+  if (program == nullptr || !may_raise || time_left() == Seconds()) return;
+  Raised raised;
+  for (const auto& [key, least] : program->program_for(check.settings)->asked_values()) {
+    const Setting* const row = find_setting(program->own_settings(), key);
+    if (row == nullptr || row->type != SettingType::integer || kept.contains(key)) continue;
+    const int value = std::min(least, row->max);
+    if (value > check.settings[key]) raised.settings.emplace_back(key, std::to_string(value));
+  }
+  if (!raised.settings.empty()) throw std::move(raised);
+}
+
+CheckOutcome Searches::outcome_of(Check& check, const CheckOptions& options, bool needs_premises) {
+  if (check.method == Method::hunt) {
+    HuntOutcome found = check.protocol->hunt(check.settings, check.properties, options.search);
+    return static_cast<CheckOutcome&&>(found);
+  }
+  plan_reductions(check);
+  if (needs_premises) add_premises(check);
+  if (needs_premises && shows_elections(check))
+    check.properties.witnesses.push_back(premise_of_sweep);
+  return run_searches(check, options);
+}
+
 Attempt Searches::run(const Assignments& settings, Method method, Seconds time_max,
                       std::optional<std::uint64_t> states_max, const std::string& only) const {
   const Clock::time_point begin = Clock::now();
@@ -74,16 +100,13 @@ Attempt Searches::run(const Assignments& settings, Method method, Seconds time_m
     show_(text_of(settings), check.method, progress);
   };
   check.limits = options.search.limits;
-  if (method == Method::hunt) {
-    HuntOutcome found = check.protocol->hunt(check.settings, check.properties, options.search);
-    attempt.outcome = static_cast<CheckOutcome&&>(found);
-  } else {
-    plan_reductions(check);
-    if (only.empty()) add_premises(check);
-    if (only.empty() && shows_elections(check))
-      check.properties.witnesses.push_back(premise_of_sweep);
-    attempt.outcome = run_searches(check, options);
+  try {
+    attempt.outcome = outcome_of(check, options, only.empty());
+  } catch (const kit::RuleFault&) {
+    if (only.empty()) raise_if_asked(check);
+    throw;
   }
+  if (only.empty() && attempt.violated() == nullptr) raise_if_asked(check);
   attempt.outcome.seconds = Seconds(Clock::now() - begin).count();
   return attempt;
 }

@@ -24,6 +24,11 @@ struct Attempt {
   [[nodiscard]] const CheckedProperty* violated() const;
 };
 
+/// The program has asked for greater values of its own settings, so the sweep has to begin again.
+struct Raised {
+  Assignments settings;
+};
+
 class Searches {
  public:
   /// Hears the progress of a search, with a name for it.
@@ -38,16 +43,22 @@ class Searches {
   [[nodiscard]] CheckOptions options_for(Seconds time_max) const;
 
   /// A proof becomes a `check` where a cover cannot decide, or would gain nothing. `only`: the one
-  /// property to ask beside `no_panic`, or empty for all that are open. Throws kit::RuleFault and
-  /// kit::OutOfTime.
+  /// property to ask beside `no_panic`, or empty for all that are open. Throws kit::RuleFault,
+  /// kit::OutOfTime and Raised.
   [[nodiscard]] Attempt run(const Assignments& settings, Method method, Seconds time_max,
                             std::optional<std::uint64_t> states_max = {},
                             const std::string& only = {}) const;
 
   const Target& target;
   std::set<std::string> closed;  // the properties that have a finding
+  std::set<std::string> kept;    // the settings that must not be raised
+  bool may_raise = true;
 
  private:
+  void raise_if_asked(const Check& check) const;
+  [[nodiscard]] static CheckOutcome outcome_of(Check& check, const CheckOptions& options,
+                                               bool needs_premises);
+
   const CheckOptions& options_;
   Clock::time_point end_;
   Show show_;

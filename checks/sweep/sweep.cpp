@@ -18,7 +18,8 @@ namespace {
 constexpr double end_of_short_hunts = 0.15;
 constexpr double end_of_proofs = 0.8;
 constexpr double end_of_hunts = 0.99;
-constexpr double slice_of_need = 0.03;  // for one search that refines a finding
+constexpr double end_before_postponed = 0.85;  // of the hunts, if a finding is waiting
+constexpr double slice_of_need = 0.03;         // for one search that refines a finding
 // Shares of the phase for one proof, while others are waiting; and for one that the verdict needs.
 // Deep bugs need terms and entries. Hunts find the bugs that need more servers or a crash, so the
 // proofs of such side rungs get less.
@@ -27,7 +28,9 @@ constexpr double side_slice = 0.1;
 constexpr double urgent_slice = 0.8;
 constexpr std::uint64_t states_of_short_hunt = 3000;
 
-struct Ended {};  // by a finding, or with the last margin
+constexpr int raises_max = 6;
+
+struct Ended {};  // by a finding
 
 class Sweep {
  public:
@@ -35,19 +38,10 @@ class Sweep {
       : options_(options), searches_(target, options.check, options.end, options.on_progress) {}
 
   SweepResult run(const std::vector<Assignments>& variations) {
-    try {
-      for (const Assignments& varied : variations) add_climb(varied);
-      if (result_.climbs[0].ladder.has_margins) {
-        in_turns(end_of_hunts, &Sweep::seek_margins);
-        throw Ended();
-      }
-      in_turns(end_of_short_hunts, &Sweep::hunt_briefly);
-      in_turns(end_of_proofs, &Sweep::prove);
-      in_turns(end_of_hunts, &Sweep::hunt_longer);
-    } catch (const Ended&) {
-    } catch (const kit::OutOfTime&) {
-      if (result_.climbs.empty()) throw;
-    }
+    searches_.kept = searches_.target.fixed;
+    for (const auto& [key, value] : variations[0]) searches_.kept.insert(key);
+    while (!climb_all(variations)) result_.climbs.clear();
+    for (Climb& climb : result_.climbs) take_postponed(climb);
     for (Climb& climb : result_.climbs) renew_traces(climb);
     for (Finding& one : result_.findings) renew_traces(one.attempt);
     const std::atomic<bool>* const stop = options_.check.search.stop_requested;
@@ -57,6 +51,34 @@ class Sweep {
   }
 
  private:
+  // Returns false if it has to begin again, with the settings that the program has asked for.
+  bool climb_all(const std::vector<Assignments>& variations) try {
+    for (const Assignments& varied : variations) add_climb(varied);
+    if (result_.climbs[0].ladder.has_margins) {
+      in_turns(end_of_hunts, &Sweep::seek_margins);
+      return true;
+    }
+    in_turns(end_of_short_hunts, &Sweep::hunt_briefly);
+    in_turns(end_of_proofs, &Sweep::prove);
+    const auto is_waiting = [](const Climb& one) { return !one.postponed.empty(); };
+    in_turns(std::ranges::any_of(result_.climbs, is_waiting) ? end_before_postponed : end_of_hunts,
+             &Sweep::hunt_longer);
+    return true;
+  } catch (const Ended&) {
+    return true;
+  } catch (const kit::OutOfTime&) {
+    if (result_.climbs.empty() && result_.findings.empty()) throw;
+    return true;
+  } catch (const Raised& more) {
+    for (const auto& [key, value] : more.settings) {
+      std::erase_if(raised_, [&, &key = key](const auto& one) { return one.first == key; });
+      raised_.emplace_back(key, value);
+    }
+    // A clock that the code never resets asks for more each time.
+    searches_.may_raise = ++raises_ < raises_max;
+    return false;
+  }
+
   // ---- time
 
   [[nodiscard]] Seconds left_until(Clock::time_point end) const {
@@ -78,7 +100,7 @@ class Sweep {
 
   // A slip in a view makes every proof worthless, and a search of one state shows it.
   void add_climb(const Assignments& varied) {
-    Climb climb{ladder_for(searches_.target, varied)};
+    Climb climb{ladder_for(searches_.target, varied, raised_)};
     for (const Rung& rung : climb.ladder.rungs) climb.rungs.push_back({rung});
     try {
       const Assignments first = climb.ladder.settings_of(climb.rungs[0].rung, searches_.target);
@@ -114,7 +136,13 @@ class Sweep {
       result.status = std::max(result.status, Status::hunted);
       if (attempt.violated() == nullptr) return attempt;
       result.status = Status::violated;
-      take_finding(climb, result.rung, std::move(attempt));
+      if (const auto axis = climb.ladder.place_of(fault_that_erases(attempt))) {
+        if (climb.postponed.empty()) options_.on_postponed(attempt);
+        climb.postponed.push_back({std::move(attempt), result.rung, *axis});
+        return std::nullopt;
+      }
+      options_.on_violation(attempt);
+      if (!take_finding(climb, result.rung, std::move(attempt))) throw Ended();
       if (searches_.time_left() == Seconds()) return std::nullopt;
     }
   }
@@ -140,8 +168,9 @@ class Sweep {
     }
   }
 
-  void take_finding(const Climb& climb, const Rung& rung, Attempt attempt) {
-    options_.on_violation(attempt);
+  // Returns whether the sweep goes on.
+  bool take_finding(const Climb& climb, const Rung& rung, Attempt attempt) {
+    searches_.may_raise = false;
     searches_.closed.insert(attempt.violated()->name);
     const auto is_open = [&](const CheckedProperty& one) {
       return one.kind != PropertyKind::reachable && !searches_.closed.contains(one.name);
@@ -149,11 +178,45 @@ class Sweep {
     const bool is_any_open = std::ranges::any_of(attempt.outcome.properties, is_open);
     options_.on_finding(result_.findings.emplace_back(
         refined(std::move(attempt), climb.ladder, rung, searches_, whole_ * slice_of_need)));
-    if (!options_.continues || !is_any_open) throw Ended();
+    return options_.continues && is_any_open;
+  }
+
+  [[nodiscard]] static bool is_open_to_search(const Climb& climb, const RungResult& result) {
+    const auto bars = [&](const Postponed& one) { return result.rung[one.axis] > 0; };
+    return result.status != Status::refused && std::ranges::none_of(climb.postponed, bars);
+  }
+
+  // Any restart lowers the term of a node without a disk. Two leaders show what that does.
+  void seek_harm(Postponed& one) const try {
+    const CheckedProperty* const found = one.attempt.violated();
+    for (const CheckedProperty& other : one.attempt.outcome.properties) {
+      const bool is_harm = other.stops_search && other.kind == PropertyKind::invariant &&
+                           other.name != node::no_panic && !searches_.closed.contains(other.name);
+      if (found->stops_search || !is_harm || searches_.time_left() == Seconds()) continue;
+      Attempt worse = searches_.run(one.attempt.settings, Method::cover, searches_.time_left() / 2,
+                                    {}, other.name);
+      if (worse.violated() == nullptr) continue;
+      one.attempt = std::move(worse);
+      return;
+    }
+  } catch (const kit::OutOfTime&) {
+    // The violation stays as it is.
+  }
+
+  void take_postponed(Climb& climb) {
+    for (Postponed& one : climb.postponed) {
+      if (!result_.findings.empty() && !options_.continues) return;
+      seek_harm(one);
+      if (searches_.closed.contains(one.attempt.violated()->name)) continue;
+      renew_traces(one.attempt);
+      (void)take_finding(climb, one.rung, one.attempt);
+    }
   }
 
   void seek_margins(Climb& climb, Clock::time_point end) {
     find_margins(climb, searches_, end, [&](const Finding& finding) {
+      // A finding from before a setting was raised stays true.
+      if (!with_finding_.insert(climb.ladder.varied).second) return;
       options_.on_finding(result_.findings.emplace_back(finding));
     });
   }
@@ -163,7 +226,7 @@ class Sweep {
   void hunt_each(Climb& climb, const std::vector<RungResult*>& rungs, Clock::time_point end,
                  std::optional<std::uint64_t> states_max) {
     for (std::size_t k = 0; k < rungs.size() && left_until(end) > Seconds(); ++k) {
-      if (rungs[k]->status == Status::refused) continue;
+      if (!is_open_to_search(climb, *rungs[k])) continue;
       // Most short hunts end with their states, long before their share of the time.
       const double share = (states_max ? 4.0 : 1.0) / static_cast<double>(rungs.size() - k);
       (void)search(climb, *rungs[k], Method::hunt, left_until(end) * std::min(share, 1.0),
@@ -175,6 +238,15 @@ class Sweep {
     std::vector<RungResult*> all;
     for (RungResult& one : climb.rungs) all.push_back(&one);
     hunt_each(climb, all, end, states_of_short_hunt);
+    // However slow the program is, each kind of fault gets a try.
+    for (std::size_t a = 1; a < climb.ladder.axes.size(); ++a) {
+      const auto first =
+          std::ranges::find_if(all, [&](RungResult* one) { return one->rung[a] > 0; });
+      const bool is_left_out = first != all.end() && (*first)->status == Status::not_tried;
+      if (!is_left_out || !climb.ladder.is_of_fault(a)) continue;
+      const auto slice = std::chrono::duration_cast<Clock::duration>(whole_ * slice_of_need);
+      hunt_each(climb, {*first}, Clock::now() + slice, states_of_short_hunt);
+    }
   }
 
   // The smallest rungs that have no proof.
@@ -184,7 +256,7 @@ class Sweep {
       const auto is_inside = [&](const RungResult* other) {
         return includes(one.rung, other->rung);
       };
-      const bool is_open = !has_proof(climb, one.rung) && one.status != Status::refused;
+      const bool is_open = !has_proof(climb, one.rung) && is_open_to_search(climb, one);
       if (is_open && std::ranges::none_of(open, is_inside)) open.push_back(&one);
     }
     hunt_each(climb, open, end, std::nullopt);
@@ -276,8 +348,7 @@ class Sweep {
 
   [[nodiscard]] double share_of(const Climb& climb, const Rung& rung) const {
     if (is_urgent(climb, rung)) return urgent_slice;
-    const auto crashes = climb.ladder.place_of("max_crashes");
-    const bool is_side = rung[0] > climb.rungs[0].rung[0] || (crashes && rung[*crashes] > 0);
+    const bool is_side = rung[0] > climb.rungs[0].rung[0] || climb.ladder.has_fault(rung);
     return is_side ? side_slice : first_slice;
   }
 
@@ -290,7 +361,7 @@ class Sweep {
     std::map<Rung, Seconds> failed;  // with the time that it had
     const auto try_rung = [&](RungResult& one, std::vector<Rung>& too_large) {
       const auto is_inside = [&](const Rung& other) { return includes(one.rung, other); };
-      if (one.status == Status::refused || has_proof(climb, one.rung)) return false;
+      if (!is_open_to_search(climb, one) || has_proof(climb, one.rung)) return false;
       if (std::ranges::any_of(too_large, is_inside)) return false;
       const Seconds before = failed[one.rung];
       const Seconds usual = phase * share_of(climb, one.rung);
@@ -338,6 +409,9 @@ class Sweep {
   const Clock::time_point begin_ = Clock::now();
   const Seconds whole_ = options_.end - begin_;
   Seconds judging_{};  // what the last proof took to judge
+  Assignments raised_;
+  int raises_ = 0;
+  std::set<Assignments> with_finding_;  // the variations
   SweepResult result_;
 };
 

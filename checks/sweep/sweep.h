@@ -41,6 +41,14 @@ struct Margin {
   std::string text = {};                // "holds while a call takes at most 1 s; at 2 s, ..."
 };
 
+/// A violation after a node without a disk has gone down. Many programs never restart, so it waits
+/// for the violations that need no restart.
+struct Postponed {
+  Attempt attempt;
+  Rung rung;
+  std::size_t axis;  // of its fault; no further search raises that
+};
+
 /// What has become of one ladder.
 struct Climb {
   Ladder ladder;
@@ -49,6 +57,7 @@ struct Climb {
   Verdict verdict = Verdict::incomplete;  // without the findings
   std::string reason = {};                // why it does not hold
   bool is_concluded = false;              // the search for margins has set these two
+  std::vector<Postponed> postponed = {};
   std::vector<Margin> margins = {};
   Assignments passing =
       {};  // after a finding: bounds under which the sweep holds, if there are any
@@ -70,7 +79,8 @@ struct SweepOptions {
   bool continues = false;  // after a finding, for the other properties
   Searches::Show on_progress;
   std::function<void(const Attempt&)> on_violation;  // at once
-  std::function<void(const Finding&)> on_finding;    // when it is refined
+  std::function<void(const Attempt&)> on_postponed;
+  std::function<void(const Finding&)> on_finding;  // when it is refined
 };
 
 /// Throws kit::RuleFault and kit::ProgramFault, and kit::OutOfTime before the first ladder is made.

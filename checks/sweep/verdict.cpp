@@ -80,10 +80,9 @@ bool may_earn(const Climb& climb, const RungResult& result) {
   for (std::size_t a = 1; a < result.rung.size(); ++a) {
     const Axis& axis = ladder.axes[a];
     if (axis.keys[0] == "max_term" && result.rung[a] == 0 && axis.values.size() > 1) return false;
-    if (axis.keys[0] == "max_crashes" && result.rung[a] > 0) return false;
   }
   const int servers = ladder.servers_of(result.rung);
-  return result.status != Status::refused &&
+  return result.status != Status::refused && !ladder.has_fault(result.rung) &&
          (servers == servers_min || (servers > servers_min && ladder.axes[0].values.size() == 1));
 }
 

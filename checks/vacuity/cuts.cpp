@@ -44,7 +44,7 @@ class CutSearch {
     if (!known && kit::max_term_of(values) > 0 && !is_term_known) sought_.insert({"max_term"});
     if (!known && entries != nullptr && values.get(*entries) > 0) sought_.insert({"max_entries"});
     for (unsigned kind = 0; kind < machine.kinds().count; ++kind) {
-      if (machine.budgets_of(kind).empty() || machine.kinds().is_delay[kind]) continue;
+      if (machine.budgets_of(kind).empty() || is_event(kind)) continue;
       sought_.insert({budget_key(kind)});
     }
     if (machine.bounds().has_queues()) sought_.insert({"max_queue", Cut::Kind::drop});
@@ -81,6 +81,11 @@ class CutSearch {
   }
 
  private:
+  // Detours and signals are faults, and that a run has only so many is no news.
+  [[nodiscard]] bool is_event(unsigned kind) const {
+    return machine_.kinds().is_detour(kind) || machine_.spends(kind, kit::signal_budget);
+  }
+
   // What one event does to one node, as far as bounds go.
   struct Turn {
     bool is_possible = false;
@@ -116,7 +121,7 @@ class CutSearch {
   void look(const kit::World& world, const kit::Action& action) {
     const kit::ActionKinds& kinds = machine_.kinds();
     if (kinds.is_of_links(action.kind) || kinds.is_crash[action.kind]) return;
-    const kit::Machine& judge = kinds.is_delay[action.kind] ? machine_ : roomy_;
+    const kit::Machine& judge = is_event(action.kind) ? machine_ : roomy_;
     if (!judge.is_allowed(world, action)) return;
     const auto example = [&] { return kit::describe(machine_, action); };
     Turn all;

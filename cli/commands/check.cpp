@@ -22,6 +22,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
 #include "cli/files/checkpoint_folder.h"
+#include "cli/files/coverage_file.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
@@ -350,6 +351,7 @@ void write_results(const CheckArguments& arguments, const Check& check, const Ch
   if (!arguments.json.empty()) {
     write_text(arguments.json, report_json(check, outcome), streams);
   }
+  write_coverage(arguments.coverage, outcome.code ? outcome.code->coverage : nullptr, streams);
   write_traces(arguments.trace, arguments.view, check,
                traced_property(outcome.properties, check.properties.companions_stop), streams);
 }
@@ -391,6 +393,7 @@ void require_places(const CheckArguments& arguments, const Check& check, const S
     }
   }
   if (!arguments.graph.empty()) require_one_rank(*streams.ranks, "--graph");
+  require_coverage(arguments.coverage, {&check.protocol, 1});
   if (streams.ranks->is_first()) require_separate_files(arguments);
   require_usable_outputs(arguments.files(), arguments.view, check, streams);
   if (arguments.level_folder.empty()) return;

@@ -90,7 +90,9 @@ class GrowCommand final : public Command {
 
   int run(const Streams& streams) override {
     limit_programs({{}, options_.search.limits.memory_bytes_max, budget_}, begun_);
+    if (was_typed(option::time_limit)) limit_builds(budget_, begun_);
     check_ = check_of_target(target_, streams);
+    begun_ += unlimited_build_time();
     take_properties(properties_, check_);
     if (!check_.properties.liveness.empty())
       throw UsageError("grow cannot check a liveness question");

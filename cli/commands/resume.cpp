@@ -71,6 +71,7 @@ class ResumeCommand final : public Command {
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
     parse_values();  // the program's timeout and limits are needed now
     limit_programs(arguments_.limits, arguments_.begun);
+    limit_builds(arguments_.limits.time_max, arguments_.begun);
     SavedCheck saved = check_of(checkpoint);
     arguments_.target.name = saved.check.variant;
     arguments_.limits = saved.check.limits;

@@ -79,7 +79,9 @@ class PartialSearchCommand : public Command {
   int run(const Streams& streams) override try {
     require_start_for_at(target_);
     limit_programs(limits(), begun_);
+    if (was_typed(option::time_limit)) limit_builds(limits().time_max, begun_);
     Check check = check_of_target(target_, streams);
+    begun_ += unlimited_build_time();
     take_properties(properties_, check);
     const PropertyChoice& properties = check.properties;
     if (!properties.liveness.empty()) {

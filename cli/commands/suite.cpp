@@ -13,7 +13,9 @@
 #include "checks/suite/reports/suite_report.h"
 #include "checks/suite/suite_search.h"
 #include "cli/commands/commands.h"
+#include "cli/files/coverage_file.h"
 #include "cli/files/node_programs.h"
+#include "cli/files/output.h"
 #include "cli/files/result_cache.h"
 #include "cli/options/quantities.h"
 #include "cli/suite/file.h"
@@ -48,6 +50,7 @@ class SuiteCommand : public Command {
     add(option::deadline, &options_.deadline);
     add(option::strict, &options_.is_strict);
     add_report_options(*this, outputs_, true);
+    add(option::coverage, &coverage_);
     add(option::node_timeout, &node_options().timeout);
     add(option::cache, &cache_);
     add(option::no_cache, &is_without_cache_);
@@ -64,11 +67,12 @@ class SuiteCommand : public Command {
     SuiteOptions options = options_;
     SuiteReport report;
     const auto begun = std::chrono::steady_clock::now();
+    limit_builds(options.deadline, begun);
     report.suite = chosen_runs();
     limit_programs({{}, {}, options.deadline}, begun);
     options.deadline = left_of(options.deadline, begun);
     if (is_list_) return list(report.suite, streams);
-    require_outputs(outputs_, {{"the suite's file", file_}});
+    require_places(report.suite);
     const Baseline baseline = read_baseline(outputs_);
     report.has_baseline = !outputs_.baseline.empty();
     report.is_strict = options.is_strict;
@@ -85,9 +89,14 @@ class SuiteCommand : public Command {
     if (report.has_baseline) report.fixed = baseline.fixed(report.suite, report.results);
 
     const Terminal& terminal = streams.out_terminal;
-    streams.out << fitted(suite_summary_text(report), terminal.is_terminal ? terminal.columns : 0,
-                          terminal.may_color, terminal.is_terminal)
+    const SharedCoverage coverage = coverage_of_runs(report);
+    const bool is_green = exit_status(report) == exit_holds && !is_quiet_;
+    streams.out << fitted(
+                       (is_green ? coverage_text(coverage, 11) : "") + suite_summary_text(report),
+                       terminal.is_terminal ? terminal.columns : 0, terminal.may_color,
+                       terminal.is_terminal)
                 << std::flush;
+    write_coverage(coverage_, coverage, streams);
     write_outputs(outputs_, report, baseline, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status(report);
@@ -107,6 +116,27 @@ class SuiteCommand : public Command {
           return one.status != RunStatus::error || one.is_fault_of_rules;
         });
     return is_of_rules ? exit_bad_configuration : exit_internal_error;
+  }
+
+  void require_places(const Suite& suite) const {
+    std::vector<const Subject*> subjects;
+    for (const SuiteRun& run : suite.runs) subjects.push_back(run.protocol);
+    refuse_option_as_file("--coverage", coverage_);
+    require_coverage(coverage_, subjects);
+    NamedFiles files = {{"the suite's file", file_}};
+    if (!coverage_.empty()) {
+      require_writable(coverage_);
+      files.emplace_back("--coverage", coverage_);
+    }
+    require_outputs(outputs_, files);
+  }
+
+  static SharedCoverage coverage_of_runs(const SuiteReport& report) {
+    std::vector<const CheckOutcome*> outcomes;
+    for (const RunResult& one : report.results) {
+      if (one.outcome) outcomes.push_back(&*one.outcome);
+    }
+    return coverage_in(outcomes);
   }
 
   // A gate that runs nothing must not be green.
@@ -161,6 +191,7 @@ class SuiteCommand : public Command {
   std::string file_;
   std::string only_;
   std::string cache_;
+  std::string coverage_;
   SuiteOptions options_;
   bool is_without_cache_ = false;
   bool is_list_ = false;

@@ -13,6 +13,7 @@
 #include "checks/sweep/report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
+#include "cli/files/coverage_file.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/settings_file.h"
 #include "cli/options/target.h"
@@ -63,6 +64,7 @@ class SweepCommand final : public Command {
     add(option::json, &json_);
     add(option::trace, &trace_, "write the trace of the first finding to a file, for 'replay'");
     add(option::write_suite, &suite_file_);
+    add(option::coverage, &coverage_);
     add_report_options(*this, outputs_, false);
     add(option::allow, &allowed_);
     add(option::quiet, &is_quiet_);
@@ -72,18 +74,19 @@ class SweepCommand final : public Command {
   [[nodiscard]] bool is_search() const override { return true; }
 
   int run(const Streams& streams) override try {
-    if (!limits_.time_max) {
-      build_typed_package();  // with an empty cache, Go may need the whole limit
-      begun_ = sweep::Clock::now();
-      limits_.time_max = std::chrono::minutes(2);
-    }
+    limit_builds(limits_.time_max, begun_);
+    if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
     limit_programs(limits_, begun_);
     const sweep::Target target{
         [&](const sweep::Assignments& more) { return check_with(more, streams); }, fixed_keys()};
     const Check check = first_check(streams);
+    begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
     const SignalWatch signals;
     const sweep::SweepResult result = sweep_all(target, check, signals, streams);
+    if (!result.climbs.empty() && !result.climbs[0].ladder.raised.empty()) {
+      invocation_ = invocation_of(usual_check(result.climbs[0].ladder.raised, streams));
+    }
     write_results(result, check, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(result.verdict);
@@ -152,7 +155,11 @@ class SweepCommand final : public Command {
       if (std::ranges::count(varied_, key) > 1)
         throw UsageError(fmt::format("--vary has {} twice", key));
     }
-    NamedFiles files = {{"--json", json_}, {"--trace", trace_}, {"--write-suite", suite_file_}};
+    NamedFiles files = {{"--json", json_},
+                        {"--trace", trace_},
+                        {"--write-suite", suite_file_},
+                        {"--coverage", coverage_}};
+    require_coverage(coverage_, {&check.protocol, 1});
     for (const auto& [name, file] : files) refuse_option_as_file(name, file);
     require_usable_outputs(files, view_, check, streams);
     files.emplace_back("--output", view_.output);
@@ -253,6 +260,14 @@ class SweepCommand final : public Command {
                "\n",
            check, streams);
     };
+    options_.on_postponed = [&](const sweep::Attempt&) {
+      progress.clear();
+      if (is_quiet_) return;
+      tell(
+          "found        a violation after a restart without a disk; looking for one without a "
+          "restart first\n",
+          check, streams);
+    };
     options_.on_finding = [&](const sweep::Finding& one) {
       progress.clear();
       if (!is_quiet_) tell(one, streams);
@@ -272,7 +287,11 @@ class SweepCommand final : public Command {
   // ---- results
 
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
-    tell((is_quiet_ ? "" : table_text(result, invocation_)) + verdict_text(result), check, streams);
+    std::string text = is_quiet_ ? "" : table_text(result, invocation_);
+    if (!is_quiet_ && !suite_file_.empty() && obstacle_to_gate(result).empty()) {
+      text += gate_text(proved_runs(result), suite_file_);
+    }
+    tell(text + verdict_text(result), check, streams);
     if (!is_quiet_) {
       out(streams) << command_text("next         ", next_after(result),
                                    view_of(check, streams).columns);
@@ -283,6 +302,7 @@ class SweepCommand final : public Command {
     write_traces(trace_, view_, first != nullptr ? first->attempt.check : check,
                  first != nullptr ? &first->property() : nullptr, streams);
     if (!suite_file_.empty()) write_suite(result, streams);
+    write_coverage(coverage_, coverage_of(result), streams);
     SuiteReport report = suite_report_of(result, check);
     report.suite.file = is_file_name(target_.name) ? target_.name : "sweep";
     report.repository = repository_around(report.suite.file);
@@ -291,15 +311,22 @@ class SweepCommand final : public Command {
   }
 
   // A gate must not be green for code with a known bug, nor for want of runs.
+  [[nodiscard]] static std::string_view obstacle_to_gate(const sweep::SweepResult& result) {
+    if (!result.findings.empty()) return "a property is violated";
+    if (proved_runs(result).empty()) return "nothing is proved";
+    return result.verdict == Verdict::incomplete
+               ? "the sweep is incomplete, so its proofs would make a weak gate"
+               : "";
+  }
+
   void write_suite(const sweep::SweepResult& result, const Streams& streams) const {
-    const std::vector<sweep::ProvedRun> proofs = proved_runs(result);
-    if (proofs.empty() || !result.findings.empty()) {
-      streams.err << fmt::format(
-          "scrutineer: {} was not written: {}\n", printable(suite_file_),
-          result.findings.empty() ? "nothing is proved" : "a property is violated");
+    if (const std::string_view why = obstacle_to_gate(result); !why.empty()) {
+      streams.err << fmt::format("scrutineer: {} was not written: {}\n", printable(suite_file_),
+                                 why);
       return;
     }
-    write_text(suite_file_, suite_text(proofs, properties_.names(), suite_file_), streams);
+    write_text(suite_file_, suite_text(proved_runs(result), properties_.names(), suite_file_),
+               streams);
     if (!was_typed(option::node_timeout)) return;
     streams.err
         << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";
@@ -310,7 +337,7 @@ class SweepCommand final : public Command {
   PropertyWords properties_;
   std::vector<std::string> varied_, allowed_;
   Limits limits_;
-  std::string json_, trace_, suite_file_;
+  std::string json_, trace_, suite_file_, coverage_;
   SuiteOutputs outputs_;
   ViewOptions view_;
   bool is_quiet_ = false;

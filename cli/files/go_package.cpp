@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/subject/exit_status.h"
 #include "cli/files/output.h"
 #include "cli/files/result_cache.h"
 #include "cli/files/templates.h"
@@ -44,10 +45,10 @@ fs::path unpacked_sources() try {
 }
 
 // The rewriter answers with one JSON string, or ends with a text on standard error.
-std::string run_rewriter(const std::string& verb, const std::string& folder) {
+std::string run_rewriter(const std::string& verb, const std::string& folder, node::Deadline last) {
   const fs::path sources = unpacked_sources();
   node::Process process({{"/bin/sh", sources / "src/scrutineer/rewriter/run", verb, folder}});
-  const node::Process::Heard heard = process.ask("", 1, std::chrono::hours(1));
+  const node::Process::Heard heard = process.ask("", 1, std::chrono::hours(1), last);
   if (!heard.lines.empty()) return nlohmann::json::parse(heard.lines[0]);
   std::istringstream log(process.take_log());
   std::string text;
@@ -55,13 +56,19 @@ std::string run_rewriter(const std::string& verb, const std::string& folder) {
     line.erase(0, line.find_first_not_of('\t'));
     text += (text.empty() ? "" : text.ends_with(':') ? " " : "; ") + printable(line);
   }
+  if (process.exit_status == exit_output_error) throw OutputError(text);
   throw ConfigurationError(text.empty() ? "the rewriter of Go " + heard.end : text);
 }
 
 }  // namespace
 
-std::string build_go_package(const std::string& folder) { return run_rewriter("build", folder); }
+std::string build_go_package(const std::string& folder,
+                             std::chrono::steady_clock::time_point last) {
+  return run_rewriter("build", folder, last);
+}
 
-std::string draft_go_adapter(const std::string& folder) { return run_rewriter("draft", folder); }
+std::string draft_go_adapter(const std::string& folder) {
+  return run_rewriter("draft", folder, node::Deadline::max());
+}
 
 }  // namespace scrutineer::cli

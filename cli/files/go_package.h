@@ -4,12 +4,15 @@
 // The functions throw ConfigurationError with the rewriter's text, and OutputError.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 namespace scrutineer::cli {
 
-/// Returns the path of the node program for the package in this folder.
-[[nodiscard]] std::string build_go_package(const std::string& folder);
+/// Returns the path of the node program for the package in this folder. At `last` it ends the
+/// build, and throws kit::OutOfTime.
+[[nodiscard]] std::string build_go_package(const std::string& folder,
+                                           std::chrono::steady_clock::time_point last);
 /// Returns the text of an adapter for the package, with marks where the user has to fill in.
 [[nodiscard]] std::string draft_go_adapter(const std::string& folder);
 

@@ -26,6 +26,8 @@ struct Programs {
   std::map<std::pair<node::Command, std::set<std::string>>, const Subject*> current;
   std::map<std::string, std::string> go_programs;  // by package
   node::Allowance allowance;
+  node::Deadline end_of_builds = node::Deadline::max();
+  std::chrono::steady_clock::duration build_time{};
 };
 Programs& programs() {
   static Programs all;
@@ -54,7 +56,14 @@ const Subject& program_of(const node::Command& command, std::set<std::string> ke
 // A suite names one package in many runs, so a command builds it once.
 node::Command go_command(const std::string& package) {
   std::string& program = programs().go_programs[package];
-  if (program.empty()) program = build_go_package(package);
+  if (program.empty()) {
+    const auto begin = std::chrono::steady_clock::now();
+    program = build_go_package(package, programs().end_of_builds);
+    const auto time = std::chrono::steady_clock::now() - begin;
+    programs().build_time += time;
+    node::Deadline& end = programs().allowance.deadline;
+    if (end != node::Deadline::max()) end = std::min(end + time, programs().end_of_builds);
+  }
   return {{program}, "", node_options().timeout, package};
 }
 
@@ -120,9 +129,14 @@ void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point 
   for (const auto& [command, copies] : programs().copies) copies->allowance = programs().allowance;
 }
 
-void build_typed_package() {
-  const NodeOptions& typed = node_options();
-  if (typed.is_typed() && typed.command.empty()) (void)go_command(typed.go_package);
+void limit_builds(std::optional<std::chrono::milliseconds> time_max,
+                  std::chrono::steady_clock::time_point begun) {
+  programs().end_of_builds = time_max ? begun + *time_max : node::Deadline::max();
+}
+
+std::chrono::steady_clock::duration unlimited_build_time() {
+  const bool is_limited = programs().end_of_builds != node::Deadline::max();
+  return is_limited ? std::chrono::steady_clock::duration() : programs().build_time;
 }
 
 const Subject& typed_program(const std::set<std::string>& keys) {
@@ -194,6 +208,8 @@ void end_programs() {
   programs().current.clear();
   programs().go_programs.clear();
   programs().allowance = {};
+  programs().end_of_builds = node::Deadline::max();
+  programs().build_time = {};
   node_options() = {};
 }
 

@@ -32,8 +32,13 @@ struct NodeOptions {
 /// that collect a program's words. The time counts from `begun`. REQUIRES: no search runs.
 void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun);
 
-/// Builds the package that `--go` names now, and not at its first use.
-void build_typed_package();
+/// Limits the builds of Go by a time that the user has given. Without such a limit a build takes
+/// its time, and the limit of `limit_programs` moves by as much: with an empty cache, Go may need
+/// all of a default. A build that is too late throws kit::OutOfTime.
+void limit_builds(std::optional<std::chrono::milliseconds> time_max,
+                  std::chrono::steady_clock::time_point begun);
+/// How long the builds of this command have taken outside of any limit.
+[[nodiscard]] std::chrono::steady_clock::duration unlimited_build_time();
 
 /// The program of --node or --go; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::ProgramFault and ConfigurationError.

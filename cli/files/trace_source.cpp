@@ -110,7 +110,13 @@ const Subject* live_program(const TraceFile& trace, std::set<std::string> keys) 
                                 "accepted: --node with its command, or --go with its folder");
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
-  return is_typed ? &typed_program(keys) : nullptr;
+  if (!is_typed) return nullptr;
+  const auto program_of = [](const auto& subject) -> node::CheckedProgram& {
+    return *static_cast<const served::KitSubject&>(subject).rulebook().described.program;
+  };
+  const Subject& live = typed_program(keys);
+  program_of(live).draw_as(program_of(trace.model->protocol));
+  return &live;
 }
 
 Settings settings_for(const Subject& program, const TraceFile& trace) {

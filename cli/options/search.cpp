@@ -61,6 +61,7 @@ void add_search_options(Command& command, CheckArguments& arguments, SearchKind 
   command.add(option::progress, &arguments.progress);
   command.add(option::json, &arguments.json);
   command.add(option::trace, &arguments.trace);
+  command.add(option::coverage, &arguments.coverage);
   if (!is_liveness) {
     command.add(option::graph, &arguments.graph);
     command.add(option::graph_states, &arguments.graph_states_max);
@@ -73,7 +74,10 @@ void add_search_options(Command& command, CheckArguments& arguments, SearchKind 
 
 void take_search_options(Command& command, CheckArguments& arguments) {
   command.parse_values();
-  if (!arguments.is_estimate) limit_programs(arguments.limits, arguments.begun);
+  if (!arguments.is_estimate) {
+    limit_programs(arguments.limits, arguments.begun);
+    limit_builds(arguments.limits.time_max, arguments.begun);
+  }
   if (arguments.graph.empty() && command.was_typed(option::graph_states)) {
     throw UsageError("--graph-states goes with --graph");
   }

@@ -33,6 +33,7 @@ struct CheckArguments {
   std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
   std::string json;   // "-" for standard output
   std::string trace;  // "-" for standard output
+  std::string coverage;
   std::string graph;
   std::uint64_t graph_states_max = 10000;
   std::string level_folder;  // of --spill
@@ -46,7 +47,7 @@ struct CheckArguments {
 
   /// Returns the outputs other than --output.
   [[nodiscard]] NamedFiles files() const {
-    return {{"--json", json}, {"--trace", trace}, {"--graph", graph}};
+    return {{"--json", json}, {"--trace", trace}, {"--graph", graph}, {"--coverage", coverage}};
   }
 };
 

@@ -242,6 +242,8 @@ inline constexpr Option json_answer{"--json", "", results, "print the answer as 
 inline constexpr Option trace{"--trace", "FILE", results,
     "write the trace of the first violated property to a file, for 'replay'; - for standard "
     "output"};
+inline constexpr Option coverage{"--coverage", "FILE", results,
+    "write which of your code ran: for Go a profile for 'go tool cover -html', else LCOV"};
 inline constexpr Option graph{"--graph", "FILE", results,
     "draw the graph of the reached states: FILE.dot or FILE.graphml"};
 inline constexpr Count graph_states{parse_count, {"--graph-states", "N", results,

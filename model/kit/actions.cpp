@@ -60,18 +60,23 @@ ActionKinds::ActionKinds(const Protocol& protocol)
   names.insert(names.end(), {"Crash", "Restart", "Partition", "CutLink", "HealLink"});
   add_inputs(first_delivery, protocol.inputs().size());
   add_deliveries(crash - first_delivery, protocol.types().size());
-  const unsigned delayed = torn + static_cast<unsigned>(protocol.crash_points());
-  for (unsigned kind = torn; kind < count; ++kind) {
-    const unsigned first = kind < delayed ? torn : delayed;
-    names.emplace_back(kind < delayed ? protocol.torn_name() : "DelayInReceive");
-    if (kind > first) names.back() += fmt::format("_{}", kind - first + 1);
-  }
-  for (unsigned kind = 0; kind < count; ++kind) {
+  for (unsigned kind = 0; kind < torn; ++kind) {
     const InputText* const input = is_input(kind) ? &protocol.inputs()[input_of(kind)] : nullptr;
-    is_delay.push_back(input != nullptr ? input->is_delay : kind >= delayed);
-    is_crash.push_back(input != nullptr ? input->is_crash
-                                        : kind == crash || (kind >= torn && kind < delayed));
-    is_no_help.push_back(is_delay.back() || (input != nullptr && input->is_no_help));
+    detour.push_back(input != nullptr ? input->detour : Detour::none);
+    is_crash.push_back(input != nullptr ? input->is_crash : kind == crash);
+    is_no_help.push_back(is_detour(kind) || (input != nullptr && input->is_no_help));
+  }
+  const auto add_ways = [&](const std::string& name, std::size_t ways, Detour taken) {
+    for (std::size_t way = 1; way <= ways && count > torn; ++way) {
+      names.push_back(way == 1 ? name : fmt::format("{}_{}", name, way));
+      detour.push_back(taken);
+      is_crash.push_back(taken == Detour::none);
+      is_no_help.push_back(taken != Detour::none);
+    }
+  };
+  add_ways(std::string(protocol.torn_name()), protocol.crash_points(), Detour::none);
+  for (const Detour one : detours) {
+    add_ways(fmt::format("{}Receive", detour_texts[one].action), protocol.choices(one), one);
   }
 }
 

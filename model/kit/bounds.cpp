@@ -22,8 +22,25 @@ Setting optional(Setting setting) {
   return setting;
 }
 
+const std::vector<std::pair<std::string_view, Setting>>& event_settings() {
+  const auto row = [](std::string_view key, std::string_view sentence) {
+    return optional(integer_setting(key, 0, 7, 0, sentence));
+  };
+  static const std::vector<std::pair<std::string_view, Setting>> all = {
+      {signal_budget, row("max_signals", "signals in a run that the code listens for, at most")},
+      {detour_texts[Detour::failed_write].budget,
+       row("max_write_failures", "writes to a disk that fail in a run, at most")},
+      {detour_texts[Detour::failed_dial].budget,
+       row("max_dial_failures", "dials that fail in a run, at most")},
+      {detour_texts[Detour::delay].budget,
+       row("max_delays", "steps in a run in which a node's threads go another way, at most")}};
+  return all;
+}
+
 bool is_own_budget(std::string_view name) {
-  return name == delay_budget || name == failure_budget || name == tick_budget;
+  const auto is_it = [&](const auto& one) { return one.first == name; };
+  return name == failure_budget || name == tick_budget ||
+         std::ranges::any_of(event_settings(), is_it);
 }
 
 int value_or_0(const Settings& settings, std::string_view key) {
@@ -43,11 +60,21 @@ std::string budget_key(std::string_view name) {
                              : fmt::format("{}{}", budget_prefix, name);
 }
 std::string budget_text(const std::string& name) {
-  return is_own_budget(name) ? name.substr(1, name.size() - 2) : "inputs " + name;
+  if (!is_own_budget(name)) return "inputs " + name;
+  std::string text = name.substr(1, name.size() - 2);
+  std::ranges::replace(text, '_', ' ');
+  return text;
 }
-Setting max_delays_setting() {
-  return optional(integer_setting(
-      "max_delays", 0, 7, 0, "steps in a run in which a node's threads go another way, at most"));
+const Setting& event_setting(std::string_view budget) {
+  const auto is_it = [&](const auto& one) { return one.first == budget; };
+  return std::ranges::find_if(event_settings(), is_it)->second;
+}
+bool is_event_setting(const Setting& row) {
+  const auto is_it = [&](const auto& one) { return one.second.key == row.key; };
+  return row.is_optional && std::ranges::any_of(event_settings(), is_it);
+}
+bool Bounds::has_budget(std::string_view name) const {
+  return std::ranges::any_of(max_inputs, [&](const auto& one) { return one.first == name; });
 }
 Setting terms_setting() {
   return optional(choice("terms", {"bounded", "relative"},
@@ -141,10 +168,9 @@ Bounds bounds_of(const Settings& settings) {
       if (row.says_any && row.key == budget_key(name)) add_budget(row, name);
     }
   }
-  // A protocol may have a setting of its own with this name, and such a row is never optional.
-  const Setting* const delays = find_setting(settings.table(), max_delays_setting().key);
-  if (delays != nullptr && delays->is_optional && settings.get(*delays) > 0) {
-    add_budget(*delays, delay_budget);
+  for (const auto& [name, usual] : event_settings()) {
+    const Setting* const row = find_setting(settings.table(), usual.key);
+    if (row != nullptr && is_event_setting(*row) && settings.get(*row) > 0) add_budget(*row, name);
   }
   const Setting* const failing = find_setting(settings.table(), failing_links_setting().key);
   return with_failing_links(bounds, failing == nullptr ? no_bound : settings.get(*failing));

@@ -9,6 +9,7 @@
 
 #include <boost/container/static_vector.hpp>
 
+#include "model/kit/detours.h"
 #include "model/settings.h"
 
 namespace scrutineer::kit {
@@ -29,9 +30,9 @@ enum class CutKind : std::uint8_t { groups, links };
 /// What a failed link does to the messages it carries.
 enum class CutMessages : std::uint8_t { lost, held };
 
-/// The budgets that `max_delays`, `max_failures` and `max_ticks` set, among the budgets of inputs.
-/// No input has such a name.
-inline constexpr std::string_view delay_budget = "(delays)";
+/// The budgets that `max_signals`, `max_failures` and `max_ticks` set, among the budgets of inputs
+/// and detours. No input has such a name.
+inline constexpr std::string_view signal_budget = "(signals)";
 inline constexpr std::string_view failure_budget = "(failures)";
 inline constexpr std::string_view tick_budget = "(ticks)";
 
@@ -45,16 +46,16 @@ struct Bounds {
   bool needs_suspicion = false;     // see Protocol::signal
   int max_queue = 2;                // messages that a link carries, where it is a queue
   bool has_relative_terms = false;  // tables are closed under lowering: see `renaming.h`
-  // How often some inputs, and delays, may happen in a run, at all nodes together.
+  // How often some inputs and detours may happen in a run, at all nodes together.
   std::vector<std::pair<std::string, int>> max_inputs = {};
   std::string failing_links = {};  // see `with_failing_links`; empty: any
 
   bool operator==(const Bounds&) const = default;
 
   [[nodiscard]] bool has_queues() const { return network == Network::fifo; }
-  [[nodiscard]] bool has_delays() const {
-    return !max_inputs.empty() && max_inputs.back().first == delay_budget;
-  }
+  /// Signals and detours happen only if they have a budget.
+  [[nodiscard]] bool has_budget(std::string_view name) const;
+  [[nodiscard]] bool allows(Detour detour) const { return has_budget(detour_texts[detour].budget); }
   /// Whether a crash takes what is in flight from its server and to it.
   [[nodiscard]] bool are_messages_lost_in_crash() const {
     return network == Network::rpc || has_queues();
@@ -74,7 +75,7 @@ inline constexpr std::string_view queue_sentence =
 
 inline constexpr std::string_view budget_prefix = "max_inputs.";
 inline constexpr std::size_t budgets_max = 8;
-/// What one action spends, as places in Bounds::max_inputs: its input's budget, then the delays.
+/// What one action spends, as places in Bounds::max_inputs: its input's budget, then its detour's.
 using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// The row of an input's budget. `key` begins with the prefix, and must outlive the row.
 [[nodiscard]] Setting budget_setting(std::string_view key);
@@ -82,8 +83,10 @@ using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 [[nodiscard]] std::string budget_key(std::string_view name);
 /// What a budget counts: "inputs timeout", or "delays".
 [[nodiscard]] std::string budget_text(const std::string& name);
-/// For protocols whose steps have choices (Protocol::choices).
-[[nodiscard]] Setting max_delays_setting();
+/// The row of the budget of signals, or of a detour. Such a budget is 0 unless it is set.
+[[nodiscard]] const Setting& event_setting(std::string_view budget);
+/// Whether it is such a row. A protocol may have a setting of its own with the same key.
+[[nodiscard]] bool is_event_setting(const Setting& row);
 
 /// Three rows for questions about progress: `terms`, `max_lag` and `max_losses`.
 [[nodiscard]] Setting terms_setting();

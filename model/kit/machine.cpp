@@ -82,6 +82,7 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       bounds_(bounds),
       start_(std::move(start)),
       kinds_(*protocol_),
+      glances_(protocol_->glances()),
       budgets_(kinds_.count),
       cuts_(cuts_in(bounds, kinds_)) {
   for (unsigned input = 0; input < protocol_->inputs().size(); ++input) {
@@ -91,9 +92,11 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       budgets_[kinds_.kind_of(input)] = {static_cast<std::uint8_t>(k)};
     }
   }
-  for (unsigned kind = 0; kind < kinds_.count && bounds.has_delays(); ++kind) {
-    const auto last = static_cast<std::uint8_t>(bounds.max_inputs.size() - 1);
-    if (kinds_.is_delay[kind]) budgets_[kind].push_back(last);
+  for (unsigned kind = 0; kind < kinds_.count; ++kind) {
+    for (std::size_t k = 0; k < bounds.max_inputs.size() && kinds_.is_detour(kind); ++k) {
+      if (bounds.max_inputs[k].first != detour_texts[kinds_.detour[kind]].budget) continue;
+      budgets_[kind].push_back(static_cast<std::uint8_t>(k));
+    }
   }
   for (unsigned kind = kinds_.first_shared; kind < kinds_.first_post; ++kind) {
     const std::vector<Action> all = all_of(kind);
@@ -346,6 +349,7 @@ Machine::Events Machine::events_of(const World& world, const Action& action) con
   };
   const InputText* const common = common_input(action);
   if (common == nullptr) {
+    if (glances_) event.amount = protocol_->glance(world, actor_of(action));
     add(actor_of(action));
     return events;
   }

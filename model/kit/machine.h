@@ -111,6 +111,10 @@ class Machine {
 
   /// The places in Bounds::max_inputs of the budgets that this kind of action spends.
   [[nodiscard]] const Budgets& budgets_of(unsigned kind) const { return budgets_[kind]; }
+  [[nodiscard]] bool spends(unsigned kind, std::string_view budget) const {
+    return std::ranges::any_of(
+        budgets_[kind], [&](std::size_t k) { return bounds_.max_inputs[k].first == budget; });
+  }
   [[nodiscard]] bool is_spent(const World& world, unsigned kind) const {
     return std::ranges::any_of(budgets_[kind], [&](std::size_t k) {
       return world.spent[k] >= bounds_.max_inputs[k].second;
@@ -154,6 +158,7 @@ class Machine {
   Bounds bounds_;
   std::optional<World> start_;
   ActionKinds kinds_;
+  bool glances_;
   std::vector<Budgets> budgets_;  // by kind
   std::vector<Action> shared_;    // of inputs from the first on that is not a node's alone
   std::vector<Action> cuts_;      // changes of links

@@ -21,11 +21,14 @@
 #include <boost/container/small_vector.hpp>
 
 #include "model/function_ref.h"
+#include "model/kit/detours.h"
 #include "model/kit/fields.h"
 #include "model/kit/turn.h"
 #include "model/servers.h"
 
 namespace scrutineer::kit {
+
+struct Cluster;
 
 /// What happens to a node.
 struct Event {
@@ -43,7 +46,7 @@ struct Event {
   // Where others take part (see InputText and Protocol::service_of):
   Value service = 0;          // the state of the service
   ServerId peer = no_server;  // whom the input is about
-  int amount = 0;             // or which number
+  int amount = 0;             // or which number; or see Protocol::glance
   Chosen chosen = {};
   bool hears = false;  // of deliveries, see Protocol::listens
   auto operator<=>(const Event&) const = default;
@@ -116,7 +119,7 @@ struct InputText {
   bool is_crash = false;             // the node crashes in it, which counts as any crash
   std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
   bool is_no_help = false;           // a request from outside: progress has to do without it
-  bool is_delay = false;             // it takes a choice, which counts against max_delays
+  Detour detour = Detour::none;      // that it takes, which counts against that budget too
   bool shows_service = false;        // of a common one: the nodes read the service as it was before
 
   /// The service that a node's turn has; -1 for none.
@@ -254,12 +257,21 @@ class Protocol {
   [[nodiscard]] virtual std::string_view torn_name() const = 0;
   /// At how many places of such a delivery a crash may come.
   [[nodiscard]] virtual std::size_t crash_points() const { return 1; }
-  /// In how many other ways the node's threads may take it. Each counts against max_delays.
-  [[nodiscard]] virtual std::size_t choices() const { return 0; }
-  /// The crash points come first.
-  [[nodiscard]] std::size_t other_ways() const { return crash_points() + choices(); }
+  /// How many detours of this kind it may take.
+  [[nodiscard]] virtual std::size_t choices(Detour /*detour*/) const { return 0; }
+  /// The crash points come first, and then the detours in the order of their kinds.
+  [[nodiscard]] std::size_t other_ways() const {
+    std::size_t count = crash_points();
+    for (const Detour one : detours) count += choices(one);
+    return count;
+  }
   /// Whether messages of this type are ever sent under these settings, as far as the protocol says.
   [[nodiscard]] virtual bool is_used(unsigned type) const = 0;
+
+  /// Whether a node's turn depends on the whole cluster. Such a protocol can have no tables.
+  [[nodiscard]] virtual bool glances() const { return false; }
+  /// What it depends on, from 0 to 255. The turn finds that in Event::amount.
+  [[nodiscard]] virtual int glance(const Cluster& /*cluster*/, ServerId /*me*/) const { return 0; }
 
   /// Whether values have more in them than their members say, as those of a node program do. Then
   /// only turns can make a value, or tell what a renaming does to it (`model/packed/images.h`).

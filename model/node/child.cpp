@@ -138,6 +138,7 @@ std::string Process::end_text() {
     keep_end(log_);
     if (waitpid(program_, &status, WNOHANG) == program_) {
       program_ = 0;
+      if (WIFEXITED(status)) exit_status = WEXITSTATUS(status);
       return WIFSIGNALED(status) ? fmt::format("died of signal {} (SIG{})", WTERMSIG(status),
                                                sigabbrev_np(WTERMSIG(status)) == nullptr
                                                    ? "RT"

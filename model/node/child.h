@@ -53,6 +53,7 @@ class Process {
   /// Returns the end of what it has written to standard error since the last call.
   [[nodiscard]] std::string take_log();
 
+  int exit_status = -1;      // once it has ended by itself
   std::string greeting;      // the last `hello` that it has answered
   bool was_doubted = false;  // we have waited whether a line of its was an answer
 

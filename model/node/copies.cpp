@@ -65,9 +65,7 @@ std::vector<std::string> Copies::assumptions(const std::string& hello) {
 }
 
 std::string Copies::greet(Process& process, const std::string& hello, Deadline last) {
-  const milliseconds patience = std::max<milliseconds>(std::chrono::seconds(30), command.timeout);
-  const Process::Heard heard =
-      process.ask(hello + "\n", 1, patience, last);  // it may compile itself
+  const Process::Heard heard = process.ask(hello + "\n", 1, patience(), last);
   if (heard.lines.empty()) {
     const std::string_view hint =
         heard.has_hung ? " (does it flush its output after each line?)" : "";

@@ -1,6 +1,7 @@
 // The running copies of a node program, which the threads of a command share.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -32,6 +33,10 @@ class Copies {
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
   /// The `assumes` of its answer to this `hello`; none before a copy has answered it.
   [[nodiscard]] std::vector<std::string> assumptions(const std::string& hello);
+  /// How long a request may take that is no step. At its `hello` a program may compile itself.
+  [[nodiscard]] std::chrono::milliseconds patience() const {
+    return std::max<std::chrono::milliseconds>(std::chrono::seconds(30), command.timeout);
+  }
   /// When a call that begins now has to end. Quick calls succeed whatever the limit.
   [[nodiscard]] Deadline last_moment() const;
   void give_back(std::unique_ptr<Process> process);

@@ -113,7 +113,7 @@ struct Seen {
 // The input of the program that an action is, if any.
 std::optional<unsigned> own_input(const kit::Machine& machine, const kit::Action& action) {
   const kit::ActionKinds& kinds = machine.kinds();
-  if (!kinds.is_input(action.kind) || kinds.is_fault(action.kind)) return std::nullopt;
+  if (!kinds.is_input(action.kind) || !kinds.is_calm(action.kind)) return std::nullopt;
   const unsigned input = kinds.input_of(action.kind);
   const Meaning& meaning = dynamic_cast<const Rules&>(machine.protocol()).meaning_of(input);
   return meaning.step == Meaning::Step::input ? std::optional(input) : std::nullopt;

@@ -56,7 +56,12 @@ std::string history_text(std::span<const Request> requests) {
       text = "start " + one.party();
       if (one.what != 0) text += " with the disk " + what.json;
     }
-    if (one.choice > 0) text += fmt::format(" with choice {}", one.choice);
+    if (one.choice > 0 && one.detour == kit::Detour::delay) {
+      text += fmt::format(" with choice {}", one.choice);
+    } else if (one.choice > 0) {
+      text += fmt::format(" in which {} {} fails", fault_names[one.detour], one.choice);
+    }
+    if (one.taken != 0) text += fmt::format(" with the tokens {} taken", one.taken_numbers());
     if (times > 1) text += fmt::format(" {} times", times);
   }
   return fmt::format("{}", fmt::join(texts, "; "));
@@ -181,7 +186,7 @@ History Program::row_after(const History* from, const Request& request,
   History row{from, request, answer};
   row.server = from == nullptr ? request.server : from->server;
   if (from != nullptr) row.length = from->length + 1;
-  if (!answer->goes_on()) return row;
+  if (!answer->leaves_it_up()) return row;
   row.local = kit::hash_of_text(
       answer->state ? fmt::format("{} {} {}", row.server, *answer->state, answer->disk)
                     : fmt::format("{} {}", from == nullptr ? 0 : from->local, request.line()));
@@ -190,6 +195,7 @@ History Program::row_after(const History* from, const Request& request,
 
 // A row that is refused is not kept, so that the next run of a suite is refused too.
 const History* Program::insert(const History& row) {
+  tokens_.learn(row);
   return rows_.add(row, [&](const History& first) { require_same_view(first, row); });
 }
 
@@ -336,11 +342,15 @@ void Program::ask(std::vector<Call> calls, FunctionRef<void()> poll) {
 // ---- tests of the program
 
 void Program::require_same_view(const History& first, const History& second) const {
-  const auto offered = [](const Answer& one) { return std::tie(one.view, one.inputs, one.due); };
+  const auto offered = [](const Answer& one) {
+    return std::tie(one.view, one.inputs, one.due, one.signals);
+  };
   if (offered(*first.answer) == offered(*second.answer)) return;
   const auto shown = [&](const Answer& one) {
     nlohmann::json all = defined_part(one, dialect);
-    return nlohmann::json{{"view", all["view"]}, {"inputs", all["inputs"]}, {"due", all["due"]}};
+    nlohmann::json part;
+    for (const char* name : {"view", "inputs", "due", "signals"}) part[name] = all[name];
+    return part;
   };
   throw kit::ProgramFault(fmt::format(
       "the node program has one state and disk, but two views or two lists of inputs: {}. The "
@@ -441,6 +451,53 @@ bool Program::has_in_state(const std::string& member) const {
   });
 }
 
+bool Program::has_event(std::string_view budget) const {
+  for (const kit::Detour one : kit::detours) {
+    if (budget == kit::detour_texts[one].budget) return has_choices(one);
+  }
+  return has_signals();
+}
+
+bool Program::lacks_renewals() const {
+  return answers_.any_of([](const Answer& one) { return one.renews.has_value(); }) &&
+         !answers_.any_of([](const Answer& one) { return one.renews == true; });
+}
+
+std::map<std::string, int> Program::asked_values() const {
+  std::set<std::uint64_t> data;
+  (void)answers_.any_of([&](const Answer& one) {
+    if (one.asks != 0) data.insert(one.asks);
+    return false;
+  });
+  std::map<std::string, int> all;
+  for (const std::uint64_t datum : data) {
+    const nlohmann::json asks = nlohmann::json::parse(kit::datum_of(datum).json);
+    for (const auto& [key, value] : asks.items()) {
+      if (value.is_number_unsigned()) all[key] = std::max(all[key], value.get<int>());
+    }
+  }
+  return all;
+}
+
+std::string Program::answer_to(const std::string& request) {
+  std::unique_ptr<Process> process = copies_->take(hello);
+  Process::Heard heard = process->ask(request + '\n', 1, copies_->patience());
+  if (!heard.end.empty()) {
+    throw kit::ProgramFault(
+        fmt::format("the node program {} at {}", heard.end, quoted_line(request)));
+  }
+  require_no_more(*process, heard, 1);
+  copies_->give_back(std::move(process));
+  return std::move(heard.lines[0]);
+}
+
+nlohmann::json Program::recorded(const Answer& answer) const {
+  nlohmann::json part = defined_part(answer, dialect);
+  if (answer.state) part["state"] = fmt::format("{:016x}", *answer.state);
+  if (const Tokens held = tokens_.held_by(answer); held != 0) part["holds"] = held;
+  return part;
+}
+
 Evidence Program::evidence() const {
   Evidence all{rows_.size(), rows_.local_count(), 0, has_state()};
   if (is_live()) all.assumptions = copies_->assumptions(hello);
@@ -503,7 +560,7 @@ void Program::confirm(std::span<Exchange> run) {
       one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
       one.pause = note_in(*one.answer, "pause");
     }
-    if (one.crash_point > 0 || !one.answer->goes_on()) continue;
+    if (one.crash_point > 0 || !one.answer->leaves_it_up()) continue;
     nlohmann::json now = defined_part(*one.answer, dialect);
     if (one.step > 0) one.changes = change_texts(before[at(one.server)], now);
     before[at(one.server)] = std::move(now);

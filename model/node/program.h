@@ -16,6 +16,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -28,6 +29,7 @@
 #include "model/kit/protocol.h"
 #include "model/node/copies.h"
 #include "model/node/rows.h"
+#include "model/node/tokens.h"
 #include "model/node/wire.h"
 
 namespace scrutineer::node {
@@ -141,6 +143,12 @@ class Program {
   /// and the changes.
   void confirm(std::span<Exchange> run);
 
+  /// Returns the line that answers a request which is no step of a node.
+  [[nodiscard]] std::string answer_to(const std::string& request);
+  [[nodiscard]] const TokenFinder& tokens() const { return tokens_; }
+  /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
+  [[nodiscard]] nlohmann::json recorded(const Answer& answer) const;
+
   /// All rows, by local state and request; so their order is the same in every run.
   [[nodiscard]] std::vector<const History*> rows() const { return rows_.all(); }
   [[nodiscard]] kit::CallCounts counts() const { return {rows_.size(), rows_.local_count()}; }
@@ -167,16 +175,26 @@ class Program {
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
   /// A program that fails at its start has had no chance to give a `state`.
   [[nodiscard]] bool lacks_state() const { return !has_state() && rows_.local_count() > 0; }
-  /// Whether any answer so far has had a `disk`; `choices`; a state with this member, at any depth.
+  /// Whether any answer so far has had a `disk`; such detours; `signals`; a state with this member,
+  /// at any depth.
   [[nodiscard]] bool has_disk() const {
     return answers_.any_of([](const Answer& one) {
       return one.disk != 0 || std::ranges::any_of(one.crash_points, &CrashPoint::disk);
     });
   }
-  [[nodiscard]] bool has_choices() const {
-    return answers_.any_of([](const Answer& one) { return one.choices > 0; });
+  [[nodiscard]] bool has_choices(kit::Detour detour) const {
+    return answers_.any_of([&](const Answer& one) { return one.choices[detour] > 0; });
+  }
+  [[nodiscard]] bool has_signals() const {
+    return answers_.any_of([](const Answer& one) { return !one.signals.empty(); });
   }
   [[nodiscard]] bool has_in_state(const std::string& member) const;
+  /// Whether a budget of `kit::event_setting` has had anything to bound so far.
+  [[nodiscard]] bool has_event(std::string_view budget) const;
+  /// Whether the service can tell a renewal of its lease, and has seen none so far.
+  [[nodiscard]] bool lacks_renewals() const;
+  /// The least values that the answers so far have asked for, by the program's own setting.
+  [[nodiscard]] std::map<std::string, int> asked_values() const;
 
   const std::string hello;
   const Dialect dialect;
@@ -206,6 +224,7 @@ class Program {
   std::shared_ptr<Copies> copies_;
   AnswerStore answers_{dialect};
   RowStore rows_;
+  TokenFinder tokens_{dialect};
   std::atomic<std::size_t> hangs_{0}, deaths_{0};
   std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait
   std::atomic<bool> is_fragile_{false};        // a process has ended, and taken answers with it

@@ -43,13 +43,15 @@ std::uint64_t hash_of_kind(const History& row, const Outline& outline) {
   if (row.before == nullptr) return kit::hash_of_text(outline.text);
   const Answer &before = *row.before->answer, &after = *row.answer;
   const std::uint64_t term = outline.term.value_or(before.term);
-  const bool is_older = term < before.term, is_newer = term > before.term;
+  const bool is_older = term<before.term, is_newer = term> before.term;
+  const std::string detour =
+      fmt::format("{}{}", row.request.choice > 0, fault_names[row.request.detour]);
   std::set<std::string> sent;
   for (const Sent& one : after.sent) sent.insert(one.type);
   return kit::hash_of_text(fmt::format("{} {} {} {} {} {} {} {} {} {}", before.role,
-                                       static_cast<int>(row.request.kind), outline.text,
-                                       row.request.choice > 0, is_older, is_newer, row.is_idle(),
-                                       after.role, after.term != before.term, sent));
+                                       static_cast<int>(row.request.kind), outline.text, detour,
+                                       is_older, is_newer, row.is_idle(), after.role,
+                                       after.term != before.term, sent));
 }
 
 }  // namespace

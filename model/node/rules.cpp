@@ -19,12 +19,17 @@ using kit::FieldKind;
 constexpr std::array<std::string_view, 2> health_words = {"down", "up"};
 constexpr std::array<std::string_view, 2> panic_words = {"calm", "panicked"};
 
+bool is_signal(const std::string& input, const Dialect& dialect) {
+  return dialect.has_events && input.starts_with('(') && input.ends_with(')');
+}
+
 // The kit has some actions of its own.
 std::string action_name(const std::string& input) {
   const std::string name = identifier_of(input);
   const bool is_taken = name == "Crash" || name == "Restart" || name == "Partition" ||
                         name == "CutLink" || name == "HealLink" || name.starts_with("Receive") ||
-                        name.starts_with("CrashIn") || name.starts_with("DelayInReceive");
+                        name.starts_with("CrashIn") || name.starts_with("DelayInReceive") ||
+                        name.ends_with("FailsInReceive");
   return is_taken ? "Input" + name : name;
 }
 
@@ -53,6 +58,7 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
                                       bounds_.keeps_leaders ? " leaders" : "");
   extent_.parts = static_cast<unsigned>(kit::hash_of_text(all) >> 32U);
   list_inputs();
+  list_types();
   list_members();
 }
 
@@ -90,16 +96,17 @@ std::string Rules::body_text(std::uint64_t body) const {
 void Rules::add_input(Meaning meaning, std::string called, std::string_view budget) {
   using Step = Meaning::Step;
   const std::size_t way = meaning.crash_point + meaning.choice;
-  if (meaning.crash_point > 0)
-    called.insert(0, meaning.step == Step::restart ? "CrashIn" : "CrashIn_");
-  if (meaning.choice > 0) called.insert(0, "DelayIn_");
+  if (way > 0 && meaning.step != Step::restart) called.insert(0, "_");
+  if (meaning.crash_point > 0) called.insert(0, "CrashIn");
+  if (meaning.choice > 0) called.insert(0, kit::detour_texts[meaning.detour].action);
   if (way > 1) called += fmt::format("_{}", way);
   while (std::ranges::count(inputs_, called, &kit::InputText::name) > 0) called += "_";
   kit::InputText& input = inputs_.emplace_back();
   input.name = texts_.emplace_back(std::move(called));
   input.budget = texts_.emplace_back(budget);
   input.is_crash = meaning.crash_point > 0;
-  input.is_delay = meaning.choice > 0;
+  if (meaning.choice > 0) input.detour = meaning.detour;
+  input.is_no_help = budget == kit::signal_budget;
   input.is_common = meaning.step == Step::tick;
   if (input.is_common) input.chosen = "late";
   input.is_for_all = input.is_common || meaning.step == Step::serve || meaning.step == Step::drop;
@@ -112,30 +119,37 @@ void Rules::add_input(Meaning meaning, std::string called, std::string_view budg
 }
 
 // A crash inside an input or a restart is an input of its own, which counts as a crash. So is each
-// choice of an input, which counts as a delay. The inputs that a node takes alone come first.
+// detour of an input, which counts against its budget. The inputs that a node takes alone come
+// first.
 void Rules::list_inputs() {
   using Step = Meaning::Step;
   const auto add_ways = [&](const Meaning& usual, const std::string& called,
-                            std::string_view budget, std::size_t points, std::size_t choices) {
-    for (std::size_t way = 1; way <= points + choices; ++way) {
+                            std::string_view budget, std::size_t points) {
+    for (Meaning other = usual; ++other.crash_point <= points;) add_input(other, called, budget);
+    for (const kit::Detour detour : kit::detours) {
+      const Choices& all = words_.choices[detour];
+      const std::size_t count = usual.step == Step::input     ? all.of(usual.name)
+                                : usual.step == Step::restart ? all.of_start
+                                                              : all.of_reply;
       Meaning other = usual;
-      (way <= points ? other.crash_point : other.choice) = way <= points ? way : way - points;
-      add_input(std::move(other), called, budget);
+      for (other.detour = detour; ++other.choice <= count;) add_input(other, called, budget);
     }
   };
-  for (const auto& [name, points] : words_.inputs) {
-    add_input({Step::input, name}, action_name(name), name);
+  for (const bool is_usual_way : {true, false}) {
+    for (const auto& [name, points] : words_.inputs) {
+      const bool is_sent = is_signal(name, program_->dialect);
+      const std::string called = action_name(is_sent ? name.substr(1, name.size() - 2) : name);
+      const std::string_view budget = is_sent ? kit::signal_budget : name;
+      if (is_usual_way) add_input({Step::input, name}, called, budget);
+      if (!is_usual_way) add_ways({Step::input, name}, called, budget, points);
+    }
   }
-  for (const auto& [name, points] : words_.inputs) {
-    add_ways({Step::input, name}, action_name(name), name, points, words_.choices_of(name));
-  }
-  add_ways({Step::restart}, "Restart", "", words_.start_points, 0);
+  add_ways({Step::restart}, "Restart", "", words_.start_points);
   for (std::size_t slot = 0; slot < calls_.slots(); ++slot) {
     const auto add = [&](Step step, const std::string& verb, std::string_view budget) {
       add_input({step, "", slot}, verb + calls_.suffix_of(slot), budget);
       if (step == Step::drop) return;
-      add_ways({step, "", slot}, verb + calls_.suffix_of(slot), budget, words_.reply_points,
-               words_.reply_choices);
+      add_ways({step, "", slot}, verb + calls_.suffix_of(slot), budget, words_.reply_points);
     };
     if (calls_.is_orphan(slot)) add(Step::drop, "Drop", "");
     if (calls_.is_orphan(slot)) continue;
@@ -146,9 +160,14 @@ void Rules::list_inputs() {
     add_input({Step::serve, "", slot}, "Serve" + calls_.suffix_of(slot), "");
   }
   if (environment().has_time()) add_input({Step::tick}, "Tick", kit::tick_budget);
+}
+
+void Rules::list_types() {
+  const bool has_detours =
+      std::ranges::any_of(kit::detours, [&](kit::Detour one) { return choices(one) > 0; });
   for (const auto& [name, points] : words_.types) {
     types_.emplace_back(name);
-    torn_types_.push_back(points > 0 || choices() > 0);
+    torn_types_.push_back(points > 0 || has_detours);
     delivery_points_ = std::max(delivery_points_, points);
   }
 }
@@ -249,6 +268,26 @@ bool Rules::shows_renamed(std::span<const kit::FieldPlace> fields, kit::Value va
   return is_renamed_view(fields, value, image, to);
 }
 
+// ---- tokens
+
+Tokens Rules::tokens_in(kit::Value node) const {
+  if (const Tokens* const known = tokens_.find(node)) return *known;
+  const TokenFinder& finder = program_->tokens();
+  const Answer* const answer = answer_in(node);
+  Tokens all = answer != nullptr ? finder.held_by(*answer) : 0;
+  if (!is_up(node)) all = finder.held_by(hidden().number_in(node));
+  for (const OpenCall& call : pending_in(node).slots) all |= finder.held_by(call.body);
+  tokens_.with(node, [&](Shards<Tokens>::Map& map) { map.emplace(node, all); });
+  return all;
+}
+
+int Rules::glance(const kit::Cluster& cluster, ServerId me) const {
+  const History* const service = history_in(no_server, cluster.service[0]);
+  Tokens all = service == nullptr ? 0 : program_->tokens().held_by(*service->answer);
+  for (ServerId i = 1; i <= extent_.servers; ++i) all |= tokens_in(cluster.node[at(i)]);
+  return tokens_of_node(all, me);
+}
+
 // ---- bounds
 
 std::uint64_t Rules::log_length(const Answer& answer) const {
@@ -264,16 +303,26 @@ bool Rules::is_beyond_entries(const Answer& answer) const {
 }
 
 std::string Rules::bound_in(const Answer& answer) const {
-  if (answer.choices <= choices_max || !bounds_.around.has_delays()) return answer.bound;
-  return fmt::format("{}{}a step has only its first {} choices", answer.bound,
-                     answer.bound.empty() ? "" : "; ", choices_max);
+  std::string all = answer.bound;
+  const auto add = [&](const std::string& text) { all += all.empty() ? text : "; " + text; };
+  for (const kit::Detour one : kit::detours) {
+    if (answer.choices[one] <= choices_max[one] || !bounds_.around.allows(one)) continue;
+    add(one == kit::Detour::delay
+            ? fmt::format("a step has only its first {} choices", choices_max[one])
+            : fmt::format("only the first {} {}s of a step can fail", choices_max[one],
+                          fault_names[one]));
+  }
+  if (!answer.exit.empty() && !answer.sent.empty() && bounds_.around.are_messages_lost_in_crash()) {
+    add("this network loses what a process sends in the step in which it ends");
+  }
+  return all;
 }
 
 std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
   using Way = kit::Cut::Kind;
   std::set<kit::Cut> cuts;
   for (const History* row : program_->rows()) {
-    if (row->request.choice > 0 && !bounds_.around.has_delays()) continue;
+    if (row->request.choice > 0 && !bounds_.around.allows(row->request.detour)) continue;
     const Answer& answer = *row->answer;
     const bool is_message = row->request.kind == Request::Kind::deliver &&
                             row->server != no_server && row->request.call == 0;

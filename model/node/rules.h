@@ -36,7 +36,8 @@ struct StepBounds {
   int max_term = 0;
   int max_entries = -1;  // none
   CallBounds calls = {};
-  bool keeps_leaders = false;  // states remember who has ever led, as sights
+  bool keeps_leaders = false;     // states remember who has ever led, as sights
+  bool has_local_tokens = false;  // a new token differs only from the ones that its node holds
 };
 
 /// What an input of the kit is to the program.
@@ -47,6 +48,7 @@ struct Meaning {
   std::size_t slot = 0;   // of a call
   std::size_t crash_point = 0;
   std::size_t choice = 0;
+  kit::Detour detour = kit::Detour::delay;
   std::uint64_t datum = 0;             // of the name
   std::string_view spent_budget = {};  // the key of its budget, if that is 0
 };
@@ -130,7 +132,14 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] int company(kit::Value) const override { return 0; }
   [[nodiscard]] bool tears(unsigned type) const override { return torn_types_[type]; }
   [[nodiscard]] std::size_t crash_points() const override { return delivery_points_; }
-  [[nodiscard]] std::size_t choices() const override { return words_.choices_of(""); }
+  [[nodiscard]] std::size_t choices(kit::Detour detour) const override {
+    return words_.choices[detour].of("");
+  }
+  [[nodiscard]] bool glances() const override {
+    return !bounds_.has_local_tokens && words_.draws_again(bounds_.around);
+  }
+  /// The tokens of this node that anybody holds.
+  [[nodiscard]] int glance(const kit::Cluster& cluster, ServerId me) const override;
   [[nodiscard]] std::string_view torn_name() const override { return "CrashInReceive"; }
   [[nodiscard]] bool is_used(unsigned) const override { return true; }
   [[nodiscard]] bool is_opaque() const override { return true; }
@@ -146,10 +155,13 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] std::string bound_in(const Answer& answer) const;
   void add_input(Meaning meaning, std::string called, std::string_view budget);
   void list_inputs();
+  void list_types();
   void list_members();
   [[nodiscard]] const kit::FieldPlace& panic() const { return node_.end()[-3]; }
   [[nodiscard]] const kit::FieldPlace& up() const { return node_.end()[-2]; }
   [[nodiscard]] const kit::FieldPlace& hidden() const { return node_.back(); }
+  [[nodiscard]] Tokens tokens_in(kit::Value node) const;
+  [[nodiscard]] bool begins_down(const Answer& first) const;
   [[nodiscard]] Request first_request(ServerId party) const;
   [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;
   [[nodiscard]] bool is_beyond_entries(const Answer& answer) const;
@@ -157,6 +169,8 @@ class Rules final : public kit::Protocol {
   void add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const;
   [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk,
                                        Pending pending) const;
+  [[nodiscard]] kit::Outcome ended(const History& row, std::size_t sent, std::uint64_t disk,
+                                   kit::Value node, Pending pending) const;
   [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
   [[nodiscard]] kit::Value with_pending(kit::ValueEditor node, const Pending& pending) const;
   void add_calls(const History& row, std::size_t count, Pending& pending) const;
@@ -184,6 +198,7 @@ class Rules final : public kit::Protocol {
   std::vector<kit::FieldPlace> node_, message_, mark_;
   std::map<std::uint64_t, std::string> body_texts_;
 
+  Shards<Tokens> tokens_;                        // by the value of a node
   std::shared_ptr<kit::Remembered> remembered_;  // its header has oneTBB
   mutable std::mutex sending_;
   mutable std::set<kit::Value> sent_;

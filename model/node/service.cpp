@@ -34,8 +34,12 @@ std::string fault_of_exchange(const History& row) {
     return "a tick sends nothing; accepted: an input in due, whose step then sends";
   }
   if (row.server != no_server) return "";
-  if (answer.panic) return "a service never fails; accepted: a reply that tells of the error";
-  if (!answer.inputs.empty() || answer.choices > 0) return "a service has no inputs or choices";
+  if (!answer.leaves_it_up()) {
+    return "a service never fails; accepted: a reply that tells of the error";
+  }
+  if (!answer.inputs.empty() || answer.choices != kit::ByDetour<std::size_t>()) {
+    return "a service has no inputs or choices";
+  }
   if (request.kind != Request::Kind::deliver) {
     return answer.sent.empty() ? "" : "a service sends only replies";
   }

@@ -20,6 +20,7 @@ using Step = Meaning::Step;
 
 Request usual_way(Request request) {
   request.choice = 0;
+  request.detour = kit::Detour::delay;
   return request;
 }
 
@@ -111,6 +112,7 @@ kit::Outcome Rules::outcome_of(const History& row, kit::Value node, Pending pend
     outcome.node = kit::ValueEditor(node).set(panic(), 1).set(up(), 1).set(hidden(), 0).value();
     return outcome;
   }
+  if (!answer.exit.empty()) return ended(row, answer.sent.size(), answer.disk, node, pending);
   if (answer.due.empty()) pending.overdue = 0;
   add_calls(row, answer.sent.size(), pending);
   outcome.node = with_pending(viewed(answer).set(hidden(), row.local), pending);
@@ -150,10 +152,27 @@ kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
   if (start == nullptr) return impossible();
   require_words(*start);
   kit::Outcome outcome;
-  kit::ValueEditor down = start->answer->panic ? kit::ValueEditor(node) : viewed(*start->answer);
+  kit::ValueEditor down =
+      start->answer->leaves_it_up() ? viewed(*start->answer) : kit::ValueEditor(node);
   calls_.crash(pending);
   outcome.node = with_pending(down.set(up(), 0).set(hidden(), disk), pending);
   return outcome;
+}
+
+// The node goes down inside the row's step, after it has sent so many of its messages.
+kit::Outcome Rules::ended(const History& row, std::size_t sent, std::uint64_t disk, kit::Value node,
+                          Pending pending) const {
+  add_calls(row, sent, pending);
+  kit::Outcome outcome = gone_down(row.server, node, disk, pending);
+  if (!bounds_.around.are_messages_lost_in_crash()) add_sent(row, sent, outcome);
+  return outcome;
+}
+
+// There is only one initial state. So if a first start may fail, it has to be a step.
+bool Rules::begins_down(const Answer& first) const {
+  return std::ranges::any_of(kit::detours, [&](kit::Detour one) {
+    return one != kit::Detour::delay && first.choices[one] > 0 && bounds_.around.allows(one);
+  });
 }
 
 kit::Outcome Rules::begin(ServerId i) const {
@@ -168,7 +187,7 @@ kit::Outcome Rules::begin(ServerId i) const {
     throw kit::RuleFault(fmt::format("n{} starts with a log of {}, and max_entries is {}", i,
                                      log_length(*first.answer), bounds_.max_entries));
   }
-  return outcome_of(first, 0, {});
+  return begins_down(*first.answer) ? gone_down(i, 0, 0, {}) : outcome_of(first, 0, {});
 }
 
 // ---- one turn
@@ -194,9 +213,22 @@ class Rules::Turn {
     }
   }
 
-  /// The request of the step; nothing if it has none, or is not possible.
+  /// The request of the step, without `taken`; nothing if it has none, or is not possible.
   [[nodiscard]] std::optional<Exchange> exchange() const {
     return is_possible_ ? asked_ : std::nullopt;
+  }
+  /// The row of such a request. Few steps draw a token that still exists, and only their requests
+  /// say which ones do. A trace file has only the request that its run makes.
+  [[nodiscard]] const History* row_of(Request request) const {
+    const History* const row = rules_.program_->row(from_, request);
+    if (asked_->server == no_server || (row != nullptr && row->answer->tokens.empty())) return row;
+    request.taken =
+        static_cast<std::uint8_t>(event_.amount) | tokens_of_node(rules_.tokens_in(node_), me_);
+    const auto is_taken = [&](const DrawnToken& one) {
+      return (request.taken >> one.number & 1U) != 0;
+    };
+    if (row != nullptr && std::ranges::none_of(row->answer->tokens, is_taken)) return row;
+    return rules_.program_->row(from_, request);
   }
   /// The history that the request follows; null for a start.
   [[nodiscard]] const History* from() const { return from_; }
@@ -246,17 +278,27 @@ class Rules::Turn {
     if (event_.kind == Kind::crash) return now_ != nullptr;
     const bool is_asked = ask(me_, {Request::Kind::deliver, rules_.envelope(event_.message).from,
                                     rules_.message_[of_body].number_in(event_.message)});
-    const std::size_t way = event_.kind == Kind::torn ? event_.number + 1 : 0;
-    if (way <= rules_.delivery_points_) asked_->crash_point = way;
-    if (way > rules_.delivery_points_) asked_->request.choice = way - rules_.delivery_points_;
+    std::size_t way = event_.kind == Kind::torn ? event_.number + 1 : 0;
+    if (way <= rules_.delivery_points_) {
+      asked_->crash_point = way;
+      return is_asked;
+    }
+    way -= rules_.delivery_points_;
+    for (const kit::Detour one : kit::detours) {
+      asked_->request.detour = one;
+      asked_->request.choice = way;
+      if (way <= rules_.choices(one)) break;
+      way -= rules_.choices(one);
+    }
     return is_asked;
   }
 
   bool begin_input(const Meaning& meaning) {
     if (meaning.step == Step::input) {
       if (!ask(me_, {Request::Kind::input, no_server, meaning.datum}) ||
-          !needs(now_->answer->inputs.contains(meaning.name), "offers this input",
-                 "does not offer this input")) {
+          !needs(now_->answer->inputs.contains(meaning.name) ||
+                     now_->answer->signals.contains(meaning.name),
+                 "offers this input", "does not offer this input")) {
         return false;
       }
     } else if (!(meaning.step == Step::restart ? begin_restart()
@@ -264,8 +306,11 @@ class Rules::Turn {
                                                : begin_call(meaning))) {
       return false;
     }
-    if (asked_) asked_->crash_point = meaning.crash_point;
-    if (asked_) asked_->request.choice = meaning.choice;
+    if (asked_) {
+      asked_->crash_point = meaning.crash_point;
+      asked_->request.choice = meaning.choice;
+      asked_->request.detour = meaning.detour;
+    }
     // The code may be unfit for an input that the user has ruled out.
     return meaning.spent_budget.empty() ||
            needs(false, "", "has no budget for this input", meaning.spent_budget);
@@ -307,19 +352,21 @@ class Rules::Turn {
 
   // Null if the step is not possible.
   const History* row_within_bounds() {
-    Program& program = *rules_.program_;
     const Request& request = asked_->request;
     // A trace file has only the way that its run takes.
-    if (request.choice > 0 && program.is_live() &&
-        !needs(request.choice <= program.row(from_, usual_way(request))->answer->choices,
+    if (request.choice > 0 && rules_.program_->is_live() &&
+        !needs(request.choice <= row_of(usual_way(request))->answer->choices[request.detour],
                "has this choice here", "has no such choice here")) {
       return nullptr;
     }
-    const History* const row = program.row(from_, request);
+    const History* const row = row_of(request);
     if (row == nullptr) return nullptr;
     const Answer& answer = *row->answer;
     // A bound may withhold the usual way of a step, and not its other ways.
-    if (answer.choices > 0 && rules_.bounds_.around.has_delays()) {
+    const auto has_detour = [&](kit::Detour one) {
+      return answer.choices[one] > 0 && rules_.bounds_.around.allows(one);
+    };
+    if (std::ranges::any_of(kit::detours, has_detour)) {
       rules_.require_words(*row, &Vocabulary::add_choices);
     }
     if (!needs(!rules_.is_beyond_terms(answer), "stays within max_term", "would go beyond max_term",
@@ -341,12 +388,7 @@ class Rules::Turn {
       return impossible();
     }
     const CrashPoint& point = row.answer->crash_points[crash_point - 1];
-    rules_.add_calls(row, point.sent, pending_);
-    kit::Outcome outcome = rules_.gone_down(me_, node_, point.disk, pending_);
-    if (!rules_.bounds_.around.are_messages_lost_in_crash()) {
-      rules_.add_sent(row, point.sent, outcome);
-    }
-    return outcome;
+    return rules_.ended(row, point.sent, point.disk, node_, pending_);
   }
 
   const Rules& rules_;
@@ -382,7 +424,7 @@ void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> 
   program_->ask(std::move(calls), poll);
   std::erase_if(choices, [&](const Program::Call& one) {
     const History* const usual = program_->known_row(*one.from, usual_way(one.request));
-    return usual == nullptr || one.request.choice > usual->answer->choices;
+    return usual == nullptr || one.request.choice > usual->answer->choices[one.request.detour];
   });
   program_->ask(std::move(choices), poll);
 }
@@ -391,25 +433,27 @@ void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> 
 
 void Rules::add_exchanges(std::vector<Exchange>& run) const {
   for (ServerId i = service_ ? no_server : 1; i <= extent_.servers; ++i) {
-    run.emplace_back(Exchange{0, i, first_request(i)}).answer =
-        program_->row(nullptr, first_request(i))->answer;
+    const Answer* const first = program_->row(nullptr, first_request(i))->answer;
+    run.push_back({0, i, first_request(i), begins_down(*first), 0, first});
   }
 }
 
 void Rules::add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
                           std::vector<Exchange>& run) const {
-  const auto add = [&](Exchange one, const History* from) {
+  const auto add = [&](Exchange one, const History* row) {
     one.step = step;
-    one.answer = program_->row(from, one.request)->answer;
+    one.request = row->request;
+    one.answer = row->answer;
     run.push_back(std::move(one));
   };
   const Turn taken(*this, me, node, event);
-  if (const auto asked = taken.exchange()) add(*asked, taken.from());
+  if (const auto asked = taken.exchange()) add(*asked, taken.row_of(asked->request));
   const bool takes_no_part = event.kind == Kind::input && inputs_[event.number].is_for_all;
   if (me == no_server || takes_no_part) return;
   const kit::Value next = turn(me, node, event).node;
   if (is_up(next)) return;
-  add({0, me, {Request::Kind::start, me, hidden().number_in(next)}, true}, nullptr);
+  add({0, me, {}, true},
+      program_->row(nullptr, {Request::Kind::start, me, hidden().number_in(next)}));
 }
 
 }  // namespace scrutineer::node

@@ -18,6 +18,15 @@
 
 namespace scrutineer::node {
 
+/// The most detours of one kind that each sort of step has.
+struct Choices {
+  std::map<std::string, std::size_t> of_inputs = {};  // the empty name stands for all deliveries
+  std::size_t of_reply = 0, of_start = 0;
+
+  bool operator==(const Choices&) const = default;
+  [[nodiscard]] std::size_t of(const std::string& input) const;
+};
+
 struct Vocabulary {
   // By name: the most crash points that such a step has.
   std::map<std::string, std::size_t> inputs, types;
@@ -27,11 +36,12 @@ struct Vocabulary {
   /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads,
   /// every member of an entry counts, and `log_start` means nothing.
   bool is_literal = false;
-  /// By input: the most choices that it has. The empty name stands for all deliveries.
-  std::map<std::string, std::size_t> choices = {};
+  kit::ByDetour<Choices> choices = {};
   bool has_service = false;
   std::set<std::string> calls = {}, service_members = {};
-  std::size_t reply_points = 0, reply_choices = 0;
+  std::size_t reply_points = 0;
+  // Beside a service: whether a node draws tokens as it begins; later; and whether it ends.
+  bool draws_first = false, draws_later = false, exits = false;
 
   static constexpr std::size_t calls_max = 16;
 
@@ -39,7 +49,10 @@ struct Vocabulary {
   [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
   [[nodiscard]] bool leads(std::string_view role) const;
   [[nodiscard]] bool compacts() const { return !is_literal && has("log_start"); }
-  [[nodiscard]] std::size_t choices_of(const std::string& input) const;
+  /// Whether a node may draw a token while another party holds an earlier one of its tokens.
+  [[nodiscard]] bool draws_again(const kit::Bounds& bounds) const {
+    return draws_later || (draws_first && (exits || bounds.max_crashes > 0));
+  }
   /// All words in one text. Checkpoints have its hash, so a word of a new kind adds to it only
   /// where a program has one.
   [[nodiscard]] std::string text() const;

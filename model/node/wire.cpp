@@ -133,6 +133,61 @@ std::string note_lines(const json& object, const char* name) {
   return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
+DrawnToken token_in(const json& one) {
+  const bool is_sound = one.is_object() && member_of(one, "number").is_number_unsigned() &&
+                        one["number"] < tokens_max;
+  if (!is_sound) reject("a token", one, R"({"number": 0 to 7, "texts": [...]})");
+  const std::set<std::string> texts = names_in(one, "texts");
+  return {one["number"], {texts.begin(), texts.end()}};
+}
+
+void read_events(const json& all, const Dialect& dialect, Answer& answer) {
+  const json& faults = member_of(all, "faults");
+  if (!faults.is_null() && !faults.is_object()) reject("faults", faults, R"({"write": NUMBER})");
+  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+    answer.choices[one] = count_in(member_of(faults, fault_names[one]), "a member of faults");
+  }
+  for (const std::string& name : names_in(all, "signals")) {
+    answer.signals.insert(input_of_signal(name));
+  }
+  for (const json& one : list_in(all, "tokens")) answer.tokens.push_back(token_in(one));
+  answer.exit = printable(beginning_of(text_in(all, "exit").value_or(""), 400));
+  if (const json& renews = member_of(all, "renews"); renews.is_boolean()) answer.renews = renews;
+  if (dialect.has_hashes) answer.recorded_tokens = all.value("holds", std::uint64_t{0});
+}
+
+std::string events_text(const Answer& answer) {
+  std::string text;
+  for (const kit::Detour one : kit::detours) {
+    if (answer.choices[one] > 0)
+      text += fmt::format(" {}?{}", fault_names[one], answer.choices[one]);
+  }
+  for (const DrawnToken& one : answer.tokens) text += fmt::format(" #{}", one.number);
+  if (!answer.signals.empty()) text += fmt::format(" {}", answer.signals);
+  return text + answer.exit;
+}
+
+void add_events(const Answer& answer, json& part) {
+  for (const kit::Detour one : kit::detours) {
+    if (answer.choices[one] == 0) continue;
+    (one == kit::Detour::delay ? part["choices"] : part["faults"][fault_names[one]]) =
+        answer.choices[one];
+  }
+  for (const std::string& input : answer.signals) {
+    part["signals"].push_back(input.substr(1, input.size() - 2));
+  }
+  for (const DrawnToken& one : answer.tokens) {
+    part["tokens"].push_back({{"number", one.number}, {"texts", one.texts}});
+  }
+  if (!answer.exit.empty()) part["exit"] = answer.exit;
+}
+
+// A process that has ended shows nothing, and waits for nothing.
+void drop_after_exit(json& all, const Dialect& dialect) {
+  if (!dialect.has_events || !text_in(all, "exit")) return;
+  for (const char* name : {"state", "view", "inputs", "due", "signals"}) all.erase(name);
+}
+
 void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   if (all.contains("state")) {
     answer.state = dialect.has_hashes ? std::stoull(all["state"].get<std::string>(), nullptr, 16)
@@ -145,8 +200,10 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 400));
   // A program of release de478f2 may have any value under this name.
   if (const json& choices = member_of(all, "choices"); choices.is_number_unsigned()) {
-    answer.choices = count_in(choices, "choices");
+    answer.choices[kit::Detour::delay] = count_in(choices, "choices");
   }
+  if (dialect.has_events) read_events(all, dialect, answer);
+  if (!dialect.coverage.empty()) answer.ran = number_of_json(member_of(all, "ran"));
   read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);
   for (const json& one : list_in(all, "send")) answer.sent.push_back(message_in(one, dialect));
   answer.inputs = names_in(all, "inputs");
@@ -179,7 +236,7 @@ std::uint64_t hash_of(const Answer& answer) {
   for (const auto& [name, value] : answer.view) text += fmt::format(" {}={}", name, value);
   for (const Sent& one : answer.sent) text += fmt::format(" {}<{}{}", one.to, one.body, one.call);
   if (!answer.due.empty()) text += fmt::format(" {}", answer.due);
-  if (answer.choices > 0) text += fmt::format(" ?{}", answer.choices);
+  text += events_text(answer);
   for (const CrashPoint& one : answer.crash_points)
     text += fmt::format(" {}!{}", one.sent, one.disk);
   return kit::hash_of_text(text);
@@ -286,7 +343,12 @@ std::string Request::party() const {
 std::string Request::line(bool is_replay, std::string_view text) const {
   if (text.empty()) text = kit::datum_of(what).json;
   std::string end = is_replay ? R"(,"replay":true})" : "}";
-  if (choice > 0) end.insert(0, fmt::format(R"(,"choice":{})", choice));
+  if (choice > 0) {
+    end.insert(0, detour == kit::Detour::delay
+                      ? fmt::format(R"(,"choice":{})", choice)
+                      : fmt::format(R"(,"fail":"{}","at":{})", fault_names[detour], choice));
+  }
+  if (taken != 0) end.insert(0, fmt::format(R"(,"taken":[{}])", fmt::join(taken_numbers(), ",")));
   if (age != 0) end.insert(0, fmt::format(R"(,"age":{})", age));
   if (kind == Kind::tick) return R"({"type":"tick")" + end;
   if (kind == Kind::input) return fmt::format(R"({{"type":"input","name":{}{})", text, end);
@@ -297,22 +359,38 @@ std::string Request::line(bool is_replay, std::string_view text) const {
              : fmt::format(R"({{"type":"deliver","src":{},"body":{}{})", who, text, end);
 }
 
+std::vector<std::size_t> Request::taken_numbers() const {
+  std::vector<std::size_t> numbers;
+  for (std::size_t k = 0; k < tokens_max; ++k) {
+    if ((taken >> k & 1U) != 0) numbers.push_back(k);
+  }
+  return numbers;
+}
+
 Request Request::of(const json& all) {
-  const std::size_t choice = all.value("choice", std::size_t{0});
   if (all.at("type") == "tick") return {Kind::tick};
+  Request request{.kind = Kind::input, .choice = all.value("choice", std::size_t{0})};
+  for (const kit::Detour one : kit::detours) {
+    if (member_of(all, "fail") != fault_names[one]) continue;
+    request.detour = one;
+    request.choice = all.at("at");
+  }
+  for (const std::size_t number : member_of(all, "taken")) {
+    request.taken |= static_cast<std::uint8_t>(1U << number % tokens_max);
+  }
   if (all.at("type") == "input") {
-    return {Kind::input, no_server, number_of_json(all.at("name")), choice};
+    request.what = number_of_json(all.at("name"));
+    return request;
   }
   const bool is_start = all.at("type") == "start";
   const json& who = all.at(is_start ? "node" : "src");
-  const ServerId server = server_named(who.get<std::string>());
-  return {is_start ? Kind::start : Kind::deliver,
-          server,
-          number_of_json(all.at(is_start ? "disk" : "body")),
-          choice,
-          server == no_server ? number_of_json(who) : 0,
-          number_of_json(member_of(all, "call")),
-          all.value("age", 0)};
+  request.kind = is_start ? Kind::start : Kind::deliver;
+  request.server = server_named(who.get<std::string>());
+  request.what = number_of_json(all.at(is_start ? "disk" : "body"));
+  request.service = request.server == no_server ? number_of_json(who) : 0;
+  request.call = number_of_json(member_of(all, "call"));
+  request.age = all.value("age", 0);
+  return request;
 }
 
 const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal) {
@@ -375,6 +453,7 @@ std::string Answer::line() const {
 
 Answer read_answer(std::string line, const Dialect& dialect, const StateText* known) {
   json all = object_in(line);
+  drop_after_exit(all, dialect);
   Answer answer;
   if (all.contains("state") && !dialect.left_out.empty()) {
     answer.whole_state = kit::hash_of_text(text_of_json(all["state"]));
@@ -388,7 +467,8 @@ Answer read_answer(std::string line, const Dialect& dialect, const StateText* kn
       answer = {.text = {}, .fault = *std::move(fault), .is_unsupported = answer.is_unsupported};
     }
   }
-  if (known != nullptr && answer.goes_on()) {
+  if (dialect.has_events) answer.asks = number_of_json(member_of(all, "asks"));
+  if (known != nullptr && answer.leaves_it_up()) {
     answer.state = known->state;
     answer.whole_state = known->whole_state;
   }
@@ -400,6 +480,7 @@ Answer read_answer(std::string line, const Dialect& dialect, const StateText* kn
 json defined_part(const Answer& answer, const Dialect& dialect) {
   if (answer.panic) return {{"panic", *answer.panic}};
   json all = object_in(answer.line());
+  if (!answer.exit.empty()) drop_after_exit(all, {.has_events = true});
   json part = json::object();
   for (const char* name : {"state", "view", "send", "disk", "crash_points"}) {
     if (!member_of(all, name).empty()) part[name] = std::move(all[name]);
@@ -412,7 +493,7 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
                              [](const json& one) { return one["dest"]; });
   }
   if (!answer.bound.empty()) part["bound"] = answer.bound;
-  if (answer.choices > 0) part["choices"] = answer.choices;
+  add_events(answer, part);
   part["inputs"] = answer.inputs;
   if (!answer.due.empty()) part["due"] = answer.due;
   return part;
@@ -431,12 +512,6 @@ std::string explaining(std::string hello) {
   return hello.insert(hello.size() - 1, R"(,"explain":true)");
 }
 
-json recorded(const Answer& answer, const Dialect& dialect) {
-  json part = defined_part(answer, dialect);
-  if (answer.state) part["state"] = fmt::format("{:016x}", *answer.state);
-  return part;
-}
-
 std::string visible_difference(const Answer& now, const Answer& old, bool only_view) {
   const auto visible = [&](const Answer& one, const Answer& other) {
     json all = defined_part(one, {});
@@ -447,6 +522,7 @@ std::string visible_difference(const Answer& now, const Answer& old, bool only_v
     }
     if (only_view) return part;
     part["due"] = one.due;
+    part["exit"] = !one.exit.empty();
     std::vector<Sent> sent = one.sent;
     std::ranges::stable_sort(sent, {}, &Sent::to);
     for (const Sent& message : sent) {

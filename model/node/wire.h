@@ -16,6 +16,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "model/kit/detours.h"
 #include "model/servers.h"
 
 namespace scrutineer::node {
@@ -62,13 +63,16 @@ struct Request {
   Kind kind = Kind::start;
   ServerId server = no_server;  // who starts, or who has sent
   std::uint64_t what = 0;       // a datum: the disk, the name of the input, or the body
-  std::size_t choice = 0;       // from 1 on: which other way the step takes
+  std::size_t choice = 0;       // from 1 on: which `detour` of the step it takes
   std::uint64_t service = 0;    // the datum of its name, if it starts or has sent
   std::uint64_t call = 0;       // of a reply: the datum of the call's name
   int age = 0;                  // of a call or a reply
+  kit::Detour detour = kit::Detour::delay;
+  std::uint8_t taken = 0;  // a bit for each token of the node that still exists
 
   /// The name of whoever starts, or has sent.
   [[nodiscard]] std::string party() const;
+  [[nodiscard]] std::vector<std::size_t> taken_numbers() const;
   /// Without the end of the line. `text` is `what` as the program wrote it, if that is known.
   [[nodiscard]] std::string line(bool is_replay = false, std::string_view text = {}) const;
   /// The inverse of `line`. Throws nlohmann's exceptions.
@@ -89,7 +93,23 @@ struct CrashPoint {
   std::uint64_t disk = 0;
 };
 inline constexpr std::size_t crash_points_max = 15;
-inline constexpr std::size_t choices_max = 32;  // that a search tries in one step
+/// How many detours of one step a search tries.
+inline constexpr kit::ByDetour<std::size_t> choices_max = {{32, 8, 8}};
+/// What the wire calls a detour other than a delay: the members of `faults`, and the value of
+/// `fail`.
+inline constexpr kit::ByDetour<const char*> fault_names = {{"", "write", "dial"}};
+
+/// See `tokens.h`.
+struct DrawnToken {
+  std::size_t number = 0;
+  std::vector<std::string> texts;
+};
+inline constexpr std::size_t tokens_max = 8;  // of one node
+
+/// The name of the input that delivers a signal: "(SIGTERM)".
+[[nodiscard]] inline std::string input_of_signal(const std::string& name) {
+  return "(" + name + ")";
+}
 
 /// An entry of a view's `log`.
 struct LogEntry {
@@ -128,8 +148,16 @@ struct Answer {
   std::set<std::string> due = {};
   std::uint64_t disk = 0;
   std::vector<CrashPoint> crash_points = {};
-  std::size_t choices = 0;  // in how many other ways the step could have gone
-  std::string bound = {};   // what the adapter has cut in this step
+  kit::ByDetour<std::size_t> choices = {};  // how many detours the step could have taken
+  std::string bound = {};                   // what the adapter has cut in this step
+  std::set<std::string> signals = {};       // as inputs
+  std::string exit = {};  // how the process has ended, as it may; there is no state or view then
+  std::vector<DrawnToken> tokens = {};
+  std::uint64_t recorded_tokens = 0;  // in a trace file: the ones that its state and disk hold
+  // These are no part of the effect:
+  std::optional<bool> renews = {};  // of a service that can tell a renewal
+  std::uint64_t ran = 0;            // a datum: see `coverage.h`
+  std::uint64_t asks = 0;           // a datum: the least values of the program's own settings
   // The members of the view that have a meaning:
   std::string role = "none";
   std::uint64_t term = 0;  // at most `term_limit`
@@ -148,6 +176,8 @@ struct Answer {
     return found == view.end() ? 0 : found->second;
   }
   [[nodiscard]] bool goes_on() const { return !panic && fault.empty(); }
+  /// Whether the node has a local state after it.
+  [[nodiscard]] bool leaves_it_up() const { return goes_on() && exit.empty(); }
 };
 
 /// How the lines of one program are read.
@@ -156,6 +186,9 @@ struct Dialect {
   std::set<std::string> left_out = {};  // names of members that are no part of `state`
   bool has_hashes = false;              // `state` is its hash already, as in a trace file
   Environment environment = {};
+  // An older program may have its own use for the members that these two switch on.
+  bool has_events = false;
+  std::string coverage = {};  // "go" or "lcov"; empty if it has none
 };
 
 /// Throws kit::ProgramFault, which quotes the line, unless it is a JSON object.
@@ -174,8 +207,6 @@ struct Dialect {
 [[nodiscard]] std::string note_on_crash(const Answer& answer, std::size_t point);
 /// The same hello, which also asks for what only traces read.
 [[nodiscard]] std::string explaining(std::string hello);
-/// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
-[[nodiscard]] nlohmann::json recorded(const Answer& answer, const Dialect& dialect);
 /// Returns the members of the answer that the wire defines.
 [[nodiscard]] nlohmann::json defined_part(const Answer& answer, const Dialect& dialect);
 

@@ -568,6 +568,7 @@ class Tables::Survey {
 
 Tables::Tables(Machine machine, const TableBudget& budget, const Known* known)
     : machine_(std::move(machine)), cut_code_(bounds()), is_learned_(known != nullptr) {
+  if (protocol().glances()) throw TablesTooLarge("a step depends on all nodes");
   Survey survey(*this, budget);
   if (known != nullptr) {
     survey.cover(*known);

@@ -25,11 +25,13 @@ std::string setting_text(const json& value) {
   return printable(value.is_string() ? value.get<std::string>() : text_of_json(value));
 }
 
-std::string hello_with(int servers, const json& settings) {
+constexpr std::string_view local_tokens = "local_tokens";
+
+std::string hello_with(int servers, const json& settings, std::string_view more = "") {
   json names = json::array();
   for (ServerId i = 1; i <= servers; ++i) names.push_back(fmt::format("n{}", i));
-  return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}}})",
-                     text_of_json(names), text_of_json(settings));
+  return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}{}}})",
+                     text_of_json(names), text_of_json(settings), more);
 }
 
 std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> fields) {
@@ -64,6 +66,11 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   described_.sentence = text_in("sentence", "a node program");
   environment_ = Environment::of(hello);
   reports_pauses_ = hello.value("reports_pauses", json()) == true;
+  has_events_ = hello.value("events", json()) == true;
+  for (const char* format : {"go", "lcov"}) {
+    if (hello.value("coverage", json()) == format) coverage_ = format;
+  }
+  if (hello.value("edition", json()).is_number_unsigned()) edition_ = hello["edition"];
   // Traces of release de478f2 may have any value under this name.
   if (is_live() || hello.value("hides", json()).is_array()) {
     for (std::string& name : texts_in(hello, "hides")) hidden_.insert(std::move(name));
@@ -124,9 +131,24 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
   std::vector<Setting>& rows = described_.settings;
   rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
   // A program that is older than one of these may have a setting of its own by that name.
-  for (const Setting& row : {kit::max_delays_setting(), spot_checks_setting()}) {
+  const auto add = [&](const Setting& row) {
     if (std::ranges::count(rows, row.key, &Setting::key) == 0) rows.push_back(row);
+  };
+  for (const kit::Detour one : kit::detours) {
+    const std::string_view budget = kit::detour_texts[one].budget;
+    if (has_events_ || one == kit::Detour::delay) add(kit::event_setting(budget));
   }
+  if (has_events_) add(kit::event_setting(kit::signal_budget));
+  if (has_events_ && environment_.has_service()) {
+    add({local_tokens,
+         SettingType::boolean,
+         0,
+         1,
+         {},
+         "a new token differs only from the ones that its own node holds, which is quicker"});
+    for_progress_[local_tokens] = 1;  // these searches need tables
+  }
+  add(spot_checks_setting());
   for (const std::string& key : keys) {
     if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));
     if (!key.starts_with(leave_out_prefix)) continue;
@@ -178,8 +200,11 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out",
-                                      "view",       "bound",      "tick"};
+    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out", "view",
+                                      "bound",      "tick",       "renewal"};
+    for (const Setting& row : program->described_.settings) {
+      if (kit::is_event_setting(row) && row.key != "max_delays") names.emplace_back(row.key);
+    }
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
@@ -234,12 +259,23 @@ std::string CheckedProgram::hello_for(const Settings& values) const {
     if (row.type == SettingType::boolean) told = value != 0;
     if (row.type == SettingType::choice) told = choices_.at(row.choices[at(value)]);
   }
-  return hello_with(values["servers"], own);
+  return hello_with(values["servers"], own,
+                    is_of_other_edition_ ? fmt::format(R"(,"edition":{})", edition_) : "");
+}
+
+// A trace that continues the recorded one has to name that edition too.
+void CheckedProgram::draw_as(const CheckedProgram& recorded) {
+  if (recorded.edition_ == edition_) return;
+  edition_ = recorded.edition_;
+  is_of_other_edition_ = true;
+  json greeting = object_in(greeting_);
+  greeting["edition"] = edition_;
+  greeting_ = text_of_json(greeting);
 }
 
 const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& values) {
   const std::lock_guard lock(mutex_);
-  Dialect dialect{values["servers"], {}, false, environment_};
+  Dialect dialect = dialect_for(values["servers"]);
   for (const Setting& row : values.table()) {
     if (!row.key.starts_with(leave_out_prefix) || values.get(row) == 0) continue;
     dialect.left_out.emplace(row.key.substr(leave_out_prefix.size()));
@@ -254,8 +290,9 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
 
 std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family,
                                                         bool keeps_leaders) {
-  const StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"],
-                          CallBounds::of(values, environment_), keeps_leaders};
+  StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"],
+                    CallBounds::of(values, environment_), keeps_leaders};
+  bounds.has_local_tokens = for_progress_.contains(local_tokens) && values[local_tokens] != 0;
   const Program::FirstCalls limited(*program_for(values));
   auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed,
                                             family.words, kit::hash_of_text(family_key(values)));

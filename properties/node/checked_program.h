@@ -44,6 +44,15 @@ class CheckedProgram {
   [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
   /// Whether a step without `pause` is known to need none.
   [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
+  /// Whether its answers say which blocks of the user's code have run.
+  [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
+  /// How its answers are read, if no member is left out.
+  [[nodiscard]] Dialect dialect_for(int servers) const {
+    return {servers, {}, !is_live(), environment_, has_events_, coverage_};
+  }
+  /// Asks the program to draw its random numbers as it did for a trace. REQUIRES: no search has
+  /// begun.
+  void draw_as(const CheckedProgram& recorded);
   /// What is returned keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
 
@@ -109,6 +118,10 @@ class CheckedProgram {
   Environment environment_;
   std::set<std::string> hidden_;
   bool reports_pauses_ = false;
+  bool has_events_ = false;
+  std::string coverage_;
+  int edition_ = 1;
+  bool is_of_other_edition_ = false;              // than the program's own
   std::map<std::string_view, int> for_progress_;  // by setting
   std::deque<std::string> texts_;
   ServedProtocol described_;

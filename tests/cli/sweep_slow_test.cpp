@@ -150,9 +150,8 @@ TEST_CASE("sweep: it fits its rungs to the program") {
   CHECK(values_on_rungs(late, "max_term") == std::set{4, 5, 6, 7});
 
   const auto diskless = sweep_json("changed_raft.py no-disk", few_rungs);
-  CHECK(diskless.at("verdict") == "holds");
-  CHECK(values_on_rungs(diskless, "max_crashes").empty());
-  CHECK(has(diskless.at("notes").dump(), "gives no disk"));
+  CHECK(diskless.at("verdict") == "violated");
+  CHECK(has(diskless.at("findings").at(0).at("advice"), "--set max_crashes=0"));
 
   const auto three =
       sweep_json("changed_raft.py three-servers",

@@ -54,11 +54,18 @@ Uses uses_of(const Settings& settings, const Path<Model>& path) {
     const kit::World& before = state_after(path, k);
     const kit::Action& action = path.steps[k].first;
     if (machine.kinds().is_crash[action.kind]) note(&Uses::crash);
-    if (machine.kinds().is_delay[action.kind]) note(&Uses::delay);
+    if (machine.spends(action.kind, kit::signal_budget)) note(&Uses::signal);
+    if (machine.kinds().is_detour(action.kind)) {
+      std::size_t& first = uses.detour[machine.kinds().detour[action.kind]];
+      if (first == 0) first = k + 1;
+    }
     if (machine.kinds().is_delivery(action.kind)) {
       note(link_of(action.message).deliver(action.message));
     }
     for (const auto& [i, event] : machine.events_of(before, action)) {
+      const bool goes_down = i != no_server && rules.is_up(before.node[at(i)]) &&
+                             !rules.is_up(path.steps[k].second.node[at(i)]);
+      if (goes_down) note(&Uses::going_down);
       for (const kit::Value message : rules.turn(i, before.node[at(i)], event).sent) {
         link_of(message).send(message);
       }

@@ -10,7 +10,9 @@ namespace scrutineer::served {
 /// For each, the first step that has it; 0 if none has.
 struct Uses {
   std::size_t crash = 0;
-  std::size_t delay = 0;
+  kit::ByDetour<std::size_t> detour;
+  std::size_t signal = 0;
+  std::size_t going_down = 0;  // by a crash, or as a process ends
   std::size_t duplicate = 0;
   std::size_t reordering = 0;
 };

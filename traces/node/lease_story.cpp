@@ -34,7 +34,7 @@ class LeaseStory {
       : story_(story),
         path_(trace.path),
         run_(run),
-        kinds_(trace.settings.machine->kinds()),
+        machine_(*trace.settings.machine),
         rules_(dynamic_cast<const Rules&>(*trace.settings.rules)),
         last_(trace.path.steps.size()) {}
 
@@ -354,18 +354,22 @@ class LeaseStory {
       add_ticks("a pause of n{} for {}", longest);
       add_ticks("a clock of n{} that loses {}", late);
     }
-    const auto add_first = [&](const char* what, const auto& is_it) {
+    const auto add_first = [&](std::string_view what, const auto& is_it) {
       std::size_t k = 1;
       while (k <= last_ && !is_it(k)) ++k;
-      if (k <= last_) add(what, k);
+      if (k <= last_) add(std::string(what), k);
     };
     add_first("a failed call", [&](std::size_t k) { return is(Meaning::Step::fail, k); });
     add_first("a call that lands after its end", [&](std::size_t k) {
       return is(Meaning::Step::serve, k) && rules_.calls().is_orphan(meaning_at(k)->slot);
     });
     add_first("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
-    add_first("a race inside a node",
-              [&](std::size_t k) { return kinds_.is_delay[action(k).kind]; });
+    add_first("a signal",
+              [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });
+    for (const kit::Detour one : kit::detours) {
+      add_first(one == kit::Detour::delay ? "a race inside a node" : kit::detour_texts[one].need,
+                [&](std::size_t k) { return kinds_.detour[action(k).kind] == one; });
+    }
     return cite_.sentence(
         fmt::format("This run has {}.",
                     parts.empty() ? "no slow call, pause, drift or failure" : listed(parts)));
@@ -374,7 +378,8 @@ class LeaseStory {
   Story& story_;
   const Path<served::Model>& path_;
   const Run& run_;
-  const kit::ActionKinds& kinds_;
+  const kit::Machine& machine_;
+  const kit::ActionKinds& kinds_ = machine_.kinds();
   const Rules& rules_;
   std::size_t last_;
   std::vector<std::size_t> ticks_;  // by step: how many there have been

@@ -45,13 +45,23 @@ json words_json(const Vocabulary& words, bool is_timed) {
               {"members", words.members},      {"start_points", words.start_points},
               {"roles", words.roles},          {"leads_in_term_0", words.leads_in_term_0},
               {"is_literal", words.is_literal}};
-  if (!words.choices.empty()) all["choices"] = words.choices;
+  const Choices& delays = words.choices[kit::Detour::delay];
+  if (!delays.of_inputs.empty()) all["choices"] = delays.of_inputs;
+  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+    const Choices& some = words.choices[one];
+    if (some == Choices()) continue;
+    all["faults"][fault_names[one]] = {
+        {"inputs", some.of_inputs}, {"reply", some.of_reply}, {"start", some.of_start}};
+  }
   if (!is_timed) return all;
   all["service"] = {{"is_there", words.has_service},
                     {"calls", words.calls},
                     {"members", words.service_members},
                     {"reply_points", words.reply_points},
-                    {"reply_choices", words.reply_choices}};
+                    {"reply_choices", delays.of_reply}};
+  if (words.draws_first) all["service"]["draws_first"] = true;
+  if (words.draws_later) all["service"]["draws_later"] = true;
+  if (words.exits) all["service"]["exits"] = true;
   return all;
 }
 
@@ -59,17 +69,28 @@ Vocabulary words_in(const json& all) {
   Vocabulary words{
       all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
       all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
-  words.choices = all.value("choices", words.choices);
+  Choices& delays = words.choices[kit::Detour::delay];
+  delays.of_inputs = all.value("choices", delays.of_inputs);
+  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+    const json some = all.value("faults", json::object()).value(fault_names[one], json());
+    if (!some.is_null())
+      words.choices[one] = {some.at("inputs"), some.at("reply"), some.at("start")};
+  }
   if (const auto service = all.find("service"); service != all.end()) {
     words.has_service = service->at("is_there");
     words.calls = service->at("calls");
     words.service_members = service->at("members");
     words.reply_points = service->at("reply_points");
-    words.reply_choices = service->at("reply_choices");
+    delays.of_reply = service->at("reply_choices");
+    words.draws_first = service->value("draws_first", false);
+    words.draws_later = service->value("draws_later", false);
+    words.exits = service->value("exits", false);
   }
-  std::size_t choices = words.reply_choices;
-  for (const auto& [name, most] : words.choices) choices = std::max(choices, most);
-  if (choices > choices_max) throw std::invalid_argument("it has too many choices");
+  for (const kit::Detour one : kit::detours) {
+    std::size_t choices = std::max(words.choices[one].of_reply, words.choices[one].of_start);
+    for (const auto& [name, most] : words.choices[one].of_inputs) choices = std::max(choices, most);
+    if (choices > choices_max[one]) throw std::invalid_argument("it has too many choices");
+  }
   if (words.calls.size() > Vocabulary::calls_max)
     throw std::invalid_argument("it has too many calls");
   std::size_t points = std::max(words.start_points, words.reply_points);
@@ -112,8 +133,14 @@ void tell_panic(const Exchange& one, Story& story) {
 // Returns "This run needs a delay (step 3), but no pause and no duplicate."
 Sentence needs_sentence(const served::KitTrace& trace, const Run& run) {
   const served::Uses uses = served::uses_of(trace.settings, trace.path);
-  std::vector<std::pair<std::string_view, std::size_t>> all = {{"delay", uses.delay},
-                                                               {"duplicate", uses.duplicate}};
+  std::vector<std::pair<std::string_view, std::size_t>> all = {
+      {"delay", uses.detour[kit::Detour::delay]}, {"duplicate", uses.duplicate}};
+  // Few runs have one of these, so a run without them does not say so.
+  for (const auto& rare : {std::pair("signal", uses.signal),
+                           {"failed write", uses.detour[kit::Detour::failed_write]},
+                           {"failed dial", uses.detour[kit::Detour::failed_dial]}}) {
+    if (rare.second > 0) all.emplace_back(rare);
+  }
   if (trace.settings.rulebook->described.program->reports_pauses()) {
     all.emplace(all.begin(), "pause", first_pause(run));
   }
@@ -159,7 +186,7 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
         json{{"step", one.step},
              {"server", one.server},
              {"request", json::parse(one.request.line())},
-             {"answer", recorded(*one.answer, rules_in(settings).program().dialect)}});
+             {"answer", rules_in(settings).program().recorded(*one.answer)}});
     if (one.is_preview) told["is_preview"] = true;
     if (one.crash_point > 0) told["crash_point"] = one.crash_point;
     if (!one.log.empty()) told["log"] = one.log;
@@ -208,8 +235,7 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
     auto checked =
         std::make_shared<CheckedProgram>(nullptr, text_of_json(hello), setting_keys(document));
     const Environment& environment = checked->environment();
-    const auto program =
-        std::make_shared<Program>(nullptr, "", Dialect{servers, {}, true, environment});
+    const auto program = std::make_shared<Program>(nullptr, "", checked->dialect_for(servers));
     for (const json& recording : recordings) {
       if (recording.at("wire") != 1) throw std::invalid_argument("its wire is not 1");
       Run run;
@@ -242,11 +268,11 @@ Story story_of(served::KitTrace trace) {
   const Rules& rules = rules_in(trace.settings);
   const Dialect& dialect = rules.program().dialect;
   const auto program = std::make_shared<Program>(
-      nullptr, "", Dialect{dialect.servers, {}, true, dialect.environment});
+      nullptr, "", Dialect{dialect.servers, {}, true, dialect.environment, dialect.has_events});
   std::vector<std::string> answers;
   std::set<std::uint64_t> bodies;
   for (const Exchange& one : run) {
-    answers.push_back(text_of_json(recorded(*one.answer, dialect)));
+    answers.push_back(text_of_json(rules.program().recorded(*one.answer)));
     for (const Sent& sent : one.answer->sent) bodies.insert(sent.body);
   }
   Run taught = run;
@@ -264,6 +290,10 @@ Story story_of(served::KitTrace trace) {
     const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
     const std::string who = is_of_all ? dialect.environment.name_of(one.server) + ": " : "";
     for (const std::string& change : one.changes) moment.changes.push_back(who + printable(change));
+    if (one.is_preview && one.step == 0 && one.server == 1) {
+      moment.remarks.emplace_back(
+          "a start may fail, so each Restart of a new node is its first start");
+    }
     if (one.is_preview) continue;
     for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
     const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
@@ -272,6 +302,10 @@ Story story_of(served::KitTrace trace) {
     for (std::string& line : notes) line.insert(0, who);
     moment.remarks.insert(place, notes.begin(), notes.end());
     if (one.answer->panic) tell_panic(one, story);
+    if (!one.answer->exit.empty() && one.crash_point == 0) {
+      moment.remarks.push_back(
+          fmt::format("n{} ends, and may start again: {}", one.server, one.answer->exit));
+    }
     if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) continue;
     const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
     moment.remarks.push_back(
@@ -284,7 +318,7 @@ Story story_of(served::KitTrace trace) {
     return story;
   }
   const bool says_needs = trace.settings.rulebook->described.program->reports_pauses() ||
-                          !rules.words().choices.empty();
+                          rules.words().choices != kit::ByDetour<Choices>();
   if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
     story.explanation.proof.push_back(needs_sentence(trace, run));
   }

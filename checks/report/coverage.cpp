@@ -1,0 +1,155 @@
+#include "checks/report/coverage.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <tuple>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/node/coverage.h"
+#include "model/user_text.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer {
+namespace {
+
+// Blocks of one function that follow each other, and of which none has run.
+struct UnrunCode {
+  std::string path;
+  int line, end_line;
+  std::string function;
+  bool is_branch;  // its function has run
+};
+
+struct BlockCounts {
+  std::size_t all = 0, ran = 0;
+};
+
+// An editor opens it from the working folder.
+std::string path_from_here(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path near = std::filesystem::proximate(path, error);
+  return error || near.empty() || *near.begin() == ".." ? path : near.string();
+}
+
+BlockCounts block_counts(const node::Coverage& coverage) {
+  BlockCounts counts;
+  for (const node::CoveredFile& file : coverage.files) {
+    counts.all += file.blocks.size();
+    for (const node::Block& block : file.blocks) counts.ran += block.has_run ? 1 : 0;
+  }
+  return counts;
+}
+
+void add_unrun_code(const node::CoveredFile& file, std::vector<UnrunCode>& all) {
+  std::vector<const node::Block*> blocks;
+  for (const node::Block& block : file.blocks) blocks.push_back(&block);
+  std::ranges::stable_sort(
+      blocks, {}, [](const node::Block* one) { return std::pair(one->line, one->column); });
+  const std::string path = path_from_here(file.path);
+  const node::Block* last = nullptr;
+  for (const node::Block* block : blocks) {
+    const bool goes_on = last != nullptr && !last->has_run && last->entry == block->entry;
+    last = block;
+    if (block->has_run) continue;
+    if (goes_on) {
+      all.back().end_line = std::max(all.back().end_line, block->end_line);
+    } else {
+      all.push_back(
+          {path, block->line, block->end_line, block->function, file.blocks[block->entry].has_run});
+    }
+  }
+}
+
+// A branch that never ran says more than a whole function, such as `main`. So branches come first.
+std::vector<UnrunCode> unrun_code(const node::Coverage& coverage) {
+  std::vector<UnrunCode> all;
+  for (const node::CoveredFile& file : coverage.files) add_unrun_code(file, all);
+  std::ranges::stable_sort(all, {}, [](const UnrunCode& one) { return !one.is_branch; });
+  return all;
+}
+
+std::string go_profile(const node::Coverage& coverage) {
+  std::string text = "mode: set\n";
+  for (const node::CoveredFile& file : coverage.files) {
+    for (const node::Block& one : file.blocks) {
+      text += fmt::format(
+          "{}:{}.{},{}.{} {} {}\n", file.profile_name.empty() ? file.path : file.profile_name,
+          one.line, one.column, one.end_line, one.end_column, one.statements, one.has_run ? 1 : 0);
+    }
+  }
+  return text;
+}
+
+std::string lcov_record(const node::CoveredFile& file) {
+  std::map<int, bool> lines;
+  for (const node::Block& block : file.blocks) {
+    for (const int line : block.lines.empty() ? std::vector{block.line} : block.lines) {
+      lines[line] = lines[line] || block.has_run;
+    }
+  }
+  std::string text = fmt::format("SF:{}\n", file.path);
+  std::size_t hit = 0;
+  for (const auto& [line, has_run] : lines) {
+    text += fmt::format("DA:{},{}\n", line, has_run ? 1 : 0);
+    hit += has_run ? 1 : 0;
+  }
+  return text + fmt::format("LF:{}\nLH:{}\nend_of_record\n", lines.size(), hit);
+}
+
+}  // namespace
+
+SharedCoverage coverage_in(std::span<const CheckOutcome* const> outcomes) {
+  std::shared_ptr<node::Coverage> all;
+  for (const CheckOutcome* one : outcomes) {
+    if (!one->code || one->code->coverage == nullptr) continue;
+    if (all == nullptr) all = std::make_shared<node::Coverage>();
+    all->merge(*one->code->coverage);
+  }
+  return all;
+}
+
+std::string coverage_text(const SharedCoverage& coverage, std::size_t indent) {
+  constexpr std::size_t shown_max = 5;
+  const auto [all, ran] = coverage == nullptr ? BlockCounts() : block_counts(*coverage);
+  if (all == 0) return "";
+  std::string text =
+      fmt::format("{:<{}}{} of {} of your code ran ({} %)\n", "coverage", indent, count_text(ran),
+                  count_text(all, "block", "blocks"), 100 * ran / all);
+  const std::vector<UnrunCode> unrun = unrun_code(*coverage);
+  for (std::size_t k = 0; k < std::min(unrun.size(), shown_max); ++k) {
+    const UnrunCode& one = unrun[k];
+    text += printable(fmt::format("{:<{}}{}:{}, {} {}", k == 0 ? "never ran" : "", indent, one.path,
+                                  one.line, one.is_branch ? "a branch of" : "all of",
+                                  one.function.empty() ? "a function" : one.function)) +
+            '\n';
+  }
+  if (unrun.size() <= shown_max) return text;
+  return text + fmt::format("{:<{}}and {} more, which --json and --coverage list\n", "", indent,
+                            count_text(unrun.size() - shown_max));
+}
+
+nlohmann::ordered_json coverage_json(const node::Coverage& coverage) {
+  const auto [all, ran] = block_counts(coverage);
+  nlohmann::ordered_json json = {
+      {"blocks", all}, {"ran", ran}, {"never_ran", nlohmann::ordered_json::array()}};
+  for (const UnrunCode& one : unrun_code(coverage)) {
+    json["never_ran"].push_back({{"path", one.path},
+                                 {"line", one.line},
+                                 {"end_line", one.end_line},
+                                 {"function", one.function},
+                                 {"function_ran", one.is_branch}});
+  }
+  return json;
+}
+
+std::string coverage_file(const node::Coverage& coverage) {
+  if (coverage.is_of_go) return go_profile(coverage);
+  std::string text;
+  for (const node::CoveredFile& file : coverage.files) text += lcov_record(file);
+  return text;
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,12 @@
+#!/bin/sh
+# Runs one file of tests/green. The inputs are ordinary Go and Python, with and without a bug.
+#
+#   run.sh PROGRAM CACHE NAME
+set -eu
+
+here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
+# shellcheck source=tests/skipping.sh
+. "$here/../skipping.sh"
+need_tools go
+export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../model/adapters/python"
+exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"

@@ -1,0 +1,94 @@
+"""Signals, failures and exits on the wire: in every search, in traces, and in sweeps."""
+import pathlib
+import tempfile
+import unittest
+
+from running import HERE, expect, python, result_of, run, sets
+
+VOTER = python(HERE / "wire/voter.py")
+SAFETY = ["--max-term", 1, "--property", "election_safety"]
+# A bug, the least bounds that show it, and the word under `needs`.
+BUGS = [("write", {"max_write_failures": 1, "max_crashes": 1}, "a failed write"),
+        ("dial", {"max_dial_failures": 1}, "a failed dial"),
+        ("first-dial", {"max_dial_failures": 1}, "a failed dial"),
+        ("signal", {"max_signals": 1}, "a signal")]
+ALL = {"max_write_failures": 1, "max_dial_failures": 1, "max_signals": 1}
+
+
+class Folder(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+
+class Checks(Folder):
+    def test_an_event_happens_only_if_it_is_set(self):
+        done = run("check", *VOTER, *SAFETY, *sets(bug="dial"))
+        expect(done, 0, "max_dial_failures 0 leaves out that a dial may fail",
+               "max_write_failures 0 leaves out", "max_signals 0 leaves out")
+
+    def test_a_bound_for_an_event_that_never_happens_is_not_green(self):
+        done = run("check", *VOTER, *SAFETY, *sets(bug="forgets", max_write_failures=1))
+        expect(done, 3, "max_write_failures tests nothing")
+
+    def test_each_search_finds_each_bug_and_its_trace_replays(self):
+        trace = self.folder / "trace.json"
+        for bug, bounds, need in BUGS:
+            with self.subTest(bug):
+                target = [*VOTER, *SAFETY, *sets(bug=bug, **bounds)]
+                expect(run("check", *target, "--search", "cover"), 1)
+                expect(run("hunt", *target), 1)
+                expect(run("check", *target, "--trace", trace), 1, f"{need} (step")
+                expect(run("replay", trace), 0)
+                expect(run("replay", trace, *VOTER), 0)
+
+    def test_reductions_and_the_cover_agree_with_the_plain_search(self):
+        for network in ("duplicating", "rpc", "fifo"):
+            for bug in ("none", "signal"):
+                with self.subTest(network=network, bug=bug):
+                    target = ["check", *VOTER, *SAFETY, *sets(bug=bug, network=network, **ALL)]
+                    plain, reduced, cover = (result_of(*target, *more)["properties"][0] for more in
+                                             (["--no-reduction"], [], ["--search", "cover"]))
+                    self.assertEqual(plain["verdict"], "holds" if bug == "none" else "violated")
+                    self.assertEqual(reduced["length"], plain["length"])
+                    self.assertEqual({reduced["verdict"], cover["verdict"]}, {plain["verdict"]})
+
+    def test_a_process_that_ends_is_down_and_may_restart(self):
+        done = run("check", *VOTER, *SAFETY, *sets(bug="signal", max_signals=1))
+        expect(done, 1, "ends, and may start again: it shuts down", "Restart(")
+
+
+class Sweeps(Folder):
+    def test_a_sweep_without_options_finds_each_bug(self):
+        for bug, _, need in BUGS:
+            with self.subTest(bug):
+                finding = result_of("sweep", *VOTER, *sets(bug=bug))["findings"][0]
+                self.assertIn(need, finding["needs"])
+                self.assertNotIn(need, finding["unsure"])
+
+    def test_a_node_without_a_disk_is_crashed(self):
+        done = run("sweep", *VOTER, *sets(bug="forgets", servers=3, max_term=2,
+                                          max_dial_failures=0), "--quiet")
+        expect(done, 1, "VIOLATED: election_safety", "Give it a disk", "--set max_crashes=0")
+
+    def test_a_bug_that_needs_no_crash_comes_first(self):
+        result = result_of("sweep", *VOTER, *sets(bug="forgets-and-counts-twice"))
+        self.assertEqual([one["advice"] for one in result["findings"]], [None])
+        self.assertNotIn("a crash", result["findings"][0]["needs"])
+
+    def test_the_verdict_and_the_gate_say_what_was_proved(self):
+        gate = self.folder / "gate.toml"
+        target = ["sweep", *VOTER, *sets(bug="forgets", servers=3, max_term=2, max_crashes=0,
+                                         max_dial_failures=0)]
+        expect(run(*target, "--quiet"), 0, "proved with servers 3",
+               "no proof had a crash, a failed dial")
+        expect(run(*target, "--write-suite", gate), 0,
+               "checks these bounds, and no others: servers 3")
+        expect(run("suite", gate, "--strict"), 0)
+        self.assertEqual(result_of(*target)["no_proof_had"],
+                         ["a crash", "a failed dial"])
+
+
+if __name__ == "__main__":
+    unittest.main()
