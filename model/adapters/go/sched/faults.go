@@ -18,13 +18,11 @@ const (
 // AdapterFile is the path of the file that calls sim.Main.
 var AdapterFile string
 
-// SetsUp says that the running goroutine runs the adapter's start.
-func SetsUp() { me.setsUp = true }
-
-// Fails counts an operation that may fail, and says whether it does. `what` is for a trace.
+// Fails counts an operation that may fail, and says whether it does. `what` is for a trace. Loggers
+// never fail, nor does what the adapter itself does in a start.
 func Fails(kind Fault, what ...string) bool {
 	if !Live.way.CountsFaults && Live.way.Fault != kind || me == outside || me == loader ||
-		Live.isEnding || IsLogging() || me.setsUp && innermostFrame("").File == AdapterFile {
+		Live.isEnding || IsLogging() || Live.number == 0 && innermostFrame("").File == AdapterFile {
 		return false
 	}
 	count := &Live.Writes

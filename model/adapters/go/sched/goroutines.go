@@ -19,7 +19,8 @@ type Life struct {
 	Exit        string        // that is no bug
 	Unsupported string
 	Advice      string // what follows the Panic in a report
-	// HasHadTrouble says that a write or a dial has failed, or a signal has come. An exit is then meant.
+
+	// After a failed write, a failed dial or a signal, an exit is no bug.
 	HasHadTrouble bool
 	Ignored       Signals
 	Held          []*Goroutine // the delayed goroutines, oldest first
@@ -53,7 +54,6 @@ type Goroutine struct {
 	birthStep int // 0 for the start
 	locks     []*RWMutex
 	cause     string // what has woken it, for the trail
-	setsUp    bool
 
 	visits, furtherVisits []*Site // where it has had a choice in this step
 	step                  int     // of the visits

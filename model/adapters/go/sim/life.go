@@ -120,7 +120,6 @@ func (p *program) begin(node int) {
 	}
 	hasStarted := false
 	g := sched.Spawn(starts, func() {
-		sched.SetsUp()
 		sched.Initialise()
 		l.Node, hasStarted = p.start(host), true
 	})

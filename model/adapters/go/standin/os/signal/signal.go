@@ -29,7 +29,9 @@ func Ignore(signals ...os.Signal) {
 	sched.Live.Ignored |= sched.SignalsOf(signals)
 }
 
-func Ignored(one os.Signal) bool { return sched.Live.Ignored&sched.SignalsOf([]os.Signal{one}) != 0 }
+func Ignored(one os.Signal) bool {
+	return sched.Live.Ignored&sched.SignalsOf([]os.Signal{one}) != 0
+}
 
 // From Go 1.26 on, this is the cause of a context that a signal has ended.
 type received string
