@@ -44,14 +44,16 @@ def of_threads():
         seen.extend([me.getName(), me.isDaemon(), threading.Thread().daemon, me.is_alive(),
                      me.native_id == threading.get_native_id(), me.ident == threading.get_ident(),
                      me in threading.enumerate(), threading.active_count(),
-                     threading.main_thread().is_alive(), error_of(me.join),
+                     threading.main_thread().is_alive(), error_of(me.join), dict(vars(mine)),
                      error_of(lambda: signal.signal(signal.SIGTERM, print))])
 
+    mine = threading.local()
+    vars(mine)["name"] = "main"
     thread = threading.Thread(target=work, name="worker", daemon=True)
     seen.append(thread.native_id)
     thread.start()
     thread.join()
-    return [*seen, thread.is_alive(), threading.active_count()]
+    return [*seen, thread.is_alive(), mine.name, threading.active_count()]
 
 
 async def of_asyncio():

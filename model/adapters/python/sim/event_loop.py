@@ -35,11 +35,11 @@ class Unread:
 
 
 class Future(PythonFuture):  # type: ignore[misc]
-    __class__: Any = property(lambda _: asyncio.Future)  # isinstance asks this too
+    __class__: Any = asyncio.Future  # isinstance asks this too
 
 
 class Task(PythonTask):  # type: ignore[misc]
-    __class__: Any = property(lambda _: asyncio.Task)
+    __class__: Any = asyncio.Task
     _log_destroy_pending = False
     number: int
 

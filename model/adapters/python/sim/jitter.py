@@ -10,6 +10,7 @@ import copyreg
 import datetime
 import math
 import operator
+import sys
 from collections.abc import Callable
 from typing import Any, TypeVar
 
@@ -85,6 +86,8 @@ class Drawn:
         return whole(self, math.trunc)
 
     def __int__(self) -> int:
+        if sys._getframe(1).f_globals.get("__name__") == "logging":  # only traces write a log
+            return int(self.plain())
         return operator.index(plain(whole(self, math.trunc)))
 
     def __float__(self) -> float:

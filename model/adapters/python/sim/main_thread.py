@@ -27,21 +27,25 @@ def run(function: Callable[[], Any] | None, needs_loop: bool, has_just_won: Test
     if function and is_end(None, has_just_won):
         return returning(getattr(function, "__code__", None))
     if needs_loop:
-        asyncio.get_event_loop().run_forever()
+        return serve(asyncio.get_event_loop())
     return ""
+
+
+def serve(loop: Any) -> str:
+    """Runs the tasks and the handlers that outlive `run`."""
+    loop.run_forever()
+    return "the event loop stops" if Life.has_signal else ""
 
 
 def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
     task = loop.create_task(work)
-    task.add_done_callback(lambda _: loop.stop())
+    task.add_done_callback(stop_loop)
     try:
         loop.run_forever()
         if task.done() and not task.cancelled():
             task.result()
         if not is_end(task, has_just_won):
-            if task.done():
-                loop.run_forever()
-            return ""
+            return serve(loop) if task.done() else ""
     except Stop:
         raise
     except BaseException as error:
@@ -51,6 +55,10 @@ def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
     Life.is_ending = True
     loop.cancel_tasks()
     return returning(work.cr_code)
+
+
+def stop_loop(task: Task) -> None:
+    task.get_loop().stop()
 
 
 def returning(code: Any) -> str:

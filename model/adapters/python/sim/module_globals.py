@@ -1,6 +1,7 @@
 """The globals and class attributes of the user's modules: each start gets a fresh copy."""
 import copy
 import enum
+import random
 import sys
 import types
 from typing import Any
@@ -16,6 +17,8 @@ MISSING = object()
 
 def is_data(name: str, value: Any) -> bool:
     kind: Any = type(value)
+    if kind is types.MethodType and isinstance(value.__self__, random.Random):
+        return False  # as after `from random import choice`; a copy would miss a later seed
     return not (name.startswith(("__", "_abc_")) or isinstance(value, (type, types.ModuleType))
                 or hasattr(kind, "__get__") or shape_of(kind) == "opaque"
                 or kind.__module__ in ("typing", "types", "__future__")

@@ -17,7 +17,7 @@ from .imports import Import, Imports
 from .places import refuse
 from .scheduler import Scheduler
 from .signals import Signals
-from .state import Dumper
+from .state import Dumper, pass_over
 from .store import Calls, end_call, is_ignored
 from .workers import Workers
 
@@ -180,6 +180,9 @@ class NodeParty:
         more = {"due": [name for name in offers if name not in inputs],
                 "signals": signals.listened_for()}
         return {**report, **{name: one for name, one in more.items() if one}}
+
+
+pass_over(scheduler.live, process.run_as_main, NodeParty.run_main, main_thread.run)
 
 
 def checked(node: object) -> Node:

@@ -91,6 +91,8 @@ def close_the_world() -> None:
     sys.dont_write_bytecode = True
     refused.update(REFUSED_IN_NODES)
     setattr(select, "select", refusal(*NETWORK))
+    for name in ("pipe", "pipe2", "eventfd"):
+        setattr(os, name, refusal("a real pipe is used", "use a queue or an Event"))
     for name in ("process_time", "thread_time", "process_time_ns", "thread_time_ns"):
         setattr(time, name, refusal("the processor's time is read", "use time.monotonic"))
 

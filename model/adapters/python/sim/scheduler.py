@@ -110,7 +110,7 @@ def live(_: object) -> None:
             if not Scheduler.is_dropping:
                 judge(error)
         if strand.thread and not Scheduler.is_dropping and not strand.is_main:
-            strand.thread._end()
+            strand.thread._wake_joiners()
     except Stop:
         pass
 

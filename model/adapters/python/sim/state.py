@@ -34,6 +34,12 @@ LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
 # A started thread is in the frames. Any other is made on demand, even by a line of logging.
 NO_STATE = ("green", "number", "is_waiting", "thread")
 opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
+passing_codes: set[int] = set()
+
+
+def pass_over(*functions: Callable[..., object]) -> None:
+    """Leaves the frames of these functions out of the state, since the inner ones say it all."""
+    passing_codes.update(id(function.__code__) for function in functions)
 
 
 def make_opaque(*classes: type) -> None:
@@ -180,7 +186,8 @@ class Dumper(wire.WireDumper):
             if frame.f_code.co_name == "<genexpr>":  # as in sum(ask(peer) for peer in peers)
                 wire.WireStep.gaps.add(("what a function in C has taken from a generator that "
                                         "waits decides nothing", frame.f_code.co_qualname))
-            frames.append(frame)
+            if id(frame.f_code) not in passing_codes:
+                frames.append(frame)
             frame = frame.f_back
         # The innermost frame is the scheduler's `block`, whose variables the strand has too.
         return {"frames": [self.frame(one) for one in reversed(frames[1:])],

@@ -137,7 +137,7 @@ class Thread:
                                           or is_pooled(Scheduler.current)):
             Life.has_loose_thread = Life.may_return
 
-    def _end(self) -> None:
+    def _wake_joiners(self) -> None:
         if self._joiners:
             hand_back(self._joiners[0])
         self._is_alive = False
@@ -229,6 +229,8 @@ class Local:
         return self
 
     def __getattribute__(self, name: str) -> Any:
+        if name == "__dict__" and Scheduler.current is not Scheduler.outside:
+            return values_of(self)
         if name == "_arguments" or name.startswith("__"):
             return object.__getattribute__(self, name)
         values = values_of(self)
