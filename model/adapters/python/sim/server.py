@@ -117,8 +117,7 @@ class Server(wire.WireServer):
         store = self.adapter.store
         if not (store and isinstance(self.party, StoreParty)):
             return self.memory
-        extra: int = getattr(store, "extra_span_ticks", int)()
-        return self.memory * (2 if store.has_stamps else 1) + extra
+        return self.memory * (2 if store.has_stamps else 1) + store.extra_span_ticks()
 
     def answer(self, request: Json) -> Json:
         if request["type"] == "hello":
