@@ -21,6 +21,7 @@ type rewriter struct {
 	writesFiles   bool
 	adapter       *ast.FuncDecl
 	hiddenMethods map[string][]*types.Func // see refusedMethods
+	chance        *chance                  // see random
 	siteCount     int
 	twins         map[string]int // how many sites each line has
 
@@ -154,6 +155,9 @@ func (r *rewriter) text(n ast.Node) string {
 	if hidden := r.kept[n]; hidden != "" {
 		delete(r.kept, n)
 		return fmt.Sprintf("__s.Keep(&%s, %s)", hidden, r.text(n))
+	}
+	if text := r.random(n); text != "" {
+		return text
 	}
 	switch n := n.(type) {
 	case *ast.Ident:

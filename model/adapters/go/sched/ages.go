@@ -98,7 +98,7 @@ func (d *dumper) agingStamp(t time.Duration, move func(by time.Duration)) {
 
 // agingNumber writes the stamp `n`, which counts in this unit.
 func (d *dumper) agingNumber(v reflect.Value, n int64, unit time.Duration) {
-	d.agingStamp(time.Duration(n)*unit-epoch*time.Second, func(by time.Duration) {
+	d.agingStamp(time.Duration(n)*unit-time.Duration(epoch)*time.Second, func(by time.Duration) {
 		if v.CanAddr() { // the key of a map cannot change
 			Exposed(v).Set(reflect.ValueOf(n + int64(by/unit)).Convert(v.Type()))
 		}

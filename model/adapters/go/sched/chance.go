@@ -1,16 +1,51 @@
+// Random numbers.
+//
+// A real generator would be state that never repeats. So the rewriter says what the code does with
+// each draw, and that decides its value:
+//
+//   - A draw that makes a duration is the same at all nodes, which keeps them symmetric. Beside a
+//     store it takes each whole tick instead; see jitter.go.
+//   - A wide draw, a letter and random bytes make an id; see tokens.go. A generator with a fixed
+//     seed gives its real numbers for these; see generators.go.
+//   - Any other draw is the same at all nodes.
+
 package sched
 
-// Node is the number of the node that lives now, from 0 on.
-var Node int
+import (
+	"fmt"
+	"math/rand"
+)
 
-// Dice is a source of random numbers that always gives the same one: a seeded generator would be
-// state that never repeats. A draw below a small bound is the same at all nodes, which keeps them
-// symmetric. A wide draw differs from node to node, so that it can serve as an id.
-type Dice struct{}
+var (
+	// Node is the number of the node that lives now, from 0 on.
+	Node int
+	// Nodes is the size of the cluster.
+	Nodes = 1
+	// IsFirstEdition says that a trace of the first edition is replayed, which needs its draws.
+	IsFirstEdition bool
+)
+
+// UseEdition takes the edition that Scrutineer asks for; 0 for the present one.
+func UseEdition(number int) {
+	if IsFirstEdition, epoch = number == 1, usualEpoch; IsFirstEdition {
+		epoch = firstEpoch
+	}
+}
+
+// Dice is a source that always gives the same number. Its lowest bits differ from node to node,
+// unless it is shared.
+type Dice struct{ IsShared bool }
+
+func (d Dice) lowest() int {
+	if d.IsShared && !IsFirstEdition {
+		return 1
+	}
+	return Node + 1
+}
 
 // Int63 is near the middle of its range. Its upper half ends in 555, so a draw below 10, 100 or
 // 1,000 is near the middle too.
-func (Dice) Int63() int64 { return 1073742555<<32 + int64(Node+1) }
+func (d Dice) Int63() int64 { return 1073742555<<32 + int64(d.lowest()) }
 
 // Uint64 is for math/rand/v2, which scales a draw to its bound.
 func (d Dice) Uint64() uint64 { return uint64(d.Int63()) << 1 }
@@ -19,18 +54,115 @@ func (d Dice) Uint64() uint64 { return uint64(d.Int63()) << 1 }
 func (Dice) Seed(int64) {}
 
 // Read fills the bytes.
-func (Dice) Read(bytes []byte) (int, error) {
+func (d Dice) Read(bytes []byte) (int, error) {
 	for i := range bytes {
-		bytes[i] = byte(Node + 1) // small, since crypto/rand.Int draws again after a large number
+		bytes[i] = byte(d.lowest()) // small, since crypto/rand.Int draws again after a large number
 	}
 	return len(bytes), nil
 }
 
-// Draws is what a step has drawn.
-type Draws struct{}
+// A Purpose is a set of the things that the code does with a draw, or that hold of a seed.
+type Purpose int
 
-// BeginDraws takes the numbers of the node's tokens that still exist.
-func BeginDraws([]int) {}
+const (
+	ForTime         Purpose = 1 << iota // it becomes a time.Duration
+	ForText                             // it is formatted
+	ForLetter                           // it chooses a character
+	ForBranch                           // it is compared
+	Unforeseen                          // the seed comes from the clock, the process or crypto/rand
+	MayBeUnforeseen                     // it does on some way through variables and calls
+	MakesIDs                            // the program has a draw for which the seed may count
+)
 
-// IsDrawing says whether the goroutine waits for the value of its jitter.
-func (*Goroutine) IsDrawing() bool { return false }
+// A Use is what the rewriter has found out about one call. It gives the numbers only if it can
+// evaluate them at the draw; else they are 0.
+type Use struct {
+	Purpose
+	Modulus float64 // the code takes the remainder of the draw by this
+	Unit    float64 // the nanoseconds that one more in the draw adds to the duration
+	Grain   float64 // the same for the last whole number that the code makes on the way
+}
+
+func (u Use) has(p Purpose) bool { return u.Purpose&p != 0 }
+
+// Integer has the types that a draw may have.
+type Integer interface {
+	~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64 | ~uintptr
+}
+
+// Factor stands around a part of a Use.
+func Factor[T Integer | ~float32 | ~float64](value T) float64 { return float64(value) }
+
+// Ids from fewer values often collide in life.
+const idValuesMin = 10_000
+
+// A Draw is one call of a function of the packages rand.
+type Draw struct {
+	Use
+	From *Generator // nil for one that has no seed
+}
+
+// Below returns a number below n. `real` runs the real function on a source.
+func (d Draw) Below(n uint64, real func(rand.Source64) uint64) uint64 {
+	if IsFirstEdition {
+		return real(Dice{})
+	}
+	if d.Modulus >= 1 && d.Modulus < float64(n) {
+		n = uint64(d.Modulus)
+	}
+	// A helper may serve both for ids and for timeouts, but no timeout has so many milliseconds.
+	isID := n >= idValuesMin && (!d.has(ForTime) || d.has(ForText) && d.Unit >= 1e6)
+	isLetter := d.has(ForLetter) && !d.has(ForTime)
+	isShown := d.has(ForText) && !d.has(ForTime)
+	switch {
+	case (isID || isLetter || isShown) && d.From.isForeseen():
+		return real(d.From.real())
+	case isLetter:
+		return nextLetter(n)
+	case isID:
+		return tokenBelow(n)
+	case mayJitter() && d.has(ForTime):
+		return uint64(d.jitter(float64(n), true))
+	case mayJitter() && d.has(ForBranch) && n <= fewValues:
+		return uint64(chooseValue(int(n)))
+	}
+	value := real(Dice{IsShared: true})
+	if isShown && Watching {
+		Did(fmt.Sprintf("draws %d, as all nodes do from only %d values (%s)", value%n, n, Caller()))
+	} else if !isShown {
+		noteFixedDraw()
+	}
+	return value
+}
+
+// Fraction returns a number from 0 to 1.
+func (d Draw) Fraction(middle float64, real func(rand.Source64) float64) float64 {
+	const parts = 1e15 // so its text has the digits of its token
+	switch {
+	case IsFirstEdition:
+		return real(Dice{})
+	case mayJitter() && d.has(ForTime):
+		return d.jitter(1, false)
+	case d.has(ForTime) || !d.has(ForText|ForLetter):
+		noteFixedDraw()
+		return middle
+	case d.From.isForeseen():
+		return real(d.From.real())
+	}
+	return float64(d.Below(parts, nil)) / parts
+}
+
+// Fill is the function Read.
+func (d Draw) Fill(bytes []byte) (int, error) {
+	switch {
+	case IsFirstEdition:
+		return Dice{}.Read(bytes)
+	case d.has(ForTime) && !d.has(ForText):
+		d.RefuseJitter("comes from random bytes")
+		return Dice{IsShared: true}.Read(bytes)
+	case d.From.isForeseen():
+		return rand.New(d.From.real()).Read(bytes)
+	}
+	fillToken(bytes)
+	return len(bytes), nil
+}

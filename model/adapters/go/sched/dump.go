@@ -134,6 +134,8 @@ func (d *dumper) value(v reflect.Value) {
 		d.put("null")
 	case d.isShallow || d.depth == d.depthMax && d.depth > 0:
 		d.put(`"..."`)
+	case d.depth > 20 && Live.Unsupported != "": // slices that hold each other have endless ways
+		d.put("null")
 	case d.depth == 90: // Scrutineer reads 200 levels
 		Live.Unsupported = "the state is nested too deeply in a " + v.Type().String() +
 			"; name a field on the way there in sim.Main, to leave it out"
@@ -151,7 +153,7 @@ func (d *dumper) reference(v reflect.Value) {
 		if size := v.Type().Elem().Size(); size == 0 {
 			d.put("{}")
 		} else if !d.isKnown(v.UnsafePointer(), size) {
-			d.value(v.Elem())
+			d.pointee(v)
 		}
 	case reflect.Interface:
 		inner := Exposed(v).Elem()
@@ -190,6 +192,8 @@ func appendInteger(text []byte, v reflect.Value) []byte {
 	return strconv.AppendUint(text, v.Uint(), 10)
 }
 
+var durationType = reflect.TypeOf(time.Second)
+
 func (d *dumper) integer(v reflect.Value) {
 	var n int64
 	if v.CanInt() {
@@ -197,7 +201,7 @@ func (d *dumper) integer(v reflect.Value) {
 	} else {
 		n = int64(v.Uint())
 	}
-	if unit := stampUnit(n); unit > 0 {
+	if unit := stampUnit(n); unit > 0 && v.Type() != durationType {
 		if step := time.Second / time.Duration(unit); Tick > 0 {
 			d.agingNumber(v, n, step)
 		} else {
@@ -207,7 +211,7 @@ func (d *dumper) integer(v reflect.Value) {
 	}
 	if name := NameOf(v); name != "" {
 		d.text = AppendText(d.text, name)
-	} else if n >= 1e6 && v.Type() == reflect.TypeOf(time.Second) {
+	} else if n >= 1e6 && v.Type() == durationType {
 		d.text = AppendText(d.text, time.Duration(n).String())
 	} else {
 		d.text = appendInteger(d.text, v)
@@ -326,6 +330,9 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 			d.value(reflect.NewAt(of, unsafe.Add(at, pointer.Offset)).Elem())
 		}
 	}
+	if isRand(t) {
+		return func(d *dumper, at unsafe.Pointer) { d.rand(t, at) }
+	}
 	if hasCompanion[t] {
 		return func(d *dumper, at unsafe.Pointer) { d.copied(reflect.ValueOf(Live.companions[at])) }
 	}
@@ -356,6 +363,10 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 			d.value(reflect.ValueOf(&t.f).Elem())
 			d.put("]")
 		}
+	case *Generator:
+		return func(d *dumper, at unsafe.Pointer) { d.generator((*Generator)(at)) }
+	case *Slot:
+		return func(d *dumper, at unsafe.Pointer) { d.slot((*Slot)(at)) }
 	case *entry:
 		return func(d *dumper, at unsafe.Pointer) { d.copied((*entry)(at).key) }
 	case *time.Time:
@@ -363,7 +374,7 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 			t := (*time.Time)(at)
 			if Tick > 0 && t.IsZero() {
 				d.put(`"the zero time"`)
-			} else if t.Unix() < epoch/2 { // the zero time, or a fixed date
+			} else if isFixedDate(*t) {
 				d.put(strconv.FormatInt(t.UnixMilli(), 10))
 			} else if was := *t; Tick > 0 {
 				d.agingStamp(t.Sub(time.Unix(epoch, 0)), func(by time.Duration) { *t = was.Add(by) })

@@ -14,16 +14,29 @@ import (
 	"time"
 )
 
+// The clock starts so late, and at so odd a second, that no counter or constant looks like a time
+// stamp in any unit.
+const usualEpoch, firstEpoch = 5_276_469_617, 5_000_000_000
+
+var epoch int64 = usualEpoch
+
 // stampUnit returns in which part of a second a number is close to the clock: 1, 1000 and so on. It
-// returns 0 if the number is no time stamp.
+// returns 0 if the number is no time stamp. A round one, such as 88 minutes in ns, is none.
 func stampUnit(n int64) int64 {
-	const year = 365 * 24 * 3600
-	for unit := int64(1); unit <= 1e9 && n >= (epoch-year)*unit; unit *= 1000 {
-		if n/unit <= epoch+int64(Live.Now/time.Second)+year {
+	const reach = 200 * 24 * 3600
+	for unit := int64(1); unit <= 1e9 && n >= (epoch-reach)*unit; unit *= 1000 {
+		isRound := n%(1e6*unit) == 0 && !IsFirstEdition
+		if n/unit <= epoch+int64(Live.Now/time.Second)+reach && !isRound {
 			return unit
 		}
 	}
 	return 0
+}
+
+// isFixedDate says whether a time is too far from the clock to come from it, as the zero time is.
+func isFixedDate(t time.Time) bool {
+	const year = 365 * 24 * 3600
+	return t.Unix() < epoch-20*year || t.Unix() > epoch+295*year // a Duration has 292 years
 }
 
 var stampLike = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\d{10,}`)
@@ -41,13 +54,13 @@ func mayHaveStamp(text string) bool {
 	return digits == 10
 }
 
-// Our clock starts in June 2128. This finds that month in the other usual layouts.
-var dateLike = regexp.MustCompile(`2128[-/]06[-/]\d\d|Jun [\d :]*(UTC )?2128`)
+// Our clock starts in March 2137. This finds that month in the other usual layouts.
+var dateLike = regexp.MustCompile(`2137[-/]03[-/]\d\d|Mar [\d :]*(UTC )?2137`)
 
 // HasStamp says whether the text has a time of the node's clock.
 func HasStamp(text string) bool {
 	_, hasAny := WithoutStamps(text)
-	return hasAny || strings.Contains(text, "2128") && dateLike.MatchString(text)
+	return hasAny || strings.Contains(text, "2137") && dateLike.MatchString(text)
 }
 
 // WithoutStamps sets each stamp in the text to the start, and says whether it has any.

@@ -25,8 +25,12 @@ func RequireWholeTicks(what string, length time.Duration) {
 }
 
 func notWholeTicks(what string, length time.Duration) string {
-	return fmt.Sprintf("%s %v, which is not a whole number of ticks of %v; give sim.UseStore a "+
-		"Tick that divides it", what, length, Tick)
+	advice := "give sim.UseStore a Tick that divides it"
+	if length%time.Millisecond != 0 { // no Tick does
+		advice = "give the code a length of whole ticks, or use sim.Replace"
+	}
+	return fmt.Sprintf("%s %v, which is not a whole number of ticks of %v; %s", what, length, Tick,
+		advice)
 }
 
 // Compared stands around each duration in a comparison, if the adapter uses a store. Code also

@@ -9,9 +9,6 @@ import (
 	"time"
 )
 
-// The clock starts so late that no counter or constant looks like a time stamp, in any unit.
-const epoch = 5_000_000_000 // seconds
-
 // HasSynchronousTimers is set if timers are those of Go 1.23: Stop and Reset empty the channel.
 var HasSynchronousTimers bool
 

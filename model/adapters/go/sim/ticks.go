@@ -28,6 +28,43 @@ func usualMemory() (longest time.Duration) {
 	return (longest + sched.Tick - 1) / sched.Tick * sched.Tick
 }
 
+func inTicks(length time.Duration) int { return int((length + sched.Tick - 1) / sched.Tick) }
+
+func (p *program) declareTime(declared Object) {
+	if p.settings.Memory = inTicks(storeOptions.Memory); storeOptions.Memory == 0 {
+		p.settings.Memory = inTicks(usualMemory())
+	}
+	declared["memory"] = Object{"default": p.settings.Memory, "min": 0, "max": inTicks(time.Hour),
+		"sentence": "the age in ticks up to which the state tells time stamps apart"}
+}
+
+func (p *program) takeMemory() { sched.Memory = time.Duration(p.settings.Memory) * sched.Tick }
+
+// longerMemory returns the ticks to try next: the code's next constant, or twice as many. It
+// returns 0 where the code more likely depends on every age.
+func longerMemory() int {
+	const ticksMax = 128
+	ticks := 2*inTicks(sched.Memory) + 1
+	for _, length := range sched.Build.Durations {
+		if length > sched.Memory && length <= time.Hour && inTicks(length) < ticks {
+			ticks = inTicks(length)
+		}
+	}
+	if ticks > ticksMax || ticks > inTicks(time.Hour) {
+		return 0
+	}
+	return ticks
+}
+
+const forgetsAges = "the state forgets ages above "
+
+func appendAsks(text []byte) []byte {
+	if !strings.HasPrefix(sched.Live.Unsupported, forgetsAges) || longerMemory() == 0 {
+		return text
+	}
+	return appendMember(append(text, ','), "asks", Object{"memory": longerMemory()})
+}
+
 func tickText() string {
 	if sched.Tick%time.Second == 0 {
 		return fmt.Sprint(int64(sched.Tick/time.Second), "s")
@@ -44,7 +81,7 @@ func dueInputs(survey *sched.Survey) []string {
 	for i := range sched.Live.Held {
 		all = append(all, numbered("resume", i))
 	}
-	return all
+	return append(all, jitterInputs()...)
 }
 
 // surveyedView blurs the old stamps, and then reads the view. Without ticks there is no survey.
@@ -71,6 +108,9 @@ func (p *program) describeTime(v view, survey *sched.Survey) {
 	p.report = appendMember(append(p.report, ','), "due", dueInputs(survey))
 	switch l := sched.Live; {
 	case l.IsOver():
+	case live.View == nil && sched.JitterValues() == 0:
+		l.Unsupported = "the adapter's start never returns a sim.Node with a View; call what runs " +
+			"for ever with go"
 	case sched.HasStamp(v.text):
 		l.Unsupported = "the view has a time stamp, so no state would repeat: " + v.text
 	case sched.HasStamp(string(p.disk)):
@@ -83,6 +123,7 @@ func (p *program) describeTime(v view, survey *sched.Survey) {
 
 // prepareStep comes before any code runs.
 func (l *life) prepareStep() {
+	l.sendUnsent()
 	survey := sched.TakeSurvey()
 	if l.due = survey.Due; l.isTrial {
 		survey.MakeYoungest()
@@ -122,7 +163,10 @@ func memoryIsTooShort(survey *sched.Survey) string {
 	for _, one := range survey.Old {
 		names = append(sched.Without(names, one.Name), one.Name)
 	}
-	return fmt.Sprintf("the state forgets ages above %v, but the code still depends on the age of "+
-		"%s; give sim.UseStore a longer Memory, or leave out the field that keeps this age",
-		sched.Memory, strings.Join(names, " or "))
+	advice := "give sim.UseStore a longer Memory"
+	if ticks := longerMemory(); ticks > 0 {
+		advice = fmt.Sprintf("try --set memory=%d", ticks)
+	}
+	return fmt.Sprintf("%s%v, but the code still depends on the age of %s; %s, or leave out the "+
+		"field that keeps this age", forgetsAges, sched.Memory, strings.Join(names, " or "), advice)
 }

@@ -34,5 +34,6 @@ func main() {
 		ok = ok && n >= 0 && n < 5 && d >= 0 && d < time.Second && f >= 0 && f < 1
 	}
 	own := rand.New(rand.NewPCG(1, 2))
+	fmt.Println(own.Uint64(), own.IntN(1000000), rand.New(rand.NewChaCha8([32]byte{1})).Uint32())
 	fmt.Println(ok, own.Uint64N(9) < 9, slices.Sorted(slices.Values(rand.Perm(4))))
 }

@@ -1,4 +1,4 @@
-// The numbers of math/rand stay in their ranges, and a source of one's own repeats with its seed.
+// The numbers of math/rand stay in their ranges, and a fixed seed gives its real numbers as ids.
 package main
 
 import (
@@ -22,6 +22,13 @@ func main() {
 	fmt.Println(order)
 	var a, b *rand.Rand = rand.New(rand.NewSource(1)), rand.New(rand.NewSource(1))
 	fmt.Println(a.Int63() == b.Int63(), a.Intn(3) < 3)
+	letters, bytes := make([]byte, 8), make([]byte, 8)
+	a.Seed(42)
+	for i := range letters {
+		letters[i] = "abcdefghijklmnopqrstuvwxyz"[a.Intn(26)]
+	}
+	_, _ = a.Read(bytes)
+	fmt.Println(string(letters), bytes, a.Uint32(), a.Intn(1000000), fmt.Sprint(a.Float64()))
 	defer func() { fmt.Println(recover()) }()
 	rand.Intn(0)
 }

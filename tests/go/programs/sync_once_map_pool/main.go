@@ -35,6 +35,6 @@ func main() {
 	})
 	pool := sync.Pool{New: func() any { go func() { seen <- 7 }(); return <-seen }}
 	fmt.Println(sum, pool.Get(), new(sync.Pool).Get())
-	pool.Put(7)
-	fmt.Println(pool.Get())
+	pool.Put(8)
+	fmt.Println(pool.Get(), pool.Get())
 }

@@ -129,15 +129,3 @@ func OnceFunc(f func()) func() {
 	once := OnceValue(sched.Closure(func() bool { f(); return true }, ofOnce, &f))
 	return sched.Closure(func() { once() }, ofOnce, &once)
 }
-
-// Pool keeps nothing, which a real one may do too.
-type Pool struct{ New func() any }
-
-func (*Pool) Put(any) {}
-
-func (p *Pool) Get() any {
-	if p.New == nil {
-		return nil
-	}
-	return p.New()
-}

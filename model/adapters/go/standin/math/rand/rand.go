@@ -1,25 +1,131 @@
-// Package rand draws from sched.Dice.
+// Package rand draws as package sched says. The rewriter turns rand.Intn(n) into For(use).Intn(n),
+// and r.Intn(n) into On(r, use).Intn(n).
 package rand
 
 import (
+	"math"
 	"math/rand"
+	"os"
+	"runtime/debug"
+	"strings"
 
 	"scrutineer/sched"
 )
 
-func NewSource(int64) rand.Source { return sched.Dice{} }
-func New(rand.Source) *rand.Rand  { return rand.New(sched.Dice{}) }
+// setting returns a value of GODEBUG; empty for the newest way.
+func setting(name string) (value string) {
+	all := os.Getenv("GODEBUG")
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, one := range info.Settings {
+			if one.Key == "DefaultGODEBUG" {
+				all = one.Value + "," + all
+			}
+		}
+	}
+	for _, one := range strings.Split(all, ",") {
+		if key, its, _ := strings.Cut(one, "="); key == name {
+			value = its
+		}
+	}
+	return value
+}
 
-var dice = New(nil)
+var seedsItself, ignoresSeed = setting("randautoseed") != "0", setting("randseednop") != "0"
 
-var (
-	Seed, Read, Perm, Shuffle = dice.Seed, sched.Dice{}.Read, dice.Perm, dice.Shuffle
-	Int, Int31, Int63         = dice.Int, dice.Int31, dice.Int63
-	Intn, Int31n, Int63n      = dice.Intn, dice.Int31n, dice.Int63n
-	Uint32, Uint64            = dice.Uint32, dice.Uint64
-	Float32, Float64          = dice.Float32, dice.Float64
-)
+func init() {
+	sched.AtStart(func() {
+		sched.GlobalGenerator = sched.Generator{}
+		if !seedsItself || sched.Build.Toolchain < 20 && sched.Build.Language < 20 {
+			sched.GlobalGenerator.Seed(1)
+		}
+	})
+}
+
+type draw struct{ sched.Draw }
+
+func For(use sched.Use) draw { return draw{sched.Draw{Use: use, From: &sched.GlobalGenerator}} }
+
+// On takes a *rand.Rand or a rand.Source.
+func On(from any, use sched.Use) draw {
+	if r, ok := from.(*rand.Rand); ok {
+		from = sched.SourceOf(r)
+	}
+	return draw{sched.Draw{Use: use, From: generatorOf(from.(rand.Source))}}
+}
+
+func generatorOf(source rand.Source) *sched.Generator {
+	if g, ok := source.(*sched.Generator); ok {
+		return g
+	}
+	return &sched.Generator{Own: source}
+}
+
+func New(source rand.Source) *rand.Rand { return rand.New(generatorOf(source)) }
+
+func (d draw) NewSource(seed int64) rand.Source {
+	g := new(sched.Generator)
+	g.Reseed(seed, d.Use)
+	return g
+}
+
+func (d draw) Seed(seed int64) {
+	if d.From != &sched.GlobalGenerator || !ignoresSeed || sched.Build.Toolchain < 24 {
+		d.From.Reseed(seed, d.Use)
+	}
+}
+
+func below[T sched.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
+	if n <= 0 {
+		return real(dice, n) // it panics
+	}
+	return whole(d, uint64(n), func(r *rand.Rand) T { return real(r, n) })
+}
+
+func whole[T sched.Integer](d draw, n uint64, real func(*rand.Rand) T) T {
+	return T(d.Below(n, func(s rand.Source64) uint64 { return uint64(real(rand.New(s))) }))
+}
+
+func (d draw) Int() int             { return whole(d, 1<<63, (*rand.Rand).Int) }
+func (d draw) Int31() int32         { return whole(d, 1<<31, (*rand.Rand).Int31) }
+func (d draw) Int63() int64         { return whole(d, 1<<63, (*rand.Rand).Int63) }
+func (d draw) Uint32() uint32       { return whole(d, 1<<32, (*rand.Rand).Uint32) }
+func (d draw) Uint64() uint64       { return whole(d, math.MaxUint64, (*rand.Rand).Uint64) }
+func (d draw) Intn(n int) int       { return below(d, n, (*rand.Rand).Intn) }
+func (d draw) Int31n(n int32) int32 { return below(d, n, (*rand.Rand).Int31n) }
+func (d draw) Int63n(n int64) int64 { return below(d, n, (*rand.Rand).Int63n) }
+
+func (d draw) Read(bytes []byte) (int, error) { return d.Fill(bytes) }
+
+func (d draw) Float64() float64 {
+	return d.Fraction(dice.Float64(), func(s rand.Source64) float64 { return rand.New(s).Float64() })
+}
+
+func (d draw) Float32() float32 { return float32(d.Float64()) }
 
 // The real ones draw until they like the number.
-func NormFloat64() float64 { return 0 }
-func ExpFloat64() float64  { return 1 }
+func (d draw) NormFloat64() float64 { return d.unbounded(0) }
+func (d draw) ExpFloat64() float64  { return d.unbounded(1) }
+
+func (d draw) unbounded(mean float64) float64 {
+	d.RefuseJitter("has no bound")
+	return mean
+}
+
+func NewZipf(*rand.Rand, float64, float64, uint64) *rand.Zipf {
+	sched.Refuse("rand.NewZipf is not supported: it draws until it likes the number; put another " +
+		"function in the place of its caller with sim.Replace")
+	return nil
+}
+
+var dice, plain = rand.New(sched.Dice{IsShared: true}), For(sched.Use{Purpose: sched.MakesIDs})
+
+// These serve where the code takes a function as a value.
+var (
+	NewSource, Seed, Read   = plain.NewSource, plain.Seed, plain.Read
+	Perm, Shuffle           = dice.Perm, dice.Shuffle
+	Int, Int31, Int63       = plain.Int, plain.Int31, plain.Int63
+	Intn, Int31n, Int63n    = plain.Intn, plain.Int31n, plain.Int63n
+	Uint32, Uint64          = plain.Uint32, plain.Uint64
+	Float32, Float64        = plain.Float32, plain.Float64
+	NormFloat64, ExpFloat64 = plain.NormFloat64, plain.ExpFloat64
+)

@@ -1,36 +1,151 @@
 //go:build go1.22
 
-// Package rand draws from sched.Dice.
+// Package rand draws as package sched says. The rewriter turns rand.IntN(n) into For(use).IntN(n),
+// and r.IntN(n) into On(r, use).IntN(n).
 package rand
 
 import (
+	"encoding"
+	"fmt"
+	"hash/crc32"
+	"math"
+	first "math/rand"
 	"math/rand/v2"
 
 	"scrutineer/sched"
 )
 
-func New(rand.Source) *rand.Rand { return rand.New(sched.Dice{}) }
+type draw struct{ sched.Draw }
 
-var dice = New(nil)
+func For(use sched.Use) draw { return draw{sched.Draw{Use: use}} }
 
-var (
-	Perm, Shuffle           = dice.Perm, dice.Shuffle
-	Int, Int32, Int64       = dice.Int, dice.Int32, dice.Int64
-	IntN, Int32N, Int64N    = dice.IntN, dice.Int32N, dice.Int64N
-	Uint32, Uint64          = dice.Uint32, dice.Uint64
-	UintN, Uint32N, Uint64N = dice.UintN, dice.Uint32N, dice.Uint64N
-	Float32                 = func() float32 { return 0.5 }
-	Float64                 = func() float64 { return 0.5 }
-)
+func On(r *rand.Rand, use sched.Use) draw {
+	return draw{sched.Draw{Use: use, From: generatorOf(sched.SourceOf(r).(rand.Source))}}
+}
 
-func Uint() uint           { return uint(Uint64()) }
-func NormFloat64() float64 { return 0 }
-func ExpFloat64() float64  { return 1 }
+// older gives a source the methods of math/rand.
+type older struct{ rand.Source }
 
-func N[T ~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64 |
-	~uintptr](n T) T {
+func (o older) Int63() int64 { return int64(o.Uint64() >> 1) }
+func (older) Seed(int64)     {}
+
+func generatorOf(source rand.Source) *sched.Generator {
+	switch source := source.(type) {
+	case *sched.Generator:
+		return source
+	case *rand.PCG:
+		return seededBy(source)
+	case *rand.ChaCha8:
+		return seededBy(source)
+	}
+	return &sched.Generator{Own: older{source}}
+}
+
+func seededBy[T any, Source interface {
+	*T
+	rand.Source
+	encoding.BinaryMarshaler
+}](source Source) *sched.Generator {
+	g, use, seeded := new(sched.Generator), *sched.Companion[sched.Use]((*T)(source)), *source
+	if use.Purpose&sched.Unforeseen == 0 {
+		seed, _ := source.MarshalBinary() // it never fails
+		g.Fix(fmt.Sprintf("%08x", crc32.ChecksumIEEE(seed)), use, func() first.Source64 {
+			fresh := seeded
+			return older{Source(&fresh)}
+		})
+	}
+	return g
+}
+
+func New(source rand.Source) *rand.Rand { return rand.New(generatorOf(source)) }
+
+func (d draw) NewPCG(high, low uint64) *rand.PCG {
+	if sched.IsUnforeseen(high, d.Use) || sched.IsUnforeseen(low, d.Use) {
+		d.Purpose, high, low = sched.Unforeseen, 0, uint64(sched.Node) // all clocks start alike
+	}
+	source := rand.NewPCG(high, low)
+	*sched.Companion[sched.Use](source) = d.Use
+	return source
+}
+
+func (d draw) NewChaCha8(seed [32]byte) *rand.ChaCha8 {
+	if d.Purpose&(sched.Unforeseen|sched.MayBeUnforeseen) != 0 {
+		d.Purpose, seed[0] = sched.Unforeseen, seed[0]+byte(sched.Node)
+	}
+	source := rand.NewChaCha8(seed)
+	*sched.Companion[sched.Use](source) = d.Use
+	return source
+}
+
+func below[T sched.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
+	if n <= 0 {
+		return real(dice, n) // it panics
+	}
+	return whole(d, uint64(n), func(r *rand.Rand) T { return real(r, n) })
+}
+
+func whole[T sched.Integer](d draw, n uint64, real func(*rand.Rand) T) T {
+	return T(d.Below(n, func(s first.Source64) uint64 { return uint64(real(rand.New(s))) }))
+}
+
+func (d draw) Int() int                { return whole(d, 1<<63, (*rand.Rand).Int) }
+func (d draw) Int32() int32            { return whole(d, 1<<31, (*rand.Rand).Int32) }
+func (d draw) Int64() int64            { return whole(d, 1<<63, (*rand.Rand).Int64) }
+func (d draw) Uint() uint              { return uint(d.Uint64()) }
+func (d draw) Uint32() uint32          { return whole(d, 1<<32, (*rand.Rand).Uint32) }
+func (d draw) Uint64() uint64          { return whole(d, math.MaxUint64, (*rand.Rand).Uint64) }
+func (d draw) IntN(n int) int          { return below(d, n, (*rand.Rand).IntN) }
+func (d draw) Int32N(n int32) int32    { return below(d, n, (*rand.Rand).Int32N) }
+func (d draw) Int64N(n int64) int64    { return below(d, n, (*rand.Rand).Int64N) }
+func (d draw) UintN(n uint) uint       { return below(d, n, (*rand.Rand).UintN) }
+func (d draw) Uint32N(n uint32) uint32 { return below(d, n, (*rand.Rand).Uint32N) }
+func (d draw) Uint64N(n uint64) uint64 { return below(d, n, (*rand.Rand).Uint64N) }
+
+func NFor[T sched.Integer](use sched.Use, n T) T {
 	if n <= 0 {
 		panic("invalid argument to N")
 	}
-	return T(Uint64N(uint64(n)))
+	return T(For(use).Uint64N(uint64(n)))
 }
+
+func N[T sched.Integer](n T) T { return NFor(plain.Use, n) }
+
+func (d draw) Float64() float64 {
+	return d.Fraction(0.5, func(s first.Source64) float64 {
+		if d.From == nil { // as in the first edition
+			return 0.5
+		}
+		return rand.New(s).Float64()
+	})
+}
+
+func (d draw) Float32() float32 { return float32(d.Float64()) }
+
+// The real ones draw until they like the number.
+func (d draw) NormFloat64() float64 { return d.unbounded(0) }
+func (d draw) ExpFloat64() float64  { return d.unbounded(1) }
+
+func (d draw) unbounded(mean float64) float64 {
+	d.RefuseJitter("has no bound")
+	return mean
+}
+
+func NewZipf(*rand.Rand, float64, float64, uint64) *rand.Zipf {
+	sched.Refuse("rand.NewZipf is not supported: it draws until it likes the number; put another " +
+		"function in the place of its caller with sim.Replace")
+	return nil
+}
+
+var dice, plain = rand.New(sched.Dice{IsShared: true}), For(sched.Use{Purpose: sched.MakesIDs})
+
+// These serve where the code takes a function as a value.
+var (
+	NewPCG, NewChaCha8      = plain.NewPCG, plain.NewChaCha8
+	Perm, Shuffle           = dice.Perm, dice.Shuffle
+	Int, Int32, Int64       = plain.Int, plain.Int32, plain.Int64
+	IntN, Int32N, Int64N    = plain.IntN, plain.Int32N, plain.Int64N
+	Uint, Uint32, Uint64    = plain.Uint, plain.Uint32, plain.Uint64
+	UintN, Uint32N, Uint64N = plain.UintN, plain.Uint32N, plain.Uint64N
+	Float32, Float64        = plain.Float32, plain.Float64
+	NormFloat64, ExpFloat64 = plain.NormFloat64, plain.ExpFloat64
+)
