@@ -8,16 +8,19 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/netip"
 	"reflect"
 	"sort"
 	"strconv"
 	"strings"
 	"time"
+	"unsafe"
 
 	"scrutineer/sched"
 )
 
-var timeType = reflect.TypeOf(time.Time{})
+// These go as texts, since a copy of their private pointers would not be equal to the original.
+var timeType, addressType = reflect.TypeOf(time.Time{}), reflect.TypeOf(netip.Addr{})
 
 type field struct {
 	index    int
@@ -27,20 +30,29 @@ type field struct {
 
 var fieldLists = map[reflect.Type][]field{}
 
-// A struct that encodes itself for gob, such as big.Int, goes with its private fields.
+func encodesItself(t reflect.Type) bool {
+	has := func(name string) bool {
+		_, is := reflect.PointerTo(t).MethodByName(name)
+		return is
+	}
+	return has("GobEncode") ||
+		(has("MarshalBinary") || has("MarshalJSON") || has("MarshalText")) && !has("ProtoMessage")
+}
+
+// A struct that encodes itself, such as big.Int, goes with its private fields.
 func fieldsOf(t reflect.Type) []field {
 	all, isKnown := fieldLists[t]
 	if isKnown {
 		return all
 	}
-	_, encodesItself := reflect.PointerTo(t).MethodByName("GobEncode")
+	isWhole := encodesItself(t)
 	for i := 0; i < t.NumField(); i++ {
 		f := t.Field(i)
 		kind := f.Type.Kind()
 		isRuntime := strings.HasPrefix(f.Type.PkgPath(), "scrutineer/standin/")
 		isData := kind != reflect.Chan && kind != reflect.Func && !sched.IsCache(t, f.Name)
 		if f.Name != "_" && isData && !isRuntime {
-			all = append(all, field{i, f.Name, f.IsExported() || encodesItself})
+			all = append(all, field{i, f.Name, f.IsExported() || isWhole})
 		}
 	}
 	fieldLists[t] = all
@@ -53,8 +65,63 @@ func closed(text []byte, bracket byte) []byte {
 
 func appendKey(text []byte, name string) []byte { return append(sched.AppendText(text, name), ':') }
 
-// encode appends the value. Only a disk has the private fields.
+// An encoder knows the way from the whole value to the present part.
+type encoder struct {
+	isDisk bool // only a disk and a view have the private fields
+	way    *stage
+	owner  reflect.Type // of the innermost field
+	field  string
+}
+
+// A stage is a pointer, a slice or a map on that way.
+type stage struct {
+	outer   *stage
+	address unsafe.Pointer
+	length  int
+	kind    reflect.Type
+	owner   reflect.Type
+	field   string
+}
+
+// through follows a reference, and refuses a cycle.
+func (e encoder) through(v reflect.Value) encoder {
+	next := &stage{e.way, v.UnsafePointer(), 0, v.Type(), e.owner, e.field}
+	if v.Kind() == reflect.Slice {
+		next.length = v.Len()
+	}
+	for s := e.way; s != nil; s = s.outer {
+		if s.address == next.address && s.kind == next.kind && s.length == next.length {
+			sched.Refuse("a view, a disk or a message has a cycle of pointers through " +
+				next.namesSince(s) + "; let the adapter pass a copy without it")
+		}
+	}
+	e.way = next
+	return e
+}
+
+func (s *stage) namesSince(first *stage) string {
+	var names []string
+	for ; s != first; s = s.outer {
+		name := "a " + s.kind.String()
+		if s.owner != nil {
+			name = strings.TrimPrefix(s.owner.Name()+"."+s.field, ".")
+		}
+		names = append([]string{name}, sched.Without(names, name)...)
+	}
+	return strings.Join(names, " and ")
+}
+
+// encode appends the value.
 func encode(text []byte, v reflect.Value, isDisk bool) []byte {
+	return encoder{isDisk: isDisk}.value(text, v)
+}
+
+// encodeFields writes the members without their brackets. The field Term becomes `termKey`.
+func encodeFields(text []byte, v reflect.Value, isDisk bool, termKey string) []byte {
+	return encoder{isDisk: isDisk}.fields(text, v, termKey)
+}
+
+func (e encoder) value(text []byte, v reflect.Value) []byte {
 	switch kind := v.Kind(); {
 	case kind == reflect.Invalid:
 		return append(text, "null"...)
@@ -70,32 +137,36 @@ func encode(text []byte, v reflect.Value, isDisk bool) []byte {
 		return sched.AppendText(text, v.String())
 	case v.Type() == timeType:
 		return sched.AppendText(text, v.Interface().(time.Time).Format(time.RFC3339Nano))
+	case v.Type() == addressType:
+		address, _ := v.Interface().(netip.Addr).MarshalText() // it never fails
+		return sched.AppendText(text, string(address))
 	case kind == reflect.Struct:
-		return closed(encodeFields(append(text, '{'), v, isDisk, ""), '}')
+		return closed(e.fields(append(text, '{'), v, ""), '}')
 	case kind == reflect.Array || kind == reflect.Slice:
-		return encodeList(text, sched.Addressable(v), isDisk)
+		return e.list(text, sched.Addressable(v))
+	case kind == reflect.Map && v.IsNil() && !e.isDisk && !sched.IsFirstEdition:
+		return append(text, "null"...)
 	case kind == reflect.Map:
-		return encodeMap(text, v, isDisk)
+		return e.through(v).entries(text, v)
 	case kind == reflect.Pointer:
-		return encode(text, v.Elem(), isDisk)
+		return e.through(v).value(text, v.Elem())
 	case kind == reflect.Interface && (v.IsNil() || v.Elem().Type() == reflect.TypeOf("")):
-		return encode(text, v.Elem(), isDisk)
+		return e.value(text, v.Elem())
 	case kind == reflect.Interface:
 		typeNamed(v.Elem().Type().String()) // so that the sender's line is named, if it is unknown
 		text = appendKey(append(text, '{'), v.Elem().Type().String())
-		return append(encode(text, v.Elem(), isDisk), '}')
+		return append(e.value(text, v.Elem()), '}')
 	}
 	sched.Refuse("a message or a disk cannot hold a " + v.Type().String())
 	return nil
 }
 
-// encodeFields writes the members without their brackets. The field Term becomes `termKey`.
-func encodeFields(text []byte, v reflect.Value, isDisk bool, termKey string) []byte {
-	v = sched.Addressable(v)
+func (e encoder) fields(text []byte, v reflect.Value, termKey string) []byte {
+	v, e.owner = sched.Addressable(v), v.Type()
 	for _, f := range fieldsOf(v.Type()) {
-		if f.isPublic || isDisk {
+		if e.field = f.name; f.isPublic || e.isDisk {
 			text = appendKey(text, keyOfField(f, termKey))
-			text = append(encode(text, sched.Exposed(v.Field(f.index)), isDisk), ',')
+			text = append(e.value(text, sched.Exposed(v.Field(f.index))), ',')
 		}
 	}
 	return text
@@ -108,28 +179,30 @@ func keyOfField(f field, termKey string) string {
 	return f.name
 }
 
-func encodeList(text []byte, v reflect.Value, isDisk bool) []byte {
+func (e encoder) list(text []byte, v reflect.Value) []byte {
 	if v.Type().Elem().Kind() == reflect.Uint8 {
 		return sched.AppendText(text, string(v.Slice(0, v.Len()).Bytes()))
+	} else if v.Kind() == reflect.Slice && v.Len() > 0 {
+		e = e.through(v)
 	}
 	text = append(text, '[')
 	for i := 0; i < v.Len(); i++ {
-		text = append(encode(text, v.Index(i), isDisk), ',')
+		text = append(e.value(text, v.Index(i)), ',')
 	}
 	return closed(text, ']')
 }
 
 // A map is an object whose names are the JSON of its keys, unless these are plain strings.
-func encodeMap(text []byte, v reflect.Value, isDisk bool) []byte {
+func (e encoder) entries(text []byte, v reflect.Value) []byte {
 	var members []string
 	for next := v.MapRange(); next.Next(); {
-		key := encode(nil, next.Key(), isDisk)
+		key := e.value(nil, next.Key())
 		if v.Type().Key().Kind() != reflect.String {
 			key = sched.AppendText(nil, string(key))
 		} else if key[0] != '"' {
 			sched.Refuse("a message or a disk cannot hold a map whose keys are not UTF-8")
 		}
-		members = append(members, string(encode(append(key, ':'), next.Value(), isDisk)))
+		members = append(members, string(e.value(append(key, ':'), next.Value())))
 	}
 	sort.Strings(members)
 	return append(append(append(text, '{'), strings.Join(members, ",")...), '}')
@@ -225,6 +298,9 @@ func (d decoder) fill(v reflect.Value, tree any) {
 	case v.Type() == timeType:
 		t, _ := time.Parse(time.RFC3339Nano, tree.(string))
 		v.Set(reflect.ValueOf(t))
+	case v.Type() == addressType:
+		address, _ := netip.ParseAddr(tree.(string)) // "" is the zero value
+		v.Set(reflect.ValueOf(address))
 	case kind == reflect.Struct:
 		d.fillFields(v, tree.(map[string]any))
 	case kind == reflect.Array || kind == reflect.Slice:
@@ -262,10 +338,21 @@ func (d decoder) fillFields(v reflect.Value, members map[string]any) {
 		if !isThere || !f.isPublic && !d.isDisk {
 			continue
 		}
-		if !d.skipsZeros || target.IsZero() || !d.made(target.Type(), tree).IsZero() {
+		changesNothing := target.Kind() != reflect.Pointer && target.IsZero() // if it is omitted
+		if !d.skipsZeros || changesNothing || !isOmitted(d.made(target.Type(), tree)) {
 			d.fill(target, tree)
 		}
 	}
+}
+
+// Gob follows the pointers of a field, and then omits a zero unless it is a struct or an array.
+func isOmitted(v reflect.Value) bool {
+	for v.Kind() == reflect.Pointer && !v.IsNil() && !sched.IsFirstEdition {
+		if v = v.Elem(); v.Kind() == reflect.Struct || v.Kind() == reflect.Array {
+			return false
+		}
+	}
+	return v.IsZero()
 }
 
 func (d decoder) fillList(v reflect.Value, tree any) {

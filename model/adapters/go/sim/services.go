@@ -12,16 +12,6 @@ import (
 	"scrutineer/sched"
 )
 
-// CallAsGob is Call with a habit of gob: a zero field does not overwrite what the reply has.
-func CallAsGob(peer int, method string, args, reply any) error {
-	return live.call(peer, method, args, reply, decoder{skipsZeros: true})
-}
-
-// CallAsJSON is Call for net/rpc/jsonrpc.
-func CallAsJSON(peer int, method string, args, reply any) error {
-	return live.call(peer, method, args, reply, decoder{})
-}
-
 func (l *life) call(peer int, method string, args, reply any, d decoder) error {
 	dot := strings.LastIndexByte(method, '.')
 	if peer < 0 || peer >= len(l.addresses) || dot < 0 {

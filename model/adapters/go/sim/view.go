@@ -35,6 +35,9 @@ func read(what string, f func()) {
 }
 
 func (l *life) view() (v view) {
+	if l.View == nil { // the start waits for its jitter
+		return view{text: `{"role":"waiting"}`, role: "waiting"}
+	}
 	read("View", func() { v = viewOf(l.View()) })
 	return v
 }
@@ -114,6 +117,7 @@ func appendLog(text []byte, log reflect.Value) []byte {
 		sched.Refuse("the view's log must be a slice of structs that have a field Term")
 	}
 	text = append(text, '[')
+	e := encoder{isDisk: true}
 	for i := 0; i < log.Len(); i++ {
 		entry := log.Index(i)
 		for entry.Kind() == reflect.Pointer || entry.Kind() == reflect.Interface {
@@ -126,7 +130,8 @@ func appendLog(text []byte, log reflect.Value) []byte {
 		term := []byte("null")
 		var values []string
 		for _, f := range fieldsOf(entry.Type()) {
-			value := encode(nil, sched.Exposed(entry.Field(f.index)), true)
+			e.owner, e.field = entry.Type(), f.name
+			value := e.value(nil, sched.Exposed(entry.Field(f.index)))
 			if strings.HasSuffix(strings.ToLower(f.name), "term") {
 				term = value
 			} else {
