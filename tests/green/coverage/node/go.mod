@@ -1,0 +1,3 @@
+module a.test/node
+
+go 1.19
