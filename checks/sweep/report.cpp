@@ -153,16 +153,6 @@ std::string worth_text(const SweepResult& result) {
   return faults.empty() ? text : text + fmt::format("  no proof had {}\n", fmt::join(faults, ", "));
 }
 
-Assignments not_varied(const SweepResult& result, const Invocation& invocation) {
-  Assignments all = invocation.not_varied;
-  if (result.climbs.empty()) return all;
-  for (auto& [key, value] : all) {
-    for (const auto& [raised, to] : result.climbs[0].ladder.raised)
-      value = raised == key ? to : value;
-  }
-  return all;
-}
-
 std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses) {
   std::vector<std::string> names;
   for (const Climb& climb : result.climbs) {
@@ -252,8 +242,8 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   }
   text += "not tried    any larger bounds\n";
   if (!invocation.not_varied.empty()) {
-    text += fmt::format("not varied   {}; --vary NAME varies one\n",
-                        text_of(not_varied(result, invocation)));
+    text +=
+        fmt::format("not varied   {}; --vary NAME varies one\n", text_of(invocation.not_varied));
   }
   for (const std::string& one : invocation.assumptions) {
     text += fmt::format("assumes      {}\n", printable(one));
@@ -333,7 +323,7 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
          {"command", command_text_of(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
   }
-  json["not_varied"] = object_of(not_varied(result, invocation));
+  json["not_varied"] = object_of(invocation.not_varied);
   json["assumes"] = invocation.assumptions;
   json["no_proof_had"] = faults_left_out(result);
   if (const SharedCoverage coverage = coverage_of(result))

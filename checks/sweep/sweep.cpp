@@ -18,8 +18,8 @@ namespace {
 constexpr double end_of_short_hunts = 0.15;
 constexpr double end_of_proofs = 0.8;
 constexpr double end_of_hunts = 0.99;
-constexpr double end_before_postponed = 0.85;  // of the hunts, if a finding is waiting
-constexpr double slice_of_need = 0.03;         // for one search that refines a finding
+constexpr double share_of_postponed = 0.15;  // kept back to refine a finding that is waiting
+constexpr double slice_of_need = 0.03;       // for one search that refines a finding
 // Shares of the phase for one proof, while others are waiting; and for one that the verdict needs.
 // Deep bugs need terms and entries. Hunts find the bugs that need more servers or a crash, so the
 // proofs of such side rungs get less.
@@ -59,10 +59,12 @@ class Sweep {
       return true;
     }
     in_turns(end_of_short_hunts, &Sweep::hunt_briefly);
-    in_turns(end_of_proofs, &Sweep::prove);
     const auto is_waiting = [](const Climb& one) { return !one.postponed.empty(); };
-    in_turns(std::ranges::any_of(result_.climbs, is_waiting) ? end_before_postponed : end_of_hunts,
-             &Sweep::hunt_longer);
+    const auto end_of = [&](double phase) {
+      return phase - (std::ranges::any_of(result_.climbs, is_waiting) ? share_of_postponed : 0);
+    };
+    in_turns(end_of(end_of_proofs), &Sweep::prove);
+    in_turns(end_of(end_of_hunts), &Sweep::hunt_longer);
     return true;
   } catch (const Ended&) {
     return true;
@@ -136,8 +138,9 @@ class Sweep {
       result.status = std::max(result.status, Status::hunted);
       if (attempt.violated() == nullptr) return attempt;
       result.status = Status::violated;
+      attempt = with_harm(std::move(attempt));
       if (const auto axis = climb.ladder.place_of(fault_that_erases(attempt))) {
-        if (climb.postponed.empty()) options_.on_postponed(attempt);
+        if (climb.postponed.empty()) options_.on_postponed();
         climb.postponed.push_back({std::move(attempt), result.rung, *axis});
         return std::nullopt;
       }
@@ -187,26 +190,22 @@ class Sweep {
   }
 
   // Any restart lowers the term of a node without a disk. Two leaders show what that does.
-  void seek_harm(Postponed& one) const try {
-    const CheckedProperty* const found = one.attempt.violated();
-    for (const CheckedProperty& other : one.attempt.outcome.properties) {
+  [[nodiscard]] Attempt with_harm(Attempt found) const {
+    if (found.violated()->stops_search || fault_that_erases(found).empty()) return found;
+    for (const CheckedProperty& other : found.outcome.properties) {
       const bool is_harm = other.stops_search && other.kind == PropertyKind::invariant &&
                            other.name != node::no_panic && !searches_.closed.contains(other.name);
-      if (found->stops_search || !is_harm || searches_.time_left() == Seconds()) continue;
-      Attempt worse = searches_.run(one.attempt.settings, Method::cover, searches_.time_left() / 2,
-                                    {}, other.name);
-      if (worse.violated() == nullptr) continue;
-      one.attempt = std::move(worse);
-      return;
+      if (!is_harm) continue;
+      Attempt worse =
+          searches_.run(found.settings, Method::cover, whole_ * side_slice, {}, other.name);
+      if (worse.violated() != nullptr) return worse;
     }
-  } catch (const kit::OutOfTime&) {
-    // The violation stays as it is.
+    return found;
   }
 
   void take_postponed(Climb& climb) {
     for (Postponed& one : climb.postponed) {
       if (!result_.findings.empty() && !options_.continues) return;
-      seek_harm(one);
       if (searches_.closed.contains(one.attempt.violated()->name)) continue;
       renew_traces(one.attempt);
       (void)take_finding(climb, one.rung, one.attempt);

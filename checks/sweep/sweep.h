@@ -79,7 +79,7 @@ struct SweepOptions {
   bool continues = false;  // after a finding, for the other properties
   Searches::Show on_progress;
   std::function<void(const Attempt&)> on_violation;  // at once
-  std::function<void(const Attempt&)> on_postponed;
+  std::function<void()> on_postponed;
   std::function<void(const Finding&)> on_finding;  // when it is refined
 };
 

@@ -260,7 +260,7 @@ class SweepCommand final : public Command {
                "\n",
            check, streams);
     };
-    options_.on_postponed = [&](const sweep::Attempt&) {
+    options_.on_postponed = [&] {
       progress.clear();
       if (is_quiet_) return;
       tell(

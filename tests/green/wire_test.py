@@ -15,6 +15,10 @@ BUGS = [("write", {"max_write_failures": 1, "max_crashes": 1}, "a failed write")
 ALL = {"max_write_failures": 1, "max_dial_failures": 1, "max_signals": 1}
 
 
+def safety_in(result):
+    return next(one for one in result["properties"] if one["name"] == "election_safety")
+
+
 class Folder(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -40,7 +44,7 @@ class Checks(Folder):
                 expect(run("check", *target, "--search", "cover"), 1)
                 expect(run("hunt", *target), 1)
                 expect(run("check", *target, "--trace", trace), 1, f"{need} (step")
-                expect(run("replay", trace), 0)
+                expect(run("show", trace), 0, f"{need} (step")
                 expect(run("replay", trace, *VOTER), 0)
 
     def test_reductions_and_the_cover_agree_with_the_plain_search(self):
@@ -48,7 +52,7 @@ class Checks(Folder):
             for bug in ("none", "signal"):
                 with self.subTest(network=network, bug=bug):
                     target = ["check", *VOTER, *SAFETY, *sets(bug=bug, network=network, **ALL)]
-                    plain, reduced, cover = (result_of(*target, *more)["properties"][0] for more in
+                    plain, reduced, cover = (safety_in(result_of(*target, *more)) for more in
                                              (["--no-reduction"], [], ["--search", "cover"]))
                     self.assertEqual(plain["verdict"], "holds" if bug == "none" else "violated")
                     self.assertEqual(reduced["length"], plain["length"])

@@ -318,7 +318,8 @@ Story story_of(served::KitTrace trace) {
     return story;
   }
   const bool says_needs = trace.settings.rulebook->described.program->reports_pauses() ||
-                          rules.words().choices != kit::ByDetour<Choices>();
+                          rules.words().choices != kit::ByDetour<Choices>() ||
+                          trace.settings.machine->bounds().has_budget(kit::signal_budget);
   if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
     story.explanation.proof.push_back(needs_sentence(trace, run));
   }
