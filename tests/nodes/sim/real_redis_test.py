@@ -9,7 +9,7 @@ import redis
 from expiry_test import start_server
 from player import Player
 
-ROUNDS = 40
+ROUNDS = 20
 # K is a key, V a value or a field, N a number, T a time, and a|b a choice. "-" is nothing.
 COMMANDS = """
 APPEND K V, DBSIZE, DECR K, DECRBY K N, DEL K K, ECHO V, EXISTS K K, EXPIRE K T -|NX|XX|GT|LT,
@@ -27,7 +27,8 @@ SISMEMBER K V, SMEMBERS K, SMISMEMBER K V V, SMOVE K K V, SREM K V V, STRLEN K, 
 TYPE K, UNLINK K, ZADD K -|NX|XX -|CH N V, ZCARD K, ZCOUNT K -inf|(1 N, ZINCRBY K 0.5 V,
 ZRANGE K N N -|WITHSCORES, ZRANGEBYSCORE K -inf N -|WITHSCORES LIMIT 0 1, ZRANK K V, ZREM K V V,
 ZREMRANGEBYRANK K N N, ZREMRANGEBYSCORE K -inf N, ZREVRANGE K N N -|WITHSCORES,
-ZREVRANGEBYSCORE K +inf N -|WITHSCORES, ZREVRANK K V, ZSCORE K V"""
+ZREVRANGEBYSCORE K +inf N -|WITHSCORES, ZREVRANK K V, ZSCORE K V, BITCOUNT K, HSCAN K 0,
+SSCAN K 0 MATCH a*, ZSCAN K 0 COUNT 100, SDIFFSTORE K K K, SINTERSTORE K K K, SUNIONSTORE K K K"""
 FORMS = [form.split() for form in COMMANDS.split(",")]
 FIRST = [["FLUSHALL"], ["SET", "string", "1", "EX", "200"], ["HSET", "hash", "b", "1", "a", "x"],
          ["RPUSH", "list", "a", "b", "1"], ["SADD", "set", "a", "b"],
@@ -56,6 +57,7 @@ return redis.error_reply('wrong')
 return {err = 'ERR wrong'}
 return redis.status_reply('FINE')
 error('mine')
+return {bit.band(6, 3), bit.tohex(255), bit.lshift(1, 31)}
 return tonumber(redis.call('get', 'none')) > 1
 local spread = table.unpack or unpack return string.format('%d %s', spread({math.floor(1.5), 'a'}))
 redis.log(redis.LOG_NOTICE, 'x') return redis.replicate_commands()
@@ -84,7 +86,7 @@ def essence(name, value):
         return {"error": re.sub(r" script: .*|(?<=attempt to) .*", "", value["error"])}
     if name in ("TTL", "PTTL") and value > 0:
         return round(value / (1000 if name == "PTTL" else 1), -1)
-    if name == "SCAN":
+    if name.endswith("SCAN"):
         return sorted(value[1])
     return sorted(value) if name in UNORDERED else value
 

@@ -110,7 +110,7 @@ asyncio.run(main())"""), ["True", "False"])
     def test_what_the_fake_lacks_is_refused(self):
         scripts = (("return redis.call('time')", "TIME"), ("return cjson.encode(1)", "cjson"),
                    ("pcall(function() return cmsgpack end)", "cmsgpack"),
-                   ("return struct.pack('i', 1)", "struct"), ("return bit.band(1, 1)", "bit"),
+                   ("return struct.pack('i', 1)", "struct"), ("return os.time()", "uses os"),
                    ("redis.pcall('sp' .. 'op', 's')", "SPOP"), ("redis.setresp(3)", "setresp"),
                    ("pcall(redis.call, 'set', 'a', 1, 'ifeq', 1)", "SET has arguments"),
                    ("return math.random()", "math.random"), ("x = 1", "global variable x"),

@@ -18,7 +18,7 @@ from . import jitter, redis_scripts, store
 from .clock import Clock, whole_ticks
 from .gaps import refusal
 from .places import refuse
-from .redis_commands import INTEGER, SEE_MANUAL, SHAPES, Error, Session, ask, engine
+from .redis_commands import INTEGER, SEE_LIST, SHAPES, Error, Session, ask, engine
 from .scheduler import Scheduler
 from .state import make_opaque
 from .store import Calls
@@ -195,7 +195,7 @@ def body_of(client: Any, arguments: Sequence[Any]) -> Json:
         body.update(script=words.pop(0), calls=" ".join(dict.fromkeys(used)))
     for one in used:
         if one.upper() not in SHAPES:
-            refuse(f"the Redis command {one.upper()} is used", SEE_MANUAL)
+            refuse(f"the Redis command {one.upper()} is used", SEE_LIST)
     reads_ttl = body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I)
     if reads_ttl and not Calls.is_first_edition:
         body["rounds"] = ROUNDINGS[store.pick_before_call(*ROUNDINGS)]
@@ -213,7 +213,7 @@ def answer_locally(body: Json) -> Any:
     if verb.upper() == "EXISTS" and words:
         return [int(script_of(digest) is not None) for digest in words]
     if verb.upper() != "LOAD" or len(words) != 1:
-        refuse(f"the Redis command SCRIPT {verb.upper()} is used", SEE_MANUAL)
+        refuse(f"the Redis command SCRIPT {verb.upper()} is used", SEE_LIST)
     digest = hashlib.sha1(words[0].encode("latin-1")).hexdigest()
     if Scheduler.current is Scheduler.outside:
         imported_scripts[digest] = words[0]

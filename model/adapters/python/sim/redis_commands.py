@@ -16,14 +16,15 @@ from .store import Unsupported
 # Patterns for the arguments of each command: "." is any argument, and <A|B> one of these words.
 SHAPES = {name: shape for shape, names in {
     "": "DBSIZE FLUSHALL FLUSHDB PING",
-    ".": "DECR ECHO GET GETDEL HGETALL HKEYS HLEN HVALS INCR KEYS LLEN PERSIST PTTL SCARD SMEMBERS "
-         "STRLEN TTL TYPE ZCARD",
+    ".": "BITCOUNT DECR ECHO GET GETDEL HGETALL HKEYS HLEN HVALS INCR KEYS LLEN PERSIST PTTL SCARD "
+         "SMEMBERS STRLEN TTL TYPE ZCARD",
     "..": "APPEND DECRBY GETBIT GETSET HEXISTS HGET HSTRLEN INCRBY INCRBYFLOAT LINDEX PUBLISH "
           "RENAME RENAMENX RPOPLPUSH SETNX SISMEMBER ZRANK ZREVRANK ZSCORE",
     "...": "GETRANGE HINCRBY HINCRBYFLOAT HSETNX LRANGE LREM LSET LTRIM PSETEX SETBIT SETEX "
            "SETRANGE SMOVE ZCOUNT ZINCRBY ZREMRANGEBYRANK ZREMRANGEBYSCORE",
     ".+": "DEL EXISTS MGET SDIFF SINTER SUNION UNLINK",
-    "..+": "HDEL HMGET LPUSH LPUSHX RPUSH RPUSHX SADD SMISMEMBER SREM ZREM",
+    "..+": "HDEL HMGET LPUSH LPUSHX RPUSH RPUSHX SADD SDIFFSTORE SINTERSTORE SMISMEMBER SREM "
+           "SUNIONSTORE ZREM",
     "(..)+": "MSET MSETNX",
     ".(..)+": "HMSET HSET",
     "..?": "LPOP RPOP",
@@ -36,13 +37,14 @@ SHAPES = {name: shape for shape, names in {
     "...<WITHSCORES>?": "ZRANGE ZREVRANGE",
     "...(<WITHSCORES>|<LIMIT>..)*": "ZRANGEBYSCORE ZREVRANGEBYSCORE",
     "<0>(<MATCH|COUNT>.)*": "SCAN",
+    ".<0>(<MATCH|COUNT>.)*": "HSCAN SSCAN ZSCAN",
 }.items() for name in names.split()}
 STATUS_REPLIES = "FLUSHALL FLUSHDB HMSET LSET LTRIM MSET PING RENAME TYPE".split()
 REAL_ERRORS = ("WRONGTYPE Operation against a key holding the wrong kind of value", "no such key",
                "value is not an integer or out of range", "value is not a valid float",
                "index out of range", "increment or decrement would overflow")
 INTEGER = re.compile(r"0|-?[1-9]\d{0,14}")
-SEE_MANUAL = "docs/ordinary-python.md lists what the fake has"
+SEE_LIST = "sim/redis_commands.py lists the commands and options that the fake has"
 
 
 class Status(str):
@@ -99,11 +101,11 @@ def pattern_of(shape: str) -> re.Pattern[str]:
 
 def check_shape(name: str, arguments: tuple[str, ...]) -> None:
     if name not in SHAPES:
-        raise Unsupported(f"the Redis command {name} is used", SEE_MANUAL)
+        raise Unsupported(f"the Redis command {name} is used", SEE_LIST)
     words = "".join(one.upper().replace(" ", "_") + " " for one in arguments)
     if not pattern_of(SHAPES[name]).fullmatch(words):
         raise Unsupported(f"the Redis command {name} has arguments that the fake does not take",
-                          SEE_MANUAL)
+                          SEE_LIST)
 
 
 def milliseconds(unit: str, amount: str) -> int:
@@ -137,8 +139,8 @@ class Session:
         if name in OWN_COMMANDS:
             return OWN_COMMANDS[name](self, name, *arguments)
         reply = ask(name, *arguments)
-        if name == "SCAN" and str(reply[0]) != "0":
-            raise Unsupported("SCAN does not end in one call", "give it a larger count")
+        if name.endswith("SCAN") and str(reply[0]) != "0":
+            raise Unsupported(f"{name} does not end in one call", "give it a larger count")
         if name.startswith("RENAME") and reply and arguments[0] in self.ceilings:
             self.ceilings[arguments[1]] = self.ceilings[arguments[0]]
         return Status(reply) if name in STATUS_REPLIES else reply

@@ -50,6 +50,8 @@ local function environment(keys, arguments)
   names.math = library("math", "abs ceil exp floor fmod huge log log10 max min modf pi pow sqrt",
                        " acos asin atan atan2 cos cosh deg frexp ldexp mod rad random " ..
                        "randomseed sin sinh tan tanh ")
+  names.bit = bit and library("bit", "arshift band bnot bor bswap bxor lshift rol ror rshift " ..
+                                     "tobit tohex", "")  -- only LuaJIT has it
   names.redis = setmetatable({
     call = call, pcall = function(...) return command(...) end,
     sha1hex = function(text) return sha1hex(tostring(text or "")) end,

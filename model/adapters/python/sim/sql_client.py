@@ -7,7 +7,7 @@ import math
 import os
 import re
 import sqlite3
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import wire
@@ -147,6 +147,9 @@ class Row:
 
     def __hash__(self) -> int:
         return hash(self._values)
+
+
+getattr(Sequence, "register")(Row)
 
 
 @stands_in_for(sqlite3.Cursor, ADVICE)
