@@ -22,12 +22,13 @@ class Case(unittest.TestCase):
         """Serves the node's calls until it makes no more, and returns its last answer."""
         while True:
             picks = set(self.picks).intersection(self.node.last.get("due", ()))
-            if picks:
+            if self.node.last.get("send"):
+                call = self.node.last["send"][0]
+                self.node.reply(self.store.serve(call["body"], name), call["call"])
+            elif picks:
                 self.node.input(picks.pop())
-            if not self.node.last.get("send"):
+            else:
                 return self.node.last
-            call = self.node.last["send"][0]
-            self.node.reply(self.store.serve(call["body"], name), call["call"])
 
     def seen(self, code, name="n1"):
         self.node.begin(code, name)
@@ -351,6 +352,15 @@ class Sql(Case):
         self.assertRegex(self.settle()["panic"], "^IntegrityError: UNIQUE")
         self.node.begin(self.client + "db.execute('select 1')")
         self.assertRegex(self.node.reply(None)["panic"], "^OperationalError")
+
+    def test_workers_may_write_and_commit(self):
+        self.picks = ["worker"]
+        self.assertEqual(self.seen("""
+db = sqlite3.connect('a', check_same_thread=False)
+async def main():
+    await asyncio.to_thread(db.execute, 'update data set value = 1')
+    seen.append(await asyncio.to_thread(db.commit))
+asyncio.run(main())"""), ["None"])
 
     def test_what_needs_a_transaction_is_refused(self):
         client, write = "db = sqlite3.connect('a')\n", "db.execute('update data set value = 1')\n"

@@ -15,6 +15,7 @@ from wire import Json
 
 from . import stamps, store
 from .clock import RealDatetime
+from .exits import Life
 from .gaps import stands_in_for
 from .places import here, refuse
 from .scheduler import Scheduler
@@ -43,7 +44,10 @@ class Store(store.Store):
 
     def end_step(self) -> None:
         for connection, place in Calls.kept.get(UNCOMMITTED, ()):
-            if not connection._open_calls:
+            # A step also ends for a pick, or between a worker thread and its client.
+            goes_on = connection._open_calls or any(
+                one.held or one.inputs and one.are_inputs_due for one in Scheduler.strands.values())
+            if (Life.exit or not goes_on) and not Calls.is_first_edition:
                 refuse(f"the write{place} is not committed before its thread waits or ends",
                        "commit it at once, or connect with isolation_level=None")
 
@@ -308,7 +312,8 @@ class Connection:
         refuse("total_changes is read, which would count up without end", "use a cursor's rowcount")
 
     def _check(self) -> None:
-        if self._thread and self._thread != thread_number() and not Scheduler.is_viewing:
+        is_foreign = self._thread and self._thread != thread_number()
+        if is_foreign and not Scheduler.is_viewing and not Calls.is_first_edition:
             refuse("a connection of SQLite is used in another thread than its own",
                    "connect in that thread, or with check_same_thread=False")
         if self._is_closed:
