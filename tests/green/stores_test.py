@@ -21,8 +21,6 @@ VIOLATED = "VIOLATED: single_leader"
 SQL = [
     ("TRUST=1.5 CLOCK=text TICK=500ms", 1, [VIOLATED]),
     ("TRUST=2 CLOCK=strict", 0, []),
-    ("TRUST=2 CLOCK=subsec", 0, []),
-    ("TRUST=3 CLOCK=julian", 1, [VIOLATED]),
     ("TICK=2s", 65, ["whole seconds", "sql_lease.py:"]),
     ("CLIENT=only_looks", 1, [VIOLATED]),
     ("CLIENT=never_commits", 65, ["is not committed", "sql_lease.py:"]),

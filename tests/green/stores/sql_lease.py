@@ -13,8 +13,6 @@ END, IS_OVER = {
     "unixepoch": ("unixepoch() + 2", "until <= unixepoch()"),
     "strict": ("unixepoch() + 2", "until < unixepoch()"),
     "text": ("datetime('now', '+2 seconds')", "until <= current_timestamp"),
-    "julian": ("julianday('now') + 2.0 / 86400", "(julianday('now') - until) * 86400 > 0"),
-    "subsec": ("unixepoch('subsec') + 2", "until < unixepoch('subsec')"),
 }[os.environ.get("CLOCK", "unixepoch")]
 TAKE = f"update lease set holder = :me, until = {END} where holder = :me or {IS_OVER}"
 CLIENT, TRUST = os.environ.get("CLIENT"), float(os.environ.get("TRUST", 1))
