@@ -17,7 +17,7 @@ MISSING = object()
 
 def is_data(name: str, value: Any) -> bool:
     kind: Any = type(value)
-    if kind is types.MethodType and isinstance(value.__self__, random.Random):
+    if isinstance(value, types.MethodType) and isinstance(value.__self__, random.Random):
         return False  # as after `from random import choice`; a copy would miss a later seed
     return not (name.startswith(("__", "_abc_")) or isinstance(value, (type, types.ModuleType))
                 or hasattr(kind, "__get__") or shape_of(kind) == "opaque"
