@@ -36,6 +36,12 @@ def check(path, case, *words, verb="check", **variables):
     return run(verb, "--threads", 1, "--node", f"'{path}'", *words, CASE=case, **variables)
 
 
+def go_version():
+    said = subprocess.run([os.environ.get("GO", "go"), "env", "GOVERSION"], text=True,
+                          capture_output=True, check=True).stdout
+    return int(re.search(r"go1\.(\d+)", said)[1])
+
+
 def event(name, **members):
     return {"type": "input", "name": name, **members}
 
@@ -92,16 +98,19 @@ class Ids(unittest.TestCase):
     def test_a_fixed_sequence_has_an_end(self):
         expect(check(lease(), "endless sequence", "--property", "no_panic"), 0, "repeats its ids")
 
+    def test_the_second_version_of_the_package(self):
+        if go_version() < 22:
+            self.skipTest("math/rand/v2 needs Go 1.22")
+        answers = talk(program("newer", ""), "", start("n1"), BEGIN, start("n2"), BEGIN)
+        first, second = answers[1]["view"], answers[3]["view"]
+        self.assertEqual({name for name in first if first[name] != second[name]},
+                         {"of_node", "global", "clock", "crypto"})
+        self.assertEqual(len(answers[1]["due"]), 4)
+
     def test_timeouts_are_equal_at_all_nodes(self):
         first, second = talk(election(), "timeouts", start("n1"), start("n2"))
         self.assertEqual(first["view"], second["view"])
         self.assertNotIn("tokens", first)
-
-
-def go_version():
-    said = subprocess.run([os.environ.get("GO", "go"), "env", "GOVERSION"], text=True,
-                          capture_output=True, check=True).stdout
-    return int(re.search(r"go1\.(\d+)", said)[1])
 
 
 class Jitter(unittest.TestCase):
@@ -141,7 +150,7 @@ class Values(unittest.TestCase):
         self.assertEqual(answer["view"]["seen"],
                          "5s 5000000000 5000000000" "5000000000" "1h28m0s 2100 1 true")
 
-    def test_a_sweep_raises_the_memory(self):
+    def test_a_short_memory_asks_for_more(self):
         question = ["--reaches", 'a.seen == "old"', *sets(max_delay=0)]
         expect(check(lease(), "long memory", *question, *sets(memory=2)), 65, "--set memory=3")
         expect(check(lease(), "long memory", *question, *sets(memory=7)), 0)
