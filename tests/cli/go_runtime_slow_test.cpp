@@ -72,7 +72,7 @@ TEST_CASE("go: each bound that a run meets is a remark, and what is fixed is an 
   if (!has_tool("go")) return;
   expect(check_odd("piles up", never_bad, 2), 0,
          {"equal goroutines pile up at " + odd_line("state.go", "signal <- true"),
-          "maps are walked in the order of their keys, and random numbers are fixed",
+          "maps are walked in the order of their keys",
           "what is left out decides nothing: oddities, statistics"});
   expect(check_odd("long timer", never_bad), 0, {"lasts over an hour, and never fires"});
   expect(check_odd("handlers", never_bad, 2), 0, {"is lost, since max_handlers is 1"});
