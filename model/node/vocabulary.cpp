@@ -10,6 +10,16 @@
 #include "model/user_text.h"
 
 namespace scrutineer::node {
+namespace {
+
+// Whether the row is a start, or the first step after it that changes anything.
+bool is_beginning(const History& row) {
+  const History* before = row.before;
+  while (before != nullptr && before->is_idle()) before = before->before;
+  return before == nullptr || before->before == nullptr;
+}
+
+}  // namespace
 
 bool Vocabulary::leads(std::string_view role) const {
   return role == "leader" || (!is_literal && is_leader_word(role));
@@ -66,8 +76,7 @@ void Vocabulary::add(const History& row, const kit::Bounds& bounds) {
   for (const std::string& name : answer.signals) {
     if (bounds.has_budget(kit::signal_budget)) inputs.emplace(name, 0);
   }
-  // The second request of a history is the input with which a node begins.
-  if (has_service && !answer.tokens.empty()) (row.length > 2 ? draws_later : draws_first) = true;
+  if (has_service && !answer.tokens.empty()) (is_beginning(row) ? draws_first : draws_later) = true;
   exits |= has_service && !answer.exit.empty();
   for (const Sent& one : answer.sent) {
     if (one.to == no_server) calls.insert(one.call);
