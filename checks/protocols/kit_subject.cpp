@@ -349,7 +349,7 @@ void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,
   // The searches behind remarks may ask a program for more rows, which are no part of the evidence.
   if (is_program()) node::vouch_for(rulebook_, check, options, outcome);
   served::check_vacuity(rulebook_, check, options, outcome);
-  if (is_program()) node::add_remarks(rulebook_, check, outcome);
+  if (is_program()) node::add_remarks(rulebook_, check, options, outcome);
 }
 
 Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const WalkOutcome& outcome,

@@ -11,6 +11,7 @@
 #include "checks/safety/learner.h"
 #include "checks/safety/thresholds.h"
 #include "checks/subject/evidence.h"
+#include "checks/vacuity/small_searches.h"
 #include "model/node/coverage.h"
 #include "model/node/spot_checks.h"
 #include "model/user_text.h"
@@ -136,12 +137,43 @@ void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outc
         is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, idle), true}
                : notice(key, fmt::format("{} 0 leaves out {}", key, left_out)));
   }
-  if (!rules.program().lacks_renewals()) return;
-  outcome.remarks.push_back(notice(
-      "renewal", "no holder was ever seen to renew the lease, so a faulty renewal would not show"));
 }
 
-// A limit has no time left for it, and the verdict does not need it.
+bool awaits_renewal(const Rules& rules, const kit::World& world) {
+  const History* const service = rules.history_in(no_server, world.service[0]);
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    for (const OpenCall& call : rules.pending_in(world.node[at(i)]).slots) {
+      if (call.phase != OpenCall::Phase::asked) continue;
+      const Request request{Request::Kind::deliver, i, call.body, 0, 0, 0, call.age};
+      if (rules.program().row(service, request)->answer->renews == true) return true;
+    }
+  }
+  return false;
+}
+
+// Tables also ask the service about calls that no run makes, so a renewal needs a real run.
+void remark_on_renewals(const std::shared_ptr<const Rules>& rules, const Check& check,
+                        const CheckOptions& options, CheckOutcome& outcome) {
+  const Program& program = rules->program();
+  if (outcome.stop != StopReason::exhausted || !program.tells_renewals()) return;
+  const kit::Machine machine(rules, kit::bounds_of(check.settings));
+  const auto is_renewing = [&](const kit::World& world) { return awaits_renewal(*rules, world); };
+  served::Sought sought = served::Sought::impossible;
+  if (program.has_renewal()) {
+    (void)kit::fault_in([&] {
+      sought = served::seek_state(machine, machine.initial(), is_renewing,
+                                  options.search.stop_requested);
+    });
+  }
+  if (sought == served::Sought::found) return;
+  outcome.remarks.push_back(notice(
+      "renewal",
+      sought == served::Sought::impossible
+          ? "no holder was ever seen to renew the lease, so a faulty renewal would not show"
+          : "a partial search saw no holder renew the lease, so a faulty renewal may not show"));
+}
+
+// The verdict does not need it, so it is left out if the time is over.
 std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
   if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
   return std::make_shared<const Coverage>(coverage_of(program));
@@ -258,13 +290,15 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
   if (!is_trial) outcome.code->coverage = coverage_if_any(rules->program());
 }
 
-void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutcome& outcome) {
+void add_remarks(const served::Rulebook& rulebook, const Check& check, const CheckOptions& options,
+                 CheckOutcome& outcome) {
   const auto rules = rulebook.described.program->rules(check.settings);
   remark_on_roles(rules->words(), outcome);
   remark_on_view(rules->words(), check, outcome.remarks);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);
   remark_on_settings(*rules, check, outcome);
   remark_on_events(*rules, check, outcome);
+  remark_on_renewals(rules, check, options, outcome);
 }
 
 std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values) {

@@ -44,7 +44,8 @@ void vouch_for(const served::Rulebook& rulebook, const Check& check, const Check
                CheckOutcome& outcome, bool is_trial = false);
 
 /// Adds the remarks on the program's view and settings, after those of the vacuity check.
-void add_remarks(const served::Rulebook& rulebook, const Check& check, CheckOutcome& outcome);
+void add_remarks(const served::Rulebook& rulebook, const Check& check, const CheckOptions& options,
+                 CheckOutcome& outcome);
 
 /// Returns the first exchanges with the program as text, and tests them. Throws kit::ProgramFault.
 [[nodiscard]] std::string first_exchanges(const served::Rulebook& rulebook, const Settings& values);

@@ -458,11 +458,6 @@ bool Program::has_event(std::string_view budget) const {
   return has_signals();
 }
 
-bool Program::lacks_renewals() const {
-  return answers_.any_of([](const Answer& one) { return one.renews.has_value(); }) &&
-         !answers_.any_of([](const Answer& one) { return one.renews == true; });
-}
-
 std::map<std::string, int> Program::asked_values() const {
   std::set<std::uint64_t> data;
   (void)answers_.any_of([&](const Answer& one) {

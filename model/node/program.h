@@ -191,8 +191,13 @@ class Program {
   [[nodiscard]] bool has_in_state(const std::string& member) const;
   /// Whether a budget of `kit::event_setting` has had anything to bound so far.
   [[nodiscard]] bool has_event(std::string_view budget) const;
-  /// Whether the service can tell a renewal of its lease, and has seen none so far.
-  [[nodiscard]] bool lacks_renewals() const;
+  /// Whether the service can tell a renewal of its lease; and whether any answer so far was one.
+  [[nodiscard]] bool tells_renewals() const {
+    return answers_.any_of([](const Answer& one) { return one.renews.has_value(); });
+  }
+  [[nodiscard]] bool has_renewal() const {
+    return answers_.any_of([](const Answer& one) { return one.renews == true; });
+  }
   /// The least values that the answers so far have asked for, by the program's own setting.
   [[nodiscard]] std::map<std::string, int> asked_values() const;
 

@@ -1,0 +1,43 @@
+"""A gate is no weaker than it looks."""
+import pathlib
+import tempfile
+import unittest
+
+from running import HERE, expect, python, run, sets
+
+LEASE = python(HERE / "gates/long_lease.py")
+UNRENEWED = "no holder was ever seen to renew the lease"
+
+
+class Gates(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.gate = pathlib.Path(folder.name) / "gate.toml"
+
+    def test_an_incomplete_sweep_writes_no_gate(self):
+        # One term is proved in a moment, and two take hours. A slow machine gets more time.
+        for seconds in (1, 4, 16, 64):
+            done = run("sweep", "raft", "--servers", 5, *sets(max_entries=3), "--time-limit",
+                       f"{seconds}s", "--write-suite", self.gate)
+            self.assertFalse(self.gate.exists())
+            if "nothing is proved" not in done.stdout:
+                break
+        expect(done, 2, "proved with servers 5, max_term 1", "would make a weak gate")
+
+    def test_a_sweep_raises_the_memory(self):
+        bounds = sets(max_delay=1, max_crashes=0, max_orphans=0, servers=2, max_failures=1)
+        sweep = ["sweep", *LEASE, *bounds, "--time-limit", "15s"]
+        done = run(*sweep, "--write-suite", self.gate)
+        expect(done, 0, "the program needs memory 6", "max_delay 1")
+        self.assertIn("memory = 6", self.gate.read_text())
+        self.assertNotIn(UNRENEWED, done.stdout)
+
+    def test_a_lease_that_is_never_renewed_gets_a_remark(self):
+        check = ["check", *LEASE, *sets(max_delay=0, memory=6)]
+        expect(run(*check, *sets(wait=6)), 0, UNRENEWED)
+        self.assertNotIn("renew", run(*check, *sets(wait=2)).stdout.split("remarks")[-1])
+
+
+if __name__ == "__main__":
+    unittest.main()
