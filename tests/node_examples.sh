@@ -22,10 +22,6 @@ cd "$work"
 # An empty cache costs each entry the compilation of Go's library.
 export GOCACHE="${GOCACHE:-$work/go-cache}"
 
-need_package() {
-  dpkg-query -W -f='${Status}' "$1" 2>/dev/null | grep -q 'ok installed$' || need_tools "$1"
-}
-
 # new_go SOURCE_DIR: prints the path of a Go 1.25 or later. Only 'test --all' may fetch one.
 new_go() {
   if [ -n "${NEW_GO:-}" ]; then
@@ -113,10 +109,6 @@ lint_python_types() {
   for example in redis-lock kubernetes sql peers; do
     mypy --config-file examples/nodes/setup.cfg model/adapters/python "examples/nodes/$example"
   done
-}
-
-need_python() {
-  for module in greenlet "$@"; do need_package "python3-$module"; done
 }
 
 # Runs a page's one block of `sh`. The output must have each line of its first block of `text`.

@@ -13,3 +13,12 @@ need_tools() {
     exit 77
   done
 }
+
+need_package() {
+  dpkg-query -W -f='${Status}' "$1" 2>/dev/null | grep -q 'ok installed$' || need_tools "$1"
+}
+
+# need_python MODULE...: what the runtime for ordinary Python needs, and these modules of Debian.
+need_python() {
+  for module in greenlet "$@"; do need_package "python3-$module"; done
+}

@@ -99,7 +99,7 @@ case $entry in
     ;;
   linters)
     need_tools gofmt
-    gofmt -l model/adapters/go examples/go tests/go bench >"$work/unformatted"
+    gofmt -l model/adapters/go examples/go tests/go tests/green bench >"$work/unformatted"
     if grep . "$work/unformatted"; then exit 1; fi
     for module in model/adapters/go examples/go/incident tests/go/programs; do
       (cd $module && go vet ./...)
@@ -116,12 +116,16 @@ case $entry in
     own_folder
     cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
       tests/go/libraries tests/go/leases tests/go/versions bench/slow_proof "$own/src"
-    mkdir "$own/src/example.com"
+    cp -R tests/green/events/library "$own/src"
+    cp -R tests/green "$own/src/green"
+    rm -r "$own/src/green/chance/newer" # needs Go 1.22
+    mkdir "$own/src/example.com" "$own/src/a.test"
+    mv "$own/src/green/coverage/node" "$own/src/a.test"
     cp -R examples/go/service "$own/src/example.com"
     cd "$own/src"
     GO111MODULE=off GOPATH=$own:/usr/share/gocode go vet -tags scrutineer ./scrutineer/standin/... \
       ./example.com/... ./correct/... ./late_arguments/... ./odd/... ./standins/... \
-      ./libraries/... ./leases/... ./versions/node ./slow_proof
+      ./libraries/... ./leases/... ./versions/node ./slow_proof ./green/... ./a.test/...
     ;;
   loops)
     own_folder

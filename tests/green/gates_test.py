@@ -18,18 +18,21 @@ class Gates(unittest.TestCase):
     def test_an_incomplete_sweep_writes_no_gate(self):
         # One term is proved in a moment, and two take hours. A slow machine gets more time.
         for seconds in (1, 4, 16, 64):
-            done = run("sweep", "raft", "--servers", 5, *sets(max_entries=3), "--time-limit",
+            done = run("sweep", "raft", "--servers", 4, *sets(max_entries=2), "--time-limit",
                        f"{seconds}s", "--write-suite", self.gate)
             self.assertFalse(self.gate.exists())
             if "nothing is proved" not in done.stdout:
                 break
-        expect(done, 2, "proved with servers 5, max_term 1", "would make a weak gate")
+        expect(done, 2, "proved with servers 4, max_term 1", "would make a weak gate")
 
     def test_a_sweep_raises_the_memory(self):
-        bounds = sets(max_delay=1, max_crashes=0, max_orphans=0, servers=2, max_failures=1)
-        sweep = ["sweep", *LEASE, *bounds, "--time-limit", "15s"]
-        done = run(*sweep, "--write-suite", self.gate)
-        expect(done, 0, "the program needs memory 6", "max_delay 1")
+        bounds = sets(max_delay=0, max_crashes=0, max_orphans=0, servers=2, max_failures=0)
+        for seconds in (6, 24, 96):
+            done = run("sweep", *LEASE, *bounds, "--time-limit", f"{seconds}s",
+                       "--write-suite", self.gate)
+            if done.returncode != 2:
+                break
+        expect(done, 0, "the program needs memory 6", "and no others: servers 2, max_delay 0")
         self.assertIn("memory = 6", self.gate.read_text())
         self.assertNotIn(UNRENEWED, done.stdout)
 

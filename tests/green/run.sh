@@ -8,5 +8,9 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 # shellcheck source=tests/skipping.sh
 . "$here/../skipping.sh"
 need_tools go
+case $3 in
+  gates | stores) need_python redis fakeredis lupa ;;
+  *) need_python ;;
+esac
 export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../model/adapters/python"
 exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"

@@ -31,9 +31,6 @@ func appendTokens(text []byte, done effects) []byte {
 	return appendMember(append(text, ','), "tokens", all)
 }
 
-// Beside a store, no input but `fail` may wait for ever.
-func earlyInputs() []string { return []string{} }
-
 func jitterInputs() (all []string) {
 	for value := 0; value < sched.JitterValues(); value++ {
 		all = append(all, numbered("jitter", value))
@@ -44,7 +41,7 @@ func jitterInputs() (all []string) {
 	return all
 }
 
-func (l *life) takeEarly(input string) {
+func takeJitter(input string) {
 	if name, number, _ := strings.Cut(input, "_"); name == "jitter" {
 		place, err := strconv.Atoi(number)
 		if err != nil {

@@ -45,7 +45,7 @@ func appendRanges(text []byte, blocks []int, first int) []byte {
 }
 
 // blocksAnswer lists all files, whichever the request has named.
-func blocksAnswer([]string) []byte {
+func blocksAnswer() []byte {
 	text := []byte(`{"files":[`)
 	for _, file := range sched.CoveredFiles {
 		text = append(append(text, file.Description...), ',')

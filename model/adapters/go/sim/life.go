@@ -144,7 +144,7 @@ func (p *program) begin(node int) {
 func (p *program) inputs(v view) []string {
 	all := []string{"timeout"}
 	if hasTicks() {
-		all = earlyInputs()
+		all = []string{}
 	} else if v.leads() {
 		all[0] = "heartbeat"
 	}
@@ -201,6 +201,6 @@ func (l *life) take(input string) {
 		value := fmt.Sprintf("w%s%c", term, 'a'+l.written.count-1)
 		sched.Spawn(writes, func() { l.Write(value) })
 	default:
-		l.takeEarly(input)
+		takeJitter(input)
 	}
 }

@@ -31,7 +31,6 @@ type request struct {
 	Choice, At, Edition         int
 	Fail                        sched.Fault
 	Taken                       []int
-	Files                       []string
 	Replay, Explain             bool
 
 	node          int // that starts, or has sent
@@ -180,7 +179,7 @@ func (p *program) answer(r *request) []byte {
 	if r.Type == "hello" {
 		return p.hello(r)
 	} else if r.Type == "blocks" {
-		return blocksAnswer(r.Files)
+		return blocksAnswer()
 	}
 	if sched.Intrusion != "" {
 		return p.fullAnswer(r, effects{})
