@@ -10,7 +10,7 @@ import os
 from collections.abc import Callable
 from typing import Any
 
-from . import exits, process, threads
+from . import exits, shutdown, threads
 from .event_loop import Task
 from .exits import Life
 from .places import Stop, owner_of
@@ -85,7 +85,7 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
         return False
     if Life.is_first_step:
         return Life.has_failure
-    if not all(map(threads.is_pooled, process.awaited())) or others and not was_awaiting_end(task):
+    if not all(map(threads.is_pooled, shutdown.awaited())) or others and not was_awaiting_end(task):
         return False
     return not has_just_won()
 
@@ -101,7 +101,7 @@ def was_awaiting_end(task: Task | None) -> bool:
 
 def has_last_thread_ended() -> bool:
     """After `run` has left the node to its threads, a signal may end them and so the process."""
-    if Scheduler.main_strand or Scheduler.interrupted or not Life.may_return or process.awaited():
+    if Scheduler.main_strand or Scheduler.interrupted or not Life.may_return or shutdown.awaited():
         return False
     return any(isinstance(one, Strand) and not (one.is_daemon or one.is_main or one.is_timer)
                for one in Scheduler.ran)

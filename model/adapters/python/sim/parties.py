@@ -8,7 +8,7 @@ from typing import Any
 import wire
 from wire import Json
 
-from . import exits, main_thread, process, scheduler, signals, stamps, workers
+from . import exits, main_thread, scheduler, shutdown, signals, stamps, workers
 from .chance import Chance
 from .clock import Clock
 from .event_loop import Unread
@@ -60,7 +60,7 @@ class NodeParty:
 
     def begin(self) -> None:
         self.imported = self.imports.begin_life()
-        main = scheduler.spawn(functools.partial(process.run_as_main, self.run_main), "main")
+        main = scheduler.spawn(functools.partial(shutdown.run_as_main, self.run_main), "main")
         main.is_main, Scheduler.main_strand = True, main
 
     def run_main(self) -> str:
@@ -93,7 +93,7 @@ class NodeParty:
                 self.take_message(request["src"], stamps.from_wire(request["body"], 0))
         scheduler.run_ready()
         if Life.has_signal and not Life.is_ending and main_thread.has_last_thread_ended():
-            scheduler.spawn(lambda: process.end("the last thread ends"), "main").is_main = True
+            scheduler.spawn(lambda: shutdown.end("the last thread ends"), "main").is_main = True
             scheduler.run_ready()
         workers.end_step()
         if Calls.store:
@@ -182,7 +182,7 @@ class NodeParty:
         return {**report, **{name: one for name, one in more.items() if one}}
 
 
-pass_over(scheduler.live, process.run_as_main, NodeParty.run_main, main_thread.run)
+pass_over(scheduler.live, shutdown.run_as_main, NodeParty.run_main, main_thread.run)
 
 
 def checked(node: object) -> Node:

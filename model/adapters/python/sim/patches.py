@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
-from . import chance, clock, coverage, jitter, process, signals, threads
+from . import chance, clock, coverage, jitter, shutdown, signals, threads
 from .event_loop import Loop, Policy
 from .gaps import refusal
 from .places import owner_of, refuse
@@ -59,7 +59,7 @@ def install() -> None:
     if early:
         sys.exit(f"sim: import sim before {early[0]}, which has got the real clock and threads")
     readers = {}
-    parts: list[Any] = [clock, threads, chance, jitter, signals, process]
+    parts: list[Any] = [clock, threads, chance, jitter, signals, shutdown]
     for owner, name, stand_in in [one for part in parts for one in part.stand_ins()]:
         if not hasattr(owner, name):  # it depends on the system
             continue

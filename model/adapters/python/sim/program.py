@@ -9,7 +9,7 @@ from typing import Any, NoReturn
 import wire
 from wire import Json
 
-from . import coverage, patches, process
+from . import coverage, patches, shutdown
 from .clock import Clock
 from .exits import Life
 from .imports import Import, Repeated
@@ -82,4 +82,4 @@ def serve(server: Server) -> NoReturn:
     unused: Any = None
     wire.serve(wire.Program(server.hello["name"], unused))
     sys.stderr.flush()
-    process.real_exit(0)  # Python would unwind the threads that still wait, and run their code
+    shutdown.real_exit(0)  # Python would unwind the threads that still wait, and run their code

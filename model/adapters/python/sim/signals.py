@@ -8,7 +8,7 @@ import signal
 from collections.abc import Callable
 from typing import Any
 
-from . import process, scheduler
+from . import scheduler, shutdown
 from .exits import Life
 from .gaps import refusal
 from .places import Stop, owner_of, refuse
@@ -103,7 +103,7 @@ def deliver(name: str) -> None:
         if main:
             interrupt(main, handle)
         else:  # `run` has returned, and left the node to its threads
-            process.run_as_main(handle)
+            shutdown.run_as_main(handle)
 
     strand = scheduler.spawn(run, name)
     strand.is_main = strand.is_daemon = True

@@ -15,7 +15,7 @@ from .clock import Clock, duration_text
 from .places import refuse
 from .sql_client import AsyncConnection, Connection, Cursor, connect, each, packed, unpacked
 from .sql_clock import TimeNumber, from_database, tick_ms, to_database
-from .sql_database import Database, Result, Rows
+from .sql_engine import Database, Result, Rows
 from .store import Calls, Unsupported
 
 __all__ = ["AsyncConnection", "Connection", "Cursor", "Store", "connect"]
