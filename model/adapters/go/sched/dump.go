@@ -285,8 +285,9 @@ type layout struct {
 }
 
 type field struct {
-	index int
-	key   string
+	index     int
+	key       string
+	omitsZero bool // so a new field of a stand-in leaves the states of stored checkpoints as they are
 }
 
 var layouts = map[reflect.Type]*layout{}
@@ -303,6 +304,9 @@ func (d *dumper) fields(v reflect.Value) {
 	}
 	d.put("{")
 	for _, f := range l.fields {
+		if f.omitsZero && v.Field(f.index).IsZero() {
+			continue
+		}
 		d.put(f.key)
 		d.value(v.Field(f.index))
 		d.put(",")
@@ -316,7 +320,8 @@ func layoutOf(t reflect.Type) *layout {
 		f := t.Field(i)
 		isLeftOut := LeftOut[f.Name] || LeftOut[t.Name()+"."+f.Name] || IsCache(t, f.Name)
 		if f.Name != "_" && f.Tag != `state:"-"` && !isLeftOut {
-			l.fields = append(l.fields, field{i, string(AppendText(nil, f.Name)) + ":"})
+			key := string(AppendText(nil, f.Name)) + ":"
+			l.fields = append(l.fields, field{i, key, f.Tag == `state:"omitzero"`})
 		}
 	}
 	return l

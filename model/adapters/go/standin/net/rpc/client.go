@@ -14,8 +14,8 @@ import (
 type Client struct {
 	peer     int
 	isClosed bool
-	isJSON   bool
-	codec    rpc.ClientCodec // nil unless the code has made the client of one
+	isJSON   bool            `state:"omitzero"`
+	codec    rpc.ClientCodec `state:"omitzero"` // nil unless the code has made the client of one
 }
 
 func Dial(network, address string) (*Client, error) {
