@@ -28,6 +28,21 @@ func (d Draw) RefuseJitter(why string) {
 	}
 }
 
+// NormFloat64 and ExpFloat64 give the mean, since the real ones draw until they like the number.
+func (d Draw) NormFloat64() float64 { return d.unbounded(0) }
+func (d Draw) ExpFloat64() float64  { return d.unbounded(1) }
+
+func (d Draw) unbounded(mean float64) float64 {
+	d.RefuseJitter("has no bound")
+	return mean
+}
+
+// RefuseZipf serves both versions of math/rand.
+func RefuseZipf() {
+	Refuse("rand.NewZipf is not supported: it draws until it likes the number; put another " +
+		"function in the place of its caller with sim.Replace")
+}
+
 // A draw may still make a wait on a way that the rewriter cannot follow.
 func noteFixedDraw() {
 	if mayJitter() {

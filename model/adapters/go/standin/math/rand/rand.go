@@ -102,18 +102,8 @@ func (d draw) Float64() float64 {
 
 func (d draw) Float32() float32 { return float32(d.Float64()) }
 
-// The real ones draw until they like the number.
-func (d draw) NormFloat64() float64 { return d.unbounded(0) }
-func (d draw) ExpFloat64() float64  { return d.unbounded(1) }
-
-func (d draw) unbounded(mean float64) float64 {
-	d.RefuseJitter("has no bound")
-	return mean
-}
-
 func NewZipf(*rand.Rand, float64, float64, uint64) *rand.Zipf {
-	sched.Refuse("rand.NewZipf is not supported: it draws until it likes the number; put another " +
-		"function in the place of its caller with sim.Replace")
+	sched.RefuseZipf()
 	return nil
 }
 
