@@ -210,7 +210,7 @@ TEST_CASE("go: files name a package, and a written suite finds it from its own f
   CHECK(run_with_go("check " + settings).exit_status == 1);
   const std::string gate = folder.path() + "/gate.toml";
   REQUIRE(run_with_go(fmt::format("sweep --go {}/code --servers 3 --max-term 2 --set max_delays=0 "
-                                  "--write-suite {}",
+                                  "--set max_crashes=0 --write-suite {}",
                                   folder.path(), gate))
               .exit_status == 0);
   CHECK(has(read_file(gate), "go = \"code\"\n"));
