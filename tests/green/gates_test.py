@@ -26,13 +26,13 @@ class Gates(unittest.TestCase):
         expect(done, 2, "proved with servers 4, max_term 1", "would make a weak gate")
 
     def test_a_sweep_raises_the_memory(self):
-        bounds = sets(max_delay=0, max_crashes=0, max_orphans=0, servers=2, max_failures=0)
-        for seconds in (6, 24, 96):
+        bounds = sets(max_delay=0, max_crashes=0, max_orphans=0, servers=2)
+        for seconds in (10, 30, 90):
             done = run("sweep", *LEASE, *bounds, "--time-limit", f"{seconds}s",
                        "--write-suite", self.gate)
             if done.returncode != 2:
                 break
-        expect(done, 0, "the program needs memory 6", "and no others: servers 2, max_delay 0")
+        expect(done, 0, "the program needs memory 6", "and no others: servers 2, memory 6")
         self.assertIn("memory = 6", self.gate.read_text())
         self.assertNotIn(UNRENEWED, done.stdout)
 
