@@ -111,7 +111,7 @@ endforeach()
 # A starter is an election and its library. As one file, it has the library in the place of `line`.
 function(add_starter language extension library_name line)
   set(page examples/nodes/starter/election.${extension})
-  set(library model/adapters/${language}/${library_name})
+  set(library adapters/${language}/${library_name})
   foreach(part page library)
     set(path ${PROJECT_SOURCE_DIR}/${${part}})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
@@ -130,9 +130,10 @@ add_starter(go go wire.go "package main")
 add_starter(python py wire.py "from wire import")
 add_starter(c c wire.h "#include \"wire.h")
 add_starter(js mjs wire.mjs "import {")
-set(go_folder ${PROJECT_SOURCE_DIR}/model/adapters/go)
+set(go_folder ${PROJECT_SOURCE_DIR}/adapters/go)
 file(GLOB_RECURSE go_files CONFIGURE_DEPENDS RELATIVE ${go_folder} ${go_folder}/*)
 list(FILTER go_files INCLUDE REGEX "/")
+list(FILTER go_files EXCLUDE REGEX "_test[.]go$|/testdata/")
 foreach(name ${go_files})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_folder}/${name})
   file(READ ${go_folder}/${name} text)
@@ -383,10 +384,18 @@ install(FILES ${shared_dir}/scrutineer.fish
 # They lie as in the tree, so the links of the manual and the paths in suites and commands work.
 install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR} USE_SOURCE_PERMISSIONS
         PATTERN __pycache__ EXCLUDE REGEX "examples/nodes/wire$" EXCLUDE)
-install(DIRECTORY model/adapters DESTINATION ${CMAKE_INSTALL_DOCDIR}/model
-        PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY adapters DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN __pycache__ EXCLUDE)
+# Users have model/adapters on PYTHONPATH. Up to 0.4 it is a folder, which no link can overwrite.
+install(CODE "
+  set(old \"${CMAKE_INSTALL_DOCDIR}/model/adapters\")
+  cmake_path(ABSOLUTE_PATH old BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}\")
+  set(old \"\$ENV{DESTDIR}\${old}\")
+  if(IS_DIRECTORY \"\${old}\" AND NOT IS_SYMLINK \"\${old}\")
+    file(RENAME \"\${old}\" \"\${old}.old\")
+  endif()")
+install(FILES model/adapters DESTINATION ${CMAKE_INSTALL_DOCDIR}/model)
 # In the tree these are links, which would lead nowhere in a user's copy of the examples.
-install(FILES model/adapters/go/wire.go model/adapters/python/wire.py model/adapters/c/wire.h
+install(FILES adapters/go/wire.go adapters/python/wire.py adapters/c/wire.h
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/nodes/wire)
 install(FILES bench/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/bench)
 install(FILES CHANGELOG.md LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})

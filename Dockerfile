@@ -10,6 +10,6 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends /tmp/*.deb ca-certificates golang-go python3 \
       python3-greenlet \
  && rm -rf /tmp/*.deb /var/lib/apt/lists
-ENV PYTHONPATH=/usr/share/doc/scrutineer/model/adapters/python
+ENV PYTHONPATH=/usr/share/doc/scrutineer/adapters/python
 WORKDIR /src
 ENTRYPOINT ["scrutineer"]

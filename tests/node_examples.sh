@@ -15,9 +15,9 @@ export SCRUTINEER="$2"
 # A build writes beside its source, so it gets a copy.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-mkdir "$work/examples" "$work/model"
+mkdir "$work/examples"
 cp -R "$1/examples/nodes" "$work/examples"
-cp -R "$1/model/adapters" "$work/model"
+cp -R "$1/adapters" "$work"
 cd "$work"
 # An empty cache costs each entry the compilation of Go's library.
 export GOCACHE="${GOCACHE:-$work/go-cache}"
@@ -88,18 +88,18 @@ try_into() {
 lint_c() {
   set -- examples/nodes/starter/election.c "$1"/tests/nodes/*.c
   cc -std=c11 -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror -fsyntax-only \
-    -Imodel/adapters/c "$@"
+    -Iadapters/c "$@"
   cppcheck --quiet --error-exitcode=1 --std=c11 --enable=warning,performance,portability \
-    --library=posix -Imodel/adapters/c "$@"
+    --library=posix -Iadapters/c "$@"
 }
 
 lint_js() {
-  cp examples/nodes/starter/election.mjs model/adapters/js
+  cp examples/nodes/starter/election.mjs adapters/js
   cp "$1"/tests/nodes/*.mjs . # eslint reads nothing above its working folder
   # A Node.js that is not Debian's does not look for Debian's modules.
   NODE_PATH=/usr/share/nodejs eslint --format unix --ext .mjs --no-eslintrc \
-    --config model/adapters/js/.eslintrc.json model/adapters/js ./*.mjs
-  tsc --project model/adapters/js
+    --config adapters/js/.eslintrc.json adapters/js ./*.mjs
+  tsc --project adapters/js
 }
 
 # The examples' files have equal names, so each example of ordinary Python is a run of its own.
@@ -107,7 +107,7 @@ lint_python_types() {
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
     examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py
   for example in redis-lock kubernetes sql peers; do
-    mypy --config-file examples/nodes/setup.cfg model/adapters/python "examples/nodes/$example"
+    mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done
 }
 
@@ -128,13 +128,13 @@ case $3 in
     need_package golang-etcd-server-dev
     lint_c "$1"
     lint_js "$1"
-    flake8 --config examples/nodes/setup.cfg examples/nodes model/adapters "$1/tests/nodes" \
+    flake8 --config examples/nodes/setup.cfg examples/nodes adapters "$1/tests/nodes" \
       "$1"/bench/*.py "$1"/tests/go/*.py "$1/tests/green"
     lint_python_types "$1"
     "$SCRUTINEER" init node --language go >node.go
-    if gofmt -l node.go examples/nodes model/adapters "$1/tests/nodes" | grep .; then exit 1; fi
-    cp "$1"/tests/nodes/*.go model/adapters/go
-    (cd model/adapters/go && go vet .)
+    if gofmt -l node.go examples/nodes adapters "$1/tests/nodes" | grep .; then exit 1; fi
+    cp "$1"/tests/nodes/*.go adapters/go
+    (cd adapters/go && go vet .)
     go vet node.go
     go vet examples/nodes/incident/*.go
     GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/nodes/etcd/*.go
@@ -142,7 +142,7 @@ case $3 in
     ;;
   wire)
     need_tools go cc cmake ninja python3 node && need_package libjansson-dev
-    cp examples/nodes/wire/wire.* model/adapters/js/wire.mjs "$1"/tests/nodes/wire_test.* \
+    cp examples/nodes/wire/wire.* adapters/js/wire.mjs "$1"/tests/nodes/wire_test.* \
       "$1"/tests/nodes/scripted* .
     python3 wire_test.py
     node wire_test.mjs
@@ -161,7 +161,7 @@ case $3 in
     answer_of ./node report | grep -F '"disk":"reported"'
     go build -o scripted-go scripted.go wire.go
     printf '%s\n' 'cmake_minimum_required(VERSION 3.22)' 'project(scripted C)' \
-      'add_subdirectory(model/adapters/c)' 'add_executable(scripted-c c/scripted.c)' \
+      'add_subdirectory(adapters/c)' 'add_executable(scripted-c c/scripted.c)' \
       'target_link_libraries(scripted-c scrutineer::wire)' >CMakeLists.txt
     mkdir c && mv scripted.c c # away from the copy of wire.h
     cmake -G Ninja -S . -B c
@@ -173,7 +173,7 @@ case $3 in
   sim)
     need_tools redis-server && need_python redis fakeredis lupa kubernetes
     cp -R "$1/tests/nodes/sim" tests
-    export PYTHONPATH="$work/model/adapters/python"
+    export PYTHONPATH="$work/adapters/python"
     /usr/bin/python3 -m unittest discover -s tests -p '*_test.py'
     "$SCRUTINEER" suite tests/traps.toml
     unset PYTHONPATH

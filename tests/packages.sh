@@ -47,7 +47,7 @@ is_whole() {
     share/zsh/vendor-completions/_scrutineer share/fish/vendor_completions.d/scrutineer.fish \
     include/scrutineer/scrutineer.h include/scrutineer/explorer/search.h \
     share/doc/scrutineer/docs/tutorial.md share/doc/scrutineer/examples/nodes/wire/wire.go \
-    share/doc/scrutineer/model/adapters/js/wire.mjs; do
+    share/doc/scrutineer/adapters/js/wire.mjs share/doc/scrutineer/model/adapters/js/wire.mjs; do
     [ -s "$1/$file" ] || fail "no $file in $1"
   done
   exits 0 "$1/bin/scrutineer" --version
@@ -75,6 +75,18 @@ said 'Depends: .*libfmt'
 dpkg-deb --extract made/scrutineer_"$version"_*.deb deb
 is_whole deb/usr
 echo "ok: the .deb"
+
+# An upgrade from 0.4 leaves a folder where the link belongs, with whatever Python has put there.
+dpkg-deb --control made/scrutineer_"$version"_*.deb control
+old=deb/usr/share/doc/scrutineer/model/adapters
+[ -L $old ] || fail "$old is not a link"
+rm $old
+mkdir -p $old/python/sim/__pycache__
+touch $old/python/sim/__pycache__/state.pyc $old/python/mine.py
+exits 0 env DPKG_ROOT="$scratch/deb" control/postinst configure 0.4.0
+[ -s $old/python/sim/state.py ] || fail "an upgrade leaves no adapters in $old"
+[ -e $old.old/python/mine.py ] || fail "an upgrade loses the user's file in $old"
+echo "ok: an upgrade of the .deb"
 
 # ---- the tarball
 mkdir 'another place'

@@ -87,19 +87,21 @@ inline std::string folder_of(const std::string& path) {
 
 // Returns whether the top-level folder is part of the product.
 inline bool is_layer(std::string_view folder) {
-  return is_one_of(folder, {"model", "properties", "explorer", "traces", "checks", "audit", "cli"});
+  return is_one_of(
+      folder, {"model", "properties", "explorer", "traces", "checks", "programs", "audit", "cli"});
 }
 
 // Returns whether the path lies in a folder that is under house style.
 inline bool is_ours(const std::string& path) {
-  return is_layer(folder_of(path)) || is_one_of(folder_of(path), {"tests", "bench", "examples"});
+  return is_layer(folder_of(path)) ||
+         is_one_of(folder_of(path), {"adapters", "tests", "bench", "examples"});
 }
 
 // Returns whether the path is a C++ file, or a template of one, in a folder under house style.
 inline bool is_cpp(const std::string& path) {
   const std::string name = ends_with(path, ".in") ? path.substr(0, path.size() - 3) : path;
   // Their headers are C.
-  if (path.starts_with("examples/nodes/") || path.starts_with("model/adapters/")) return false;
+  if (path.starts_with("examples/nodes/") || path.starts_with("adapters/")) return false;
   return is_ours(path) && (ends_with(name, ".h") || ends_with(name, ".hpp") ||
                            ends_with(name, ".cpp") || ends_with(name, ".inl"));
 }
@@ -289,7 +291,8 @@ inline Findings check_name(const SourceFile& file) {
   Findings found;
   const std::string folder = folder_of(file.path);
   // A stand-in must lie at the path of its real package.
-  if (!is_layer(folder) || file.path.starts_with("model/adapters/go/standin/")) return found;
+  if (file.path.starts_with("adapters/go/standin/")) return found;
+  if (!is_layer(folder) && folder != "adapters") return found;
   std::string name = file.path.substr(folder.size());
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
   std::transform(name.begin(), name.end(), name.begin(), lower);

@@ -1,4 +1,4 @@
-// Packages of ordinary Go. The rewriter in `model/adapters/go` does the work, with the user's own
+// Packages of ordinary Go. The rewriter in `adapters/go` does the work, with the user's own
 // Go; this program carries its sources, and unpacks them into the cache.
 //
 // The functions throw ConfigurationError with the rewriter's text, and OutputError.

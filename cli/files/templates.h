@@ -1,5 +1,5 @@
 // The texts that `scrutineer init` and `--go` write. They are files of `examples/` and
-// `model/adapters/`; the build writes them into a source, so the program needs no file beside it.
+// `adapters/`; the build writes them into a source, so the program needs no file beside it.
 #pragma once
 
 #include <span>
@@ -22,7 +22,7 @@ struct NodeTemplate {
 };
 [[nodiscard]] std::span<const NodeTemplate> node_templates();
 
-/// The rewriter and the runtime for ordinary Go, by their paths in `model/adapters/go`.
+/// The rewriter and the runtime for ordinary Go, by their paths in `adapters/go`.
 [[nodiscard]] std::span<const Template> go_sources();
 
 }  // namespace scrutineer::cli

@@ -34,7 +34,7 @@ inline const std::string& odd_program() {
   static const TemporaryFolder folder;
   static const std::string path = [] {
     const ProgramResult built = run_shell(fmt::format(
-        "cd '{0}' && mkdir '{1}/src' && cp -R model/adapters/go '{1}/src/scrutineer' && "
+        "cd '{0}' && mkdir '{1}/src' && cp -R adapters/go '{1}/src/scrutineer' && "
         "built=$(XDG_CACHE_HOME='{2}/go-cache' sh '{1}/src/scrutineer/rewriter/run' build "
         "tests/go/odd) && cp \"$(echo \"$built\" | tr -d '\"')\" '{1}/odd'",
         SCRUTINEER_SOURCE_DIR, folder.path(), SCRUTINEER_ARTEFACTS));

@@ -29,7 +29,7 @@ TEST_CASE("init: --into makes the folder, and writes the page beside the library
     CHECK(result.out.find("\n  scrutineer sweep --node ") != std::string::npos);
     CHECK(read_file(folder + "/node" + extension) ==
           read_file(root + "/examples/nodes/starter/election" + extension));
-    CHECK(read_file(folder + library) == read_file(root + "/model/adapters/" + language + library));
+    CHECK(read_file(folder + library) == read_file(root + "/adapters/" + language + library));
     CHECK(names_in(folder).size() == (language == "go" ? 3 : 2));
   }
 }

@@ -34,7 +34,7 @@ own_folder() {
   rm -rf "$own"
   trap 'rm -rf "$work" "$own"' EXIT
   mkdir -p "$own/src"
-  cp -R model/adapters/go "$own/src/scrutineer"
+  cp -R adapters/go "$own/src/scrutineer"
 }
 
 # rewritten GO VERB FOLDER: prints the path of the program that the rewriter makes.
@@ -99,9 +99,9 @@ case $entry in
     ;;
   linters)
     need_tools gofmt
-    gofmt -l model/adapters/go examples/go tests/go tests/green bench >"$work/unformatted"
+    gofmt -l adapters/go examples/go tests/go tests/green bench >"$work/unformatted"
     if grep . "$work/unformatted"; then exit 1; fi
-    for module in model/adapters/go examples/go/incident tests/go/programs; do
+    for module in adapters/go examples/go/incident tests/go/programs; do
       (cd $module && go vet ./...)
     done
     ;;
@@ -169,7 +169,7 @@ case $entry in
     compare_new_programs "$go"
     # The newest Go has the most checks, and the insides of its library have moved the furthest.
     if [ "${entry#1.}" -ge 26 ]; then
-      (cd model/adapters/go && "$go" vet ./...)
+      (cd adapters/go && "$go" vet ./...)
       GO=$go "$scrutineer" suite examples/go/incident/suite.toml
     fi
     ;;

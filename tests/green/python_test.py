@@ -9,7 +9,7 @@ import unittest
 
 from running import HERE, ROOT, expect, python, run, sets
 
-os.environ.setdefault("PYTHONPATH", str(ROOT / "model/adapters/python"))
+os.environ.setdefault("PYTHONPATH", str(ROOT / "adapters/python"))
 LEASE = ["check", *python(HERE / "python/lease_adapter.py")]
 VOTER = ["check", *python(HERE / "python/voter.py"), "--property", "election_safety"]
 

@@ -12,5 +12,5 @@ case $3 in
   gates | stores) need_python redis fakeredis lupa ;;
   *) need_python ;;
 esac
-export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../model/adapters/python"
+export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../adapters/python"
 exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"

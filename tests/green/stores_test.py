@@ -8,7 +8,7 @@ import unittest
 
 from running import HERE, ROOT, expect, python, run, sets
 
-os.environ.setdefault("PYTHONPATH", str(ROOT / "model/adapters/python"))
+os.environ.setdefault("PYTHONPATH", str(ROOT / "adapters/python"))
 sys.path.append(str(ROOT / "tests/nodes/sim"))
 Player = importlib.import_module("player").Player
 

@@ -2,7 +2,7 @@
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../model/adapters/python"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../adapters/python"))
 from wire import Program, serve  # noqa: E402
 
 

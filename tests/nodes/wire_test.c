@@ -1,4 +1,4 @@
-// A node program for the tests of model/adapters/c/wire.h in node_examples.sh.
+// A node program for the tests of adapters/c/wire.h in node_examples.sh.
 
 #include "wire.h"
 

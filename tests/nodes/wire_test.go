@@ -1,4 +1,4 @@
-// Tests of model/adapters/go/wire.go. node_examples.sh runs them beside a copy of that file.
+// Tests of adapters/go/wire.go. node_examples.sh runs them beside a copy of that file.
 
 package main
 

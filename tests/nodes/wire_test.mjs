@@ -1,4 +1,4 @@
-// Tests of model/adapters/js/wire.mjs. node_examples.sh runs them beside a copy of that file.
+// Tests of adapters/js/wire.mjs. node_examples.sh runs them beside a copy of that file.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

@@ -1,4 +1,4 @@
-"""Tests of model/adapters/python/wire.py. node_examples.sh runs them beside a copy of it."""
+"""Tests of adapters/python/wire.py. node_examples.sh runs them beside a copy of it."""
 import collections
 import enum
 import functools

@@ -15,9 +15,9 @@ TEST_CASE("version: the program, the changelog and the adapters' packages have t
   const std::string changelog = text_of("CHANGELOG.md");
   CHECK(changelog.find(fmt::format("\n## {}\n", version)) == changelog.find("\n## "));
   CHECK(
-      text_of("model/adapters/js/package.json").find(fmt::format(R"("version": "{}")", version)) !=
+      text_of("adapters/js/package.json").find(fmt::format(R"("version": "{}")", version)) !=
       std::string::npos);
-  CHECK(text_of("model/adapters/python/pyproject.toml")
+  CHECK(text_of("adapters/python/pyproject.toml")
             .find(fmt::format("\nversion = \"{}\"", version)) != std::string::npos);
 }
 

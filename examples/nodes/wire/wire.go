@@ -1,1 +1,1 @@
-../../../model/adapters/go/wire.go
+../../../adapters/go/wire.go

@@ -1,1 +1,1 @@
-../../../model/adapters/c/wire.h
+../../../adapters/c/wire.h

@@ -1,1 +1,1 @@
-../../../model/adapters/python/wire.py
+../../../adapters/python/wire.py
