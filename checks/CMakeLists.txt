@@ -11,9 +11,9 @@ target_sources(scrutineer_cover PRIVATE
   cover/cover_check.cpp cover/judge.cpp cover/real_run.cpp cover/rows.cpp cover/search.cpp)
 
 target_sources(scrutineer_analyses PRIVATE
-  progress/combinations.cpp progress/fast_course.cpp progress/free_course.cpp progress/futures.cpp
-  progress/later_terms.cpp progress/loop_judge.cpp progress/possible.cpp progress/sequel_story.cpp
-  progress/settle.cpp progress/situations.cpp progress/term_classes.cpp progress/trap_judge.cpp
+  liveness/combinations.cpp liveness/fast_course.cpp liveness/free_course.cpp liveness/futures.cpp
+  liveness/later_terms.cpp liveness/loop_judge.cpp liveness/possible.cpp liveness/sequel_story.cpp
+  liveness/settle.cpp liveness/situations.cpp liveness/term_classes.cpp liveness/trap_judge.cpp
   protocols/raft/search.cpp
   safety/kit_check.cpp safety/learner.cpp safety/outlook.cpp safety/tidiest_trace.cpp)
 

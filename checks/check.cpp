@@ -112,7 +112,7 @@ ReductionPlan plan_question(const Check& check, const LivenessQuestion& question
 // One breadth-first search (`explorer/search/search.h`) decides all safety properties, or a
 // cover does (`cover/cover.h`). For each finding, `safety/model_check.h` derives a shortest trace,
 // and the judge (`traces/judge.h`) replays it with the plain rules. Questions about liveness
-// (`progress/`) follow, unless a violation has ended the check.
+// (`liveness/`) follow, unless a violation has ended the check.
 CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   using Clock = std::chrono::steady_clock;
   const Clock::time_point begin = Clock::now();

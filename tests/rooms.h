@@ -23,7 +23,7 @@ inline constexpr std::array<std::string_view, 59> rooms = {
         "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks", "explorer/hunt",
     "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/proofs",
         "traces/formats", "traces/replay", "traces/kit", "traces/raft", "traces/node",
-    "checks/subject", "checks/safety", "checks/cover", "checks/progress", "checks/vacuity",
+    "checks/subject", "checks/safety", "checks/cover", "checks/liveness", "checks/vacuity",
         "checks/protocols", "checks/report", "checks", "checks/suite", "checks/forecast",
         "checks/sweep",
     "audit", "audit/reading", "audit/cluster", "audit/model", "audit/verdict", "audit/reports",

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 #include "checks/subject/subject.h"
 #include "traces/kit/rulebook.h"
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/progress/judges.h"
+#include "checks/liveness/judges.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/outlook.h"
 #include "properties/lua/questions.h"

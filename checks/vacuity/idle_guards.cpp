@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 #include "checks/vacuity/small_searches.h"
 #include "checks/vacuity/twins.h"
 #include "checks/vacuity/vacuity.h"

@@ -1,6 +1,6 @@
 #include "tests/election/checks.h"
 
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
 #include "checks/safety/kit_check.h"

@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/progress/futures.h"
-#include "checks/progress/judges.h"
-#include "checks/progress/later_terms.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/judges.h"
+#include "checks/liveness/later_terms.h"
 #include "explorer/base/small_search.h"
 #include "model/kit/condition.h"
 #include "properties/lua/question_text.h"

@@ -9,13 +9,13 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
 #include "cli/files/protocols.h"
 #include "model/kit/orderly.h"
 #include "model/kit/renaming.h"
-#include "tests/checks/progress/plain_graph.h"
+#include "tests/checks/liveness/plain_graph.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 

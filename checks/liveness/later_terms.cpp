@@ -1,4 +1,4 @@
-#include "checks/progress/later_terms.h"
+#include "checks/liveness/later_terms.h"
 
 #include <algorithm>
 #include <bit>

@@ -8,7 +8,7 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
-#include "tests/checks/progress/plain_graph.h"
+#include "tests/checks/liveness/plain_graph.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {

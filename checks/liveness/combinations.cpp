@@ -1,10 +1,10 @@
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 
 #include <algorithm>
 #include <numeric>
 #include <set>
 
-#include "checks/progress/short_ways.h"
+#include "checks/liveness/short_ways.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/learner.h"
 #include "explorer/graph/graph_checkpoint.h"

@@ -11,7 +11,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
 #include "cli/files/protocols.h"
-#include "tests/checks/progress/plain_graph.h"
+#include "tests/checks/liveness/plain_graph.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 

@@ -7,8 +7,8 @@
 //
 // The first graph is up to symmetry. The second is not: fairness speaks of each server, and a loop
 // that only exchanges two names is no loop.
-#include "checks/progress/course.h"
-#include "checks/progress/futures.h"
+#include "checks/liveness/course.h"
+#include "checks/liveness/futures.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/learner.h"

@@ -1,4 +1,4 @@
-#include "checks/progress/term_classes.h"
+#include "checks/liveness/term_classes.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 
 #include <algorithm>
 #include <set>

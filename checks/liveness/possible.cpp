@@ -10,11 +10,11 @@
 // Ranks share the two searches. Each makes the whole graph of what follows.
 #include <algorithm>
 
-#include "checks/progress/futures.h"
-#include "checks/progress/judges.h"
-#include "checks/progress/later_terms.h"
-#include "checks/progress/short_ways.h"
-#include "checks/progress/situations.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/judges.h"
+#include "checks/liveness/later_terms.h"
+#include "checks/liveness/short_ways.h"
+#include "checks/liveness/situations.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/learner.h"
 #include "explorer/graph/grown_graph.h"

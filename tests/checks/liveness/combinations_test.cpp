@@ -3,12 +3,12 @@
 
 #include <fmt/format.h>
 
-#include "checks/progress/judges.h"
+#include "checks/liveness/judges.h"
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
 #include "model/kit/bounds.h"
 #include "model/reduction/relative_terms.h"
-#include "tests/checks/progress/plain_graph.h"
+#include "tests/checks/liveness/plain_graph.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {

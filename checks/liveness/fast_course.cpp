@@ -11,9 +11,9 @@
 #include <map>
 #include <set>
 
-#include "checks/progress/course.h"
-#include "checks/progress/futures.h"
-#include "checks/progress/term_classes.h"
+#include "checks/liveness/course.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/term_classes.h"
 
 namespace scrutineer::served {
 namespace {

@@ -17,8 +17,8 @@
 #include <tuple>
 #include <vector>
 
-#include "checks/progress/futures.h"
-#include "checks/progress/judges.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/judges.h"
 
 namespace scrutineer::served {
 

@@ -16,10 +16,10 @@
 
 #include <fmt/format.h>
 
-#include "checks/progress/course.h"
-#include "checks/progress/futures.h"
-#include "checks/progress/judges.h"
-#include "checks/progress/term_classes.h"
+#include "checks/liveness/course.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/judges.h"
+#include "checks/liveness/term_classes.h"
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/progress/course.h"
-#include "checks/progress/futures.h"
-#include "checks/progress/judges.h"
+#include "checks/liveness/course.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/judges.h"
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 #include "model/kit/texts.h"

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 #include "explorer/graph/forked_graph.h"
 #include "explorer/graph/grown_graph.h"
 #include "model/kit/orderly.h"

@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tests/checks/progress/plain_graph.h"
+#include "tests/checks/liveness/plain_graph.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {

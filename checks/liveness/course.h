@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/progress/futures.h"
+#include "checks/liveness/futures.h"
 #include "explorer/graph/forked_graph.h"
 #include "explorer/graph/graph_checkpoint.h"
 #include "model/kit/machine.h"

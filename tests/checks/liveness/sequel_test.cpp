@@ -3,10 +3,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checks/progress/judges.h"
+#include "checks/liveness/judges.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
-#include "tests/checks/progress/plain_graph.h"
+#include "tests/checks/liveness/plain_graph.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {

@@ -1,10 +1,10 @@
-#include "checks/progress/situations.h"
+#include "checks/liveness/situations.h"
 
 #include <algorithm>
 #include <mutex>
 #include <set>
 
-#include "checks/progress/judges.h"
+#include "checks/liveness/judges.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/learner.h"
 #include "checks/safety/packed_check.h"

@@ -16,9 +16,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/progress/course.h"
-#include "checks/progress/judges.h"
-#include "checks/progress/term_classes.h"
+#include "checks/liveness/course.h"
+#include "checks/liveness/judges.h"
+#include "checks/liveness/term_classes.h"
 #include "checks/safety/learner.h"
 #include "explorer/graph/step_graph.h"
 #include "model/kit/bounds.h"

@@ -16,8 +16,8 @@
 #include <optional>
 #include <vector>
 
-#include "checks/progress/futures.h"
-#include "checks/progress/judges.h"
+#include "checks/liveness/futures.h"
+#include "checks/liveness/judges.h"
 #include "checks/safety/packed_check.h"
 #include "model/reduction/relative_terms.h"
 
