@@ -214,7 +214,7 @@ add_part(models each_case)
 add_part(words each_run)       # reports, traces and files
 
 set(unlisted)
-set(layers model properties explorer traces checks audit)
+set(layers model properties explorer traces checks programs audit)
 foreach(layer ${layers})
   add_subdirectory(${layer})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${layer}/*.cpp)

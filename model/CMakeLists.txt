@@ -8,12 +8,6 @@ target_sources(scrutineer_engine PRIVATE
   reduction/local_steps.cpp reduction/messages.cpp reduction/relative_terms.cpp
   reduction/symmetry.cpp)
 
-target_sources(scrutineer_nodes PRIVATE
-  node/calls.cpp node/child.cpp node/copies.cpp node/first_walks.cpp node/json_text.cpp
-  node/plain_text.cpp node/program.cpp node/row_graph.cpp node/rows.cpp node/rules.cpp
-  node/service.cpp node/spot_checks.cpp node/spot_plan.cpp node/turns.cpp node/view_fields.cpp
-  node/coverage.cpp node/tokens.cpp node/vocabulary.cpp node/wire.cpp)
-
 target_sources(scrutineer_models PRIVATE
   bit_layout.cpp settings.cpp user_text.cpp
   kit/actions.cpp kit/bounds.cpp kit/coming_turns.cpp kit/fields.cpp kit/links.cpp kit/orderly.cpp

@@ -1,8 +1,5 @@
 # The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
 
-target_sources(scrutineer_nodes PRIVATE
-  node/checked_program.cpp node/lease_properties.cpp node/view_properties.cpp)
-
 target_sources(scrutineer_models PRIVATE
   catalogue.cpp liveness.cpp property_choice.cpp ready_premises.cpp
   lua/answers.cpp lua/protocol_file.cpp lua/question_text.cpp lua/questions.cpp

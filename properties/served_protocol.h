@@ -79,7 +79,7 @@ struct ServedProtocol {
   /// The members of the one service that a node program may have.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> service_fields = {};
 
-  /// The user's own code, where the rules are that (`properties/node/checked_program.h`).
+  /// The user's own code, where the rules are that (`programs/checked_program.h`).
   std::shared_ptr<node::CheckedProgram> program = {};
 
   /// States of which one of these is false are not expanded: the user's own constraints.

@@ -14,15 +14,16 @@ namespace scrutineer::tidy {
 
 // A room is a top-level folder's own files, or one of its folders with all that lies below. A file
 // may include its own room and the rooms before it.
-inline constexpr std::array<std::string_view, 59> rooms = {
+inline constexpr std::array<std::string_view, 63> rooms = {
     // clang-format off
     "model", "model/kit", "model/packed", "model/reduction", "model/raft", "model/bully",
-        "model/lua", "model/node",
-    "properties", "properties/raft", "properties/bully", "properties/lua", "properties/node",
+        "model/lua", "programs/wire", "programs/rows", "programs/spot_checks", "programs/rules",
+    "properties", "properties/raft", "properties/bully", "properties/lua",
+        "programs/properties", "programs",
     "explorer/base", "explorer/ranks", "explorer", "explorer/store", "explorer/checkpoint",
         "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks", "explorer/hunt",
     "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/proofs",
-        "traces/formats", "traces/replay", "traces/kit", "traces/raft", "traces/node",
+        "traces/formats", "traces/replay", "traces/kit", "traces/raft", "programs/traces",
     "checks/subject", "checks/safety", "checks/cover", "checks/liveness", "checks/vacuity",
         "checks/protocols", "checks/report", "checks", "checks/suite", "checks/forecast",
         "checks/sweep",

@@ -1,8 +1,5 @@
 # The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
 
-target_sources(scrutineer_nodes PRIVATE
-  node/lease_story.cpp node/recording.cpp)
-
 target_sources(scrutineer_words PRIVATE
   explain/causes.cpp explain/slice.cpp explain/trial.cpp explain/wording.cpp
   formats/diagram/diagram.cpp formats/diagram/stages.cpp formats/diagram/svg.cpp

@@ -13,8 +13,8 @@
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 #include "model/kit/texts.h"
-#include "model/node/plain_text.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
+#include "programs/wire/plain_text.h"
 #include "traces/kit/phrases.h"
 #include "traces/text/amounts.h"
 

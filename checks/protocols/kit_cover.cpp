@@ -8,7 +8,7 @@
 #include "checks/cover/cover_check.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/thresholds.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 
 namespace scrutineer::served {
 namespace {

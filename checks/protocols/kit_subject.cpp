@@ -15,8 +15,8 @@
 #include "checks/vacuity/cuts.h"
 #include "checks/vacuity/vacuity.h"
 #include "explorer/checkpoint/checkpoint.h"
+#include "programs/properties/lease_properties.h"
 #include "properties/lua/questions.h"
-#include "properties/node/lease_properties.h"
 #include "traces/kit/phrases.h"
 
 namespace scrutineer::served {

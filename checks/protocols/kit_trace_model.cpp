@@ -8,9 +8,9 @@
 #include "checks/liveness/judges.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/outlook.h"
+#include "programs/traces/recording.h"
 #include "properties/lua/questions.h"
 #include "traces/json/fields.h"
-#include "traces/node/recording.h"
 #include "traces/replay/trace_file.h"
 
 namespace scrutineer::served {

@@ -12,11 +12,11 @@
 #include "checks/safety/thresholds.h"
 #include "checks/subject/evidence.h"
 #include "checks/vacuity/small_searches.h"
-#include "model/node/coverage.h"
-#include "model/node/spot_checks.h"
 #include "model/user_text.h"
+#include "programs/properties/view_properties.h"
+#include "programs/rows/coverage.h"
+#include "programs/spot_checks/spot_checks.h"
 #include "properties/lua/question_text.h"
-#include "properties/node/view_properties.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::node {

@@ -6,12 +6,12 @@
 
 #include "checks/subject/subject.h"
 #include "explorer/checkpoint/checkpoint.h"
-#include "traces/node/recording.h"
+#include "programs/traces/recording.h"
 
 namespace scrutineer::node {
 
-/// Runs the search, and again whenever a run has brought new words (`model/node/rules.h`). For any
-/// other protocol it runs it once. The states in a checkpoint are of no use to another run.
+/// Runs the search, and again whenever a run has brought new words (`programs/rules/rules.h`). For
+/// any other protocol it runs it once. The states in a checkpoint are of no use to another run.
 template <class Search>
 auto with_all_words(const served::Rulebook& rulebook, const Settings& values, const Search& search,
                     const SearchOptions& options = {}) {

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "model/node/coverage.h"
 #include "model/user_text.h"
+#include "programs/rows/coverage.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {

@@ -128,7 +128,7 @@ struct TableSummary {
   [[nodiscard]] bool is_whole() const { return form == Form::closure && !has_marks; }
 };
 
-/// On what a verdict about a node program rests: see `model/node/program.h`.
+/// On what a verdict about a node program rests: see `programs/rows/program.h`.
 struct CodeSummary {
   std::uint64_t calls = 0;
   std::uint64_t local_states = 0;

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "checks/protocols/kit_subject.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 
 namespace scrutineer::sweep {
 namespace {

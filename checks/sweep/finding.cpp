@@ -8,10 +8,10 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/sweep/faults.h"
-#include "properties/node/view_properties.h"
+#include "programs/properties/view_properties.h"
+#include "programs/traces/recording.h"
 #include "traces/judge.h"
 #include "traces/kit/uses.h"
-#include "traces/node/recording.h"
 
 namespace scrutineer::sweep {
 namespace {

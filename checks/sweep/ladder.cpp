@@ -10,7 +10,7 @@
 #include "checks/sweep/faults.h"
 #include "checks/sweep/searches.h"
 #include "model/user_text.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 
 namespace scrutineer::sweep {
 namespace {

@@ -8,7 +8,7 @@
 #include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/sweep/faults.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::sweep {

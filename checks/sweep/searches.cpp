@@ -9,8 +9,8 @@
 #include "checks/cover/cover_check.h"
 #include "checks/protocols/kit_subject.h"
 #include "model/user_text.h"
-#include "properties/node/checked_program.h"
-#include "properties/node/view_properties.h"
+#include "programs/checked_program.h"
+#include "programs/properties/view_properties.h"
 #include "properties/ready_premises.h"
 
 namespace scrutineer::sweep {

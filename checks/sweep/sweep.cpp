@@ -8,7 +8,7 @@
 #include "checks/check.h"
 #include "checks/sweep/margins.h"
 #include "checks/sweep/verdict.h"
-#include "properties/node/view_properties.h"
+#include "programs/properties/view_properties.h"
 
 namespace scrutineer::sweep {
 namespace {

@@ -16,8 +16,8 @@
 #include "cli/system/errors.h"
 #include "model/lua/prelude.h"
 #include "model/user_text.h"
-#include "properties/node/checked_program.h"
-#include "properties/node/view_properties.h"
+#include "programs/checked_program.h"
+#include "programs/properties/view_properties.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::cli {

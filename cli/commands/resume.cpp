@@ -14,7 +14,7 @@
 #include "cli/options/search.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
-#include "traces/node/recording.h"
+#include "programs/traces/recording.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -23,7 +23,7 @@
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "model/user_text.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {

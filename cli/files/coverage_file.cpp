@@ -9,7 +9,7 @@
 #include "cli/files/output.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 
 namespace scrutineer::cli {
 

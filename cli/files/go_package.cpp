@@ -13,8 +13,8 @@
 #include "cli/files/templates.h"
 #include "cli/system/errors.h"
 #include "model/kit/fields.h"
-#include "model/node/child.h"
 #include "model/user_text.h"
+#include "programs/wire/child.h"
 
 namespace scrutineer::cli {
 namespace {

@@ -15,7 +15,7 @@
 #include "cli/files/output.h"
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
-#include "traces/node/recording.h"
+#include "programs/traces/recording.h"
 
 namespace scrutineer::cli {
 namespace {

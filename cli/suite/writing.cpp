@@ -11,7 +11,7 @@
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
 
 namespace scrutineer::cli {
 namespace {

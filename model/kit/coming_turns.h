@@ -1,7 +1,7 @@
 // Turns that a search announces before it asks for them.
 //
 // A node program answers many calls in one local state much faster than the same calls one by one
-// (`model/node/program.h`). Searches meet them in another order, so they collect them first.
+// (`programs/rows/program.h`). Searches meet them in another order, so they collect them first.
 #pragma once
 
 #include <cstddef>

@@ -8,9 +8,9 @@
 
 #include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
-#include "model/node/spot_checks.h"
-#include "model/node/spot_plan.h"
-#include "properties/node/checked_program.h"
+#include "programs/checked_program.h"
+#include "programs/spot_checks/spot_checks.h"
+#include "programs/spot_checks/spot_plan.h"
 #include "tests/cli/node_run.h"
 #include "tests/sizes.h"
 

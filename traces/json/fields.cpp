@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "model/node/wire.h"
+#include "programs/wire/wire.h"
 
 namespace scrutineer {
 

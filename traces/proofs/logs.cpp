@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/node/wire.h"
+#include "programs/wire/wire.h"
 #include "properties/ready_premises.h"
 #include "traces/proofs/elections.h"
 #include "traces/text/amounts.h"

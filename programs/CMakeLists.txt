@@ -1,0 +1,11 @@
+# The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
+
+target_sources(scrutineer_nodes PRIVATE
+  checked_program.cpp
+  properties/lease_properties.cpp properties/view_properties.cpp
+  rows/coverage.cpp rows/program.cpp rows/rows.cpp rows/tokens.cpp
+  rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp rules/turns.cpp
+  rules/view_fields.cpp rules/vocabulary.cpp
+  spot_checks/row_graph.cpp spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp
+  traces/lease_story.cpp traces/recording.cpp
+  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/plain_text.cpp wire/wire.cpp)

@@ -1,0 +1,414 @@
+#include "programs/checked_program.h"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "programs/properties/lease_properties.h"
+#include "programs/properties/view_properties.h"
+#include "programs/spot_checks/spot_checks.h"
+#include "properties/ready_premises.h"
+
+namespace scrutineer::node {
+namespace {
+
+using nlohmann::json;
+
+constexpr kit::Surroundings surroundings{true, false};
+
+std::string setting_text(const json& value) {
+  return printable(value.is_string() ? value.get<std::string>() : text_of_json(value));
+}
+
+constexpr std::string_view local_tokens = "local_tokens";
+
+std::string hello_with(int servers, const json& settings, std::string_view more = "") {
+  json names = json::array();
+  for (ServerId i = 1; i <= servers; ++i) names.push_back(fmt::format("n{}", i));
+  return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}{}}})",
+                     text_of_json(names), text_of_json(settings), more);
+}
+
+std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> fields) {
+  std::vector<kit::FieldPlace> shown;
+  std::ranges::remove_copy_if(fields, std::back_inserter(shown), &kit::FieldPlace::is_hidden);
+  return shown;
+}
+
+// All settings that change the rules, but max_term.
+std::string family_key(const Settings& values) {
+  std::string key;
+  for (const Setting& row : values.table()) {
+    const bool is_idle =
+        row.key == "max_term" || row.is_effort || (row.is_optional && values.get(row) == row.usual);
+    if (!is_idle) key += fmt::format("{}={} ", row.key, values.get(row));
+  }
+  return key;
+}
+
+}  // namespace
+
+CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
+                               const std::set<std::string>& keys)
+    : copies_(std::move(copies)), greeting_(std::move(greeting)) {
+  const json hello = object_in(greeting_);
+  const auto text_in = [&](const char* name, const char* usual) {
+    const bool is_there =
+        hello.contains(name) && hello[name].is_string() && hello[name] != json("");
+    return kept(printable(is_there ? hello[name].get<std::string>() : usual));
+  };
+  described_.name = text_in("name", "node");
+  described_.sentence = text_in("sentence", "a node program");
+  environment_ = Environment::of(hello);
+  reports_pauses_ = hello.value("reports_pauses", json()) == true;
+  has_events_ = hello.value("events", json()) == true;
+  for (const char* format : {"go", "lcov"}) {
+    if (hello.value("coverage", json()) == format) coverage_ = format;
+  }
+  if (hello.value("edition", json()).is_number_unsigned()) edition_ = hello["edition"];
+  // Traces of release de478f2 may have any value under this name.
+  if (is_live() || hello.value("hides", json()).is_array()) {
+    for (std::string& name : texts_in(hello, "hides")) hidden_.insert(std::move(name));
+  }
+  std::set<std::string> all = keys;
+  try {
+    read_settings(hello);
+    const json usual = hello.value("usual", json());
+    if (!usual.is_null() && !usual.is_object()) throw std::invalid_argument("usual is no object");
+    for (const auto& [key, value] : usual.items()) {
+      described_.usual.settings.emplace_back(kept(key), kept(setting_text(value)));
+      all.insert(key);
+    }
+  } catch (const std::exception& error) {
+    throw kit::ProgramFault(fmt::format(
+        R"(the node program's answer to hello is wrong: {}; accepted: "settings": {{NAME: )"
+        R"({{"default": ..., "min": ..., "max": ..., "choices": [...]}}}}, )"
+        R"("usual": {{KEY: VALUE}})",
+        printable(error.what())));
+  }
+  add_rows(all);
+}
+
+void CheckedProgram::read_settings(const json& hello) {
+  const json all = hello.value("settings", json());
+  for (const auto& [key, own] : all.items()) {
+    if (!own.is_object() || !own.contains("default") || identifier_of(key) != key) {
+      throw std::invalid_argument(
+          fmt::format("the setting '{}' needs a plain name and a default", key));
+    }
+    const json& usual = own["default"];
+    Setting& row = described_.settings.emplace_back(
+        integer_setting(kept(key), own.value("min", 0), own.value("max", 1'000'000), 0,
+                        kept(printable(own.value("sentence", "a setting of the node program")))));
+    if (usual.is_string()) {
+      if (!own.contains("choices")) {
+        throw std::invalid_argument(
+            fmt::format("the setting '{}' is a text, so it needs its choices", key));
+      }
+      row.type = SettingType::choice;
+      for (const std::string word : own.at("choices")) {
+        choices_[row.choices.emplace_back(kept(printable(word)))] = word;
+      }
+    }
+    if (usual.is_boolean()) row.type = SettingType::boolean;
+    if (row.type != SettingType::integer) {
+      row.min = 0;
+      row.max = usual.is_boolean() ? 1 : static_cast<int>(row.choices.size()) - 1;
+    }
+    row.usual = value_of_text(row, setting_text(usual));
+    if (!own.contains("for_progress")) continue;
+    for_progress_[row.key] = value_of_text(row, setting_text(own["for_progress"]));
+  }
+  declared_ = described_.settings.size();
+}
+
+void CheckedProgram::add_rows(const std::set<std::string>& keys) {
+  std::vector<Setting>& rows = described_.settings;
+  rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
+  // A program that is older than one of these may have a setting of its own by that name.
+  const auto add = [&](const Setting& row) {
+    if (std::ranges::count(rows, row.key, &Setting::key) == 0) rows.push_back(row);
+  };
+  for (const kit::Detour one : kit::detours) {
+    const std::string_view budget = kit::detour_texts[one].budget;
+    if (has_events_ || one == kit::Detour::delay) add(kit::event_setting(budget));
+  }
+  if (has_events_) add(kit::event_setting(kit::signal_budget));
+  if (has_events_ && environment_.has_service()) {
+    add({local_tokens,
+         SettingType::boolean,
+         0,
+         1,
+         {},
+         "a new token differs only from the ones that its own node holds, which is quicker"});
+    for_progress_[local_tokens] = 1;  // these searches need tables
+  }
+  add(spot_checks_setting());
+  for (const std::string& key : keys) {
+    if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));
+    if (!key.starts_with(leave_out_prefix)) continue;
+    rows.push_back({kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
+  }
+  for (Setting& row : std::span(rows).subspan(declared_)) row.is_optional = true;
+  std::ranges::move(CallBounds::rows(environment_), std::back_inserter(rows));
+}
+
+std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Copies>& copies,
+                                                        const std::set<std::string>& keys) {
+  if (copies->first_greeting.empty()) {
+    auto process = std::make_unique<Process>(copies->command);
+    copies->first_greeting =
+        copies->greet(*process, hello_with(3, json::object()), copies->last_moment());
+    copies->give_back(std::move(process));
+  }
+  return std::make_shared<CheckedProgram>(copies, copies->first_greeting, keys);
+}
+
+ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& program) {
+  ServedProtocol served = program->described_;
+  served.program = program;
+  served.surroundings = surroundings;
+  served.history = "elected";
+  served.ready_members = all_ready_members;
+  served.property_texts = listed_view_properties(program->environment_.has_service());
+  served.rules = [program](const Settings& values, std::span<const std::string_view> asked,
+                           unsigned) {
+    return program->rules(values, program->environment_.has_service() &&
+                                      std::ranges::any_of(asked, asks_for_handover));
+  };
+  served.properties = [program](const kit::Extent& extent) {
+    return view_properties(program->rules_of(extent));
+  };
+  served.witnesses = [program](const Settings&, const kit::Extent& extent) {
+    return view_witnesses(program->rules_of(extent));
+  };
+  served.node_fields = [program](const kit::Extent& extent) {
+    return shown_fields(program->rules_of(extent)->node_fields());
+  };
+  if (program->environment_.has_service()) {
+    served.service_names = {program->environment_.service};
+    served.service_fields = [program](const kit::Extent& extent) {
+      return shown_fields(program->rules_of(extent)->services()[0].fields);
+    };
+  }
+  served.is_default = [program](const Settings& values, std::string_view name) {
+    return is_default_property(program->rules(values)->words(), values, name);
+  };
+  served.other_actions = [program] {
+    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out", "view",
+                                      "bound",      "tick",       "renewal"};
+    for (const Setting& row : program->described_.settings) {
+      if (kit::is_event_setting(row) && row.key != "max_delays") names.emplace_back(row.key);
+    }
+    const std::lock_guard lock(program->mutex_);
+    for (const auto& [parts, rules] : program->by_parts_) {
+      for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
+    }
+    return names;
+  };
+  served.require_consistent = [program](const Settings& values) {
+    program->require_sensible(values);
+  };
+  served.require_available = [program](const PropertyChoice& choice, const Settings& values) {
+    require_in_view(*program->rules(values), choice);
+  };
+  return served;
+}
+
+void CheckedProgram::require_sensible(const Settings& values) {
+  if (kit::has_relative_terms(values)) {
+    throw SettingError("terms",
+                       "terms cannot be relative for a node program, since nobody knows where its "
+                       "state keeps them; accepted: bounded terms, up to max_term");
+  }
+  const Vocabulary& words = rules(values)->words();
+  std::vector<std::string_view> names;
+  for (const auto& [name, points] : words.inputs) names.push_back(name);
+  // A budget for an input that walks have missed does no harm, unless its name is a slip.
+  for (const auto& [name, most] : kit::bounds_of(values).max_inputs) {
+    const auto is_usual = [&, &name = name](const auto& one) {
+      return one.first.ends_with("." + name);
+    };
+    if (words.inputs.contains(name) || !kit::budget_key(name).starts_with(kit::budget_prefix) ||
+        nearest_name(name, names).empty() ||
+        std::ranges::any_of(described_.usual.settings, is_usual)) {
+      continue;
+    }
+    throw SettingError(fmt::format("{}{}", kit::budget_prefix, name),
+                       fmt::format("the node program offers no input '{}'{}; accepted: {}", name,
+                                   did_you_mean(name, names),
+                                   printable(fmt::format("{}", fmt::join(names, ", ")))));
+  }
+}
+
+void CheckedProgram::fit_to_progress(Settings& values) const {
+  for (const auto& [key, value] : for_progress_)
+    values.set(setting_named(values.table(), key), value);
+}
+
+std::string CheckedProgram::hello_for(const Settings& values) const {
+  json own = json::object();
+  for (const Setting& row : own_settings()) {
+    const int value = values[row.key];
+    json& told = own[std::string(row.key)] = value;
+    if (row.type == SettingType::boolean) told = value != 0;
+    if (row.type == SettingType::choice) told = choices_.at(row.choices[at(value)]);
+  }
+  return hello_with(values["servers"], own,
+                    is_of_other_edition_ ? fmt::format(R"(,"edition":{})", edition_) : "");
+}
+
+// A trace that continues the recorded one has to name that edition too.
+void CheckedProgram::draw_as(const CheckedProgram& recorded) {
+  if (recorded.edition_ == edition_) return;
+  edition_ = recorded.edition_;
+  is_of_other_edition_ = true;
+  json greeting = object_in(greeting_);
+  greeting["edition"] = edition_;
+  greeting_ = text_of_json(greeting);
+}
+
+const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  Dialect dialect = dialect_for(values["servers"]);
+  for (const Setting& row : values.table()) {
+    if (!row.key.starts_with(leave_out_prefix) || values.get(row) == 0) continue;
+    dialect.left_out.emplace(row.key.substr(leave_out_prefix.size()));
+  }
+  const std::string hello = hello_for(values);
+  std::shared_ptr<Program>& program = programs_[fmt::format("{}{}", hello, dialect.left_out)];
+  if (program == nullptr) {
+    program = is_live() ? std::make_shared<Program>(copies_, hello, dialect) : recorded_;
+  }
+  return program;
+}
+
+std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family,
+                                                        bool keeps_leaders) {
+  StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"],
+                    CallBounds::of(values, environment_), keeps_leaders};
+  bounds.has_local_tokens = for_progress_.contains(local_tokens) && values[local_tokens] != 0;
+  const Program::FirstCalls limited(*program_for(values));
+  auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed,
+                                            family.words, kit::hash_of_text(family_key(values)));
+  family.words = made->words();
+  return by_parts_[made->extent().parts] = made;
+}
+
+std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool keeps_leaders) {
+  const std::lock_guard lock(mutex_);
+  Family& family = families_[family_key(values)];
+  const int terms = values["max_term"];
+  const std::pair key(terms, keeps_leaders);
+  // Only the first of a family walks: later ones must keep its words, or states would not fit both.
+  while (family.rules[key] == nullptr) {
+    if (!is_live()) family.words = recorded_words_;
+    const auto made = family.rules[key] = make_rules(values, family, keeps_leaders);
+    if (!is_live() || !family.growth.empty()) break;
+    const Growth growth = walk(made, values, family);
+    if (!learn_words(values)) family.growth[terms] = growth;
+  }
+  return family.rules[key];
+}
+
+// The search tells of a fault or a limit, so that only its own run of a suite fails. It may not
+// meet the program's chance again, so a refusal is kept for it.
+Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
+                            Family& family) {
+  const Program::FirstCalls limited(rules->program());
+  Growth growth;
+  try {
+    (void)kit::fault_in([&] {
+      growth = walk_around({rules, kit::bounds_of(values)}, values["max_entries"] != no_bound);
+    });
+  } catch (const kit::ProgramFault& fault) {
+    if (family.refusal.empty()) family.refusal = fault.what();
+  } catch (const kit::OutOfTime&) {
+  } catch (const std::bad_alloc&) {
+  }
+  return growth;
+}
+
+void CheckedProgram::require_unrefused(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  (void)rules(values);
+  const std::string& refusal = families_[family_key(values)].refusal;
+  if (!refusal.empty()) throw kit::ProgramFault(refusal);
+}
+
+bool CheckedProgram::lacks_words(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  Family& family = families_[family_key(values)];
+  const std::lock_guard needing(family.needed->mutex);
+  return family.needed->words != family.words;
+}
+
+bool CheckedProgram::learn_words(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  if (!lacks_words(values)) return false;
+  Family& family = families_[family_key(values)];
+  const std::lock_guard needing(family.needed->mutex);
+  family.words = family.needed->words;
+  family.rules.clear();
+  return true;
+}
+
+Growth CheckedProgram::growth(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  const auto made = rules(values);
+  Family& family = families_[family_key(values)];
+  const auto [place, is_new] = family.growth.try_emplace(values["max_term"]);
+  if (is_new) place->second = walk(made, values, family);
+  return place->second;
+}
+
+// Each leader may add an entry of its own, and a client gets one more.
+std::optional<int> CheckedProgram::needed_entries(const Settings& values) {
+  if (!is_live() || !growth(values).is_of_log) return std::nullopt;
+  return std::min(first_state(values).entries + values["max_term"] + 1, 255);
+}
+
+CheckedProgram::FirstState CheckedProgram::first_state(const Settings& values) {
+  FirstState first;
+  Program& program = *program_for(values);
+  const Program::FirstCalls limited(program);
+  for (ServerId i = 1; i <= values["servers"]; ++i) {
+    const Answer& start = *program.row(nullptr, {Request::Kind::start, i})->answer;
+    const std::uint64_t entries =
+        std::min(start.log_start + log_of(start.log).size(), term_limit / 2);
+    first.term = std::max(first.term, static_cast<int>(start.term));
+    first.entries = std::max(first.entries, static_cast<int>(entries));
+  }
+  return first;
+}
+
+std::shared_ptr<const Rules> CheckedProgram::rules_of(const kit::Extent& extent) {
+  const std::lock_guard lock(mutex_);
+  return by_parts_.at(extent.parts);
+}
+
+Run CheckedProgram::confirmed(const Rules& rules, Run run) {
+  const auto is_same = [](const Exchange& one, const Exchange& other) {
+    return one.step == other.step && one.server == other.server && one.request == other.request;
+  };
+  const std::lock_guard lock(mutex_);
+  for (const auto& [program, known] : runs_) {
+    if (program == &rules.program() && std::ranges::equal(run, known, is_same)) return known;
+  }
+  if (!is_live()) return run;
+  rules.program().confirm(run);
+  return runs_.emplace_back(&rules.program(), std::move(run)).second;
+}
+
+void CheckedProgram::keep(std::shared_ptr<Program> program, Vocabulary words, Run run) {
+  runs_.emplace_back(program.get(), std::move(run));
+  recorded_ = std::move(program);
+  recorded_words_ = std::move(words);
+}
+
+}  // namespace scrutineer::node

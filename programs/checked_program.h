@@ -1,0 +1,140 @@
+// A node program, ready for the commands: its settings, and its rules under any values of them.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "programs/rules/first_walks.h"
+#include "programs/rules/rules.h"
+#include "properties/served_protocol.h"
+
+namespace scrutineer::node {
+
+inline constexpr std::string_view leave_out_prefix = "leave_out.";
+
+/// The requests of a run with their answers, in the order of its steps.
+using Run = std::vector<Exchange>;
+
+/// Any thread. Its functions throw kit::ProgramFault.
+class CheckedProgram {
+ public:
+  /// `copies`: null for a program that `keep` tells all it knows. `greeting`: its answer to hello.
+  /// `keys`: the settings that the user names; budgets and members to leave out need a row each.
+  CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
+                 const std::set<std::string>& keys);
+  /// Starts the program to ask for its greeting.
+  [[nodiscard]] static std::shared_ptr<CheckedProgram> started(
+      const std::shared_ptr<Copies>& copies, const std::set<std::string>& keys);
+
+  [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
+  /// REQUIRES: is_live().
+  [[nodiscard]] const Command& command() const { return copies_->command; }
+  [[nodiscard]] const std::string& greeting() const { return greeting_; }
+  [[nodiscard]] const Environment& environment() const { return environment_; }
+  /// The members of bodies that traces do not show.
+  [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
+  /// Whether a step without `pause` is known to need none.
+  [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
+  /// Whether its answers say which blocks of the user's code have run.
+  [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
+  /// How its answers are read, if no member is left out.
+  [[nodiscard]] Dialect dialect_for(int servers) const {
+    return {servers, {}, !is_live(), environment_, has_events_, coverage_};
+  }
+  /// Asks the program to draw its random numbers as it did for a trace. REQUIRES: no search has
+  /// begun.
+  void draw_as(const CheckedProgram& recorded);
+  /// What is returned keeps `program` alive.
+  [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
+
+  /// Throws kit::RuleFault for a program that cannot even start under these settings.
+  [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values,
+                                                   bool keeps_leaders = false);
+  /// Whether steps have needed words that the rules under these settings lack.
+  [[nodiscard]] bool lacks_words(const Settings& values);
+  /// Takes in the words that steps have needed under these settings. Returns whether there are any.
+  bool learn_words(const Settings& values);
+  /// Throws what the walks under these settings have found wrong with the program.
+  void require_unrefused(const Settings& values);
+  /// Says what has no end in the local states under these settings, if a walk has seen that.
+  [[nodiscard]] Growth growth(const Settings& values);
+  /// Returns a max_entries for a log that has no end under these settings.
+  [[nodiscard]] std::optional<int> needed_entries(const Settings& values);
+  /// The greatest term and the longest log with which any node starts.
+  struct FirstState {
+    int term = 0;
+    int entries = 0;
+  };
+  [[nodiscard]] FirstState first_state(const Settings& values);
+  /// The settings that the program itself has declared.
+  [[nodiscard]] std::span<const Setting> own_settings() const {
+    return std::span(described_.settings).first(declared_);
+  }
+  /// Switches off what the program does only because it keeps safety.
+  void fit_to_progress(Settings& values) const;
+  [[nodiscard]] std::string hello_for(const Settings& values) const;
+  [[nodiscard]] const std::shared_ptr<Program>& program_for(const Settings& values);
+
+  /// Returns the run with the logs of its steps. A live program plays it in new processes, once,
+  /// and has to answer as in its rows.
+  [[nodiscard]] Run confirmed(const Rules& rules, Run run);
+  /// Takes in what a trace file has recorded. The answers of the run are those of `program`.
+  void keep(std::shared_ptr<Program> program, Vocabulary words, Run run);
+
+ private:
+  // What configurations share that differ in max_term alone, so that a state fits them all.
+  struct Family {
+    std::shared_ptr<NeededWords> needed = std::make_shared<NeededWords>();
+    Vocabulary words = {};  // of the rules
+    std::map<std::pair<int, bool>, std::shared_ptr<const Rules>> rules =
+        {};  // by max_term, and leaders
+    std::map<int, Growth> growth = {};
+    std::string refusal = {};
+  };
+
+  void read_settings(const nlohmann::json& hello);
+  void add_rows(const std::set<std::string>& keys);
+  [[nodiscard]] std::string_view kept(std::string text) {
+    return texts_.emplace_back(std::move(text));
+  }
+  [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family,
+                                                        bool keeps_leaders);
+  [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
+  [[nodiscard]] static Growth walk(const std::shared_ptr<const Rules>& rules,
+                                   const Settings& values, Family& family);
+  void require_sensible(const Settings& values);
+
+  std::shared_ptr<Copies> copies_;
+  std::string greeting_;
+  Environment environment_;
+  std::set<std::string> hidden_;
+  bool reports_pauses_ = false;
+  bool has_events_ = false;
+  std::string coverage_;
+  int edition_ = 1;
+  bool is_of_other_edition_ = false;              // than the program's own
+  std::map<std::string_view, int> for_progress_;  // by setting
+  std::deque<std::string> texts_;
+  ServedProtocol described_;
+  std::map<std::string_view, std::string> choices_;  // by their printable forms
+  std::size_t declared_ = 0;  // the first of its settings, which the program gets to know
+
+  std::recursive_mutex mutex_;
+  std::map<std::string, std::shared_ptr<Program>> programs_;  // by hello and what is left out
+  std::map<std::string, Family> families_;
+  std::map<unsigned, std::shared_ptr<const Rules>> by_parts_;
+  std::shared_ptr<Program> recorded_;
+  Vocabulary recorded_words_;
+  std::vector<std::pair<const Program*, Run>> runs_;
+};
+
+}  // namespace scrutineer::node

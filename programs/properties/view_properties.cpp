@@ -1,0 +1,395 @@
+#include "programs/properties/view_properties.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "model/raft/world_view.h"
+#include "model/user_text.h"
+#include "programs/properties/lease_properties.h"
+#include "properties/raft/property_list.h"
+#include "properties/ready_premises.h"
+
+namespace scrutineer::node {
+namespace {
+
+using kit::Cluster;
+using ClusterProperty = Property<Cluster>;
+
+// The logs of one state.
+class Logs {
+ public:
+  struct Decided {
+    std::uint64_t entry, index, by;
+  };
+
+  Logs(const Rules& rules, const Cluster& state) : rules_(rules), state_(state) {
+    for (const kit::Value mark : state.marks) {
+      const auto numbers = kit::numbers_in(rules.mark_fields(), mark);
+      decided.push_back({numbers[0], numbers[1], numbers[2]});
+    }
+  }
+
+  [[nodiscard]] std::uint64_t number(ServerId i, std::string_view member) const {
+    return rules_.member(member)->number_in(state_.node[at(i)]);
+  }
+  [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const {
+    return log_of(number(i, "log"), rules_.words().is_literal);
+  }
+  [[nodiscard]] std::uint64_t commit(ServerId i) const { return count_in(i, "commit"); }
+  /// How many entries a snapshot has replaced, and how many there are with those.
+  [[nodiscard]] std::uint64_t start(ServerId i) const {
+    return compacts_ ? count_in(i, "log_start") : 0;
+  }
+  [[nodiscard]] std::uint64_t length(ServerId i) const { return start(i) + log(i).size(); }
+  [[nodiscard]] bool leads(ServerId i) const { return rules_.leads(state_.node[at(i)]); }
+  [[nodiscard]] bool is_up(ServerId i) const { return rules_.is_up(state_.node[at(i)]); }
+  /// A snapshot stands for the decided entries that it has replaced.
+  [[nodiscard]] bool has(ServerId i, const Decided& one) const {
+    const std::uint64_t first = start(i);
+    if (one.index <= first) return true;
+    const std::vector<LogEntry>& entries = log(i);
+    return one.index - first <= entries.size() && entries[one.index - first - 1].entry == one.entry;
+  }
+  [[nodiscard]] int count(const auto& is_so) const {
+    int all = 0;
+    for (ServerId i = 1; i <= rules_.servers(); ++i) all += is_so(i) ? 1 : 0;
+    return all;
+  }
+  [[nodiscard]] int servers() const { return rules_.servers(); }
+
+  std::vector<Decided> decided;
+
+ private:
+  [[nodiscard]] std::uint64_t count_in(ServerId i, std::string_view member) const {
+    return static_cast<std::uint64_t>(
+        scrutineer::count_in(rules_.member(member), state_.node[at(i)]));
+  }
+
+  const Rules& rules_;
+  const Cluster& state_;
+  bool compacts_ = rules_.words().compacts();
+};
+
+// The entries of two logs from the first index on that neither has compacted.
+using Entries = std::span<const LogEntry>;
+std::pair<Entries, Entries> side_by_side(const Logs& one, ServerId i, const Logs& other,
+                                         ServerId j) {
+  const std::uint64_t first = std::max(one.start(i), other.start(j));
+  const auto rest = [&](const Logs& all, ServerId k) {
+    const Entries log = all.log(k);
+    return log.subspan(std::min<std::uint64_t>(first - all.start(k), log.size()));
+  };
+  return {rest(one, i), rest(other, j)};
+}
+
+bool do_logs_match(const Logs& all) {
+  const auto differ = [&](ServerId i, ServerId j) {
+    const auto [one, other] = side_by_side(all, i, all, j);
+    bool has_differed = false;
+    for (std::size_t k = 0; k < std::min(one.size(), other.size()); ++k) {
+      has_differed = has_differed || one[k] != other[k];
+      if (has_differed && one[k].term == other[k].term) return true;
+    }
+    return false;
+  };
+  return 0 == all.count([&](ServerId i) {
+    return all.count([&](ServerId j) { return i < j && differ(i, j); }) > 0;
+  });
+}
+
+bool are_leaders_complete(const Logs& all) {
+  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
+    return 0 == all.count([&](ServerId i) {
+      return all.leads(i) && one.by < all.number(i, "term") && !all.has(i, one);
+    });
+  });
+}
+
+bool is_data_the_same(const Logs& all) {
+  std::uint64_t last_decided = 0;
+  for (const Logs::Decided& one : all.decided) last_decided = std::max(last_decided, one.index);
+  // A snapshot applies its entries. A node that restarts may have forgotten its commit.
+  const auto is_early = [&](ServerId i) {
+    return all.start(i) > last_decided && all.start(i) > all.commit(i);
+  };
+  if (all.count(is_early) > 0) return false;
+  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
+    const auto conflicts = [&](const Logs::Decided& other) {
+      return other.index == one.index && other.entry != one.entry;
+    };
+    return std::ranges::none_of(all.decided, conflicts) && 0 == all.count([&](ServerId i) {
+      return one.index <= all.commit(i) && !all.has(i, one);
+    });
+  });
+}
+
+bool does_committed_stay(const Logs& all) {
+  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
+    return all.count([&](ServerId i) { return all.has(i, one); }) > all.servers() / 2;
+  });
+}
+
+// A crash may take entries that a leader has not stored yet.
+bool do_leaders_only_append(const Logs& before, const Logs& after) {
+  return 0 == before.count([&](ServerId i) {
+    if (!before.leads(i) || !after.is_up(i)) return false;
+    if (before.number(i, "term") != after.number(i, "term")) return false;
+    const auto [old, now] = side_by_side(before, i, after, i);
+    return after.length(i) < before.length(i) || std::ranges::mismatch(old, now).in1 != old.end();
+  });
+}
+
+bool do_commits_stay(const Logs& before, const Logs& after) {
+  return 0 == before.count(
+                  [&](ServerId i) { return after.is_up(i) && after.commit(i) < before.commit(i); });
+}
+
+struct Offered {
+  std::string_view name;
+  bool is_default = false;
+  bool counts_majority = false;
+  bool (*holds)(const Logs&) = nullptr;
+  bool (*holds_on_step)(const Logs&, const Logs&) = nullptr;
+};
+
+// The first reachable one that is no default is the usual goal of `possible`.
+const std::vector<Offered> offered = {
+    {no_panic, true},
+    {"election_safety", true},
+    {"single_leader"},
+    {"leader_has_quorum", false, true},
+    {"term_monotonic", true},
+    {"vote_once", true},
+    {"leader_elected", true},
+    {"two_leaders_at_most"},
+    {"leader_followed", false, true},
+    {"log_matching", true, false, do_logs_match},
+    {"leader_completeness", true, false, are_leaders_complete},
+    {"state_machine_safety", true, false, is_data_the_same},
+    {"committed_stays", true, true, does_committed_stay},
+    {"leader_append_only", true, false, nullptr, do_leaders_only_append},
+    {"commit_monotonic", true, false, nullptr, do_commits_stay},
+    {"entry_decided", false, false, [](const Logs& all) { return !all.decided.empty(); }}};
+
+// Null for a question of the user's.
+const raft::PropertyText* text_named(std::string_view name) {
+  static const std::vector<raft::PropertyText> own = {
+      {.name = no_panic,
+       .sentence = "no node panics, ends or hangs",
+       .source = "the node program's own assertions",
+       .reads = {"panic"}},
+      {.name = "commit_monotonic",
+       .kind = PropertyKind::step_invariant,
+       .sentence = "a commit index falls only at a crash",
+       .source = "Raft paper, Figure 2",
+       .reads = {"commit", "up"}}};
+  for (const auto list : {std::span(own), raft::property_texts(), raft::witness_texts()}) {
+    const auto found = std::ranges::find(list, name, &raft::PropertyText::name);
+    if (found != list.end()) return &*found;
+  }
+  return nullptr;
+}
+
+// Raft's functions take a server that is down for a follower.
+std::shared_ptr<const raft::WorldView::Reader> reader_of(
+    const std::shared_ptr<const Rules>& rules) {
+  const auto server_in = [rules](kit::Value node) {
+    const auto number = [&](std::string_view name) {
+      const kit::FieldPlace* const field = rules->member(name);
+      const std::uint64_t value = field == nullptr ? 0 : field->number_in(node);
+      return static_cast<std::uint8_t>(std::min<std::uint64_t>(value, 255));
+    };
+    return raft::Server{rules->leads(node) ? raft::Role::leader : raft::Role::follower,
+                        number("term"),
+                        number("voted_for"),
+                        {},
+                        rules->is_up(node)};
+  };
+  // The record of term 0, if there is one, looks like that of a term beyond the last.
+  const int terms = std::max(rules->extent().terms, static_cast<int>(rules->records()));
+  return std::make_shared<const raft::WorldView::Reader>(
+      raft::Settings{}, kit::Extent{rules->servers(), terms}, server_in);
+}
+
+// Without rules it has no function.
+ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Rules>& rules) {
+  raft::PropertyText const& text = *text_named(one.name);
+  const bool is_own = one.holds != nullptr || one.holds_on_step != nullptr || one.name == no_panic;
+  ClusterProperty property = raft::property_of(text, rules && !is_own ? reader_of(rules) : nullptr);
+  if (property.holds_on_step || one.holds_on_step != nullptr) property.reads.emplace_back("up");
+  property.judges_nodes_alone = property.kind == PropertyKind::step_invariant;
+  if (rules == nullptr) return property;
+  if (rules->words().compacts() && std::ranges::count(property.reads, "log") > 0) {
+    property.reads.emplace_back("log_start");
+  }
+  if (one.holds != nullptr) {
+    property.holds = [rules, one](const Cluster& state) { return one.holds({*rules, state}); };
+  } else if (one.holds_on_step != nullptr) {
+    property.holds_on_step = [rules, one](const Cluster& before, const Cluster& after) {
+      return one.holds_on_step({*rules, before}, {*rules, after});
+    };
+  } else if (is_own) {
+    property.holds = [rules](const Cluster& state) {
+      return std::ranges::none_of(state.node,
+                                  [&](kit::Value node) { return rules->has_panicked(node); });
+    };
+  }
+  return property;
+}
+
+void add_witnesses(const std::shared_ptr<const Rules>& rules, std::vector<ClusterProperty>& all) {
+  for (const Offered& one : offered) {
+    const std::string_view name = text_named(one.name)->premise;
+    if (name.empty()) continue;
+    ClusterProperty& witness = all.emplace_back(view_property({name}, rules));
+    witness.premise_of = one.name;
+    if (rules == nullptr || obstacle_to(rules->words(), name).empty()) continue;
+    witness.holds = [](const Cluster&) { return true; };
+    witness.reads = {"up"};
+  }
+}
+
+std::vector<ClusterProperty> with_leases(std::vector<ClusterProperty> all,
+                                         const std::shared_ptr<const Rules>& rules,
+                                         bool are_premises) {
+  std::ranges::move(lease_properties(rules, are_premises), std::back_inserter(all));
+  return all;
+}
+
+// Code that keeps a dummy in front of its entries has a commit *index*, and we would read it as a
+// count: one entry too few. Nothing tells the two apart for sure.
+void require_no_dummy(const Rules& rules, std::string_view property) {
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    const Answer& first = *rules.program().row(nullptr, {Request::Kind::start, i})->answer;
+    const std::vector<LogEntry>& log = log_of(first.log);
+    if (rules.words().compacts() && first.log_start > first.commit) {
+      throw UnavailableProperty(fmt::format(
+          "{} cannot be asked of this node program: n{} starts with log_start {} and commit {}; "
+          "accepted: a log_start that counts the entries which a snapshot has replaced, so 0 "
+          "without a snapshot, and a commit that counts them too",
+          property, i, first.log_start, first.commit));
+    }
+    if (log.empty() || log.front().term > 0 || first.commit > 0) continue;
+    throw UnavailableProperty(fmt::format(
+        "{} cannot be asked of this node program: n{} starts with an uncommitted entry of term 0, "
+        "which looks like a dummy at the head of its log; accepted: a view whose log begins at "
+        "index 1, as in log[1:], and whose commit counts the committed entries of that log",
+        property, i));
+  }
+}
+
+}  // namespace
+
+std::vector<ClusterProperty> listed_view_properties(bool has_service) {
+  std::vector<ClusterProperty> all;
+  for (const Offered& one : offered) all.push_back(view_property(one, nullptr));
+  add_witnesses(nullptr, all);
+  if (!has_service) return all;
+  return with_leases(with_leases(std::move(all), nullptr, false), nullptr, true);
+}
+
+std::vector<ClusterProperty> view_properties(const std::shared_ptr<const Rules>& rules) {
+  std::vector<ClusterProperty> all;
+  for (const Offered& one : offered) {
+    if (obstacle_to(rules->words(), one.name).empty()) all.push_back(view_property(one, rules));
+  }
+  return with_leases(std::move(all), rules, false);
+}
+
+std::vector<ClusterProperty> view_witnesses(const std::shared_ptr<const Rules>& rules) {
+  std::vector<ClusterProperty> all;
+  add_witnesses(rules, all);
+  return with_leases(std::move(all), rules, true);
+}
+
+std::string obstacle_to(const Vocabulary& words, std::string_view name) {
+  static const std::map<std::string_view, std::vector<std::string>> made_of = {
+      {"elected", {"role", "term"}},
+      {"decided", {"log", "commit"}},
+      {"up", {}},
+      {"cut", {}},
+      {"panic", {}}};
+  const raft::PropertyText* const text = text_named(name);
+  if (text == nullptr) return lease_obstacle_to(words, name);
+  for (const std::string_view read : text->reads) {
+    const auto parts = made_of.find(read);
+    for (const std::string& member :
+         parts == made_of.end() ? std::vector{std::string(read)} : parts->second) {
+      if (!words.has(member)) return "the view has no " + member;
+    }
+  }
+  const auto one = std::ranges::find(offered, name, &Offered::name);
+  const bool is_off = one != offered.end() && one->counts_majority && words.has("members");
+  return is_off ? "it counts a majority of all servers, and the view has members" : "";
+}
+
+bool is_default_property(const Vocabulary& words, const Settings& values, std::string_view name) {
+  return default_properties(words, values).contains(name);
+}
+
+std::set<std::string_view> default_properties(const Vocabulary& words, const Settings& values) {
+  std::set<std::string_view> names;
+  for (const Offered& one : offered) {
+    if (one.is_default || (one.name == "entry_decided" && values["max_entries"] > 0)) {
+      names.insert(one.name);
+    }
+  }
+  if (words.has_service) names = {no_panic, without_terms, handover, fencing};
+  std::erase_if(names, [&](std::string_view name) { return !obstacle_to(words, name).empty(); });
+  return names;
+}
+
+std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabulary& words) {
+  static const std::map<std::string_view, std::vector<std::string_view>> spellings = {
+      {"role",
+       {"role", "state", "status", "mode", "raftstate", "nodestate", "currentstate", "currentrole",
+        "noderole", "isleader", "leader", "leads", "leading"}},
+      {"term", {"term", "currentterm", "curterm", "currterm", "raftterm", "myterm"}},
+      {"voted_for", {"votedfor", "votefor", "votedforid", "votedto"}},
+      {"log", {"log", "logs", "entries", "logentries", "raftlog"}},
+      {"log_start", {"logstart"}},
+      {"commit",
+       {"commit", "commitindex", "commitidx", "committed", "committedindex", "commitlength",
+        "commitcount", "lastcommitted"}}};
+  std::vector<std::pair<std::string, std::string_view>> all;
+  for (const std::string& member : words.members) {
+    for (const auto& [meant, others] : spellings) {
+      const std::string letters = letters_of(member);
+      const bool is_of_commit =
+          meant == "commit" && words.has("log") &&
+          (letters.find("commit") != std::string::npos || letters.starts_with("decided"));
+      const bool is_near = is_of_commit || std::ranges::count(others, letters) > 0;
+      const bool matters = meant == "role" || !words.has_service;
+      if (is_near && matters && !words.has(std::string(meant))) all.emplace_back(member, meant);
+    }
+  }
+  return all;
+}
+
+std::string roles_text(const Vocabulary& words) {
+  const auto leads = [&](const std::string& role) { return words.leads(role); };
+  return fmt::format(
+      "nobody leads; the roles seen are {}{}", fmt::join(words.roles, ", "),
+      std::ranges::any_of(words.roles, leads) ? "" : R"(, and a leader's role is "leader")");
+}
+
+void require_in_view(const Rules& rules, const PropertyChoice& choice) {
+  std::vector<std::string_view> names = choice.names;
+  for (const LivenessQuestion& one : choice.liveness) names.emplace_back(one.goal);
+  for (const std::string_view name : names) {
+    const std::string why = obstacle_to(rules.words(), name);
+    const raft::PropertyText* const text = text_named(name);
+    if (why.empty() && text != nullptr && std::ranges::count(text->reads, "decided") > 0) {
+      require_no_dummy(rules, name);
+    }
+    if (why.empty()) continue;
+    throw UnavailableProperty(fmt::format(
+        "{} cannot be asked of this node program: {}; accepted: another --property, or a question",
+        name, why));
+  }
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,246 @@
+// What a node program does, as far as it has been asked: one row for each local state and request.
+//
+// Idea: the code cannot copy itself, so we go back to a local state by `start` and the shortest
+// history that we know. Most rows leave the state as it is, and the next row then needs no replay.
+// `ask` guesses which rows are idle, and writes the requests of many calls at once. After a wrong
+// guess it drops the later answers of that chain, and asks again.
+//
+// Only idle rows follow each other, so a history always has the answers of its plain replay. The
+// first replay of a local state compares its last answer: that tests for determinism.
+//
+// A local state is known by a hash of its node, `state` and `disk`; without `state`, by a hash of
+// its history. So it has the same number in every thread, rank and run.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/function_ref.h"
+#include "model/kit/protocol.h"
+#include "programs/rows/rows.h"
+#include "programs/rows/tokens.h"
+#include "programs/wire/copies.h"
+#include "programs/wire/wire.h"
+
+namespace scrutineer::node {
+
+struct SpotLedger;
+
+/// On what a verdict about a node program rests.
+struct Evidence {
+  std::uint64_t calls = 0;         // pairs of a local state and a request that the code was asked
+  std::uint64_t local_states = 0;  // that are up
+  std::uint64_t replays = 0;       // local states whose history was repeated, and compared
+  bool has_state = false;          // else its history is its state, and needs no test
+  bool has_crash_points = false;
+  std::vector<std::string> assumptions = {};
+};
+
+/// One request of a run at one of its nodes, or at its service.
+struct Exchange {
+  std::size_t step = 0;
+  ServerId server = no_server;
+  Request request;
+  bool is_preview = false;      // a start that only shows the view of a node that is down
+  std::size_t crash_point = 0;  // from 1 on: where the node crashes inside this request
+  const Answer* answer = nullptr;
+  std::string log = {};                   // the program's standard error
+  std::string line = {};                  // the request, if its text differs from `request.line()`
+  std::string note = {};                  // lines
+  std::vector<std::string> changes = {};  // of `state` and `disk`, since the node's last answer
+  std::string pause = {};  // why the step needs the node to pause, if the program says so
+
+  [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
+};
+
+/// Returns "start n1; tick 3 times; from n2 {"term":1,"type":"Vote"}".
+[[nodiscard]] std::string history_text(std::span<const Request> requests);
+[[nodiscard]] std::vector<Request> requests_of(const History* history);
+
+/// A program under one `hello`. Any thread. Its functions throw kit::ProgramFault, kit::OutOfTime,
+/// and std::bad_alloc if its answers outgrow their room.
+class Program {
+ public:
+  using Requests = std::vector<Request>;
+
+  /// While it lives, rows and answers may take this much memory. Runs of a suite share a program,
+  /// so the largest room counts.
+  class Room {
+   public:
+    Room(Program& program, std::optional<std::uint64_t> bytes_max);
+    Room(const Room&) = delete;
+    Room& operator=(const Room&) = delete;
+    ~Room();
+
+   private:
+    Program& program_;
+    std::multiset<std::uint64_t>::iterator place_;
+  };
+  /// While it lives, the calls of this thread end with the command's allowance. A search looks at
+  /// its limits between calls, and must not lose a finding to them.
+  class FirstCalls {
+   public:
+    explicit FirstCalls(Program& program);
+    FirstCalls(const FirstCalls&) = delete;
+    FirstCalls& operator=(const FirstCalls&) = delete;
+    ~FirstCalls();
+
+   private:
+    Program& program_;
+    Room room_;
+  };
+
+  /// `copies`: null for a program that knows only what `add` tells it.
+  Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect);
+
+  [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
+  /// Whether the time limit of the command has passed.
+  [[nodiscard]] bool is_late() const {
+    return is_live() && std::chrono::steady_clock::now() > copies_->allowance.deadline;
+  }
+  /// The shortest history of a local state; null if there is none.
+  [[nodiscard]] const History* history_of(std::uint64_t local) const {
+    return rows_.history_of(local);
+  }
+  /// Returns the row of this request if it has been asked; else null.
+  [[nodiscard]] const History* known_row(const History& from, const Request& request) const {
+    return rows_.find(from.local, request);
+  }
+  /// Returns the row of this request; `from` is null for a start. Null if only the code could
+  /// tell, and it is not live.
+  [[nodiscard]] const History* row(const History* from, const Request& request);
+  struct Call {
+    const History* from;
+    Request request;
+    kit::ComingTurn::Guess guess = {};
+  };
+  /// Asks for the rows that are not known yet. It may leave some to `row`. `poll` may throw.
+  void ask(std::vector<Call> calls, FunctionRef<void()> poll);
+  /// Returns how often in a row this input leads from there to another local state, up to `most`
+  /// and while the answers are within the bounds. It keeps no row.
+  [[nodiscard]] std::size_t repetitions(const History& from, const Request& input, std::size_t most,
+                                        FunctionRef<bool(const Answer&)> is_within);
+  /// Takes in an answer that a trace file has recorded.
+  const History* add(const History* from, const Request& request, std::string line);
+  /// Counts hangs, and deaths by the dozen: both cost much time.
+  [[nodiscard]] std::size_t mishaps() const { return 2 * hangs_ + deaths_ / 16; }
+
+  /// Plays the requests of a run in new processes, one for each node, and sets the answers and the
+  /// logs. `prepare` may change a request just before; `goes_on` hears each answer.
+  void play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare,
+            FunctionRef<bool(const Exchange&)> goes_on);
+  /// Plays a run, and refuses the program unless all answers are as in the rows. Sets the notes
+  /// and the changes.
+  void confirm(std::span<Exchange> run);
+
+  /// Returns the line that answers a request which is no step of a node.
+  [[nodiscard]] std::string answer_to(const std::string& request);
+  [[nodiscard]] const TokenFinder& tokens() const { return tokens_; }
+  /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
+  [[nodiscard]] nlohmann::json recorded(const Answer& answer) const;
+
+  /// All rows, by local state and request; so their order is the same in every run.
+  [[nodiscard]] std::vector<const History*> rows() const { return rows_.all(); }
+  [[nodiscard]] kit::CallCounts counts() const { return {rows_.size(), rows_.local_count()}; }
+  [[nodiscard]] std::uint64_t bytes() const { return rows_.bytes() + answers_.bytes(); }
+
+  // ---- for `spot_checks.h`; these keep no answer unless they refuse the program
+
+  using Digest = AnswerStore::Digest;
+  /// Returns the answers to all but the first `replayed` requests.
+  [[nodiscard]] std::vector<Digest> digests(const Requests& requests, std::size_t replayed);
+  /// `other` ends with the request of the row in the row's local state, and got another answer.
+  [[noreturn]] void refuse_state(const History& row, const Requests& other, std::uint64_t effect);
+  /// Whether the program has written the members of the row's body or disk in two orders.
+  [[nodiscard]] bool has_two_orders(const History& row) const {
+    return answers_.spellings_of(row.request.what).size() > 1;
+  }
+  /// Both orders must have one effect. REQUIRES: has_two_orders(row).
+  void require_any_order(const History& row);
+  /// What the spot checks have tried so far; null before the first ones.
+  [[nodiscard]] std::shared_ptr<const SpotLedger> spot_ledger();
+  void keep_spot_ledger(std::shared_ptr<const SpotLedger> ledger);
+
+  [[nodiscard]] Evidence evidence() const;
+  [[nodiscard]] bool has_state() const { return answers_.has_state(); }
+  /// A program that fails at its start has had no chance to give a `state`.
+  [[nodiscard]] bool lacks_state() const { return !has_state() && rows_.local_count() > 0; }
+  /// Whether any answer so far has had a `disk`; such detours; `signals`; a state with this member,
+  /// at any depth.
+  [[nodiscard]] bool has_disk() const {
+    return answers_.any_of([](const Answer& one) {
+      return one.disk != 0 || std::ranges::any_of(one.crash_points, &CrashPoint::disk);
+    });
+  }
+  [[nodiscard]] bool has_choices(kit::Detour detour) const {
+    return answers_.any_of([&](const Answer& one) { return one.choices[detour] > 0; });
+  }
+  [[nodiscard]] bool has_signals() const {
+    return answers_.any_of([](const Answer& one) { return !one.signals.empty(); });
+  }
+  [[nodiscard]] bool has_in_state(const std::string& member) const;
+  /// Whether a budget of `kit::event_setting` has had anything to bound so far.
+  [[nodiscard]] bool has_event(std::string_view budget) const;
+  /// Whether the service can tell a renewal of its lease; and whether any answer so far was one.
+  [[nodiscard]] bool tells_renewals() const {
+    return answers_.any_of([](const Answer& one) { return one.renews.has_value(); });
+  }
+  [[nodiscard]] bool has_renewal() const {
+    return answers_.any_of([](const Answer& one) { return one.renews == true; });
+  }
+  /// The least values that the answers so far have asked for, by the program's own setting.
+  [[nodiscard]] std::map<std::string, int> asked_values() const;
+
+  const std::string hello;
+  const Dialect dialect;
+
+ private:
+  // Hears the answer to a request; `is_end`: it is a panic in the name of a process that has ended.
+  using Listener = FunctionRef<void(std::size_t request, std::string line, bool is_end)>;
+  using Chain = std::span<const Call>;  // of one local state; all but the last seem idle
+
+  [[nodiscard]] Process::Heard converse(Process& process, std::string_view text, std::size_t count);
+  void exchange(const Requests& requests, std::size_t replayed, Listener hear,
+                std::string_view last_text = {});
+  [[nodiscard]] const Answer* last_answer(const Requests& requests, std::string_view text = {});
+  [[nodiscard]] bool seems_idle(const Call& call) const;
+  [[nodiscard]] std::size_t requests_at_once() const;
+  [[nodiscard]] std::vector<Chain> chains_in(std::vector<Call>& calls) const;
+  void ask_chains(std::span<const Chain> chains, std::vector<Call>& again);
+  [[nodiscard]] History row_after(const History* from, const Request& request,
+                                  const Answer* answer) const;
+  const History* insert(const History& row);
+  void require_room() const;
+  void require_same_view(const History& first, const History& second) const;
+  void require_same(const Requests& history, const Answer& first, const Answer& again);
+  [[nodiscard]] Requests history_behind(const History& row);
+  void require_same_effect(const History& row, const Requests& other, const Answer& answer);
+
+  std::shared_ptr<Copies> copies_;
+  AnswerStore answers_{dialect};
+  RowStore rows_;
+  TokenFinder tokens_{dialect};
+  std::atomic<std::size_t> hangs_{0}, deaths_{0};
+  std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait
+  std::atomic<bool> is_fragile_{false};        // a process has ended, and taken answers with it
+  std::atomic<std::int64_t> nanoseconds_of_request_{0};  // lately
+
+  std::mutex ledger_mutex_;
+  std::shared_ptr<const SpotLedger> spot_ledger_;
+
+  std::mutex room_mutex_;
+  std::multiset<std::uint64_t> rooms_;
+  std::atomic<std::uint64_t> room_{UINT64_MAX};  // the largest
+};
+
+}  // namespace scrutineer::node

@@ -1,0 +1,243 @@
+#include "programs/rules/first_walks.h"
+
+#include <array>
+#include <map>
+#include <random>
+#include <set>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "programs/rules/rules.h"
+
+namespace scrutineer::node {
+namespace {
+
+// Goes down into the member that has the most values, as long as there are objects, or lists of
+// them.
+std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect,
+                           bool has_advice = true) {
+  if (!answers.back()->state) {
+    return "its history, since the program has no state; each delivery of a copy adds to it, so "
+           "choose another network, and give each input a budget (max_inputs.NAME)";
+  }
+  std::vector<nlohmann::json> values;
+  for (const Answer* one : answers) {
+    nlohmann::json all = defined_part(*one, dialect);
+    values.push_back({{"disk", all["disk"]}, {"state", all["state"]}});
+  }
+  std::string path;
+  std::string name;
+  const auto part_of = [](const nlohmann::json& one, const std::string& key) -> nlohmann::json {
+    const nlohmann::json::json_pointer place = nlohmann::json::json_pointer() / key;
+    return one.is_structured() && one.contains(place) ? one[place] : nullptr;
+  };
+  const auto has_parts = [](const nlohmann::json& one) {
+    return !one.empty() && (one.is_object() || (one.is_array() && one.front().is_object()));
+  };
+  while (has_parts(values.back())) {
+    std::size_t most = 0;
+    for (const auto& [key, last] : values.back().items()) {
+      std::set<nlohmann::json> seen;
+      for (const nlohmann::json& one : values) seen.insert(part_of(one, key));
+      if (seen.size() >= most) name = key;
+      most = std::max(most, seen.size());
+    }
+    if (most < values.size() / 4) break;  // it is the object that grows
+    path += (path.empty() ? "" : ".") + name;
+    for (nlohmann::json& one : values) one = part_of(one, name);
+  }
+  if (path.empty()) path = "state";
+  if (!has_advice) return printable("the member " + path);
+  const std::size_t dot = path.rfind('.');
+  // What the view shows, under whatever name, is part of the state that properties judge.
+  std::set<std::map<std::string, std::uint64_t>> views;
+  for (const Answer* one : answers) views.insert(one->view);
+  const bool is_shown =
+      views.size() >= answers.size() / 4 || answers.back()->view.contains(path.substr(dot + 1));
+  // A place in a list, or in the source, is no member to leave out.
+  const std::string last = path.substr(dot + 1);
+  const bool is_place = last.find_first_not_of("0123456789") == std::string::npos ||
+                        last.find_first_of(":(") != std::string::npos;
+  const bool may_go = path.starts_with("state.") && !is_shown && !is_place;
+  return printable(fmt::format(
+      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}", path,
+      may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", last) : ""));
+}
+
+// Without a term in the view, max_term bounds nothing. The walks would notice that only after
+// minutes, since messages pile up with the terms. Returns the member that seems to be the term.
+std::string hidden_term(const std::vector<const Answer*>& answers, const Dialect& dialect) {
+  constexpr std::size_t terms_min = 8;  // no search gets through so many
+  if (answers.back()->view.contains("term")) return "";
+  std::map<std::string, std::set<nlohmann::json>> values;
+  for (const Answer* one : answers) {
+    const nlohmann::json members = defined_part(*one, dialect)["state"].flatten();
+    for (const auto& [pointer, value] : members.items()) {
+      if (!value.is_number() || !letters_of(pointer).ends_with("term")) continue;
+      values[pointer].insert(value);
+      if (values[pointer].size() == terms_min) return pointer.substr(pointer.rfind('/') + 1);
+    }
+  }
+  return "";
+}
+
+// No election takes a log so far by itself; a budget may.
+std::size_t endless_log(const kit::Bounds& bounds) {
+  std::size_t entries = 24;
+  for (const auto& [name, most] : bounds.max_inputs) entries += at(most);
+  return entries;
+}
+
+// What one walk has seen of one node.
+struct Seen {
+  // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
+  static constexpr std::size_t usual_states_max = 160;
+  static constexpr std::size_t repetitions_max = 1000;  // of a counter that has an end
+
+  std::map<std::uint64_t, std::size_t> locals;  // with their places among the answers
+  std::vector<const Answer*> answers;
+  std::map<unsigned, std::size_t> inputs;  // how many of the local states each one has brought
+  std::size_t states_max = usual_states_max;
+  std::size_t returned_at = 0;  // how many answers there were at the last return to an old state
+
+  // Time takes a node through many more local states, but it keeps coming back to old ones. A clock
+  // or a version that counts up never does.
+  void note_return(std::uint64_t local) {
+    if (locals.at(local) + usual_states_max / 8 < answers.size()) returned_at = answers.size();
+  }
+  [[nodiscard]] bool goes_round() const { return 4 * returned_at > answers.size(); }
+};
+
+// The input of the program that an action is, if any.
+std::optional<unsigned> own_input(const kit::Machine& machine, const kit::Action& action) {
+  const kit::ActionKinds& kinds = machine.kinds();
+  if (!kinds.is_input(action.kind) || !kinds.is_calm(action.kind)) return std::nullopt;
+  const unsigned input = kinds.input_of(action.kind);
+  const Meaning& meaning = dynamic_cast<const Rules&>(machine.protocol()).meaning_of(input);
+  return meaning.step == Meaning::Step::input ? std::optional(input) : std::nullopt;
+}
+
+// `seen` has its full number of local states, and the program has time or a service.
+Growth growth_in_time(const Seen& seen, ServerId party, const Rules& rules) {
+  if (seen.goes_round()) return {};
+  return {fmt::format("{}, at {}; keep times and versions relative, or bound the run with {}",
+                      fastest_member(seen.answers, rules.program().dialect, false),
+                      rules.environment().name_of(party),
+                      rules.environment().has_time() ? "max_ticks" : "max_inputs.NAME")};
+}
+
+// The inputs that have brought a large share of the local states.
+std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
+  std::size_t most = 0;
+  for (const auto& [input, count] : seen.inputs) most = std::max(most, count);
+  std::vector<std::string> names;
+  for (const auto& [input, count] : seen.inputs) {
+    if (4 * count >= most && 16 * count >= seen.answers.size())
+      names.push_back(rules.meaning_of(input).name);
+  }
+  return names;
+}
+
+// `action` has led to a local state that is new in this walk.
+Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Value node,
+                 Seen& seen, bool is_log_bounded) {
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  const Dialect& dialect = rules.program().dialect;
+  const Answer* const answer = seen.answers.back();
+  if (const auto input = own_input(machine, action)) ++seen.inputs[*input];
+  const std::uint64_t first = rules.log_length(*seen.answers.front());
+  if (!is_log_bounded && rules.log_length(*answer) >= first + endless_log(machine.bounds())) {
+    return {"the log; bound it with max_entries", true};
+  }
+  const std::string term = seen.answers.size() % 16 == 0 ? hidden_term(seen.answers, dialect) : "";
+  if (!term.empty()) {
+    return {fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
+                        printable(term))};
+  }
+  // A counter may have an end, and then the walk has to go on: a timer runs again in each term.
+  if (seen.answers.size() == Seen::usual_states_max && !seen.inputs.empty() && answer->state) {
+    const auto most =
+        std::ranges::max_element(seen.inputs, {}, [](auto& one) { return one.second; });
+    const std::size_t more = rules.repetitions(node, most->first, Seen::repetitions_max);
+    if (more < Seen::repetitions_max) seen.states_max += 2 + 4 * more;
+  }
+  if (seen.answers.size() < seen.states_max) return {};
+  return {fastest_member(seen.answers, dialect), false, frequent_inputs(seen, rules)};
+}
+
+// A leader may lose its role in every walk before its counter of heartbeats is noticed. So an input
+// without a budget gets a trial of its own, once it has brought a few local states.
+Growth growth_on_trial(const kit::Machine& machine, const kit::Action& action, kit::Value node,
+                       const Seen& seen) {
+  constexpr std::size_t few = 8;
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  const auto input = own_input(machine, action);
+  if (!input || seen.inputs.at(*input) != few || !machine.budgets_of(action.kind).empty() ||
+      rules.repetitions(node, *input, Seen::repetitions_max) < Seen::repetitions_max) {
+    return {};
+  }
+  return {fastest_member(seen.answers, rules.program().dialect),
+          false,
+          {rules.meaning_of(*input).name}};
+}
+
+// A step by chance that changes the state.
+std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& machine,
+                                                            const kit::World& world,
+                                                            std::mt19937_64& random) {
+  const Program& program = dynamic_cast<const Rules&>(machine.protocol()).program();
+  std::vector<kit::Action> actions = machine.actions_to_try(world);
+  for (; !actions.empty() && !program.is_late(); actions.pop_back()) {
+    std::swap(actions[random() % actions.size()], actions.back());
+    std::optional<kit::World> next = machine.after(world, actions.back());
+    if (next && *next != world) return std::pair(actions.back(), *std::move(next));
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
+  constexpr int walks = 12;
+  constexpr int patience = 24;  // steps without a new local state
+  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
+  const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
+  const bool is_timed = rules.environment() != Environment{};
+  const bool has_horizon = std::ranges::count(machine.bounds().max_inputs, kit::tick_budget,
+                                              &std::pair<std::string, int>::first) > 0;
+  Growth tried;  // a whole walk says more
+  for (int walk = 0; walk < walks && goes_on(); ++walk) {
+    kit::World world = machine.initial();
+    std::array<Seen, servers_max + 1> seen;
+    for (int idle = 0; idle < patience && goes_on(); ++idle) {
+      const auto step = step_from(machine, world, random);
+      if (!step) break;
+      world = step->second;
+      for (ServerId i = rules.services().empty() ? 1 : no_server; i <= rules.servers(); ++i) {
+        const kit::Value value = i == no_server ? world.service[0] : world.node[at(i)];
+        const History* const now = rules.history_in(i, value);
+        Seen& here = seen[at(i)];
+        if (now == nullptr) continue;
+        if (!here.locals.emplace(now->local, here.answers.size()).second) {
+          here.note_return(now->local);
+          continue;
+        }
+        idle = 0;
+        here.answers.push_back(now->answer);
+        if (is_timed) {
+          if (here.answers.size() < Seen::usual_states_max) continue;
+          return has_horizon ? Growth() : growth_in_time(here, i, rules);
+        }
+        Growth growth = growth_at(machine, step->first, value, here, is_log_bounded);
+        if (!growth.text.empty()) return growth;
+        if (tried.text.empty()) tried = growth_on_trial(machine, step->first, value, here);
+      }
+    }
+  }
+  return tried;
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,355 @@
+#include "programs/rules/rules.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/kit/remembered.h"
+#include "model/user_text.h"
+#include "programs/rules/view_fields.h"
+
+namespace scrutineer::node {
+namespace {
+
+using kit::FieldKind;
+
+constexpr std::array<std::string_view, 2> health_words = {"down", "up"};
+constexpr std::array<std::string_view, 2> panic_words = {"calm", "panicked"};
+
+bool is_signal(const std::string& input, const Dialect& dialect) {
+  return dialect.has_events && input.starts_with('(') && input.ends_with(')');
+}
+
+// The kit has some actions of its own.
+std::string action_name(const std::string& input) {
+  const std::string name = identifier_of(input);
+  const bool is_taken = name == "Crash" || name == "Restart" || name == "Partition" ||
+                        name == "CutLink" || name == "HealLink" || name.starts_with("Receive") ||
+                        name.starts_with("CrashIn") || name.starts_with("DelayInReceive") ||
+                        name.ends_with("FailsInReceive");
+  return is_taken ? "Input" + name : name;
+}
+
+}  // namespace
+
+Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
+             std::shared_ptr<NeededWords> needed, Vocabulary words, std::uint64_t settings)
+    : program_(std::move(program)),
+      bounds_(std::move(bounds)),
+      needed_(std::move(needed)),
+      settings_(settings),
+      extent_{bounds_.around.servers, bounds_.max_term},
+      service_name_(environment().has_service() ? number_of_json(environment().service) : 0),
+      words_(with_first_words(std::move(words))),
+      calls_(bounds_.calls, environment(), words_.calls),
+      remembered_(std::make_shared<kit::Remembered>()) {
+  roles_.push_back(texts_.emplace_back(program_->row(nullptr, first_request(1))->answer->role));
+  if (environment().has_service()) {
+    service_.emplace(environment().service, *program_->row(nullptr, first_request(no_server)),
+                     words_.service_members);
+  }
+  for (ServerId i = 1; i <= extent_.servers && bounds_.keeps_leaders; ++i) {
+    sights_.push_back(texts_.emplace_back(fmt::format("n{} has led", i)));
+  }
+  const std::string all = fmt::format("{} {} {}{}", settings, extent_.terms, words_.text(),
+                                      bounds_.keeps_leaders ? " leaders" : "");
+  extent_.parts = static_cast<unsigned>(kit::hash_of_text(all) >> 32U);
+  list_inputs();
+  list_types();
+  list_members();
+}
+
+Request Rules::first_request(ServerId party) const {
+  return {Request::Kind::start, party, 0, 0, party == no_server ? service_name_ : 0};
+}
+
+Vocabulary Rules::with_first_words(Vocabulary words) {
+  for (ServerId i = environment().has_service() ? no_server : 1; i <= extent_.servers; ++i) {
+    const History* const first = program_->row(nullptr, first_request(i));
+    if (first == nullptr) {
+      throw kit::RuleFault(fmt::format("no start of {} is recorded", environment().name_of(i)));
+    }
+    if (first->answer->is_unsupported) throw kit::ProgramFault(printable(first->answer->fault));
+    words.add(*first, bounds_.around);
+    const std::lock_guard lock(needed_->mutex);
+    needed_->words.add(*first, bounds_.around);
+  }
+  return words;
+}
+
+std::shared_ptr<const Rules> Rules::with(std::shared_ptr<Program> program,
+                                         std::map<std::uint64_t, std::string> body_texts) const {
+  auto made = std::make_shared<Rules>(std::move(program), bounds_, std::make_shared<NeededWords>(),
+                                      words_, settings_);
+  made->body_texts_ = std::move(body_texts);
+  return made;
+}
+
+std::string Rules::body_text(std::uint64_t body) const {
+  const auto found = body_texts_.find(body);
+  return found == body_texts_.end() ? Protocol::body_text(body) : found->second;
+}
+
+void Rules::add_input(Meaning meaning, std::string called, std::string_view budget) {
+  using Step = Meaning::Step;
+  const std::size_t way = meaning.crash_point + meaning.choice;
+  if (way > 0 && meaning.step != Step::restart) called.insert(0, "_");
+  if (meaning.crash_point > 0) called.insert(0, "CrashIn");
+  if (meaning.choice > 0) called.insert(0, kit::detour_texts[meaning.detour].action);
+  if (way > 1) called += fmt::format("_{}", way);
+  while (std::ranges::count(inputs_, called, &kit::InputText::name) > 0) called += "_";
+  kit::InputText& input = inputs_.emplace_back();
+  input.name = texts_.emplace_back(std::move(called));
+  input.budget = texts_.emplace_back(budget);
+  input.is_crash = meaning.crash_point > 0;
+  if (meaning.choice > 0) input.detour = meaning.detour;
+  input.is_no_help = budget == kit::signal_budget;
+  input.is_common = meaning.step == Step::tick;
+  if (input.is_common) input.chosen = "late";
+  input.is_for_all = input.is_common || meaning.step == Step::serve || meaning.step == Step::drop;
+  if (service_ && (input.is_common || meaning.step == Step::serve)) input.service = 0;
+  if (meaning.step == Step::input) meaning.datum = number_of_json(meaning.name);
+  if (std::ranges::count(bounds_.around.max_inputs, std::pair(std::string(budget), 0)) > 0) {
+    meaning.spent_budget = texts_.emplace_back(kit::budget_key(budget));
+  }
+  meanings_.push_back(std::move(meaning));
+}
+
+// A crash inside an input or a restart is an input of its own, which counts as a crash. So is each
+// detour of an input, which counts against its budget. The inputs that a node takes alone come
+// first.
+void Rules::list_inputs() {
+  using Step = Meaning::Step;
+  const auto add_ways = [&](const Meaning& usual, const std::string& called,
+                            std::string_view budget, std::size_t points) {
+    for (Meaning other = usual; ++other.crash_point <= points;) add_input(other, called, budget);
+    for (const kit::Detour detour : kit::detours) {
+      const Choices& all = words_.choices[detour];
+      const std::size_t count = usual.step == Step::input     ? all.of(usual.name)
+                                : usual.step == Step::restart ? all.of_start
+                                                              : all.of_reply;
+      Meaning other = usual;
+      for (other.detour = detour; ++other.choice <= count;) add_input(other, called, budget);
+    }
+  };
+  for (const bool is_usual_way : {true, false}) {
+    for (const auto& [name, points] : words_.inputs) {
+      const bool is_sent = is_signal(name, program_->dialect);
+      const std::string called = action_name(is_sent ? name.substr(1, name.size() - 2) : name);
+      const std::string_view budget = is_sent ? kit::signal_budget : name;
+      if (is_usual_way) add_input({Step::input, name}, called, budget);
+      if (!is_usual_way) add_ways({Step::input, name}, called, budget, points);
+    }
+  }
+  add_ways({Step::restart}, "Restart", "", words_.start_points);
+  for (std::size_t slot = 0; slot < calls_.slots(); ++slot) {
+    const auto add = [&](Step step, const std::string& verb, std::string_view budget) {
+      add_input({step, "", slot}, verb + calls_.suffix_of(slot), budget);
+      if (step == Step::drop) return;
+      add_ways({step, "", slot}, verb + calls_.suffix_of(slot), budget, words_.reply_points);
+    };
+    if (calls_.is_orphan(slot)) add(Step::drop, "Drop", "");
+    if (calls_.is_orphan(slot)) continue;
+    add(Step::reply, "Return", "");
+    add(Step::fail, "Fail", kit::failure_budget);
+  }
+  for (std::size_t slot = 0; slot < calls_.slots(); ++slot) {
+    add_input({Step::serve, "", slot}, "Serve" + calls_.suffix_of(slot), "");
+  }
+  if (environment().has_time()) add_input({Step::tick}, "Tick", kit::tick_budget);
+}
+
+void Rules::list_types() {
+  const bool has_detours =
+      std::ranges::any_of(kit::detours, [&](kit::Detour one) { return choices(one) > 0; });
+  for (const auto& [name, points] : words_.types) {
+    types_.emplace_back(name);
+    torn_types_.push_back(points > 0 || has_detours);
+    delivery_points_ = std::max(delivery_points_, points);
+  }
+}
+
+void Rules::list_members() {
+  std::set<std::string> roles = words_.roles;
+  // A question may speak of a leader before any walk has seen one. If the program has another word
+  // for it, a question with this one must be refused.
+  const auto leads = [&](std::string_view role) { return words_.leads(role); };
+  if (std::ranges::none_of(roles, leads)) roles.insert("leader");
+  if (roles.size() == 1) roles.insert("follower");  // a choice has two words at least
+  for (const std::string& role : roles) {
+    if (role != roles_[0]) roles_.push_back(texts_.emplace_back(role));
+  }
+  for (const std::string_view role : roles_) leading_roles_.push_back(leads(role));
+  const auto add = [&](const std::string& name, FieldKind kind) {
+    if (!words_.has(name) || std::ranges::count(members_, name) > 0) return;
+    members_.push_back(name);
+    node_.push_back(field_of(texts_.emplace_back(field_name(name, node_)), kind, extent_,
+                             std::span(roles_).first(name == "role" ? roles_.size() : 0)));
+  };
+  add("role", FieldKind::choice);
+  add("term", FieldKind::term);
+  add("voted_for", FieldKind::server);
+  for (const char* name : {"log", "commit"}) add(name, FieldKind::datum);
+  for (const std::string& name : words_.members) add(name, FieldKind::datum);
+  calls_.add_fields(node_);
+  node_.push_back(field_of("panic", FieldKind::flag, extent_, panic_words));
+  node_.emplace_back(field_of("up", FieldKind::flag, extent_, health_words)).made = 1;
+  node_.emplace_back(field_of("state", FieldKind::datum, extent_)).is_hidden = true;
+
+  message_ = {
+      field_of("type", types_.empty() ? FieldKind::flag : FieldKind::choice, extent_, types_),
+      field_of("term", FieldKind::term, extent_), field_of("from", FieldKind::peer, extent_),
+      field_of("to", FieldKind::peer, extent_), field_of("body", FieldKind::datum, extent_)};
+  message_[of_term].is_quiet = true;
+  if (words_.has("log") && words_.has("commit")) {
+    mark_ = {field_of("entry", FieldKind::datum, extent_),
+             field_of("index", FieldKind::number, extent_),
+             field_of("by", FieldKind::term, extent_)};
+    mark_[1].phrase = "at";
+    mark_[2].phrase = "in";
+  }
+  for (auto* fields : {&node_, &message_, &mark_}) kit::lay_out(*fields);
+}
+
+const kit::FieldPlace* Rules::member(std::string_view name) const {
+  const auto found = std::ranges::find(members_, name);
+  return found == members_.end() ? nullptr : &node_.begin()[found - members_.begin()];
+}
+
+// Few programs lead in term 0, so its record comes last, and only where it is needed.
+unsigned Rules::records() const {
+  if (!words_.has("role") || !words_.has("term")) return 0;
+  return static_cast<unsigned>(extent_.terms) + (words_.leads_in_term_0 ? 1 : 0);
+}
+int Rules::term_of_record(unsigned k) const {
+  return static_cast<int>(k + 1) % (extent_.terms + 1);
+}
+std::string Rules::record_text(unsigned k) const {
+  return fmt::format("elected in term {}", term_of_record(k));
+}
+
+unsigned Rules::seen_in(std::span<const int> signals) const {
+  unsigned leaders = 0;
+  for (std::size_t k = 0; k < signals.size(); ++k) leaders |= (signals[k] != 0 ? 1U : 0U) << k;
+  return leaders;
+}
+
+bool Rules::leads(kit::Value node) const {
+  const bool has_role = node_[0].kind == FieldKind::choice;
+  return has_role && is_up(node) && leading_roles_[node_[0].number_in(node)];
+}
+
+kit::Envelope Rules::envelope(kit::Value message) const {
+  return {static_cast<unsigned>(message_[of_type].number_in(message)),
+          static_cast<ServerId>(message_[of_from].number_in(message)),
+          static_cast<ServerId>(message_[of_to].number_in(message))};
+}
+
+const History* Rules::history_in(ServerId party, kit::Value value) const {
+  if (party == no_server) return program_->history_of(service_->local_in(value));
+  return is_up(value) ? program_->history_of(hidden().number_in(value)) : nullptr;
+}
+
+const Answer* Rules::answer_in(kit::Value node) const {
+  const History* const history = history_in(1, node);
+  return history == nullptr ? nullptr : history->answer;
+}
+
+std::set<kit::Value> Rules::sent_messages() const {
+  const std::lock_guard lock(sending_);
+  return sent_;
+}
+
+bool Rules::shows_renamed(std::span<const kit::FieldPlace> fields, kit::Value value,
+                          kit::Value image, std::span<const std::uint8_t> to) const {
+  return is_renamed_view(fields, value, image, to);
+}
+
+// ---- tokens
+
+Tokens Rules::tokens_in(kit::Value node) const {
+  if (const Tokens* const known = tokens_.find(node)) return *known;
+  const TokenFinder& finder = program_->tokens();
+  const Answer* const answer = answer_in(node);
+  Tokens all = answer != nullptr ? finder.held_by(*answer) : 0;
+  if (!is_up(node)) all = finder.held_by(hidden().number_in(node));
+  for (const OpenCall& call : pending_in(node).slots) all |= finder.held_by(call.body);
+  tokens_.with(node, [&](Shards<Tokens>::Map& map) { map.emplace(node, all); });
+  return all;
+}
+
+int Rules::glance(const kit::Cluster& cluster, ServerId me) const {
+  const History* const service = history_in(no_server, cluster.service[0]);
+  Tokens all = service == nullptr ? 0 : program_->tokens().held_by(*service->answer);
+  for (ServerId i = 1; i <= extent_.servers; ++i) all |= tokens_in(cluster.node[at(i)]);
+  return tokens_of_node(all, me);
+}
+
+// ---- bounds
+
+std::uint64_t Rules::log_length(const Answer& answer) const {
+  return (words_.is_literal ? 0 : answer.log_start) + log_of(answer.log).size();
+}
+
+bool Rules::is_beyond_terms(const Answer& answer) const {
+  return answer.term > at(bounds_.max_term);
+}
+
+bool Rules::is_beyond_entries(const Answer& answer) const {
+  return bounds_.max_entries >= 0 && log_length(answer) > at(bounds_.max_entries);
+}
+
+std::string Rules::bound_in(const Answer& answer) const {
+  std::string all = answer.bound;
+  const auto add = [&](const std::string& text) { all += all.empty() ? text : "; " + text; };
+  for (const kit::Detour one : kit::detours) {
+    if (answer.choices[one] <= choices_max[one] || !bounds_.around.allows(one)) continue;
+    add(one == kit::Detour::delay
+            ? fmt::format("a step has only its first {} choices", choices_max[one])
+            : fmt::format("only the first {} {}s of a step can fail", choices_max[one],
+                          fault_names[one]));
+  }
+  if (!answer.exit.empty() && !answer.sent.empty() && bounds_.around.are_messages_lost_in_crash()) {
+    add("this network loses what a process sends in the step in which it ends");
+  }
+  return all;
+}
+
+std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
+  using Way = kit::Cut::Kind;
+  std::set<kit::Cut> cuts;
+  for (const History* row : program_->rows()) {
+    if (row->request.choice > 0 && !bounds_.around.allows(row->request.detour)) continue;
+    const Answer& answer = *row->answer;
+    const bool is_message = row->request.kind == Request::Kind::deliver &&
+                            row->server != no_server && row->request.call == 0;
+    const Way way = is_message ? Way::delivery : Way::input;
+    if (is_beyond_terms(answer) || is_beyond_entries(answer)) {
+      cuts.insert({is_beyond_terms(answer) ? "max_term" : "max_entries", way});
+      continue;
+    }
+    const bool is_first = row->before == nullptr && row->request.what == 0;
+    if (std::string bound = bound_in(answer); !bound.empty()) {
+      cuts.insert({std::move(bound), is_first ? Way::start : Way::adapter});
+    }
+    for (ServerId to = 1; to <= extent_.servers && bounds_.around.has_queues(); ++to) {
+      const bool fits = std::ranges::count(answer.sent, to, &Sent::to) <= bounds_.around.max_queue;
+      if (!fits) cuts.insert({"max_queue", Way::burst});
+    }
+  }
+  return cuts;
+}
+
+std::size_t Rules::repetitions(kit::Value node, unsigned input, std::size_t most) const {
+  const auto is_within = [&](const Answer& one) {
+    return !is_beyond_terms(one) && !is_beyond_entries(one);
+  };
+  return program_->repetitions(*program_->history_of(hidden().number_in(node)),
+                               {Request::Kind::input, no_server, meanings_[input].datum}, most,
+                               is_within);
+}
+
+}  // namespace scrutineer::node

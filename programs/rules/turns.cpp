@@ -1,0 +1,459 @@
+// The steps of a node program's rules: which request an event is, and what its answer does.
+#include "programs/rules/rules.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/kit/remembered.h"
+#include "model/kit/why.h"
+#include "model/user_text.h"
+
+namespace scrutineer::node {
+namespace {
+
+using Kind = kit::Event::Kind;
+using Step = Meaning::Step;
+
+Request usual_way(Request request) {
+  request.choice = 0;
+  request.detour = kit::Detour::delay;
+  return request;
+}
+
+kit::Outcome impossible() {
+  kit::Outcome outcome;
+  outcome.is_possible = false;
+  return outcome;
+}
+
+}  // namespace
+
+// ---- from an answer to an outcome
+
+void Rules::require_words(const History& row, AddWords add) const {
+  const Answer& answer = *row.answer;
+  if (answer.is_unsupported) throw kit::RuleFault(printable(answer.fault));
+  const std::string who = environment().name_of(row.server);
+  if (!answer.fault.empty()) {
+    throw kit::RuleFault(fmt::format("{} answers {}, but {}", who, quoted_line(row.request.line()),
+                                     printable(answer.fault)));
+  }
+  thread_local Vocabulary more;
+  more = words_;
+  (more.*add)(row, bounds_.around);
+  std::string fault = fault_of_exchange(row);
+  if (more.calls.size() > Vocabulary::calls_max) {
+    fault = fmt::format(
+        "its calls have more than {} names; accepted: names that are used again, "
+        "such as a thread's",
+        Vocabulary::calls_max);
+  }
+  if (!fault.empty()) {
+    nlohmann::json told = defined_part(answer, program_->dialect);
+    told.erase("state");
+    throw kit::RuleFault(fmt::format("{} answers {} with {}, but {}", who,
+                                     quoted_line(row.request.line()),
+                                     quoted_line(text_of_json(told)), fault));
+  }
+  if (more == words_) return;
+  const std::lock_guard lock(needed_->mutex);
+  (needed_->words.*add)(row, bounds_.around);
+  throw kit::RuleFault(
+      "the step brings a name that the node program has not used before; only a search can go on");
+}
+
+kit::ValueEditor Rules::viewed(const Answer& answer) const {
+  kit::ValueEditor node;
+  for (std::size_t k = 0; k < members_.size(); ++k) {
+    std::uint64_t number = answer.shown(members_[k]);
+    if (node_[k].kind == kit::FieldKind::term) number = answer.term;
+    if (node_[k].kind == kit::FieldKind::server) number = at(answer.voted_for);
+    if (node_[k].kind == kit::FieldKind::choice) {
+      number = static_cast<std::uint64_t>(std::ranges::find(roles_, answer.role) - roles_.begin());
+    }
+    node.set(node_[k], number);
+  }
+  return node;
+}
+
+kit::Value Rules::with_pending(kit::ValueEditor node, const Pending& pending) const {
+  calls_.write(node_, pending, node);
+  return node.value();
+}
+
+void Rules::add_calls(const History& row, std::size_t count, Pending& pending) const {
+  pending.slots.resize(calls_.slots());
+  for (const Sent& one : std::span(row.answer->sent).first(count)) {
+    if (one.to == no_server) calls_.send(pending, one);
+  }
+}
+
+void Rules::add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const {
+  for (const Sent& one : std::span(row.answer->sent).first(count)) {
+    if (one.to == no_server) continue;
+    const auto type = std::ranges::find(types_, one.type) - types_.begin();
+    const std::array<std::uint64_t, 5> numbers = {static_cast<std::uint64_t>(type), one.term,
+                                                  at(row.server), at(one.to), one.body};
+    outcome.sent.push_back(kit::value_of(message_, numbers));
+  }
+  const std::lock_guard lock(sending_);
+  sent_.insert(outcome.sent.begin(), outcome.sent.end());
+}
+
+// A node that has panicked keeps its view, and never moves again.
+kit::Outcome Rules::outcome_of(const History& row, kit::Value node, Pending pending) const {
+  const Answer& answer = *row.answer;
+  kit::Outcome outcome;
+  if (answer.panic) {
+    outcome.node = kit::ValueEditor(node).set(panic(), 1).set(up(), 1).set(hidden(), 0).value();
+    return outcome;
+  }
+  if (!answer.exit.empty()) return ended(row, answer.sent.size(), answer.disk, node, pending);
+  if (answer.due.empty()) pending.overdue = 0;
+  add_calls(row, answer.sent.size(), pending);
+  outcome.node = with_pending(viewed(answer).set(hidden(), row.local), pending);
+  add_sent(row, answer.sent.size(), outcome);
+  if (records() > 0 && leads(outcome.node)) {
+    outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
+  }
+  if (!mark_.empty()) add_decided(answer, node, outcome);
+  return outcome;
+}
+
+// A step may commit an entry and compact it. A leader had that entry before; any other node may
+// have had a stale one in its place.
+void Rules::add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const {
+  const Answer* const before = answer_in(node);
+  const bool keeps_leading =
+      before != nullptr && leads(node) && leads(outcome.node) && before->term == answer.term;
+  const auto entry_at = [&](const Answer& one, std::uint64_t k) -> const LogEntry* {
+    const std::vector<LogEntry>& log = log_of(one.log, words_.is_literal);
+    const std::uint64_t start = log_length(one) - log.size();
+    return k >= start && k - start < log.size() ? &log[k - start] : nullptr;
+  };
+  const std::uint64_t replaced = words_.is_literal ? 0 : answer.log_start;
+  const std::uint64_t first =
+      std::max(before == nullptr ? 0 : before->commit,
+               keeps_leading ? std::min(before->log_start, replaced) : replaced);
+  for (std::uint64_t k = first; k < std::min(answer.commit, log_length(answer)); ++k) {
+    const LogEntry* const one = entry_at(k < replaced ? *before : answer, k);
+    if (one == nullptr) continue;
+    outcome.marks.push_back(kit::value_of(mark_, std::array{one->entry, k + 1, answer.term}));
+  }
+}
+
+kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
+                              Pending pending) const {
+  const History* const start = program_->row(nullptr, {Request::Kind::start, me, disk});
+  if (start == nullptr) return impossible();
+  require_words(*start);
+  kit::Outcome outcome;
+  kit::ValueEditor down =
+      start->answer->leaves_it_up() ? viewed(*start->answer) : kit::ValueEditor(node);
+  calls_.crash(pending);
+  outcome.node = with_pending(down.set(up(), 0).set(hidden(), disk), pending);
+  return outcome;
+}
+
+// The node goes down inside the row's step, after it has sent so many of its messages.
+kit::Outcome Rules::ended(const History& row, std::size_t sent, std::uint64_t disk, kit::Value node,
+                          Pending pending) const {
+  add_calls(row, sent, pending);
+  kit::Outcome outcome = gone_down(row.server, node, disk, pending);
+  if (!bounds_.around.are_messages_lost_in_crash()) add_sent(row, sent, outcome);
+  return outcome;
+}
+
+// There is only one initial state. So if a first start may fail, it has to be a step.
+bool Rules::begins_down(const Answer& first) const {
+  return std::ranges::any_of(kit::detours, [&](kit::Detour one) {
+    return one != kit::Detour::delay && first.choices[one] > 0 && bounds_.around.allows(one);
+  });
+}
+
+kit::Outcome Rules::begin(ServerId i) const {
+  if (service_) require_words(*program_->row(nullptr, first_request(no_server)));
+  const History& first = *program_->row(nullptr, first_request(i));
+  require_words(first);
+  if (is_beyond_terms(*first.answer)) {
+    throw kit::RuleFault(fmt::format("n{} starts in term {}, and max_term is {}", i,
+                                     first.answer->term, bounds_.max_term));
+  }
+  if (is_beyond_entries(*first.answer)) {
+    throw kit::RuleFault(fmt::format("n{} starts with a log of {}, and max_entries is {}", i,
+                                     log_length(*first.answer), bounds_.max_entries));
+  }
+  return begins_down(*first.answer) ? gone_down(i, 0, 0, {}) : outcome_of(first, 0, {});
+}
+
+// ---- one turn
+
+// An event at one party: whom it asks what, and what becomes of the node's calls before the answer.
+class Rules::Turn {
+ public:
+  Turn(const Rules& rules, ServerId me, kit::Value node, const kit::Event& event,
+       kit::TurnNotes* notes = nullptr)
+      : rules_(rules), node_(node), event_(event), notes_(notes), me_(me) {
+    if (me == no_server) {
+      ask(no_server, {Request::Kind::tick});
+      return;
+    }
+    is_possible_ = !rules.has_panicked(node) || needs(false, "runs", "has panicked");
+    if (!is_possible_) return;
+    now_ = rules.history_in(me, node);
+    pending_ = rules.pending_in(node);
+    if (event.kind == Kind::input) {
+      is_possible_ = begin_input(rules.meanings_[event.number]);
+    } else {
+      is_possible_ = event.kind == Kind::restart ? begin_restart() : begin_other();
+    }
+  }
+
+  /// The request of the step, without `taken`; nothing if it has none, or is not possible.
+  [[nodiscard]] std::optional<Exchange> exchange() const {
+    return is_possible_ ? asked_ : std::nullopt;
+  }
+  /// The row of such a request. Few steps draw a token that still exists, and only their requests
+  /// say which ones do. A trace file has only the request that its run makes.
+  [[nodiscard]] const History* row_of(Request request) const {
+    const History* const row = rules_.program_->row(from_, request);
+    if (asked_->server == no_server || (row != nullptr && row->answer->tokens.empty())) return row;
+    request.taken =
+        static_cast<std::uint8_t>(event_.amount) | tokens_of_node(rules_.tokens_in(node_), me_);
+    const auto is_taken = [&](const DrawnToken& one) {
+      return (request.taken >> one.number & 1U) != 0;
+    };
+    if (row != nullptr && std::ranges::none_of(row->answer->tokens, is_taken)) return row;
+    return rules_.program_->row(from_, request);
+  }
+  /// The history that the request follows; null for a start.
+  [[nodiscard]] const History* from() const { return from_; }
+
+  [[nodiscard]] kit::Outcome outcome() {
+    if (!is_possible_) return impossible();
+    if (event_.kind == Kind::crash)
+      return rules_.gone_down(me_, node_, now_->answer->disk, pending_);
+    kit::Outcome outcome;
+    const History* const row = asked_ ? row_within_bounds() : nullptr;
+    if (asked_ && row == nullptr) return impossible();
+    if (asked_ && asked_->server != no_server) return outcome_at_node(*row);
+    if (asked_) outcome.service = rules_.service_->value_after(*row);
+    if (me_ == no_server) return outcome;
+    if (asked_) {
+      rules_.calls_.serve(pending_, rules_.meanings_[event_.number].slot,
+                          row->answer->sent[0].body);
+    }
+    outcome.node = rules_.with_pending(kit::ValueEditor(node_), pending_);
+    return outcome;
+  }
+
+ private:
+  bool needs(bool holds, std::string_view text, std::string_view denial,
+             std::string_view setting = {}) {
+    if (notes_ == nullptr) return holds;
+    const std::string who = rules_.environment().name_of(me_);
+    notes_->needs.push_back(kit::told(fmt::format("{} {}", who, text),
+                                      fmt::format("{} {}", who, denial), holds, setting));
+    return holds;
+  }
+
+  // A trace file knows only the local states of its run.
+  bool ask(ServerId party, const Request& request) {
+    asked_ = {0, party, request};
+    if (request.kind == Request::Kind::start) return true;
+    from_ = party == no_server ? rules_.history_in(no_server, event_.service) : now_;
+    return is_possible_ = from_ != nullptr;
+  }
+
+  bool begin_restart() {
+    return !rules_.is_up(node_) &&
+           ask(me_, {Request::Kind::start, me_, rules_.hidden().number_in(node_)});
+  }
+
+  bool begin_other() {
+    if (event_.kind == Kind::crash) return now_ != nullptr;
+    const bool is_asked = ask(me_, {Request::Kind::deliver, rules_.envelope(event_.message).from,
+                                    rules_.message_[of_body].number_in(event_.message)});
+    std::size_t way = event_.kind == Kind::torn ? event_.number + 1 : 0;
+    if (way <= rules_.delivery_points_) {
+      asked_->crash_point = way;
+      return is_asked;
+    }
+    way -= rules_.delivery_points_;
+    for (const kit::Detour one : kit::detours) {
+      asked_->request.detour = one;
+      asked_->request.choice = way;
+      if (way <= rules_.choices(one)) break;
+      way -= rules_.choices(one);
+    }
+    return is_asked;
+  }
+
+  bool begin_input(const Meaning& meaning) {
+    if (meaning.step == Step::input) {
+      if (!ask(me_, {Request::Kind::input, no_server, meaning.datum}) ||
+          !needs(now_->answer->inputs.contains(meaning.name) ||
+                     now_->answer->signals.contains(meaning.name),
+                 "offers this input", "does not offer this input")) {
+        return false;
+      }
+    } else if (!(meaning.step == Step::restart ? begin_restart()
+                 : meaning.step == Step::tick  ? begin_tick()
+                                               : begin_call(meaning))) {
+      return false;
+    }
+    if (asked_) {
+      asked_->crash_point = meaning.crash_point;
+      asked_->request.choice = meaning.choice;
+      asked_->request.detour = meaning.detour;
+    }
+    // The code may be unfit for an input that the user has ruled out.
+    return meaning.spent_budget.empty() ||
+           needs(false, "", "has no budget for this input", meaning.spent_budget);
+  }
+
+  bool begin_tick() {
+    const bool is_late = event_.chosen.is_me;
+    const bool is_up = rules_.is_up(node_);
+    if (is_up ? now_ == nullptr : is_late && !needs(false, "", "is down")) return false;
+    const std::string_view bound =
+        rules_.calls_.tick(pending_, is_up && !now_->answer->due.empty(), is_late);
+    if (!bound.empty()) return needs(false, "", fmt::format("would go beyond {}", bound), bound);
+    if (notes_ != nullptr && me_ == 1) notes_->wants.push_back(kit::told("time passes", "", true));
+    return !is_up || is_late || ask(me_, {Request::Kind::tick});
+  }
+
+  bool begin_call(const Meaning& meaning) {
+    using Phase = OpenCall::Phase;
+    const OpenCall call = pending_.slots[meaning.slot];
+    if (!needs(call.phase != Phase::none, "has this call open", "has no such call open")) {
+      return false;
+    }
+    if (meaning.step == Step::serve) {
+      return needs(call.phase == Phase::asked, "has not been served", "has been served") &&
+             ask(no_server, {Request::Kind::deliver, me_, call.body, 0, 0, 0, call.age});
+    }
+    if (meaning.step == Step::fail) rules_.calls_.abandon(pending_, meaning.slot);
+    pending_.slots[meaning.slot] = {};
+    if (meaning.step == Step::drop) return true;
+    Request reply{.kind = Request::Kind::deliver,
+                  .service = rules_.service_name_,
+                  .call = rules_.calls_.datum_of(meaning.slot)};
+    if (meaning.step == Step::fail) return ask(me_, reply);
+    reply.what = call.body;
+    reply.age = call.age;
+    return needs(call.phase == Phase::answered, "has been served", "has not been served") &&
+           ask(me_, reply);
+  }
+
+  // Null if the step is not possible.
+  const History* row_within_bounds() {
+    const Request& request = asked_->request;
+    // A trace file has only the way that its run takes.
+    if (request.choice > 0 && rules_.program_->is_live() &&
+        !needs(request.choice <= row_of(usual_way(request))->answer->choices[request.detour],
+               "has this choice here", "has no such choice here")) {
+      return nullptr;
+    }
+    const History* const row = row_of(request);
+    if (row == nullptr) return nullptr;
+    const Answer& answer = *row->answer;
+    // A bound may withhold the usual way of a step, and not its other ways.
+    const auto has_detour = [&](kit::Detour one) {
+      return answer.choices[one] > 0 && rules_.bounds_.around.allows(one);
+    };
+    if (std::ranges::any_of(kit::detours, has_detour)) {
+      rules_.require_words(*row, &Vocabulary::add_choices);
+    }
+    if (!needs(!rules_.is_beyond_terms(answer), "stays within max_term", "would go beyond max_term",
+               "max_term") ||
+        (rules_.is_beyond_entries(answer) &&
+         !needs(false, "", "would go beyond max_entries", "max_entries"))) {
+      return nullptr;
+    }
+    if (notes_ != nullptr) notes_->cut = rules_.bound_in(answer);
+    rules_.require_words(*row);
+    return row;
+  }
+
+  kit::Outcome outcome_at_node(const History& row) {
+    const std::size_t crash_point = asked_->crash_point;
+    if (crash_point == 0) return rules_.outcome_of(row, node_, pending_);
+    if (!needs(crash_point <= row.answer->crash_points.size(), "has this crash point here",
+               "has no such crash point here")) {
+      return impossible();
+    }
+    const CrashPoint& point = row.answer->crash_points[crash_point - 1];
+    return rules_.ended(row, point.sent, point.disk, node_, pending_);
+  }
+
+  const Rules& rules_;
+  kit::Value node_;
+  const kit::Event& event_;
+  kit::TurnNotes* notes_;
+  ServerId me_;
+  bool is_possible_ = true;
+  const History* now_ = nullptr;  // of the node, if it runs
+  const History* from_ = nullptr;
+  std::optional<Exchange> asked_;
+  Pending pending_;
+};
+
+kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,
+                         kit::TurnNotes* notes) const {
+  const auto run = [&] { return Turn(*this, me, node, event, notes).outcome(); };
+  return notes != nullptr ? run() : remembered_->turn(me, node, event, run);
+}
+
+// Asks only for rows that a turn would ask for. The usual way of a step says which choices it has.
+void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {
+  std::vector<Program::Call> calls, choices;
+  for (const kit::ComingTurn& one : turns) {
+    const Turn turn(*this, one.me, one.node, one.event);
+    const std::optional<Exchange> asked = turn.exchange();
+    if (!asked || turn.from() == nullptr) continue;
+    calls.push_back({turn.from(), asked->request, one.guess});
+    if (asked->request.choice == 0) continue;
+    choices.push_back(calls.back());
+    calls.back() = {turn.from(), usual_way(asked->request)};
+  }
+  program_->ask(std::move(calls), poll);
+  std::erase_if(choices, [&](const Program::Call& one) {
+    const History* const usual = program_->known_row(*one.from, usual_way(one.request));
+    return usual == nullptr || one.request.choice > usual->answer->choices[one.request.detour];
+  });
+  program_->ask(std::move(choices), poll);
+}
+
+// ---- runs
+
+void Rules::add_exchanges(std::vector<Exchange>& run) const {
+  for (ServerId i = service_ ? no_server : 1; i <= extent_.servers; ++i) {
+    const Answer* const first = program_->row(nullptr, first_request(i))->answer;
+    run.push_back({0, i, first_request(i), begins_down(*first), 0, first});
+  }
+}
+
+void Rules::add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
+                          std::vector<Exchange>& run) const {
+  const auto add = [&](Exchange one, const History* row) {
+    one.step = step;
+    one.request = row->request;
+    one.answer = row->answer;
+    run.push_back(std::move(one));
+  };
+  const Turn taken(*this, me, node, event);
+  if (const auto asked = taken.exchange()) add(*asked, taken.row_of(asked->request));
+  const bool takes_no_part = event.kind == Kind::input && inputs_[event.number].is_for_all;
+  if (me == no_server || takes_no_part) return;
+  const kit::Value next = turn(me, node, event).node;
+  if (is_up(next)) return;
+  add({0, me, {}, true},
+      program_->row(nullptr, {Request::Kind::start, me, hidden().number_in(next)}));
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,177 @@
+#include "programs/spot_checks/spot_checks.h"
+
+#include <algorithm>
+#include <atomic>
+#include <bit>
+#include <set>
+
+#include <nlohmann/json.hpp>
+
+#include "programs/spot_checks/spot_plan.h"
+
+namespace scrutineer::node {
+
+struct SpotLedger {
+  PlanLedger plans;
+  std::set<const History*> in_any_order;
+  SpotCheckCounts counts;
+  // Of the last spot checks:
+  std::size_t rows = 0;
+  decltype(kit::Bounds::max_inputs) max_inputs;
+  unsigned factor = 0;
+};
+
+namespace {
+
+// The budget, in answers. Its floor is lower where answers are long, since those take longer.
+constexpr std::uint64_t answers_per_row = 1;
+constexpr std::uint64_t floor_bytes = 8'000'000;
+constexpr std::uint64_t floor_min = 2'000, floor_max = 20'000;
+constexpr std::uint64_t further_walk_answers_per_row = 16;
+constexpr std::size_t series_per_kind = 10;
+
+Program::Requests requests_in(const RowGraph::Edges& edges) {
+  Program::Requests all;
+  for (const RowGraph::Edge* edge : edges) all.push_back(edge->row->request);
+  return all;
+}
+
+class SpotChecks {
+ public:
+  SpotChecks(Program& program, kit::Share share, SpotLedger& ledger)
+      : program_(program), share_(share), ledger_(ledger), rows_(program.rows()) {}
+
+  void run(const kit::Bounds& bounds, std::uint64_t seed, unsigned factor) {
+    const std::uint64_t new_rows = rows_.size() - (factor > ledger_.factor ? 0 : ledger_.rows);
+    if (new_rows == 0 && bounds.max_inputs == ledger_.max_inputs) return;
+    const std::uint64_t budget = factor * std::max(answers_per_row * new_rows, floor());
+    if (program_.has_state()) {
+      SpotPlan plan(rows_, bounds, ledger_.plans, seed);
+      const std::vector<Trial> trials = plan.trials(
+          {budget, factor * further_walk_answers_per_row * new_rows, factor * series_per_kind});
+      ledger_.counts.all += try_all(trials);
+      const std::uint64_t aimed = try_all(plan.aimed(trials, whole_states_, budget));
+      ledger_.counts.all += aimed;
+      ledger_.counts.aimed += aimed;
+    }
+    try_other_orders(budget / 4);
+    ledger_.rows = rows_.size();
+    ledger_.max_inputs = bounds.max_inputs;
+    ledger_.factor = factor;
+  }
+
+ private:
+  // The text of an answer depends on who has asked first, but its defined part does not.
+  [[nodiscard]] std::uint64_t floor() const {
+    constexpr std::size_t samples = 16;
+    std::uint64_t bytes = 1;
+    for (std::size_t k = 0; k < samples && !rows_.empty(); ++k) {
+      const Answer& answer = *rows_[k * rows_.size() / samples]->answer;
+      if (answer.goes_on()) bytes += text_of_json(defined_part(answer, program_.dialect)).size();
+    }
+    return std::clamp(floor_bytes * samples / bytes, floor_min, floor_max);
+  }
+
+  void try_other_orders(std::size_t rows_max) {
+    std::vector<const History*> open;
+    for (const History* row : rows_) {
+      const bool is_open = !row->answer->is_end && !ledger_.in_any_order.contains(row);
+      if (is_open && program_.has_two_orders(*row)) open.push_back(row);
+    }
+    const std::size_t count = std::min(open.size(), rows_max);
+    const auto sampled = [&](std::size_t k) { return open[k * open.size() / count]; };
+    share_(count, [&](std::size_t k) { program_.require_any_order(*sampled(k)); });
+    for (std::size_t k = 0; k < count; ++k) ledger_.in_any_order.insert(sampled(k));
+  }
+
+  // Where a history first gets another answer than its row has; `place` is its size if nowhere.
+  struct Mismatch {
+    std::size_t place;
+    std::uint64_t effect = 0;
+  };
+  Mismatch try_one(const Trial& trial, std::vector<std::uint64_t>& whole_states) const {
+    std::size_t place = trial.replayed;
+    for (const auto [effect, whole] : program_.digests(requests_in(trial.edges), trial.replayed)) {
+      if (effect != trial.edges[place]->row->answer->effect) return {place, effect};
+      if (!program_.dialect.left_out.empty()) whole_states.push_back(whole);
+      ++place;
+    }
+    return {place};
+  }
+
+  // Returns how many answers it has compared. The first trial that fails is the one to show.
+  std::uint64_t try_all(const std::vector<Trial>& trials) {
+    std::vector<Mismatch> found(trials.size());
+    std::atomic<std::size_t> first_failed{trials.size()};
+    whole_states_.assign(trials.size(), {});
+    share_(trials.size(), [&](std::size_t k) {
+      if (k > first_failed) return;
+      found[k] = try_one(trials[k], whole_states_[k]);
+      std::size_t known = first_failed;
+      while (found[k].place < trials[k].edges.size() && k < known &&
+             !first_failed.compare_exchange_weak(known, k)) {
+      }
+    });
+    if (first_failed < trials.size()) refuse(trials[first_failed].edges, found[first_failed]);
+    std::uint64_t count = 0;
+    for (const Trial& one : trials) count += one.compared();
+    return count;
+  }
+
+  // Nobody can read a history of hundreds of steps. So it loses each stretch that ends in the local
+  // state where it began, as long as some answer stays wrong.
+  [[noreturn]] void refuse(RowGraph::Edges edges, Mismatch mismatch) const {
+    edges.resize(mismatch.place + 1);
+    int tries = 200;
+    std::vector<std::uint64_t> ignored;
+    for (std::size_t size = std::bit_floor(edges.size()); size > 0; size /= 2) {
+      for (std::size_t k = 1; k + size < edges.size() && tries > 0 && program_.mishaps() == 0;) {
+        if (edges[k]->from == edges[k + size]->from && tries-- > 0) {
+          Trial shorter{edges};
+          const auto begin = shorter.edges.begin() + static_cast<std::ptrdiff_t>(k);
+          shorter.edges.erase(begin, begin + static_cast<std::ptrdiff_t>(size));
+          const Mismatch found = try_one(shorter, ignored);
+          if (found.place < shorter.edges.size()) {
+            edges = std::move(shorter.edges);
+            edges.resize((mismatch = found).place + 1);
+            continue;
+          }
+        }
+        k += size;
+      }
+    }
+    program_.refuse_state(*edges.back()->row, requests_in(edges), mismatch.effect);
+  }
+
+  Program& program_;
+  kit::Share share_;
+  SpotLedger& ledger_;
+  const std::vector<const History*> rows_;
+  std::vector<std::vector<std::uint64_t>> whole_states_;  // of the last trials, by compared answer
+};
+
+}  // namespace
+
+Setting spot_checks_setting() {
+  Setting row =
+      integer_setting("spot_checks", 1, 1000, 1, "how many times the usual spot checks to make");
+  row.is_optional = row.is_effort = true;
+  return row;
+}
+
+unsigned spot_check_factor(const Settings& values) {
+  const Setting& row = setting_named(values.table(), spot_checks_setting().key);
+  return row.is_effort ? static_cast<unsigned>(values.get(row)) : 1;
+}
+
+// It works on a copy of the ledger, so runs of a suite need not wait for each other.
+SpotCheckCounts spot_check(Program& program, const kit::Bounds& bounds, kit::Share share,
+                           std::uint64_t seed, unsigned factor) {
+  const std::shared_ptr<const SpotLedger> known = program.spot_ledger();
+  const auto ledger = std::make_shared<SpotLedger>(known != nullptr ? *known : SpotLedger());
+  SpotChecks(program, share, *ledger).run(bounds, seed, factor);
+  program.keep_spot_ledger(ledger);
+  return ledger->counts;
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,396 @@
+#include "programs/traces/lease_story.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "programs/properties/lease_properties.h"
+#include "programs/properties/view_properties.h"
+#include "traces/explain/wording.h"
+#include "traces/kit/phrases.h"
+
+namespace scrutineer::node {
+namespace {
+
+// Whether nothing differs but hidden members and numbers, such as what is left of a lease.
+bool is_countdown(std::span<const kit::FieldPlace> fields, kit::Value before, kit::Value after) {
+  return std::ranges::all_of(fields, [&](const kit::FieldPlace& field) {
+    const auto is_number = [&](kit::Value value) {
+      return nlohmann::json::parse(kit::datum_of(field.number_in(value)).json).is_number();
+    };
+    return field.is_hidden || field.number_in(before) == field.number_in(after) ||
+           (field.kind == kit::FieldKind::datum && is_number(before) && is_number(after));
+  });
+}
+
+class LeaseStory {
+ public:
+  LeaseStory(Story& story, const served::KitTrace& trace, const Run& run)
+      : story_(story),
+        path_(trace.path),
+        run_(run),
+        machine_(*trace.settings.machine),
+        rules_(dynamic_cast<const Rules&>(*trace.settings.rules)),
+        last_(trace.path.steps.size()) {}
+
+  void tell(std::string_view property) {
+    for (std::size_t k = 0; k <= last_; ++k) {
+      ticks_.push_back((k == 0 ? 0 : ticks_.back()) + (is_tick(k) ? 1 : 0));
+      follow_calls(k);
+      if (is_tick(k)) tell_tick(k);
+      if (k > 0) tell_changes(k);
+    }
+    Sentences& proof = story_.explanation.proof;
+    if (proof.empty() || last_ == 0) return;
+    if (property == without_terms || property == handover) proof = tenures_proof();
+    if (property == fencing) proof = writes_proof();
+    proof.push_back(needs_sentence());
+  }
+
+ private:
+  // One call from its sending on; its transits are the call, and then the reply.
+  struct Call {
+    ServerId node;
+    std::optional<std::size_t> slot;  // none for an orphan
+    std::uint64_t body;
+    std::size_t request, transit;
+    std::size_t served = 0;
+    std::optional<std::size_t> ended = {};
+  };
+
+  [[nodiscard]] const kit::World& world(std::size_t k) const { return state_after(path_, k); }
+  [[nodiscard]] const kit::Action& action(std::size_t k) const { return path_.steps[k - 1].first; }
+  [[nodiscard]] const Meaning* meaning_at(std::size_t k) const {
+    const bool is_input = k > 0 && kinds_.is_input(action(k).kind);
+    return is_input ? &rules_.meaning_of(kinds_.input_of(action(k).kind)) : nullptr;
+  }
+  [[nodiscard]] bool is(Meaning::Step step, std::size_t k) const {
+    return meaning_at(k) != nullptr && meaning_at(k)->step == step;
+  }
+  [[nodiscard]] bool is_tick(std::size_t k) const { return is(Meaning::Step::tick, k); }
+  [[nodiscard]] bool leads(std::size_t k, ServerId i) const {
+    return rules_.leads(world(k).node[at(i)]);
+  }
+  [[nodiscard]] std::size_t store_lane() const { return at(rules_.servers()); }
+  [[nodiscard]] std::span<const kit::FieldPlace> fields_of(std::size_t lane) const {
+    return lane == store_lane() ? rules_.services()[0].fields : rules_.node_fields();
+  }
+  [[nodiscard]] kit::Value value_of(std::size_t lane, std::size_t k) const {
+    return lane == store_lane() ? world(k).service[0] : world(k).node[lane + 1];
+  }
+
+  // ---- calls as messages
+
+  std::size_t send(std::size_t k, std::size_t from, std::size_t to, const Sent& message) {
+    const std::string rest = rules_.body_text(message.body);
+    const bool has_type = message.type != "Message";
+    std::string label = has_type ? message.type : to == store_lane() ? "call" : "reply";
+    if (message.term > 0) label += fmt::format(" t{}", message.term);
+    if (!rest.empty()) label += " " + rest;
+    const std::string way = story_.lanes[from].name + ">" + story_.lanes[to].name;
+    story_.transits.push_back({label + " " + way, label, from, to, k, {}, {}, {}});
+    story_.moments[k].sent.push_back(story_.transits.size() - 1);
+    return story_.transits.size() - 1;
+  }
+
+  void deliver(std::size_t k, const Call& call) {
+    story_.transits[call.transit].delivered.push_back(k);
+    story_.moments[k].delivered.push_back(call.transit);
+  }
+
+  // The call that the step at `k` is about.
+  Call& call_of(std::size_t k) {
+    const std::size_t slot = meaning_at(k)->slot;
+    const ServerId i = action(k).server;
+    const OpenCall open = rules_.pending_in(world(k - 1).node[at(i)]).slots[slot];
+    return *std::ranges::find_if(calls_, [&](const Call& one) {
+      if (one.node != i || one.ended) return false;
+      return rules_.calls().is_orphan(slot) ? !one.slot && one.body == open.body : one.slot == slot;
+    });
+  }
+
+  void follow_calls(std::size_t k) {
+    Moment& moment = story_.moments[k];
+    if (is(Meaning::Step::reply, k)) {
+      deliver(k, call_of(k));
+      call_of(k).ended = k;
+    }
+    for (const Exchange& one : run_) {
+      if (one.step != k || one.is_preview) continue;
+      if (one.server == no_server && one.request.kind == Request::Kind::deliver) serve(k, one);
+      const Answer& answer = *one.answer;
+      const std::size_t count = one.crash_point == 0
+                                    ? answer.sent.size()
+                                    : answer.crash_points.at(one.crash_point - 1).sent;
+      for (const Sent& sent : std::span(answer.sent).first(count)) {
+        if (sent.to != no_server) continue;
+        const std::size_t slot = rules_.calls().slot_of(sent.call);
+        for (Call& old : calls_) {
+          if (old.node == one.server && old.slot == slot && !old.ended) old.slot.reset();
+        }
+        const std::size_t transit = send(k, at(one.server) - 1, store_lane(), sent);
+        calls_.push_back({one.server, slot, sent.body, transit, transit});
+      }
+    }
+    for (ServerId i = 1; i <= rules_.servers(); ++i) settle(k, i);
+    std::erase_if(moment.sent, [&](std::size_t t) {
+      return story_.transits[t].to == store_lane() && story_.transits[t].lost;
+    });
+  }
+
+  void serve(std::size_t k, const Exchange& exchange) {
+    Call& call = call_of(k);
+    deliver(k, call);
+    story_.moments[k].actor = store_lane();
+    call.served = k;
+    if (call.slot) {
+      call.transit = send(k, store_lane(), at(call.node) - 1, exchange.answer->sent.at(0));
+      return;
+    }
+    call.ended = k;
+    story_.moments[k].remarks.push_back(
+        fmt::format("n{} has given this call up, and it lands now", call.node));
+  }
+
+  // A call that has left its slot is lost, unless the node has such an orphan.
+  void settle(std::size_t k, ServerId i) {
+    Pending now = rules_.pending_in(world(k).node[at(i)]);
+    const auto orphans =
+        std::span(now.slots.data(), now.slots.size()).subspan(rules_.words().calls.size());
+    for (Call& call : calls_) {
+      if (call.node != i || call.ended) continue;
+      if (call.slot && now.slots[*call.slot] == OpenCall{}) call.slot.reset();
+      const auto orphan = std::ranges::find(orphans, call.body, &OpenCall::body);
+      const bool is_orphan = !call.slot && call.served == 0 && orphan != orphans.end();
+      if (is_orphan) *orphan = {};
+      if (call.slot || is_orphan) {
+        story_.moments[k].in_flight.push_back(call.transit);
+        story_.transits[call.transit].is_in_flight_at_end = k == last_;
+        continue;
+      }
+      call.ended = story_.transits[call.transit].lost = k;
+      story_.moments[k].lost.push_back(call.transit);
+    }
+  }
+
+  // ---- time
+
+  [[nodiscard]] bool is_paused(std::size_t k, ServerId i) const {
+    const Answer* const before = is_tick(k) ? rules_.answer_in(world(k - 1).node[at(i)]) : nullptr;
+    return before != nullptr && !before->due.empty();
+  }
+
+  void tell_tick(std::size_t k) {
+    Moment& moment = story_.moments[k];
+    moment.action += " to " + time_at(k);
+    for (ServerId i = 1; i <= rules_.servers(); ++i) {
+      if (!is_paused(k, i) || is_paused(k - 1, i)) continue;
+      moment.remarks.push_back(
+          fmt::format("n{} pauses, although {} is due", i,
+                      printable(*rules_.answer_in(world(k - 1).node[at(i)])->due.begin())));
+    }
+    bool is_idle = moment.remarks.empty() && moment.properties == story_.moments[k - 1].properties;
+    for (std::size_t lane = 0; lane < story_.lanes.size(); ++lane) {
+      is_idle = is_idle && is_countdown(fields_of(lane), value_of(lane, k - 1), value_of(lane, k));
+    }
+    moment.is_folded = is_idle && k < last_ && action(k) == action(k + 1);
+  }
+
+  // Calls and ticks change hidden members all the time, which is not worth a cell. A row has the
+  // changes of the ticks that it folds.
+  void tell_changes(std::size_t k) {
+    std::size_t first = k - 1;
+    while (story_.moments[first].is_folded && !story_.moments[k].is_folded) --first;
+    for (std::size_t lane = 0; lane < story_.lanes.size(); ++lane) {
+      const served::ShownFields shown(fields_of(lane));
+      LaneState& state = story_.moments[k].lanes[lane];
+      state.is_changed = kit::numbers_in(shown.fields, value_of(lane, first)) !=
+                         kit::numbers_in(shown.fields, value_of(lane, k));
+      if (!state.is_read.empty()) continue;
+      state.change = shown.change_text(value_of(lane, first), value_of(lane, k));
+    }
+  }
+
+  [[nodiscard]] std::string time_at(std::size_t k) const {
+    return rules_.environment().time_text(ticks_[k]);
+  }
+
+  // ---- the proof
+
+  // "4 s (step 10)".
+  std::string when(std::size_t k) {
+    if (k == 0 || !rules_.environment().has_time()) return cite_.step(k);
+    return fmt::format("{} ({})", time_at(k), cite_.step(k));
+  }
+
+  // "on Take, which n1 sent at 0 s (step 1)".
+  std::string cause_of(std::size_t k) {
+    const auto call = std::ranges::find_if(calls_, [&](const Call& one) {
+      return one.served == k || (one.ended == k && one.served > 0 && is(Meaning::Step::reply, k));
+    });
+    if (call == calls_.end()) return is_tick(k) ? "by a tick" : "by " + story_.moments[k].action;
+    const Transit& request = story_.transits[call->request];
+    const std::string sent = when(request.sent);
+    if (call->served == k) {
+      return fmt::format("on {}, which n{} had sent at {}", request.label, call->node, sent);
+    }
+    return fmt::format("on the reply to {}, which it had sent at {} and the {} had served at {}",
+                       request.label, sent, rules_.environment().service, when(call->served));
+  }
+
+  Sentence change_of_store(std::size_t k) {
+    const std::string time = when(k);
+    const std::string change = served::ShownFields(fields_of(store_lane()))
+                                   .change_text(world(k - 1).service[0], world(k).service[0]);
+    return cite_.sentence(fmt::format("At {} the {} changed to {}, {}.", time,
+                                      rules_.environment().service, change, cause_of(k)));
+  }
+
+  // The last stretch of steps at which something was so; nothing if it never was.
+  template <class IsSo>
+  [[nodiscard]] std::optional<std::pair<std::size_t, std::size_t>> last_stretch(
+      const IsSo& is_so) const {
+    std::size_t end = last_ + 1;
+    while (end > 0 && !is_so(end - 1)) --end;
+    if (end == 0) return std::nullopt;
+    std::size_t begin = end - 1;
+    while (begin > 0 && is_so(begin - 1)) --begin;
+    return std::pair(begin, end);
+  }
+
+  std::string stretch_text(const std::pair<std::size_t, std::size_t>& stretch) {
+    const std::string begin = when(stretch.first);
+    if (stretch.second <= last_) return fmt::format("from {} to {}", begin, when(stretch.second));
+    const bool has_time = rules_.environment().has_time();
+    return fmt::format("from {} to the end of the run{}", begin,
+                       has_time ? " at " + time_at(last_) : "");
+  }
+
+  Sentences tenures_proof() {
+    constexpr std::size_t changes_max = 3;  // a longer list is the table again
+    std::multimap<std::size_t, Sentence> by_step;
+    std::vector<std::string> both;
+    const auto two = last_stretch([&](std::size_t k) {
+      int count = 0;
+      for (ServerId i = 1; i <= rules_.servers(); ++i) count += leads(k, i) ? 1 : 0;
+      return count > 1;
+    });
+    for (ServerId i = 1; i <= rules_.servers(); ++i) {
+      const auto led = last_stretch([&](std::size_t k) { return leads(k, i); });
+      if (!led || (two && !leads(two->first, i))) continue;
+      both.push_back(fmt::format("n{}", i));
+      std::string text = fmt::format("n{} led {}.", i, stretch_text(*led));
+      if (led->first > 0) text += fmt::format(" It began {}.", cause_of(led->first));
+      by_step.emplace(led->first, cite_.sentence(std::move(text)));
+    }
+    const std::size_t known = by_step.size();
+    const std::size_t first = by_step.empty() ? last_ : by_step.begin()->first;
+    for (std::size_t k = last_; k > 0 && !rules_.services().empty(); --k) {
+      if (by_step.size() == known + changes_max || (k < first && by_step.size() > known)) break;
+      if (is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0])) {
+        continue;
+      }
+      by_step.emplace(k, change_of_store(k));
+    }
+    Sentences proof;
+    for (auto& [step, sentence] : by_step) proof.push_back(std::move(sentence));
+    if (!two) return proof;
+    proof.push_back(
+        cite_.sentence(fmt::format("So {} both led {}.", listed(both), stretch_text(*two))));
+    return proof;
+  }
+
+  Sentences writes_proof() {
+    const auto field =
+        std::ranges::find(fields_of(store_lane()), write_term, &kit::FieldPlace::name);
+    const auto term_at = [&](std::size_t k) {
+      return kit::text_of(*field, field->number_in(world(k).service[0]));
+    };
+    Sentences proof;
+    for (std::size_t k = last_; k > 0 && proof.size() < 2; --k) {
+      if (term_at(k) == term_at(k - 1)) continue;
+      const std::string time = when(k);
+      proof.insert(
+          proof.begin(),
+          cite_.sentence(fmt::format("At {} the {} accepted a write of the holder of term {}, {}.",
+                                     time, rules_.environment().service, term_at(k), cause_of(k))));
+    }
+    return proof;
+  }
+
+  // "This run has a call that takes 2 s (from step 1) and a pause of n1 for 1 s (from step 5)."
+  Sentence needs_sentence() {
+    const Environment& environment = rules_.environment();
+    std::vector<std::string> parts;
+    const auto add = [&](std::string what, std::size_t step) {
+      parts.push_back(fmt::format("{} ({})", what, cite_.step(step)));
+    };
+    const auto ticks_of = [&](const Call& one) {
+      return ticks_[one.ended.value_or(last_)] - ticks_[story_.transits[one.request].sent];
+    };
+    const auto slowest = std::ranges::max_element(calls_, {}, ticks_of);
+    if (slowest != calls_.end() && ticks_of(*slowest) > 0) {
+      add("a call that takes " + environment.time_text(ticks_of(*slowest)),
+          story_.transits[slowest->request].sent);
+    }
+    for (ServerId i = 1; i <= rules_.servers(); ++i) {
+      std::vector<std::size_t> pause, longest, late;
+      for (std::size_t k = 1; k <= last_; ++k) {
+        const Answer* const now = rules_.answer_in(world(k).node[at(i)]);
+        if (is_paused(k, i)) pause.push_back(k);
+        if (pause.size() > longest.size()) longest = pause;
+        if (now == nullptr || now->due.empty()) pause.clear();
+        if (is_tick(k) && action(k).chosen.contains(i)) late.push_back(k);
+      }
+      const auto add_ticks = [&](std::string_view form, const std::vector<std::size_t>& steps) {
+        if (steps.empty()) return;
+        add(fmt::format(fmt::runtime(form), i, environment.time_text(steps.size())), steps[0]);
+      };
+      add_ticks("a pause of n{} for {}", longest);
+      add_ticks("a clock of n{} that loses {}", late);
+    }
+    const auto add_first = [&](std::string_view what, const auto& is_it) {
+      std::size_t k = 1;
+      while (k <= last_ && !is_it(k)) ++k;
+      if (k <= last_) add(std::string(what), k);
+    };
+    add_first("a failed call", [&](std::size_t k) { return is(Meaning::Step::fail, k); });
+    add_first("a call that lands after its end", [&](std::size_t k) {
+      return is(Meaning::Step::serve, k) && rules_.calls().is_orphan(meaning_at(k)->slot);
+    });
+    add_first("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
+    add_first("a signal",
+              [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });
+    for (const kit::Detour one : kit::detours) {
+      add_first(one == kit::Detour::delay ? "a race inside a node" : kit::detour_texts[one].need,
+                [&](std::size_t k) { return kinds_.detour[action(k).kind] == one; });
+    }
+    return cite_.sentence(
+        fmt::format("This run has {}.",
+                    parts.empty() ? "no slow call, pause, drift or failure" : listed(parts)));
+  }
+
+  Story& story_;
+  const Path<served::Model>& path_;
+  const Run& run_;
+  const kit::Machine& machine_;
+  const kit::ActionKinds& kinds_ = machine_.kinds();
+  const Rules& rules_;
+  std::size_t last_;
+  std::vector<std::size_t> ticks_;  // by step: how many there have been
+  std::vector<Call> calls_;
+  Citations cite_;
+};
+
+}  // namespace
+
+void tell_lease(Story& story, const served::KitTrace& trace, const Run& run) {
+  LeaseStory(story, trace, run).tell(trace.property);
+}
+
+}  // namespace scrutineer::node

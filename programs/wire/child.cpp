@@ -1,0 +1,225 @@
+#include "programs/wire/child.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "model/kit/condition.h"
+
+namespace scrutineer::node {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
+
+constexpr std::size_t log_bytes_max = 16384;
+constexpr std::size_t line_bytes_max = std::size_t{64} << 20U;
+
+void open_pipe(int& reading, int& writing) {
+  std::array<int, 2> ends{};
+  if (pipe2(ends.data(), O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category());
+  reading = ends[0];
+  writing = ends[1];
+}
+
+void close_pipe(int& end) {
+  if (end >= 0) close(std::exchange(end, -1));
+}
+
+// Returns 0, or the number of the error. `group`: 0 for a new one.
+int spawn_in_group(pid_t& started, Command command, std::array<int, 3> streams, pid_t group) {
+  posix_spawn_file_actions_t files;
+  posix_spawnattr_t attributes;
+  posix_spawn_file_actions_init(&files);
+  posix_spawnattr_init(&attributes);
+  for (int k = 0; k < 3; ++k) {
+    posix_spawn_file_actions_adddup2(&files, streams.at(static_cast<std::size_t>(k)), k);
+  }
+  posix_spawn_file_actions_addclosefrom_np(&files, 3);
+  if (!command.folder.empty()) posix_spawn_file_actions_addchdir_np(&files, command.folder.c_str());
+  sigset_t signals;
+  sigemptyset(&signals);
+  posix_spawnattr_setsigmask(&attributes, &signals);
+  sigfillset(&signals);
+  posix_spawnattr_setsigdefault(&attributes, &signals);
+  posix_spawnattr_setpgroup(&attributes, group);
+  posix_spawnattr_setflags(&attributes,
+                           POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+  std::vector<char*> words;
+  for (std::string& word : command.words) words.push_back(word.data());
+  words.push_back(nullptr);
+  const int error = posix_spawnp(&started, words[0], &files, &attributes, words.data(), environ);
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&files);
+  return error;
+}
+
+// Appends what can be read at once, and returns its size. Closes a pipe that has ended.
+std::size_t read_some(int& pipe, std::string& text) {
+  std::array<char, 65536> buffer;
+  const ssize_t size = pipe < 0 ? -1 : read(pipe, buffer.data(), buffer.size());
+  if (size == 0) close_pipe(pipe);
+  if (size <= 0) return 0;
+  text.append(buffer.data(), static_cast<std::size_t>(size));
+  return static_cast<std::size_t>(size);
+}
+
+void keep_end(std::string& log) { log.erase(0, log.size() - std::min(log.size(), log_bytes_max)); }
+
+}  // namespace
+
+Process::Process(const Command& command) {
+  try {
+    spawn(command);
+  } catch (const std::system_error& error) {
+    stop();
+    throw kit::ProgramFault(
+        fmt::format("the node program '{}' cannot be started{}: {}", command.words.front(),
+                    command.folder.empty() ? "" : " in " + command.folder, error.code().message()));
+  }
+}
+
+void Process::spawn(const Command& command) {
+  struct Theirs {
+    int lifeline = -1, output = -1, errors = -1;
+    ~Theirs() {
+      for (int* end : {&lifeline, &output, &errors}) close_pipe(*end);
+    }
+  } theirs;
+  open_pipe(theirs.lifeline, lifeline_);
+  open_pipe(its_input_, input_);
+  open_pipe(output_, theirs.output);
+  open_pipe(errors_, theirs.errors);
+  for (const int end : {input_, output_, errors_}) fcntl(end, F_SETFL, O_NONBLOCK);
+  const Command keeper{{"/bin/sh", "-c", "read line; kill -s KILL 0"}};
+  int error = spawn_in_group(keeper_, keeper, {theirs.lifeline, theirs.errors, theirs.errors}, 0);
+  if (error == 0) {
+    error = spawn_in_group(program_, command, {its_input_, theirs.output, theirs.errors}, keeper_);
+  }
+  if (error != 0) throw std::system_error(error, std::generic_category());
+}
+
+// A program gets a moment to end by itself, so that it can remove its files.
+Process::~Process() {
+  close_pipe(input_);
+  if (program_ != 0) (void)stray_output(milliseconds(100));
+  stop();
+}
+
+void Process::stop() {
+  if (keeper_ != 0) kill(-keeper_, SIGKILL);
+  if (program_ != 0) kill(program_, SIGKILL);  // it may have left the group
+  for (pid_t* one : {&keeper_, &program_}) {
+    while (*one != 0 && waitpid(*one, nullptr, 0) < 0 && errno == EINTR) {
+    }
+    *one = 0;
+  }
+  (void)read_some(errors_, log_);
+  for (int* end : {&lifeline_, &input_, &its_input_, &output_, &errors_}) close_pipe(*end);
+}
+
+// Its output has ended; its status follows in a moment.
+std::string Process::end_text() {
+  for (int tries = 0; tries < 2000; ++tries) {
+    int status = 0;
+    (void)read_some(errors_, log_);
+    keep_end(log_);
+    if (waitpid(program_, &status, WNOHANG) == program_) {
+      program_ = 0;
+      if (WIFEXITED(status)) exit_status = WEXITSTATUS(status);
+      return WIFSIGNALED(status) ? fmt::format("died of signal {} (SIG{})", WTERMSIG(status),
+                                               sigabbrev_np(WTERMSIG(status)) == nullptr
+                                                   ? "RT"
+                                                   : sigabbrev_np(WTERMSIG(status)))
+                                 : fmt::format("ended with status {}", WEXITSTATUS(status));
+    }
+    std::this_thread::sleep_for(std::chrono::microseconds(500));
+  }
+  return "closed its standard output";
+}
+
+// It leaves the status for `end_text`.
+bool Process::has_exited() const {
+  siginfo_t info{};
+  return waitid(P_PID, static_cast<id_t>(program_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         info.si_pid != 0;
+}
+
+// The first `scanned` bytes have no newline.
+void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
+  std::size_t begin = 0;
+  for (std::size_t end = unread_.find('\n', scanned); end != std::string::npos;
+       end = unread_.find('\n', begin)) {
+    lines.push_back(unread_.substr(begin, end - begin));
+    begin = end + 1;
+  }
+  unread_.erase(0, begin);
+  if (unread_.size() <= line_bytes_max) return;
+  throw kit::ProgramFault(fmt::format(
+      "the node program wrote a line of more than {0} MiB to standard output; accepted: answers of "
+      "at most {0} MiB, and a hash will do as a state",
+      line_bytes_max >> 20U));
+}
+
+Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds timeout,
+                            Deadline last) {
+  constexpr int glance = 20;  // milliseconds; a child may hold the pipe of a program that has ended
+  Heard heard;
+  Clock::time_point due = Clock::now() + timeout;
+  bool was_over = false;  // before the poll, so the poll sees all that the program has written
+  while (heard.lines.size() < count && heard.end.empty()) {
+    const ssize_t written = text.empty() ? 0 : write(input_, text.data(), text.size());
+    text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
+    std::array<pollfd, 3> ends = {
+        {{output_, POLLIN, 0}, {errors_, POLLIN, 0}, {text.empty() ? -1 : input_, POLLOUT, 0}}};
+    const Clock::time_point now = Clock::now();
+    if (now > last) throw kit::OutOfTime();
+    if (poll(ends.data(), ends.size(), now < due && !was_over ? glance : 0) < 0)
+      continue;  // a signal
+    if (ends[1].revents != 0 && read_some(errors_, log_) > 0) keep_end(log_);
+    const std::size_t scanned = unread_.size();
+    const std::size_t known = heard.lines.size();
+    const bool is_silent = ends[0].revents == 0 || read_some(output_, unread_) == 0;
+    take_lines(scanned, heard.lines);
+    if (heard.lines.size() > known) due = Clock::now() + timeout;
+    if (output_ < 0 || (was_over && is_silent)) {
+      heard.end = end_text();
+    } else if (now >= due) {
+      heard.has_hung = true;
+      heard.end = fmt::format("did not answer within {:g} s",
+                              std::chrono::duration<double>(timeout).count());
+    } else if (is_silent) {
+      was_over = has_exited();
+    }
+  }
+  if (!heard.end.empty()) stop();
+  return heard;
+}
+
+std::string Process::stray_output(milliseconds wait) {
+  pollfd end{output_, POLLIN, 0};
+  if (unread_.empty() && output_ >= 0 && poll(&end, 1, static_cast<int>(wait.count())) > 0) {
+    (void)read_some(output_, unread_);
+  }
+  return std::exchange(unread_, {});
+}
+
+std::string Process::take_log() {
+  (void)read_some(errors_, log_);
+  keep_end(log_);
+  return std::exchange(log_, {});
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,118 @@
+#include "programs/wire/copies.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/kit/condition.h"
+#include "programs/wire/wire.h"
+
+namespace scrutineer::node {
+namespace {
+
+using std::chrono::milliseconds;
+
+// The last lines of a log, for a message.
+std::string log_note(std::string log) {
+  log.erase(0, log.size() - std::min<std::size_t>(log.size(), 600));
+  log.erase(log.find_last_not_of('\n') + 1);
+  return log.empty() ? "" : "; its standard error ends with: " + log;
+}
+
+// A line of a log in JSON has members, but none that the wire knows.
+bool is_foreign(const std::string& line) {
+  constexpr std::array<std::string_view, 8> known = {R"("state")",  R"("view")",   R"("send")",
+                                                     R"("inputs")", R"("disk")",   R"("panic")",
+                                                     R"("bound")",  R"("version")"};
+  const auto is_there = [&](std::string_view text) { return line.find(text) != line.npos; };
+  return line.size() > 2 && is_there("\"") && std::ranges::none_of(known, is_there);
+}
+
+}  // namespace
+
+void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
+                     milliseconds wait) {
+  for (const std::string& line : heard.lines) {
+    if (heard.lines.size() > count) (void)object_in(line);
+  }
+  // The wire allows such an answer, so we wait for the real one only once.
+  const auto odd = std::ranges::find_if(heard.lines, is_foreign);
+  if (odd != heard.lines.end() && !std::exchange(process.was_doubted, true)) {
+    wait = milliseconds(200);
+  }
+  std::string more = heard.lines.size() > count ? heard.lines[count] : process.stray_output(wait);
+  if (more.empty() && heard.lines.size() <= count) return;
+  (void)object_in(more.substr(0, more.find('\n')));
+  throw kit::ProgramFault(fmt::format(
+      "the node program wrote {} to standard output, and more lines than it got requests; "
+      "accepted: one answer a request, each with its newline, and all else on standard error",
+      quoted_line(odd != heard.lines.end() ? *odd : more)));
+}
+
+Deadline Copies::last_moment() const {
+  constexpr milliseconds grace(500);
+  if (allowance.deadline == Deadline::max()) return Deadline::max();
+  return std::max(allowance.deadline, std::chrono::steady_clock::now()) + grace;
+}
+
+std::vector<std::string> Copies::assumptions(const std::string& hello) {
+  const std::lock_guard lock(mutex_);
+  return assumptions_[hello];
+}
+
+std::string Copies::greet(Process& process, const std::string& hello, Deadline last) {
+  const Process::Heard heard = process.ask(hello + "\n", 1, patience(), last);
+  if (heard.lines.empty()) {
+    const std::string_view hint =
+        heard.has_hung ? " (does it flush its output after each line?)" : "";
+    throw kit::ProgramFault(fmt::format("the node program '{}' {} at hello{}{}",
+                                        fmt::join(command.words, " "), heard.end, hint,
+                                        log_note(process.take_log())));
+  }
+  const nlohmann::json answer = object_in(heard.lines[0]);
+  if (answer.value("version", nlohmann::json()) != 1) {
+    throw kit::ProgramFault(fmt::format(
+        R"(the node program answered hello with {}; accepted: {{"version": 1, "name": ...}})",
+        quoted_line(heard.lines[0])));
+  }
+  if (!first_greeting.empty() &&
+      Environment::of(answer) != Environment::of(object_in(first_greeting))) {
+    throw kit::ProgramFault(fmt::format(
+        "the node program answered {} with another service, tick or ages than its first hello; "
+        "accepted: the same under all settings",
+        quoted_line(hello)));
+  }
+  require_no_more(process, heard, 1);
+  process.greeting = hello;
+  (void)process.take_log();  // what it printed so far belongs to no step
+  const std::lock_guard lock(mutex_);
+  assumptions_[hello] = texts_in(answer, "assumes");
+  return heard.lines[0];
+}
+
+std::unique_ptr<Process> Copies::take(const std::string& hello) {
+  std::unique_ptr<Process> process;
+  if (const std::lock_guard lock(mutex_); !idle_.empty()) {
+    process = std::move(idle_.back());
+    idle_.pop_back();
+  }
+  if (process == nullptr) process = std::make_unique<Process>(command);
+  if (process->greeting != hello) (void)greet(*process, hello, last_moment());
+  return process;
+}
+
+void Copies::give_back(std::unique_ptr<Process> process) {
+  const std::lock_guard lock(mutex_);
+  idle_.push_back(std::move(process));
+}
+
+void Copies::end_all() {
+  const std::lock_guard lock(mutex_);
+  idle_.clear();
+}
+
+}  // namespace scrutineer::node

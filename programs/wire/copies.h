@@ -1,0 +1,61 @@
+// The running copies of a node program, which the threads of a command share.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "programs/wire/child.h"
+
+namespace scrutineer::node {
+
+/// What a command allows a node program before any search has limits of its own.
+struct Allowance {
+  Deadline deadline = Deadline::max();
+  std::optional<std::uint64_t> memory_bytes_max = {};
+};
+
+/// The copies of one command. A thread that needs one takes an idle one, or starts another. Any
+/// thread.
+class Copies {
+ public:
+  explicit Copies(Command its_command) : command(std::move(its_command)) {}
+
+  /// Sends `hello`, and returns the answer. Throws kit::ProgramFault and kit::OutOfTime.
+  std::string greet(Process& process, const std::string& hello, Deadline last);
+  /// Returns a copy that has answered this `hello`. Throws as `greet`.
+  [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
+  /// The `assumes` of its answer to this `hello`; none before a copy has answered it.
+  [[nodiscard]] std::vector<std::string> assumptions(const std::string& hello);
+  /// How long a request may take that is no step. At its `hello` a program may compile itself.
+  [[nodiscard]] std::chrono::milliseconds patience() const {
+    return std::max<std::chrono::milliseconds>(std::chrono::seconds(30), command.timeout);
+  }
+  /// When a call that begins now has to end. Quick calls succeed whatever the limit.
+  [[nodiscard]] Deadline last_moment() const;
+  void give_back(std::unique_ptr<Process> process);
+  void end_all();
+
+  const Command command;
+  // Only the one thread that reads the settings writes these.
+  std::string first_greeting;
+  Allowance allowance;
+
+ private:
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<Process>> idle_;
+  std::map<std::string, std::vector<std::string>> assumptions_;
+};
+
+/// Throws kit::ProgramFault if the process has written more than `count` lines, or does so within
+/// `wait`. A line too many would be taken for the answer to the next request.
+void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
+                     std::chrono::milliseconds wait = {});
+
+}  // namespace scrutineer::node
