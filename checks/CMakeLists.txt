@@ -15,7 +15,8 @@ target_sources(scrutineer_analyses PRIVATE
   liveness/later_terms.cpp liveness/loop_judge.cpp liveness/possible.cpp liveness/sequel_story.cpp
   liveness/settle.cpp liveness/situations.cpp liveness/term_classes.cpp liveness/trap_judge.cpp
   protocols/raft/search.cpp
-  safety/kit_check.cpp safety/learner.cpp safety/outlook.cpp safety/tidiest_trace.cpp)
+  safety/kit_check.cpp safety/learner.cpp safety/limited_work.cpp safety/outlook.cpp
+  safety/tidiest_trace.cpp)
 
 target_sources(scrutineer_words PRIVATE
   check.cpp

@@ -23,6 +23,7 @@
 #include "cli/system/signals.h"
 #include "cli/system/streams.h"
 #include "explorer/checkpoint/checkpoint.h"
+#include "explorer/deadline.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
 
@@ -92,8 +93,8 @@ int run_or_explain(const std::vector<std::string>& words, const Streams& streams
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const OutputError& error) {
     return report(streams, "", error.what(), exit_output_error);
-  } catch (const kit::OutOfTime& late) {
-    return report(streams, "INCOMPLETE: ", late.what(), exit_incomplete);
+  } catch (const WorkStopped& late) {
+    return report(streams, "INCOMPLETE: ", late.text, exit_incomplete);
   } catch (const RankHasLeft&) {
     throw;
   } catch (const std::bad_alloc&) {

@@ -11,27 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "explorer/deadline.h"
 #include "explorer/ranks/ranks.h"
 
 namespace scrutineer {
-
-/// Ends the work that improves a finding, such as the choice of the tidiest trace.
-struct Cutoff {
-  const std::atomic<bool>* stop_requested = nullptr;
-  std::optional<std::chrono::steady_clock::time_point> deadline = {};
-
-  /// For a search that begins now. Its findings get half a second more.
-  [[nodiscard]] static Cutoff from_now(const std::atomic<bool>* stop_requested,
-                                       std::optional<std::chrono::milliseconds> time_max) {
-    if (!time_max) return {stop_requested};
-    const auto later = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
-    return {stop_requested, later + *time_max};
-  }
-  [[nodiscard]] bool is_reached() const {
-    return (stop_requested != nullptr && stop_requested->load(std::memory_order_relaxed)) ||
-           (deadline && std::chrono::steady_clock::now() >= *deadline);
-  }
-};
 
 /// A limit reached ends the search with verdict incomplete.
 struct Limits {
@@ -58,7 +41,7 @@ struct Progress {
   std::optional<std::uint64_t> table_rows;
   /// Of a covering search; only `distinct`, `expanded`, `frontier` and the memory have a meaning.
   bool is_of_cover = false;
-  std::uint64_t calls = 0, local_states = 0;  // of a node program
+  std::uint64_t calls = 0, local_states = 0;  // where each call of the rules is costly
   bool is_requested = false;                  // by `progress_requested`
   std::uint64_t restored = 0;  // states of the checkpoint that the search goes on from
   std::uint64_t distinct = 0;
@@ -128,6 +111,12 @@ struct SearchOptions {
   std::function<void(const CheckpointNote&)> on_checkpoint;
   /// Called from any thread with the words of each state that a checkpoint has.
   std::function<void(std::span<const std::uint64_t>)> on_restored;
+
+  /// The time limit and the signal, for a search that begins then.
+  [[nodiscard]] Deadline deadline(
+      Deadline::Clock::time_point begin = Deadline::Clock::now()) const {
+    return Deadline::after(limits.time_max, begin, stop_requested);
+  }
 };
 
 /// If it is time to tell, or somebody asks, returns a report that has only its time, and sets

@@ -328,7 +328,7 @@ Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Set
     });
   } catch (const kit::ProgramFault& fault) {
     if (family.refusal.empty()) family.refusal = fault.what();
-  } catch (const kit::OutOfTime&) {
+  } catch (const WorkStopped&) {
   } catch (const std::bad_alloc&) {
   }
   return growth;

@@ -9,7 +9,7 @@
 #include "checks/cover/real_run.h"
 #include "checks/cover/rows.h"
 #include "checks/cover/search.h"
-#include "checks/safety/learner.h"
+#include "checks/safety/limited_work.h"
 #include "checks/safety/thresholds.h"
 #include "properties/cluster_view.h"
 #include "traces/judge.h"
@@ -27,7 +27,7 @@ bool may_read_cuts(const Property<kit::Cluster>& property) {
 class CoverCheck {
  public:
   CoverCheck(const kit::Machine& real, const Properties& properties, const CheckOptions& options)
-      : real_(real), properties_(properties), options_(options.search), work_(options) {}
+      : real_(real), properties_(properties), options_(options.search) {}
 
   Outcome<kit::ReadableModel> run(bool may_use_symmetry) {
     std::string obstacle = may_use_symmetry ? obstacle_to_symmetry(machine_) : "";
@@ -74,7 +74,8 @@ class CoverCheck {
   // Returns whether no further trail of this property is wanted.
   bool follow(const Suspicion& suspicion) {
     const std::size_t p = suspicion.property;
-    auto run = real_run_along(suspicion.trail, on_worlds_[p], machine_, real_, cutoff_);
+    auto run = real_run_along(suspicion.trail, on_worlds_[p], machine_, real_,
+                              work_.deadline().with_grace());
     if (!run) return ++trails_[p] == threshold::trails;
     judge(kit::ReadableModel(real_), on_worlds_[p], *run);
     const bool is_witness = properties_[p].kind == PropertyKind::reachable;
@@ -157,7 +158,7 @@ class CoverCheck {
 
   void look_at_limits(const SearchCounts& counts) {
     if (counts.waiting == 0) return;
-    require_time(options_, begin_);
+    work_.deadline().heed();
     if (counts.kept > options_.limits.states_max.value_or(UINT64_MAX)) {
       throw WorkStopped{StopReason::state_limit};
     }
@@ -179,10 +180,9 @@ class CoverCheck {
   const SearchOptions& options_;
   const kit::Machine machine_ = covering_machine(real_, properties_);
   const std::vector<Property<kit::World>> on_worlds_ = on_worlds(properties_);
-  const Cutoff cutoff_ = Cutoff::from_now(options_.stop_requested, options_.limits.time_max);
   Clock::time_point begin_ = Clock::now();
   Clock::time_point told_ = begin_;
-  Learner work_;             // for its workers and limits; it makes no tables here
+  LimitedWork work_{options_};
   std::vector<int> trails_;  // by property: how many have led to no run
   Outcome<kit::ReadableModel> found_;
 };

@@ -83,13 +83,13 @@ class Tracker {
 
 std::optional<Run> real_run_along(const Trail& trail, const Property<kit::World>& property,
                                   const kit::Machine& covered, const kit::Machine& real,
-                                  const Cutoff& cutoff) {
+                                  const Deadline& deadline) {
   Run run{{real.initial(), {}}};
   if (is_decided<kit::World>(property, nullptr, run.initial)) return run;
   const kit::ReadableModel quick(covered.remembering());
   Tracker tracker(trail, property, quick.machine());
   if (!tracker.follow(0)) return std::nullopt;
-  for (const auto& [action, state] : shorten(quick, property, tracker.run, {cutoff}).path.steps) {
+  for (const auto& [action, state] : shorten(quick, property, tracker.run, {deadline}).path.steps) {
     std::optional<kit::World> next = real.after(last_of(run), action);
     if (!next) return std::nullopt;
     const bool is_end = decides(property, last_of(run), *next);

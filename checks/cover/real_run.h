@@ -16,6 +16,6 @@ namespace scrutineer::cover {
 /// Returns that run if it decides the property.
 [[nodiscard]] std::optional<Path<kit::ReadableModel>> real_run_along(
     const Trail& trail, const Property<kit::World>& property, const kit::Machine& covered,
-    const kit::Machine& real, const Cutoff& cutoff);
+    const kit::Machine& real, const Deadline& deadline);
 
 }  // namespace scrutineer::cover

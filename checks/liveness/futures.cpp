@@ -59,14 +59,6 @@ Progress progress_of(const FoundGraph& found) {
 
 }  // namespace
 
-std::optional<StopReason> Effort::is_over() const {
-  const std::atomic<bool>* const is_asked = options_.stop_requested;
-  if (is_asked != nullptr && is_asked->load()) return StopReason::interrupted;
-  const auto& time_max = options_.limits.time_max;
-  if (time_max && Clock::now() - begin_ > *time_max) return StopReason::time_limit;
-  return std::nullopt;
-}
-
 std::optional<StopReason> Effort::operator()(const FoundGraph& growing, std::size_t bytes,
                                              std::size_t earlier) const {
   const Limits& limits = options_.limits;

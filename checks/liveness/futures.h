@@ -35,13 +35,14 @@ class Effort {
   std::optional<StopReason> operator()(const FoundGraph& growing, std::size_t bytes,
                                        std::size_t earlier = 0) const;
   /// The same without regard to size. Any thread.
-  [[nodiscard]] std::optional<StopReason> is_over() const;
+  [[nodiscard]] std::optional<StopReason> is_over() const { return deadline_.reason_to_stop(); }
 
  private:
   using Clock = std::chrono::steady_clock;
   const SearchOptions& options_;
   Clock::time_point begin_ = Clock::now();
   mutable Clock::time_point told_ = begin_;
+  Deadline deadline_ = options_.deadline(begin_);
 };
 
 /// Calls the function, from any thread, with each cluster of a search that has its own way to visit

@@ -10,7 +10,6 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_properties.h"
-#include "checks/safety/learner.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
 #include "model/packed/known.h"
@@ -123,15 +122,13 @@ class Hunt {
     for (int width = 1; width <= novelty_width_max; ++width) {
       searches_.emplace_back(terrain, seeds_, lister(width), workers_);
       if (!terrain.machine().protocol().is_opaque()) continue;
-      const auto poll = [this] { heed_limits(); };
+      const auto poll = [this] { deadline_.heed(); };
       searches_.back().set_courtesy({announcer(terrain.machine(), workers_, poll), poll});
     }
     try {
       outcome.stop = run();
     } catch (const std::bad_alloc&) {
       outcome.stop = StopReason::memory_limit;
-    } catch (const kit::OutOfTime&) {
-      outcome.stop = StopReason::time_limit;
     } catch (const WorkStopped& stopped) {
       outcome.stop = stopped.reason;
     }
@@ -225,10 +222,8 @@ class Hunt {
     return sum;
   }
 
-  void heed_limits() const { require_time(options_, begin_); }
-
   void look_at_limits(std::size_t k) {
-    heed_limits();
+    deadline_.heed();
     const HuntClock::time_point now = HuntClock::now();
     if (bytes() > options_.limits.memory_bytes_max.value_or(UINT64_MAX)) {
       stop_ = StopReason::memory_limit;
@@ -248,7 +243,8 @@ class Hunt {
   const SearchOptions& options_;
   HuntClock::time_point begin_ = HuntClock::now();
   HuntClock::time_point last_progress_ = begin_;
-  ShorteningLimits shortening_{Cutoff::from_now(options_.stop_requested, options_.limits.time_max)};
+  Deadline deadline_ = options_.deadline(begin_);
+  ShorteningLimits shortening_{deadline_.with_grace()};
   Workers workers_{options_.threads};
   std::vector<State> seeds_ = terrain_.initial_states();
   std::deque<Search> searches_;
@@ -270,10 +266,10 @@ HuntOutcome KitSubject::hunt_once(const Values& values, const PropertyChoice& ch
 
 HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
                              const SearchOptions& options) const {
-  const HuntClock::time_point begin = HuntClock::now();
+  const Deadline deadline = options.deadline();
   const auto search = [&] {
     SearchOptions left = options;
-    left.limits.time_max = left_of(options.limits.time_max, begin);
+    left.limits.time_max = deadline.time_max();
     node::count_calls(rulebook_, values, left);
     return hunt_once(values, choice, left);
   };
@@ -286,7 +282,7 @@ WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& cho
     const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
     const Path<Model> way = path_after(Model(here), start_);
     const Terrain terrain(here, way);
-    const ShorteningLimits limits{Cutoff::from_now(options.stop_requested, options.time_max)};
+    const ShorteningLimits limits{options.deadline().with_grace()};
     SimulationOptions own = options;
     own.on_failure = [&](const WalkFinding& place) {
       terrain.report_fault(walked_path(terrain, options.seed, place), limits);

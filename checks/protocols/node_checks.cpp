@@ -177,7 +177,7 @@ void remark_on_renewals(const std::shared_ptr<const Rules>& rules, const Check& 
 std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
   if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
   return std::make_shared<const Coverage>(coverage_of(program));
-} catch (const kit::OutOfTime&) {
+} catch (const WorkStopped&) {
   return nullptr;
 }
 

@@ -50,51 +50,12 @@ std::shared_ptr<const kit::Tables> quick_closure(const kit::Machine& machine) {
   return closure_within(machine, {machine.protocol().turns_max() / threshold::quick_divisor});
 }
 
-Learner::Learner(const CheckOptions& options)
-    : options_(options), workers_(options.search.threads) {
+Learner::Learner(const CheckOptions& options) : LimitedWork(options.search), options_(options) {
   if (options.search.checkpoint != nullptr) read_checkpoint();
 }
 
-// ---- limits
-
-void require_time(const SearchOptions& options, std::chrono::steady_clock::time_point begin) {
-  if (options.stop_requested != nullptr && options.stop_requested->load()) {
-    throw WorkStopped{StopReason::interrupted};
-  }
-  const auto& time_max = options.limits.time_max;
-  if (time_max && std::chrono::steady_clock::now() - begin >= *time_max) {
-    throw WorkStopped{StopReason::time_limit};
-  }
-}
-
-// Small tables are finished whatever the limit, unless their handlers are very slow.
-void Learner::heed_limits() const {
-  constexpr std::chrono::milliseconds grace(500);
-  if (Clock::now() - begin_ > grace) require_time(options_.search, begin_);
-}
-
-void Learner::share(std::size_t count, bool is_worth_threads, FunctionRef<void(std::size_t)> body) {
-  workers_.for_each_index(count, is_worth_threads, [&](std::size_t k) {
-    heed_limits();
-    body(k);
-  });
-}
-
-void Learner::poll(std::uint64_t rows, std::uint64_t bytes) {
-  const SearchOptions& search = options_.search;
-  require_time(search, begin_);
-  if (search.limits.memory_bytes_max && bytes > *search.limits.memory_bytes_max) {
-    throw WorkStopped{StopReason::memory_limit};
-  }
-  std::optional<Progress> progress = due_progress(search, begin_, told_);
-  if (!progress) return;
-  progress->table_rows = rows;
-  progress->memory_bytes = bytes;
-  search.on_progress(*progress);
-}
-
 CheckOptions Learner::options() {
-  CheckOptions left = options_.left_since(begin_);
+  CheckOptions left = options_.left_since(begin());
   left.learner = this;
   return left;
 }
@@ -201,7 +162,7 @@ bool Learner::visit(const kit::Machine& machine, std::span<const kit::World> see
     kit::require_few_runaways(machine.protocol());
   };
   try {
-    return visit_novel(machine, seeds, width, states_max, workers_, between_batches, see,
+    return visit_novel(machine, seeds, width, states_max, workers(), between_batches, see,
                        between_calls, is_sought);
   } catch (const std::bad_alloc&) {
     throw WorkStopped{StopReason::memory_limit};
@@ -220,25 +181,6 @@ std::optional<StopReason> Learner::run_round(FunctionRef<void()> work) {
   switched_off_.clear();
   ++rounds_;
   return limited(work);
-}
-
-std::optional<StopReason> Learner::limited(FunctionRef<void()> work) {
-  std::optional<StopReason> stop;
-  Ranks& ranks = *options_.search.ranks;
-  (void)ranks.together([&] {
-    try {
-      work();
-    } catch (const WorkStopped& stopped) {
-      stop = stopped.reason;
-    } catch (const kit::OutOfTime&) {
-      stop = StopReason::time_limit;
-    } catch (const kit::TablesTooLarge& error) {
-      obstacle_ = error.what();
-      stop = StopReason::outgrown;
-    }
-    return std::string();
-  });
-  return ranks.any(stop);
 }
 
 bool Learner::is_outgrown() const {

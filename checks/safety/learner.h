@@ -11,7 +11,6 @@
 // state has always not met it yet.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -19,25 +18,15 @@
 #include <string>
 #include <vector>
 
+#include "checks/safety/limited_work.h"
 #include "checks/safety/thresholds.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
-#include "explorer/base/workers.h"
 #include "model/kit/condition.h"
-#include "model/packed/table_work.h"
 #include "model/packed/tables.h"
 #include "model/reductions.h"
 
 namespace scrutineer {
-
-/// Ends the making of tables at a limit or a signal. It is no std::exception, so that only the
-/// code that asked for the work catches it.
-struct WorkStopped {
-  StopReason reason;
-};
-
-/// Throws WorkStopped after a signal, or if a search that began then has used up its time.
-void require_time(const SearchOptions& options, std::chrono::steady_clock::time_point begin);
 
 /// A run has reached a handler that fails, and it is the handler of a crash.
 class CrashFault : public kit::RuleFault {
@@ -51,7 +40,7 @@ class CrashFault : public kit::RuleFault {
 
 /// For one thread, whose table work it limits and shares out. All machines that it is given must
 /// have the same rules, if they have the same extent.
-class Learner final : public kit::TableWork {
+class Learner final : public LimitedWork {
  public:
   explicit Learner(const CheckOptions& options);
 
@@ -66,9 +55,6 @@ class Learner final : public kit::TableWork {
     not_closed_.clear();
   }
 
-  /// Runs the work on all ranks. Returns what has cut it short on any: a limit, a signal, or
-  /// `outgrown` for tables that are too large. Collective.
-  [[nodiscard]] std::optional<StopReason> limited(FunctionRef<void()> work);
   /// Forgets what the last round has met, and calls `limited`.
   [[nodiscard]] std::optional<StopReason> run_round(FunctionRef<void()> work);
   /// Whether this rank has met the edge of its tables in this round.
@@ -85,23 +71,16 @@ class Learner final : public kit::TableWork {
   /// Notes the reductions that the tables of this round do not allow.
   void switch_off(const std::vector<SwitchedOff>& reductions);
   [[nodiscard]] const std::vector<SwitchedOff>& switched_off() const { return switched_off_; }
-  /// Why the last tables were too large; empty if they were not.
-  [[nodiscard]] const std::string& obstacle() const { return obstacle_; }
   /// Says which values are most numerous in this machine's learned tables; empty without any.
   [[nodiscard]] std::string widest(const kit::Machine& machine) const;
   [[nodiscard]] std::uint32_t rounds() const { return rounds_; }
 
-  void share(std::size_t count, bool is_worth_threads,
-             FunctionRef<void(std::size_t)> body) override;
-  void poll(std::uint64_t rows, std::uint64_t bytes) override;
-  void heed_limits() const override;
   /// `visit_novel` (`novelty.h`) within the limits. Throws as `tables_of`.
   bool visit(const kit::Machine& machine, std::span<const kit::World> seeds, int width,
              std::uint64_t states_max, FunctionRef<void(const kit::World&)> see,
              const std::function<bool(const kit::World&)>& is_sought = {});
 
  private:
-  using Clock = std::chrono::steady_clock;
   using Key = std::array<std::uint64_t, 3>;  // an extent
   struct Knowledge {
     std::optional<kit::Machine> machine;  // the first of this extent
@@ -123,16 +102,12 @@ class Learner final : public kit::TableWork {
   void tell_checkpoint() const;
 
   CheckOptions options_;
-  Clock::time_point begin_ = Clock::now();
-  Clock::time_point told_ = begin_;
-  Workers workers_;
   bool is_brief_ = false;
   bool has_other_states_ = false;  // the checkpoint has states of a closure
   std::map<Key, Knowledge> knowledge_;
   std::vector<std::pair<Key, kit::Bounds>> not_closed_;
   std::vector<std::shared_ptr<const kit::Tables>> in_use_;  // of this round, if they have an edge
   std::vector<SwitchedOff> switched_off_;
-  std::string obstacle_;
   std::function<void()> fault_;
   std::uint32_t rounds_ = 0;
 };

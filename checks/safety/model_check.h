@@ -65,11 +65,11 @@ struct TraceLimits {
 
 // Within what the search's own limit leaves beside the states, which take `bytes`.
 template <class State>
-TraceLimits trace_limits(const CheckOptions& check, const Cutoff& cutoff, std::uint64_t bytes) {
+TraceLimits trace_limits(const CheckOptions& check, const Deadline& deadline, std::uint64_t bytes) {
   const SearchOptions& options = check.search;
   constexpr std::uint64_t node_bytes = 1024;  // with its edges; on the wide side
   constexpr std::uint64_t state_bytes = 2 * sizeof(State) + 16;
-  TraceLimits limits{{cutoff}, {cutoff}};
+  TraceLimits limits{{deadline}, {deadline}};
   limits.walk.others_max = check.others_max;
   if (const auto& max = options.limits.memory_bytes_max) {
     const std::uint64_t half = (*max - std::min(*max, bytes)) / 2;
@@ -169,8 +169,7 @@ Outcome<Told> check_translated(const Searched& searched,
                                const std::vector<Property<typename Told::State>>& properties,
                                const Teller& teller, const CheckOptions& options) {
   const auto begin = std::chrono::steady_clock::now();
-  const auto cutoff =
-      Cutoff::from_now(options.search.stop_requested, options.search.limits.time_max);
+  const Deadline deadline = options.search.deadline(begin).with_grace();
   Search<Searched> search(searched, std::move(searched_properties), options.search);
   const SearchResult<Searched>& result = search.run();
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - begin;
@@ -179,7 +178,7 @@ Outcome<Told> check_translated(const Searched& searched,
   outcome.seconds_before = result.seconds_before;
   outcome.seconds = result.seconds_before + elapsed.count();
   const auto limits =
-      detail::trace_limits<typename Searched::State>(options, cutoff, search.drop_indices());
+      detail::trace_limits<typename Searched::State>(options, deadline, search.drop_indices());
   for (std::size_t p = 0; p < properties.size(); ++p) {
     PropertyOutcome<Told> one{summary_of(properties[p])};
     one.verdict = result.properties[p].verdict;

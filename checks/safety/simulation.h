@@ -25,7 +25,7 @@ SimulationOutcome<Told> simulate_judged(
     const Told& told, const std::vector<Property<typename Told::State>>& properties,
     const SimulationOptions& options) {
   const auto begin = std::chrono::steady_clock::now();
-  const ShorteningLimits limits{Cutoff::from_now(options.stop_requested, options.time_max)};
+  const ShorteningLimits limits{options.deadline().with_grace()};
   const SimulationResult result = simulate_walks(walked, walked_properties, options);
   SimulationOutcome<Told> outcome;
   outcome.stop = result.stop;

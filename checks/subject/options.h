@@ -1,7 +1,6 @@
 // What a caller may ask of a check.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -11,16 +10,6 @@
 namespace scrutineer {
 
 class Learner;
-
-/// What is left of a time limit that began then; a moment at least.
-[[nodiscard]] inline std::optional<std::chrono::milliseconds> left_of(
-    std::optional<std::chrono::milliseconds> time_max,
-    std::chrono::steady_clock::time_point begin) {
-  using std::chrono::milliseconds;
-  if (!time_max) return time_max;
-  const auto spent = duration_cast<milliseconds>(std::chrono::steady_clock::now() - begin);
-  return std::max(*time_max - spent, milliseconds(1));
-}
 
 struct CheckOptions {
   SearchOptions search;
@@ -48,7 +37,7 @@ struct CheckOptions {
   [[nodiscard]] CheckOptions left_since(std::chrono::steady_clock::time_point begin) const {
     CheckOptions left = *this;
     left.search.elapsed_before += std::chrono::steady_clock::now() - begin;
-    left.search.limits.time_max = left_of(search.limits.time_max, begin);
+    left.search.limits.time_max = search.deadline(begin).time_max();
     return left;
   }
 };

@@ -66,8 +66,8 @@ class SuiteSearch {
       search(k, run, is_first);
     } catch (const std::bad_alloc&) {
       finish(k, undecided("memory ran out"));
-    } catch (const kit::OutOfTime& late) {
-      finish(k, undecided(late.what()));
+    } catch (const WorkStopped& late) {
+      finish(k, undecided(late.text));
     } catch (const std::exception& error) {
       RunResult result;
       result.status = RunStatus::error;
@@ -144,10 +144,9 @@ class SuiteSearch {
     Limits limits = run.budget;
     if (!limits.memory_bytes_max) limits.memory_bytes_max = options_.memory_bytes_max;
     if (!options_.deadline) return limits;
-    const auto elapsed =
-        std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begin_);
-    if (elapsed >= *options_.deadline) return std::nullopt;
-    const auto left = *options_.deadline - elapsed;
+    const Deadline deadline = Deadline::after(options_.deadline, begin_);
+    if (deadline.is_reached()) return std::nullopt;
+    const std::chrono::milliseconds left = *deadline.time_max();
     is_deadline = !limits.time_max || left < *limits.time_max;
     if (is_deadline) limits.time_max = left;
     return limits;

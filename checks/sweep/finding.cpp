@@ -68,7 +68,7 @@ class Refiner {
       const Seconds enough = 4 * patience_;
       is_shortest = seek(rung_, Method::check, enough) == Result::found &&
                     best_.outcome.stop == StopReason::violation;
-    } catch (const kit::OutOfTime&) {
+    } catch (const WorkStopped&) {
       // The finding stays as it is.
     }
     const Uses uses = uses_of(best_);

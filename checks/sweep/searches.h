@@ -44,7 +44,7 @@ class Searches {
 
   /// A proof becomes a `check` where a cover cannot decide, or would gain nothing. `only`: the one
   /// property to ask beside `no_panic`, or empty for all that are open. Throws kit::RuleFault,
-  /// kit::OutOfTime and Raised.
+  /// WorkStopped and Raised.
   [[nodiscard]] Attempt run(const Assignments& settings, Method method, Seconds time_max,
                             std::optional<std::uint64_t> states_max = {},
                             const std::string& only = {}) const;

@@ -68,7 +68,7 @@ class Sweep {
     return true;
   } catch (const Ended&) {
     return true;
-  } catch (const kit::OutOfTime&) {
+  } catch (const WorkStopped&) {
     if (result_.climbs.empty() && result_.findings.empty()) throw;
     return true;
   } catch (const Raised& more) {

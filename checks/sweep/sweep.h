@@ -83,7 +83,7 @@ struct SweepOptions {
   std::function<void(const Finding&)> on_finding;  // when it is refined
 };
 
-/// Throws kit::RuleFault and kit::ProgramFault, and kit::OutOfTime before the first ladder is made.
+/// Throws kit::RuleFault and kit::ProgramFault, and WorkStopped before the first ladder is made.
 [[nodiscard]] SweepResult run_sweep(const Target& target,
                                     const std::vector<Assignments>& variations,
                                     const SweepOptions& options);

@@ -24,15 +24,13 @@ namespace {
 // time is over, or its own flag is set.
 class Alarm {
  public:
-  Alarm(const std::atomic<bool>* stop_requested, std::chrono::milliseconds time_left)
-      : watcher_([=, this](const std::stop_token& is_done) {
-          const auto end = std::chrono::steady_clock::now() + time_left;
+  explicit Alarm(const Deadline& deadline)
+      : watcher_([deadline, this](const std::stop_token& is_done) {
           std::mutex mutex;
           std::unique_lock lock(mutex);
           std::condition_variable_any done;
           while (!is_done.stop_requested() && !has_rung_) {
-            has_rung_ = std::chrono::steady_clock::now() >= end ||
-                        (stop_requested != nullptr && stop_requested->load());
+            has_rung_ = deadline.is_reached();
             done.wait_for(lock, is_done, std::chrono::milliseconds(20), [] { return false; });
           }
         }) {}
@@ -336,12 +334,11 @@ void check_vacuity(const Rulebook& rulebook, const Check& check, const CheckOpti
                    CheckOutcome& outcome) {
   CheckOptions options = given;
   std::optional<Alarm> alarm;
-  if (const auto& time_max = given.search.limits.time_max) {
-    using std::chrono::milliseconds;
-    constexpr milliseconds grace(300);  // most guards show their effect in less
-    const std::chrono::duration<double> spent(outcome.seconds - outcome.seconds_before);
-    alarm.emplace(given.search.stop_requested,
-                  std::max(*time_max - duration_cast<milliseconds>(spent), grace));
+  if (given.search.limits.time_max) {
+    constexpr std::chrono::milliseconds enough(300);  // most guards show their effect in less
+    const Deadline::Clock::time_point now = Deadline::Clock::now();
+    const Deadline::Seconds spent(outcome.seconds - outcome.seconds_before);
+    alarm.emplace(given.search.deadline(now).later_by(-spent).not_before(now + enough));
     options.search.stop_requested = &alarm->has_rung();
   }
   const auto answers = take_answers(outcome);

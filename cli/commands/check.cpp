@@ -367,7 +367,7 @@ CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& sign
   options.search.limits = arguments.limits;
   auto& time_max = options.search.limits.time_max;
   // An estimate is about the search alone.
-  if (!arguments.is_estimate) time_max = left_of(time_max, arguments.begun);
+  if (!arguments.is_estimate) time_max = arguments.deadline().time_max();
   options.search.continue_after_violation = arguments.continue_after_violation;
   options.others_max = arguments.others_max;
   options.seeks_actions = arguments.seeks_actions;
@@ -443,7 +443,7 @@ int CheckCommand::run(const Streams& streams) try {
   }
   return carry_out_check(arguments, std::move(check), checkpoint ? &*checkpoint : nullptr, signals,
                          streams);
-} catch (const kit::OutOfTime&) {
+} catch (const WorkStopped&) {
   if (!streams.ranks->is_alone()) throw;
   return end_unready(arguments.limits, arguments.json, streams);
 }

@@ -89,8 +89,9 @@ class GrowCommand final : public Command {
   void prepare() override { parse_sound_values(); }
 
   int run(const Streams& streams) override {
-    limit_programs({{}, options_.search.limits.memory_bytes_max, budget_}, begun_);
-    if (was_typed(option::time_limit)) limit_builds(budget_, begun_);
+    const Deadline deadline = Deadline::after(budget_, begun_);
+    limit_programs(deadline, options_.search.limits.memory_bytes_max);
+    if (was_typed(option::time_limit)) limit_builds(deadline);
     check_ = check_of_target(target_, streams);
     begun_ += unlimited_build_time();
     take_properties(properties_, check_);

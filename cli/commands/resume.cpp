@@ -70,8 +70,8 @@ class ResumeCommand final : public Command {
     if (arguments_.checkpoint.empty()) throw UsageError("the name of the folder is empty");
     Checkpoint checkpoint = Checkpoint::open(arguments_.checkpoint, *streams.ranks);
     parse_values();  // the program's timeout and limits are needed now
-    limit_programs(arguments_.limits, arguments_.begun);
-    limit_builds(arguments_.limits.time_max, arguments_.begun);
+    limit_programs(arguments_.deadline(), arguments_.limits.memory_bytes_max);
+    limit_builds(arguments_.deadline());
     SavedCheck saved = check_of(checkpoint);
     arguments_.target.name = saved.check.variant;
     arguments_.limits = saved.check.limits;

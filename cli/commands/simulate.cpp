@@ -78,8 +78,8 @@ class PartialSearchCommand : public Command {
 
   int run(const Streams& streams) override try {
     require_start_for_at(target_);
-    limit_programs(limits(), begun_);
-    if (was_typed(option::time_limit)) limit_builds(limits().time_max, begun_);
+    limit_programs(deadline(), limits().memory_bytes_max);
+    if (was_typed(option::time_limit)) limit_builds(deadline());
     Check check = check_of_target(target_, streams);
     begun_ += unlimited_build_time();
     take_properties(properties_, check);
@@ -102,7 +102,7 @@ class PartialSearchCommand : public Command {
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(outcome.verdict);
-  } catch (const kit::OutOfTime&) {
+  } catch (const WorkStopped&) {
     return end_unready(limits(), json_, streams);
   }
 
@@ -118,9 +118,7 @@ class PartialSearchCommand : public Command {
   virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;
 
   [[nodiscard]] virtual Limits limits() const = 0;
-  [[nodiscard]] std::optional<std::chrono::milliseconds> time_left() const {
-    return left_of(limits().time_max, begun_);
-  }
+  [[nodiscard]] Deadline deadline() const { return Deadline::after(limits().time_max, begun_); }
 
   void add_json_option() { add(option::json, &json_); }
   void add_output_options() {
@@ -221,7 +219,7 @@ class HuntCommand final : public PartialSearchCommand {
       if (!is_quiet()) progress.show_text(hunt_progress_text(one));
     };
     SearchOptions left = options_;
-    left.limits.time_max = time_left();
+    left.limits.time_max = deadline().time_max();
     const HuntOutcome outcome = check.protocol->hunt(check.settings, check.properties, left);
     check.peak_memory_bytes = peak_memory_bytes();
     const std::string verdict = hunt_verdict(check, outcome);
@@ -263,7 +261,7 @@ class SimulateCommand final : public PartialSearchCommand {
       if (!is_quiet()) progress.show_text(progress_text(one, options_.walks_max));
     };
     SimulationOptions left = options_;
-    left.time_max = time_left();
+    left.time_max = deadline().time_max();
     const auto outcome = check.protocol->simulate(check.settings, check.properties, left);
     const auto report = [this, &check, outcome](const std::vector<Story>& stories,
                                                 const RenderOptions& view) {

@@ -67,10 +67,11 @@ class SuiteCommand : public Command {
     SuiteOptions options = options_;
     SuiteReport report;
     const auto begun = std::chrono::steady_clock::now();
-    limit_builds(options.deadline, begun);
+    const Deadline deadline = Deadline::after(options.deadline, begun);
+    limit_builds(deadline);
     report.suite = chosen_runs();
-    limit_programs({{}, {}, options.deadline}, begun);
-    options.deadline = left_of(options.deadline, begun);
+    limit_programs(deadline);
+    options.deadline = deadline.time_max();
     if (is_list_) return list(report.suite, streams);
     require_places(report.suite);
     const Baseline baseline = read_baseline(outputs_);

@@ -74,9 +74,9 @@ class SweepCommand final : public Command {
   [[nodiscard]] bool is_search() const override { return true; }
 
   int run(const Streams& streams) override try {
-    limit_builds(limits_.time_max, begun_);
+    limit_builds(Deadline::after(limits_.time_max, begun_));
     if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
-    limit_programs(limits_, begun_);
+    limit_programs(Deadline::after(limits_.time_max, begun_), limits_.memory_bytes_max);
     const sweep::Target target{
         [&](const sweep::Assignments& more) { return check_with(more, streams); }, fixed_keys()};
     const Check check = first_check(streams);
@@ -90,7 +90,7 @@ class SweepCommand final : public Command {
     write_results(result, check, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(result.verdict);
-  } catch (const kit::OutOfTime&) {
+  } catch (const WorkStopped&) {
     return end_unready(limits_, json_, streams);
   }
 

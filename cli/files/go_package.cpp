@@ -45,10 +45,11 @@ fs::path unpacked_sources() try {
 }
 
 // The rewriter answers with one JSON string, or ends with a text on standard error.
-std::string run_rewriter(const std::string& verb, const std::string& folder, node::Deadline last) {
+std::string run_rewriter(const std::string& verb, const std::string& folder,
+                         const Deadline& deadline) {
   const fs::path sources = unpacked_sources();
   node::Process process({{"/bin/sh", sources / "src/scrutineer/rewriter/run", verb, folder}});
-  const node::Process::Heard heard = process.ask("", 1, std::chrono::hours(1), last);
+  const node::Process::Heard heard = process.ask("", 1, std::chrono::hours(1), deadline);
   if (!heard.lines.empty()) return nlohmann::json::parse(heard.lines[0]);
   std::istringstream log(process.take_log());
   std::string text;
@@ -62,13 +63,12 @@ std::string run_rewriter(const std::string& verb, const std::string& folder, nod
 
 }  // namespace
 
-std::string build_go_package(const std::string& folder,
-                             std::chrono::steady_clock::time_point last) {
-  return run_rewriter("build", folder, last);
+std::string build_go_package(const std::string& folder, const Deadline& deadline) {
+  return run_rewriter("build", folder, deadline);
 }
 
 std::string draft_go_adapter(const std::string& folder) {
-  return run_rewriter("draft", folder, node::Deadline::max());
+  return run_rewriter("draft", folder, {});
 }
 
 }  // namespace scrutineer::cli

@@ -4,15 +4,15 @@
 // The functions throw ConfigurationError with the rewriter's text, and OutputError.
 #pragma once
 
-#include <chrono>
 #include <string>
+
+#include "explorer/deadline.h"
 
 namespace scrutineer::cli {
 
-/// Returns the path of the node program for the package in this folder. At `last` it ends the
-/// build, and throws kit::OutOfTime.
-[[nodiscard]] std::string build_go_package(const std::string& folder,
-                                           std::chrono::steady_clock::time_point last);
+/// Returns the path of the node program for the package in this folder. At the deadline it ends the
+/// build, and throws WorkStopped.
+[[nodiscard]] std::string build_go_package(const std::string& folder, const Deadline& deadline);
 /// Returns the text of an adapter for the package, with marks where the user has to fill in.
 [[nodiscard]] std::string draft_go_adapter(const std::string& folder);
 

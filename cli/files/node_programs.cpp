@@ -25,13 +25,19 @@ struct Programs {
   std::map<node::Command, std::shared_ptr<node::Copies>> copies;
   std::map<std::pair<node::Command, std::set<std::string>>, const Subject*> current;
   std::map<std::string, std::string> go_programs;  // by package
-  node::Allowance allowance;
-  node::Deadline end_of_builds = node::Deadline::max();
+  Deadline deadline;
+  std::optional<std::uint64_t> memory_bytes_max;
+  Deadline end_of_builds;
   std::chrono::steady_clock::duration build_time{};
 };
 Programs& programs() {
   static Programs all;
   return all;
+}
+
+void limit(node::Copies& copies) {
+  copies.deadline = programs().deadline;
+  copies.memory_bytes_max = programs().memory_bytes_max;
 }
 
 const Subject& subject_of(const std::shared_ptr<node::CheckedProgram>& program) {
@@ -48,7 +54,7 @@ const Subject& program_of(const node::Command& command, std::set<std::string> ke
   const Subject*& subject = programs().current[{command, keys}];
   std::shared_ptr<node::Copies>& copies = programs().copies[command];
   if (copies == nullptr) copies = std::make_shared<node::Copies>(command);
-  copies->allowance = programs().allowance;
+  limit(*copies);
   if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(copies, keys));
   return *subject;
 }
@@ -61,8 +67,9 @@ node::Command go_command(const std::string& package) {
     program = build_go_package(package, programs().end_of_builds);
     const auto time = std::chrono::steady_clock::now() - begin;
     programs().build_time += time;
-    node::Deadline& end = programs().allowance.deadline;
-    if (end != node::Deadline::max()) end = std::min(end + time, programs().end_of_builds);
+    Deadline& deadline = programs().deadline;
+    if (deadline.has_end())
+      deadline = deadline.later_by(time).not_after(programs().end_of_builds.end());
   }
   return {{program}, "", node_options().timeout, package};
 }
@@ -123,19 +130,16 @@ NodeOptions& node_options() {
   return options;
 }
 
-void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun) {
-  programs().allowance = {limits.time_max ? begun + *limits.time_max : node::Deadline::max(),
-                          limits.memory_bytes_max};
-  for (const auto& [command, copies] : programs().copies) copies->allowance = programs().allowance;
+void limit_programs(const Deadline& deadline, std::optional<std::uint64_t> memory_bytes_max) {
+  programs().deadline = deadline;
+  programs().memory_bytes_max = memory_bytes_max;
+  for (const auto& [command, copies] : programs().copies) limit(*copies);
 }
 
-void limit_builds(std::optional<std::chrono::milliseconds> time_max,
-                  std::chrono::steady_clock::time_point begun) {
-  programs().end_of_builds = time_max ? begun + *time_max : node::Deadline::max();
-}
+void limit_builds(const Deadline& deadline) { programs().end_of_builds = deadline; }
 
 std::chrono::steady_clock::duration unlimited_build_time() {
-  const bool is_limited = programs().end_of_builds != node::Deadline::max();
+  const bool is_limited = programs().end_of_builds.has_end();
   return is_limited ? std::chrono::steady_clock::duration() : programs().build_time;
 }
 
@@ -207,8 +211,8 @@ void end_programs() {
   for (const auto& [command, copies] : std::exchange(programs().copies, {})) copies->end_all();
   programs().current.clear();
   programs().go_programs.clear();
-  programs().allowance = {};
-  programs().end_of_builds = node::Deadline::max();
+  limit_programs({});
+  limit_builds({});
   programs().build_time = {};
   node_options() = {};
 }

@@ -29,14 +29,13 @@ struct NodeOptions {
 [[nodiscard]] NodeOptions& node_options();
 
 /// Limits what comes before any search, for all programs of this command: `hello`, and the walks
-/// that collect a program's words. The time counts from `begun`. REQUIRES: no search runs.
-void limit_programs(const Limits& limits, std::chrono::steady_clock::time_point begun);
+/// that collect a program's words. Call it only while no search runs.
+void limit_programs(const Deadline& deadline, std::optional<std::uint64_t> memory_bytes_max = {});
 
 /// Limits the builds of Go by a time that the user has given. Without such a limit a build takes
 /// its time, and the limit of `limit_programs` moves by as much: with an empty cache, Go may need
-/// all of a default. A build that is too late throws kit::OutOfTime.
-void limit_builds(std::optional<std::chrono::milliseconds> time_max,
-                  std::chrono::steady_clock::time_point begun);
+/// all of a default. A build that is too late throws WorkStopped.
+void limit_builds(const Deadline& deadline);
 /// How long the builds of this command have taken outside of any limit.
 [[nodiscard]] std::chrono::steady_clock::duration unlimited_build_time();
 

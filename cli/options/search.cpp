@@ -75,8 +75,8 @@ void add_search_options(Command& command, CheckArguments& arguments, SearchKind 
 void take_search_options(Command& command, CheckArguments& arguments) {
   command.parse_values();
   if (!arguments.is_estimate) {
-    limit_programs(arguments.limits, arguments.begun);
-    limit_builds(arguments.limits.time_max, arguments.begun);
+    limit_programs(arguments.deadline(), arguments.limits.memory_bytes_max);
+    limit_builds(arguments.deadline());
   }
   if (arguments.graph.empty() && command.was_typed(option::graph_states)) {
     throw UsageError("--graph-states goes with --graph");

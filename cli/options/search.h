@@ -45,6 +45,7 @@ struct CheckArguments {
   bool seeks_actions = false;        // look for actions that a reduced search did not take
   ViewOptions view;
 
+  [[nodiscard]] Deadline deadline() const { return Deadline::after(limits.time_max, begun); }
   /// Returns the outputs other than --output.
   [[nodiscard]] NamedFiles files() const {
     return {{"--json", json}, {"--trace", trace}, {"--graph", graph}, {"--coverage", coverage}};

@@ -46,7 +46,9 @@ std::size_t count_nodes(const toml::node& node) {
 class SuiteReader {
  public:
   SuiteReader(const std::string& path, std::optional<std::chrono::milliseconds> deadline)
-      : path_(path), table_(read_toml(path, "a suite's file")), deadline_(deadline) {}
+      : path_(path),
+        table_(read_toml(path, "a suite's file")),
+        deadline_(Deadline::after(deadline, Deadline::Clock::now())) {}
 
   Suite read() {
     Suite suite;
@@ -73,9 +75,7 @@ class SuiteReader {
       add_runs(suite, *run);
     }
     require_all_asked();
-    Limits from_now_on;  // each search has its run's budget
-    from_now_on.time_max = left_of(deadline_, begun_);
-    limit_programs(from_now_on, std::chrono::steady_clock::now());
+    limit_programs(deadline_);  // each search has its run's budget
     return suite;
   }
 
@@ -161,10 +161,8 @@ class SuiteReader {
   void limit_programs_by(const toml::table& run) const {
     Limits limits;
     if (const toml::node* node = value(run, "budget")) take_budget(limits, *node);
-    if (const auto left = left_of(deadline_, begun_)) {
-      limits.time_max = std::min(*left, limits.time_max.value_or(*left));
-    }
-    limit_programs(limits, std::chrono::steady_clock::now());
+    const Deadline of_run = Deadline::after(limits.time_max, Deadline::Clock::now());
+    limit_programs(of_run.not_after(deadline_.end()), limits.memory_bytes_max);
   }
 
   // The defaults serve many runs, so only a run's own settings count.
@@ -362,8 +360,7 @@ class SuiteReader {
 
   const std::string& path_;
   toml::table table_;
-  std::optional<std::chrono::milliseconds> deadline_;
-  std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
+  Deadline deadline_;
   const toml::table* defaults_ = nullptr;
   QuestionTable questions_;
   std::set<std::string> asked_;  // properties, questions and constraints of all runs

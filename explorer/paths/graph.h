@@ -100,7 +100,8 @@ class PathGraph {
 // -------------------------------------------------------------------------------------------------
 // How far the walk over all shortest paths may go (`tidiest_path.h`).
 
-struct WalkLimits : Cutoff {
+struct WalkLimits {
+  Deadline deadline = {};
   std::uint64_t nodes_max = 100'000;
   std::uint64_t edges_max = 2'000'000;
   std::size_t others_max = 0;  // how many paths are wanted beside the tidiest

@@ -36,7 +36,8 @@
 
 namespace scrutineer {
 
-struct ShorteningLimits : Cutoff {
+struct ShorteningLimits {
+  Deadline deadline = {};
   /// States expanded for trials, in all; the same in every run.
   std::uint64_t expansions_max = 20'000'000;
 };
@@ -104,7 +105,7 @@ class Shortening {
     return k == 0 ? path_.initial : path_.steps[k - 1].second;
   }
   [[nodiscard]] bool is_over() const {
-    return expansions_ >= limits_.expansions_max || limits_.is_reached();
+    return expansions_ >= limits_.expansions_max || limits_.deadline.is_reached();
   }
 
   void cut_after_decision() {

@@ -167,7 +167,8 @@ struct ShortestGraph {
   std::vector<StateIndex<State>> levels;
 };
 
-struct GraphLimits : Cutoff {
+struct GraphLimits {
+  Deadline deadline = {};
   std::uint64_t states_max = 1'000'000;
 };
 
@@ -189,7 +190,7 @@ std::optional<StateIndex<State>> wanted_of_level(const StateStore<State>& store,
   std::vector<std::vector<State>> wanted(slabs.size());
   std::atomic<std::uint64_t> total{0};
   workers.for_each_index(slabs.size(), store.level_size(level) > 1024, [&](std::size_t k) {
-    if (total.load(std::memory_order_relaxed) > room || limits.is_reached()) return;
+    if (total.load(std::memory_order_relaxed) > room || limits.deadline.is_reached()) return;
     store.for_each_of_level(level, slabs[k].from, slabs[k].to, [&](const State& state) {
       if (is_wanted(state)) wanted[k].push_back(state);
     });
@@ -198,7 +199,7 @@ std::optional<StateIndex<State>> wanted_of_level(const StateStore<State>& store,
   Ranks& ranks = store.ranks();
   std::uint64_t count = 0;
   for (const auto one : ranks.joined<std::uint64_t>({total.load()})) count += one;
-  if (ranks.any(count > room || limits.is_reached())) return std::nullopt;
+  if (ranks.any(count > room || limits.deadline.is_reached())) return std::nullopt;
   std::vector<State> all;
   for (auto& part : wanted) {
     for (State& state : std::exchange(part, {})) all.push_back(std::move(state));
@@ -225,7 +226,7 @@ bool any_successor(const Model& model, const typename Model::State& state, const
 /// The states on paths of `length` steps that decide `property`, where none shorter does (the
 /// length of the search's finding). REQUIRES: every state of level `length` was found, and every
 /// one below it. Empty if more than `limits.states_max` states are on such paths, or at the
-/// cutoff. Throws std::bad_alloc, and what model and property throw. Collective: every rank gets
+/// deadline. Throws std::bad_alloc, and what model and property throw. Collective: every rank gets
 /// the whole graph.
 template <class Model>
 std::optional<ShortestGraph<typename Model::State>> shortest_graph(

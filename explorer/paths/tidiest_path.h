@@ -136,7 +136,8 @@ class TidiestWalk {
           if (is_new) next_counts.emplace_back(0);
           next_counts[place] += counts[k];
         });
-        if (next_states.size() > limits_.nodes_max || limits_.is_reached()) return std::nullopt;
+        if (next_states.size() > limits_.nodes_max || limits_.deadline.is_reached())
+          return std::nullopt;
       }
       states = std::move(next_states);
       counts = std::move(next_counts);
@@ -226,7 +227,7 @@ class TidiestWalk {
             graph_.add_edge(edge);
           });
       if (nodes + found.size() > limits_.nodes_max) return false;
-      if (graph_.edge_count() > limits_.edges_max || limits_.is_reached()) return false;
+      if (graph_.edge_count() > limits_.edges_max || limits_.deadline.is_reached()) return false;
     }
     nodes += found.size();
     if (!is_end(level + 1)) nodes_.push_back(std::move(found));

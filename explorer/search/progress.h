@@ -25,6 +25,7 @@ class SearchProgress {
   void begin() { begin_ = last_ = Clock::now(); }
   /// It goes on from a checkpoint with so many states.
   void set_restored(std::uint64_t states) { restored_ = states; }
+  [[nodiscard]] Clock::time_point begun() const { return begin_; }
   [[nodiscard]] std::chrono::duration<double> elapsed() const { return Clock::now() - begin_; }
 
   /// Between two rounds in which the states of a checkpoint are restored.

@@ -329,11 +329,7 @@ class Search {
 
   // By a signal or by the clock of this rank; `exhausted` if neither asks for one.
   [[nodiscard]] StopReason asked_stop() const {
-    const std::atomic<bool>* const request = options_.stop_requested;
-    if (request != nullptr && request->load(std::memory_order_relaxed))
-      return StopReason::interrupted;
-    const auto& max = options_.limits.time_max;
-    return max && progress_.elapsed() >= *max ? StopReason::time_limit : StopReason::exhausted;
+    return options_.deadline(progress_.begun()).reason_to_stop().value_or(StopReason::exhausted);
   }
 
   // Between two rounds: what a checkpoint would have, and one if it is due.

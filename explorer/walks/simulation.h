@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "explorer/base/workers.h"
+#include "explorer/deadline.h"
 #include "explorer/path.h"
 #include "explorer/paths/shortening.h"
 #include "explorer/search/distinct_estimate.h"
@@ -67,6 +68,12 @@ struct SimulationOptions {
   std::chrono::milliseconds progress_interval{1000};
   /// Is told where the first walk stood whose step threw, before the walks throw the same.
   std::function<void(const WalkFinding&)> on_failure;
+
+  /// The time limit and the signal, for walks that begin then.
+  [[nodiscard]] Deadline deadline(
+      Deadline::Clock::time_point begin = Deadline::Clock::now()) const {
+    return Deadline::after(time_max, begin, stop_requested);
+  }
 };
 
 enum class SimulationStop : std::uint8_t {
@@ -166,6 +173,7 @@ class Simulation {
 
   SimulationResult run() {
     begin_ = last_progress_ = Clock::now();
+    deadline_ = options_.deadline(begin_);
     const std::uint64_t slab = std::clamp<std::uint64_t>(
         slab_steps / std::max<std::uint64_t>(options_.depth_max, 1), 1, slab_walks_max);
     std::uint64_t from = 0;
@@ -212,7 +220,7 @@ class Simulation {
     return end;
   }
 
-  [[nodiscard]] bool is_to_stop() const { return is_interrupted() || is_out_of_time(); }
+  [[nodiscard]] bool is_to_stop() const { return deadline_.is_reached(); }
 
   // Whether the walks of this slab are to be left where they are: an earlier slab is stopped, so
   // that these will be dropped, or the time is over.
@@ -297,17 +305,9 @@ class Simulation {
     if (!properties_.empty() && is_all_decided(result_.findings)) {
       result_.stop = SimulationStop::decided;
     } else if (is_cut_short_.load() || (!is_last && is_to_stop())) {
-      const bool is_signal = is_interrupted();
+      const bool is_signal = deadline_.is_interrupted();
       result_.stop = is_signal ? SimulationStop::interrupted : SimulationStop::time_limit;
     }
-  }
-
-  [[nodiscard]] bool is_interrupted() const {
-    return options_.stop_requested != nullptr &&
-           options_.stop_requested->load(std::memory_order_relaxed);
-  }
-  [[nodiscard]] bool is_out_of_time() const {
-    return options_.time_max && Clock::now() - begin_ >= *options_.time_max;
   }
 
   void report_progress() {
@@ -326,6 +326,7 @@ class Simulation {
   std::atomic<std::size_t> first_stopped_{0};  // slab of the round
   std::atomic<bool> is_cut_short_{false};
   Clock::time_point begin_;
+  Deadline deadline_;
   Clock::time_point last_progress_;
 };
 

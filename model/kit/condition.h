@@ -84,13 +84,6 @@ class ProgramFault : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// The command's time limit has passed while a node program was getting ready.
-class OutOfTime : public std::runtime_error {
- public:
-  OutOfTime()
-      : std::runtime_error("the time limit was reached before the node program was ready") {}
-};
-
 /// Says where and why a rule fails in this call, if one does. Any other exception passes.
 template <class Call>
 [[nodiscard]] std::optional<std::string> fault_in(const Call& call) {

@@ -86,8 +86,7 @@ Program::Room::~Room() {
 
 Program::FirstCalls::FirstCalls(Program& program)
     : program_(program),
-      room_(program,
-            program.is_live() ? program.copies_->allowance.memory_bytes_max : std::nullopt) {
+      room_(program, program.is_live() ? program.copies_->memory_bytes_max : std::nullopt) {
   ++first_calls;
 }
 
@@ -102,7 +101,7 @@ void Program::require_room() const {
 
 Process::Heard Program::converse(Process& process, std::string_view text, std::size_t count) {
   const bool is_timed = first_calls > 0 || has_used_up_time_;
-  const Deadline last = is_timed ? copies_->last_moment() : Deadline::max();
+  const Deadline last = is_timed ? copies_->last_moment() : Deadline();
   const auto begin = std::chrono::steady_clock::now();
   Process::Heard heard = process.ask(text, count, copies_->command.timeout, last);
   const std::chrono::nanoseconds each = (std::chrono::steady_clock::now() - begin) / count;
@@ -516,8 +515,7 @@ void Program::play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare
   for (Exchange& one : run) {
     std::unique_ptr<Process>& process = processes[at(one.server)];
     if (process == nullptr) process = std::make_unique<Process>(copies_->command);
-    if (process->greeting.empty())
-      (void)copies_->greet(*process, explaining(hello), Deadline::max());
+    if (process->greeting.empty()) (void)copies_->greet(*process, explaining(hello), Deadline());
     prepare(one);
     const std::string line = answers_.line_of(one.request);
     one.line = line == one.request.line() ? "" : line;

@@ -67,7 +67,7 @@ struct Exchange {
 [[nodiscard]] std::string history_text(std::span<const Request> requests);
 [[nodiscard]] std::vector<Request> requests_of(const History* history);
 
-/// A program under one `hello`. Any thread. Its functions throw kit::ProgramFault, kit::OutOfTime,
+/// A program under one `hello`. Any thread. Its functions throw kit::ProgramFault, WorkStopped,
 /// and std::bad_alloc if its answers outgrow their room.
 class Program {
  public:
@@ -86,7 +86,7 @@ class Program {
     Program& program_;
     std::multiset<std::uint64_t>::iterator place_;
   };
-  /// While it lives, the calls of this thread end with the command's allowance. A search looks at
+  /// While it lives, the calls of this thread end with the command's deadline. A search looks at
   /// its limits between calls, and must not lose a finding to them.
   class FirstCalls {
    public:
@@ -105,9 +105,7 @@ class Program {
 
   [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
   /// Whether the time limit of the command has passed.
-  [[nodiscard]] bool is_late() const {
-    return is_live() && std::chrono::steady_clock::now() > copies_->allowance.deadline;
-  }
+  [[nodiscard]] bool is_late() const { return is_live() && copies_->deadline.is_reached(); }
   /// The shortest history of a local state; null if there is none.
   [[nodiscard]] const History* history_of(std::uint64_t local) const {
     return rows_.history_of(local);

@@ -174,7 +174,7 @@ void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
 }
 
 Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds timeout,
-                            Deadline last) {
+                            const Deadline& deadline) {
   constexpr int glance = 20;  // milliseconds; a child may hold the pipe of a program that has ended
   Heard heard;
   Clock::time_point due = Clock::now() + timeout;
@@ -185,7 +185,9 @@ Process::Heard Process::ask(std::string_view text, std::size_t count, millisecon
     std::array<pollfd, 3> ends = {
         {{output_, POLLIN, 0}, {errors_, POLLIN, 0}, {text.empty() ? -1 : input_, POLLOUT, 0}}};
     const Clock::time_point now = Clock::now();
-    if (now > last) throw kit::OutOfTime();
+    if (const auto reason = deadline.reason_to_stop()) {
+      throw WorkStopped{*reason, "the time limit was reached before the node program was ready"};
+    }
     if (poll(ends.data(), ends.size(), now < due && !was_over ? glance : 0) < 0)
       continue;  // a signal
     if (ends[1].revents != 0 && read_some(errors_, log_) > 0) keep_end(log_);

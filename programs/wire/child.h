@@ -16,9 +16,9 @@
 
 #include <sys/types.h>
 
-namespace scrutineer::node {
+#include "explorer/deadline.h"
 
-using Deadline = std::chrono::steady_clock::time_point;
+namespace scrutineer::node {
 
 /// How a node program is started.
 struct Command {
@@ -45,9 +45,9 @@ class Process {
     bool has_hung = false;
   };
   /// Writes the text, and reads until `count` lines have come. Each may take `timeout`. Throws
-  /// kit::OutOfTime after `last`, and kit::ProgramFault for a line without end.
+  /// WorkStopped at the deadline, and kit::ProgramFault for a line without end.
   [[nodiscard]] Heard ask(std::string_view text, std::size_t count,
-                          std::chrono::milliseconds timeout, Deadline last = Deadline::max());
+                          std::chrono::milliseconds timeout, const Deadline& deadline = {});
   /// Returns what the program has written beyond the lines that `ask` returned.
   [[nodiscard]] std::string stray_output(std::chrono::milliseconds wait);
   /// Returns the end of what it has written to standard error since the last call.

@@ -53,18 +53,12 @@ void require_no_more(Process& process, const Process::Heard& heard, std::size_t 
       quoted_line(odd != heard.lines.end() ? *odd : more)));
 }
 
-Deadline Copies::last_moment() const {
-  constexpr milliseconds grace(500);
-  if (allowance.deadline == Deadline::max()) return Deadline::max();
-  return std::max(allowance.deadline, std::chrono::steady_clock::now()) + grace;
-}
-
 std::vector<std::string> Copies::assumptions(const std::string& hello) {
   const std::lock_guard lock(mutex_);
   return assumptions_[hello];
 }
 
-std::string Copies::greet(Process& process, const std::string& hello, Deadline last) {
+std::string Copies::greet(Process& process, const std::string& hello, const Deadline& last) {
   const Process::Heard heard = process.ask(hello + "\n", 1, patience(), last);
   if (heard.lines.empty()) {
     const std::string_view hint =

@@ -15,20 +15,14 @@
 
 namespace scrutineer::node {
 
-/// What a command allows a node program before any search has limits of its own.
-struct Allowance {
-  Deadline deadline = Deadline::max();
-  std::optional<std::uint64_t> memory_bytes_max = {};
-};
-
 /// The copies of one command. A thread that needs one takes an idle one, or starts another. Any
 /// thread.
 class Copies {
  public:
   explicit Copies(Command its_command) : command(std::move(its_command)) {}
 
-  /// Sends `hello`, and returns the answer. Throws kit::ProgramFault and kit::OutOfTime.
-  std::string greet(Process& process, const std::string& hello, Deadline last);
+  /// Sends `hello`, and returns the answer. Throws kit::ProgramFault and WorkStopped.
+  std::string greet(Process& process, const std::string& hello, const Deadline& last);
   /// Returns a copy that has answered this `hello`. Throws as `greet`.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
   /// The `assumes` of its answer to this `hello`; none before a copy has answered it.
@@ -38,14 +32,18 @@ class Copies {
     return std::max<std::chrono::milliseconds>(std::chrono::seconds(30), command.timeout);
   }
   /// When a call that begins now has to end. Quick calls succeed whatever the limit.
-  [[nodiscard]] Deadline last_moment() const;
+  [[nodiscard]] Deadline last_moment() const {
+    return deadline.not_before(Deadline::Clock::now()).with_grace();
+  }
   void give_back(std::unique_ptr<Process> process);
   void end_all();
 
   const Command command;
   // Only the one thread that reads the settings writes these.
   std::string first_greeting;
-  Allowance allowance;
+  // They limit what comes before any search, which has limits of its own.
+  Deadline deadline;
+  std::optional<std::uint64_t> memory_bytes_max;
 
  private:
   std::mutex mutex_;

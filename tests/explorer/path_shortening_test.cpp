@@ -226,10 +226,10 @@ TEST_CASE("shortening: at its limit it gives a behaviour, and claims no minimum"
   REQUIRE(path.steps.size() > whole.path.steps.size());
   const std::atomic<bool> is_stopped{true};
   ShorteningLimits limits;
-  limits.stop_requested = &is_stopped;
+  limits.deadline = Deadline::after({}, {}, &is_stopped);
   CHECK(shorten(cells, property, path, limits).path.steps.size() == path.steps.size());
   CHECK_FALSE(shorten(cells, property, path, limits).is_single_minimal);
-  limits.stop_requested = nullptr;
+  limits.deadline = {};
   bool is_minimal = false;
   for (std::uint64_t max = 0; !is_minimal && max < 10'000; ++max) {
     limits.expansions_max = max;

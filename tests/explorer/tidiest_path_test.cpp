@@ -336,13 +336,13 @@ TEST_CASE("tidiest path: beyond a limit nothing is said, at the limit everything
     CHECK_FALSE(tidiest_of(model, property, threads, {}, limits, less_walk));
   }
   const std::atomic<bool> stop{true};
-  limits.stop_requested = &stop;
+  limits.deadline = Deadline::after({}, {}, &stop);
   CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));
-  limits.stop_requested = nullptr;
-  walk_limits.stop_requested = &stop;
+  limits.deadline = {};
+  walk_limits.deadline = Deadline::after({}, {}, &stop);
   CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));
-  walk_limits.stop_requested = nullptr;
-  limits.deadline = std::chrono::steady_clock::now();
+  walk_limits.deadline = {};
+  limits.deadline = Deadline(Deadline::Clock::now());
   CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));
   std::swap(limits.deadline, walk_limits.deadline);
   CHECK_FALSE(tidiest_of(model, property, 2, {}, limits, walk_limits));

@@ -8,7 +8,7 @@
 #include "checks/cover/judge.h"
 #include "checks/cover/search.h"
 #include "checks/protocols/kit_subject.h"
-#include "checks/safety/learner.h"
+#include "checks/safety/limited_work.h"
 #include "cli/files/protocols.h"
 #include "tests/sizes.h"
 
@@ -29,7 +29,7 @@ struct CoveredRaft {
     const served::Settings settings = rulebook.configured(check.settings);
     machine = *settings.machine;
     claims = rulebook.chosen(check.properties, settings);
-    Learner work({});
+    LimitedWork work({});
     cover::Search search(*machine, has_symmetry, claims, work);
     while (!search.is_closed()) (void)search.advance();
     whole = search.take_cover();
