@@ -142,8 +142,8 @@ case $3 in
     ;;
   wire)
     need_tools go cc cmake ninja python3 node && need_package libjansson-dev
-    cp examples/nodes/wire/wire.* adapters/js/wire.mjs "$1"/tests/nodes/wire_test.* \
-      "$1"/tests/nodes/scripted* .
+    cp examples/nodes/wire/wire.* adapters/js/wire.mjs adapters/go/wire_test.go \
+      "$1"/tests/nodes/wire_test.* "$1"/tests/nodes/scripted* .
     python3 wire_test.py
     node wire_test.mjs
     # The insides of sync.Map and of channels differ between versions of Go.

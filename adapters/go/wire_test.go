@@ -1,4 +1,4 @@
-// Tests of adapters/go/wire.go. node_examples.sh runs them beside a copy of that file.
+// Tests of wire.go. tests/node_examples.sh also runs them beside a copy of that file alone.
 
 package main
 
