@@ -172,7 +172,7 @@ func TestCloseWakesAllWhoWait(t *testing.T) {
 				seen = append(seen, fmt.Sprint(value, ok))
 			}, sites[1])
 			Go(func() {
-				text := orPanic(func(c chan int, value int) string { send(c, value); return "sent" }, full, 1)
+				text := orPanic(func(c chan int, _ int) string { send(c, 1); return "sent" }, full, 0)
 				seen = append(seen, text)
 			}, sites[2])
 		}

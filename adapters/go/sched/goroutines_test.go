@@ -143,7 +143,8 @@ func TestAStepWithoutEndIsRefused(t *testing.T) {
 		}
 	})
 	_, why, _ := strings.Cut(Live.Unsupported, ": ")
-	expect(t, why, "goroutines wake each other for ever; let one of them sleep, or wait for a message")
+	expect(t, why,
+		"goroutines wake each other for ever; let one of them sleep, or wait for a message")
 }
 
 func TestABusyWaitRestsUntilAnotherGoroutineHasRun(t *testing.T) {

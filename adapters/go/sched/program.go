@@ -70,9 +70,12 @@ var (
 	names      = map[reflect.Type]map[string]string{} // by type and number
 )
 
+func init() {
+	runtime.GOMAXPROCS(1) // a switch between goroutines is then ten times as fast
+}
+
 // seclude takes the output and the real files away from the user's code, for good.
 func seclude() {
-	runtime.GOMAXPROCS(1) // a switch between goroutines is then ten times as fast
 	copied, err := syscall.Dup(1)
 	null, nullErr := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil || nullErr != nil {
