@@ -76,6 +76,10 @@ func (r *rewriter) cover(parsed *ast.File) {
 }
 
 // counter returns the statement that counts the block which begins here; else "".
+//
+//	(with counters)
+//	switch x { case 1: work(1); default: }
+//	=> __s.Ran(0); switch ; x { case 1: __s.Ran(1); work(1); default: __s.Ran(2) }
 func (r *rewriter) counter(at token.Pos) string {
 	if number, ok := r.file.counters[at]; ok {
 		return fmt.Sprintf("__s.Ran(%d); ", number)
@@ -84,6 +88,10 @@ func (r *rewriter) counter(at token.Pos) string {
 }
 
 // registration returns the statement that tells the runtime of the files.
+//
+//	(with counters)
+//	work(1)
+//	=> __s.CoveredFiles = []__s.CoveredFile{{Key: "\"node.go\"", First: 0, Description: ...}
 func (c coverage) registration() string {
 	return "__s.CoveredFiles = []__s.CoveredFile{" + strings.Join(c.files, ",\n") + "}"
 }

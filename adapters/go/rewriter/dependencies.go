@@ -58,6 +58,20 @@ func (p *project) copyDependency(one *listedPackage) {
 }
 
 // withoutSystem keeps every line in its place.
+//
+//	(in a dependency)
+//	os.Remove("a"); use(&http.Transport{})
+//	=> __os.Remove("a"); use(__net_http.Routed(&http.Transport{}))
+//	=> var _ = os.Remove
+//	   var _ = __s.Me
+//
+//	(in a dependency)
+//	os.Open("a")
+//	=> __s.Guarded(os.Open, "library runs as it is, and calls os.Open; ...")("a")
+//
+//	(in a dependency)
+//	new(net.Dialer).Dial("tcp", "n1")
+//	=> __s.Watched(new(net.Dialer).Dial, ...)("tcp", "n1")
 func withoutSystem(text, ownPath string) string {
 	parsed, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
 	if err != nil {

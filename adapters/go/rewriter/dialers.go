@@ -7,6 +7,10 @@ package main
 import "go/ast"
 
 // dialsIn returns the selectors of a file that are called or passed on, and may be such a method.
+//
+//	(in a dependency)
+//	use(new(net.Dialer).DialContext)
+//	=> use(__s.Watched(new(net.Dialer).DialContext, "library runs as it is, and dials; ..."))
 func dialsIn(parsed *ast.File) map[ast.Node]bool {
 	found := map[ast.Node]bool{}
 	ast.Inspect(parsed, func(n ast.Node) bool {

@@ -197,6 +197,24 @@ func (c *chance) readsCrypto(call *ast.CallExpr) bool {
 }
 
 // random returns the new text of a draw, or of an expression that needs a wrapper; else "".
+//
+//	work(rand.Intn(3))
+//	=> work(__math_rand.For(__s.Use{...}).Intn(3))
+//
+//	(math/rand/v2)
+//	use(rand.N(d))
+//	=> use(__math_rand_v2.NFor(__s.Use{...}, d))
+//
+//	use(string([]byte{"abc"[rand.Intn(3)]}))
+//	=> __s.Letter("abc"[__math_rand.For(...).Intn(3)])
+//
+//	(beside a store)
+//	time.Sleep(time.Duration(rand.Int63()) % d)
+//	=> __time.Sleep(__s.Remainder(time.Duration(__math_rand.For(...).Int63()), d))
+//
+//	(beside a store)
+//	time.Sleep(time.Duration(rand.Float64() * float64(d)))
+//	=> time.Duration(__s.Snapped(__math_rand.For(...).Float64() * float64(d)))
 func (r *rewriter) random(n ast.Node) string {
 	if r.chance == nil {
 		r.chance = findChance(r.analysis)
@@ -231,6 +249,9 @@ func (r *rewriter) random(n ast.Node) string {
 }
 
 // generator returns the *rand.Rand or the source whose method is called.
+//
+//	func roll(dice struct{ *rand.Rand }) int { return dice.Intn(6) }
+//	=> return __math_rand.On(dice.Rand, __s.Use{...}).Intn(6)
 func (r *rewriter) generator(method *ast.SelectorExpr) string {
 	s := r.info.Selections[method]
 	t, path := s.Recv(), ""
@@ -247,6 +268,15 @@ func (r *rewriter) generator(method *ast.SelectorExpr) string {
 }
 
 // use returns the sched.Use of a call.
+//
+//	if rand.Intn(2) == 0 {}
+//	=> __s.Use{Purpose: 0|__s.ForBranch}
+//
+//	time.Sleep(time.Duration(rand.Intn(150)) * time.Millisecond)
+//	=> __s.Use{Purpose: 0|__s.ForTime, Unit: ..., Grain: ...}
+//
+//	rand.Seed(time.Now().UnixNano())
+//	=> __math_rand.For(__s.Use{Purpose: 0|__s.Unforeseen}).Seed(__time.Now().UnixNano())
 func (r *rewriter) use(call *ast.CallExpr) string {
 	text := "__s.Use{Purpose: 0"
 	for _, name := range r.chance.purposes[call] {
@@ -271,6 +301,10 @@ func (r *rewriter) use(call *ast.CallExpr) string {
 
 // product returns an expression that can stand at the draw; "" if there is none. Only jitter needs
 // more than constants.
+//
+//	(beside a store)
+//	time.Sleep(time.Duration(rand.Intn(3)) * d / 2)
+//	=> Unit: __s.Factor(1) * __s.Factor(d) / __s.Factor(2.00000000000000000e+00)
 func (r *rewriter) product(draw *ast.CallExpr, factors []factor) string {
 	text := "__s.Factor(1)"
 	for _, f := range factors {

@@ -15,6 +15,10 @@ func (a *analysis) isDuration(e ast.Expr) bool {
 }
 
 // durations returns the constant ones, as the elements of a list.
+//
+//	(beside a store)
+//	var lease time.Duration = 3e9
+//	=> Durations: __s.Durations{3000000000}
 func (a *analysis) durations() string {
 	found := map[string]bool{}
 	for e, known := range a.info.Types {
@@ -27,6 +31,10 @@ func (a *analysis) durations() string {
 
 // comparedDurations lets the runtime see both sides of a comparison. It returns "" for any other
 // expression.
+//
+//	(beside a store)
+//	use(d < time.Second)
+//	=> use(__s.Compared(d) < __s.Compared(time.Second))
 func (r *rewriter) comparedDurations(n *ast.BinaryExpr) string {
 	isOrder := n.Op == token.LSS || n.Op == token.LEQ || n.Op == token.GTR || n.Op == token.GEQ
 	if !r.usesStore || !isOrder || r.info.Types[n].Value != nil || !r.isDuration(n.X) {

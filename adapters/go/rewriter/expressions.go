@@ -78,6 +78,10 @@ func (r *rewriter) splice(n ast.Node, child func(ast.Node) string) string {
 	return all.String() + r.raw(done, n.End())
 }
 
+// nameAt renames a variable that another one hides, since a frame may need both.
+//
+//	{ x := x + 1; work(x) }
+//	=> { x := x__... + 1; work(x) }
 func (r *rewriter) nameAt(name string, declared token.Pos) string {
 	if r.isShadowed[declared] {
 		return fmt.Sprintf("%s__%d", name, declared)
@@ -87,6 +91,14 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 
 // site declares a place with `more` fields, and returns it with the addresses of the variables, as
 // arguments. `hidden` has variables of our own.
+//
+//	x++; c <- x
+//	=> __f.At(&__sites[0], &c, &x)
+//	=> {Where: "node.go:4", Order: 1, Names: []__s.Name{"c", "&x"}}
+//
+//	use(n.run)
+//	=> &__sites[0], &*__s.Held(n)
+//	=> Names: []__s.Name{"(receiver)"}
 func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 	hidden ...string) string {
 	sort.Slice(variables, func(i, j int) bool { return variables[i].Pos() < variables[j].Pos() })
@@ -123,6 +135,12 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 }
 
 // at notes the place and its live variables in the frame. `code` runs next, and may be nil.
+//
+//	work(x); v := <-c; work(v + n.term)
+//	=> work(x); __f.At(&__sites[0], &c, &n); v := __s.Receive(c).Value()
+//
+//	work(ask() + ask())
+//	=> __f.At(&__sites[0], &*__range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
 func (r *rewriter) at(place token.Pos, code ast.Node) string {
 	r.function.hasFrame = true
 	var hidden []string
@@ -140,6 +158,9 @@ func (r *rewriter) at(place token.Pos, code ast.Node) string {
 }
 
 // noting returns an expression in the head of a statement, with its own At if it may wait.
+//
+//	if ask() > x {}
+//	=> if ; __s.After(__f.At(&__sites[0], &x), ask() > x) {}
 func (r *rewriter) noting(e ast.Expr) string {
 	if !r.waits(e) {
 		return r.text(e)
@@ -152,6 +173,8 @@ func (r *rewriter) text(n ast.Node) string {
 		return ""
 	}
 	r.position = n.Pos()
+	//	use(<-c, <-c)
+	//	=> use(__s.Keep(&__range0, __s.Receive(c).Value()), __s.Receive(c).Value())
 	if hidden := r.kept[n]; hidden != "" {
 		delete(r.kept, n)
 		return fmt.Sprintf("__s.Keep(&%s, %s)", hidden, r.text(n))
@@ -162,6 +185,8 @@ func (r *rewriter) text(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.Ident:
 		return r.identifier(n)
+	//	use(n.run)
+	//	=> use(__s.Closure(n.run, &__sites[0], &*__s.Held(n)))
 	case *ast.SelectorExpr:
 		text := r.selector(n)
 		if s := r.info.Selections[n]; s != nil && s.Kind() == types.MethodVal {
@@ -176,6 +201,11 @@ func (r *rewriter) text(n ast.Node) string {
 		return r.closure(r.callee(n), n)
 	case *ast.CallExpr:
 		return r.call(n, "", r.text)
+	//	work(<-c)
+	//	=> work(__s.Receive(c).Value())
+	//
+	//	use(&http.Transport{})
+	//	=> use(__net_http.Routed(&http.Transport{}))
 	case *ast.UnaryExpr:
 		if n.Op == token.ARROW {
 			return r.received("__s.Receive("+r.moved(n.X)+")", n)
@@ -193,6 +223,12 @@ func (r *rewriter) text(n ast.Node) string {
 }
 
 // received returns the one or two values that the receive `e` takes from a sched.Receiver.
+//
+//	v, ok := <-c; use(v, ok)
+//	=> v, ok := __s.Receive(c).Both()
+//
+//	func poll(c chan int) (v int, ok flag) { v, ok = <-c; return }
+//	=> v, ok = __s.BothAs[flag](__s.Receive(c))
 func (r *rewriter) received(receiver string, e ast.Expr) string {
 	both, hasTwo := r.info.TypeOf(e).(*types.Tuple)
 	if !hasTwo {
@@ -212,6 +248,10 @@ func (r *rewriter) ownBasicType(t types.Type) string {
 	return named.Obj().Name()
 }
 
+// identifier follows what has a new name. The program gets a main of its own.
+//
+//	func main() { use(main) }
+//	=> use(__main)
 func (r *rewriter) identifier(name *ast.Ident) string {
 	o := r.info.Uses[name]
 	switch {
@@ -242,6 +282,10 @@ func (r *rewriter) selector(n *ast.SelectorExpr) string {
 	})
 }
 
+// closure tells the runtime what a function captures.
+//
+//	use(func() { work(x) })
+//	=> use(__s.Closure(func() { __s.Admit(); work(x) }, &__sites[0], &x))
 func (r *rewriter) closure(text string, n ast.Node) string {
 	variables := r.captured(n)
 	if variables == nil {
@@ -269,6 +313,18 @@ func (r *rewriter) builtin(call *ast.CallExpr) string {
 }
 
 // call writes the arguments by `argument`. `head` takes the place of the function, unless it is "".
+//
+//	use(recover())
+//	=> use(__s.Recovered(recover()))
+//
+//	use(len(c), cap(c), len(s)); close(c)
+//	=> use(__s.Len(c), __s.Cap(c), len(s)); __s.Close(c)
+//
+//	sim.Replace(work, func(int) {})
+//	=> __s.Replace("example.work", work, func(int) {...})
+//
+//	net.FileConn(os.Stdout)
+//	=> (__os.Real(__os.Stdout))
 func (r *rewriter) call(n *ast.CallExpr, head string, argument func(ast.Node) string) string {
 	switch name := r.builtin(n); {
 	case head != "":
@@ -296,6 +352,13 @@ func (r *rewriter) call(n *ast.CallExpr, head string, argument func(ast.Node) st
 	})
 }
 
+// body gives a function a frame if it may wait.
+//
+//	func double(v int) int { return 2 * v }
+//	=> func double(v int) int { __s.Admit(); return 2 * v }
+//
+//	func drain(m map[int]chan int) { for _, c := range m { <-c } }
+//	=> { __s.Admit(); var __range0 __s.Range; __f := __s.Enter(); defer __f.Leave(); ... }
 func (r *rewriter) body(kind *ast.FuncType, block *ast.BlockStmt, prologue string) string {
 	defer func(outer *function) { r.function = outer }(r.function)
 	r.function = &function{kind: kind, body: block}
@@ -332,6 +395,12 @@ func (r *rewriter) declaredFunction(n *ast.FuncDecl, name string) string {
 }
 
 // A method is replaced inside, since calls reach it through interfaces too.
+//
+//	func (n *node) send(int) error { return nil }
+//	func adapt() { sim.Replace((*node).send, nil) }
+//	=> func (n *node) send(__parameter1 int) error { __s.Admit();
+//	   if __other, __ok := __s.Replacement("example.node.send").(func(...) error); __ok {
+//	   return __other(n, __parameter1) }; return nil }
 func (r *rewriter) replaceableMethod(n *ast.FuncDecl) (head, prologue string) {
 	var parameters, arguments []string
 	for _, field := range append(n.Recv.List[:1:1], n.Type.Params.List...) {

@@ -177,6 +177,19 @@ func (r *rewriter) refusal(f *types.Func) string {
 }
 
 // reference returns the text for a name that is not local. `plain` writes it as it stands.
+//
+//	time.Sleep(time.Second)
+//	=> __time.Sleep(time.Second)
+//
+//	io.Pipe()
+//	=> __s.Refused(io.Pipe, "io.Pipe is not supported: ...")()
+//
+//	log.Default().Fatal("lost")
+//	=> __s.Fatal(log.Default().Fatal, "log.Fatal")("lost")
+//
+//	(work is replaced)
+//	work(x)
+//	=> __s.Replaced("example.work", work)(x)
 func (r *rewriter) reference(o types.Object, plain func() string) string {
 	if o == nil || o.Pkg() == nil {
 		return plain()

@@ -238,11 +238,13 @@ func (p *project) compiledPackages() types.Importer {
 	})
 }
 
-func (p *project) typeCheck() {
+func (p *project) typeCheck() { p.typeCheckWith(p.compiledPackages()) }
+
+func (p *project) typeCheckWith(compiled types.Importer) {
 	p.info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{},
 		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
 		Implicits: map[ast.Node]types.Object{}, Selections: map[*ast.SelectorExpr]*types.Selection{}}
-	compiled, checked := p.compiledPackages(), map[string]*types.Package{}
+	checked := map[string]*types.Package{}
 	for _, one := range p.packages {
 		var problems []string
 		config := types.Config{

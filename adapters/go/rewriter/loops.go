@@ -42,6 +42,17 @@ func (r *rewriter) names(declared ...ast.Expr) (names []string) {
 	return names
 }
 
+// forLoop returns a loop with a condition, or with three clauses.
+//
+//	for i := 0; i < x; i++ { work(i) }
+//	=> for i := 0; i < x; i++ { { work(i) } }
+//
+//	for i := 0; i < x; i += ask() {}
+//	=> for i := 0; i < x; func() { __f.At(..., &x, &i); i += ask() }() { {} }
+//
+//	(go.mod 1.21, Go 1.22)
+//	for i := 0; i < x; i++ { work(i) }
+//	=> { i := 0; for ; i < x; i++ { { work(i) } } }
 func (r *rewriter) forLoop(n *ast.ForStmt, label string) string {
 	first, repeated := r.text(n.Init), n.Pos()
 	if n.Init != nil {
@@ -77,6 +88,11 @@ func (r *rewriter) forLoop(n *ast.ForStmt, label string) string {
 }
 
 // As in Go, a turn copies the variables of the last one before the post statement runs.
+//
+//	(go.mod 1.22, Go 1.19)
+//	for i := 0; i < x; i++ { work(i) }
+//	=> { i := 0; __last0 := &i; __again := !__s.Yes; for ; ; __again = __s.Yes {
+//	   i := *__last0; __last0 = &i; if __again { i++ }; if !(i < x) { break }; { work(i) } } }
 func renewingLoop(names []string, first, label, post, body string) string {
 	copying := ""
 	for i, name := range names {
@@ -87,11 +103,20 @@ func renewingLoop(names []string, first, label, post, body string) string {
 		first, truth(false), label, truth(true), copying, post, body)
 }
 
+// newRange returns a hidden variable, which body declares.
+//
+//	for range m {}
+//	=> var __range0 __s.Range; ... range __s.RangeMap(&__range0, m)
 func (r *rewriter) newRange() string {
 	r.function.ranges++
 	return fmt.Sprint("__range", r.function.ranges-1)
 }
 
+// rangeBody renews the variables if the compiler is too old for that.
+//
+//	(go.mod 1.22, Go 1.19)
+//	for i := range s { work(i) }
+//	=> for i := range s { i := i; _ = i; {...} }
 func (r *rewriter) rangeBody(n *ast.RangeStmt) (text string) {
 	if n.Tok == token.DEFINE && r.mustRenew() {
 		for _, name := range r.names(n.Key, n.Value) {
@@ -106,6 +131,20 @@ func isBlank(e ast.Expr) bool {
 	return e == nil || ok && name.Name == "_"
 }
 
+// rangeLoop gives a map an order. If the body may wait, the state needs the loop's position.
+//
+//	for _, v := range s { c <- v }
+//	=> for _, v := range __s.Keep(&__range0, s) { __range0.Turn++; {...} }
+//
+//	for i := range [3]int{} { c <- i }
+//	=> __range0.Turn = 0; for i := range [3]int{} { __range0.Turn++; {...} }
+//
+//	for k, v := range m { use(k, v) }
+//	=> for k, v := range __s.RangeMap(&__range0, m) { if !__range0.Next(&k, &v) { break }; {...} }
+//
+//	(go.mod 1.21, Go 1.22)
+//	for i, v := range s { use(i, v) }
+//	=> { __over := s; for i, v := range __over { for i, v = range __over {...}; break } }
 func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 	kind := r.info.Types[n.X]
 	if is[*types.Chan](kind.Type) {
@@ -157,6 +196,10 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 }
 
 // mapVariables returns the variables of the real loop, and the statements that overwrite them.
+//
+//	for _, x = range m {}
+//	=> for _, __entry1 := range ... {
+//	   if !__range0.Next(__s.Nothing, &__entry1) { break }; x = __entry1; {} }
 func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (string, string) {
 	names, addresses := []string{"_", "_"}, []string{"__s.Nothing", "__s.Nothing"}
 	var targets, values []string
@@ -178,6 +221,12 @@ func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (stri
 		first + strings.Join(targets, ", ") + " = " + strings.Join(values, ", ") + "; "
 }
 
+// channelLoop returns a range loop over a channel.
+//
+//	for v := range c { work(v) }
+//	=> { __channel0, v := __s.RangeChannel(c);
+//	   for v := v; __f.At(..., &__channel0) && __channel0.Next(); {
+//	   v = __channel0.Value; { work(v) } } }
 func (r *rewriter) channelLoop(n *ast.RangeStmt, label string) string {
 	over, hidden := r.moved(n.X), fmt.Sprint("__channel", len(r.function.loops))
 	defer r.enter(loop{n.Body.Pos(), n.Pos(), hidden})()

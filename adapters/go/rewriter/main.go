@@ -8,6 +8,9 @@
 // SOURCES is a GOPATH with the runtime. The answer is one JSON string, or a text on standard error.
 // The script `run` starts this program, and tells a failure of the cache from one of the code.
 //
+// Each rule has examples above it: some code, then `=>` and a part of what the code becomes. They
+// leave out line directives, and `...` leaves out more. examples_test.go runs them all.
+//
 // Rejected: testing/synctest, which hangs on a mutex that is held across a call, and shows no
 // variables; a patched runtime, which is tied to one release of Go.
 package main

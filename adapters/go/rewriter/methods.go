@@ -39,6 +39,9 @@ func (r *rewriter) makesTransport(n *ast.UnaryExpr) bool {
 }
 
 // wrapperOf returns the stand-in's function OfT for a method of T; else "".
+//
+//	http.DefaultClient.Get("/vote")
+//	=> __net_http.OfClient(http.DefaultClient).Get("/vote")
 func (r *rewriter) wrapperOf(method types.Object) string {
 	typeName, _, isMethod := strings.Cut(nameOf(method), ".")
 	if !isMethod || method.Pkg() == nil ||
@@ -61,6 +64,10 @@ func (r *rewriter) wrappedReceiver(n *ast.SelectorExpr) string {
 	return r.wrapped(r.text(n.X), s)
 }
 
+// wrapped spells out the way to the real value, and takes its address.
+//
+//	func serve(api struct{ http.Server }) { api.ListenAndServe() }
+//	=> __net_http.OfServer(&api.Server).ListenAndServe()
 func (r *rewriter) wrapped(text string, s *types.Selection) string {
 	t := s.Recv()
 	for _, index := range s.Index()[:len(s.Index())-1] { // the embedded fields on the way
@@ -77,6 +84,10 @@ func (r *rewriter) wrapped(text string, s *types.Selection) string {
 
 // forwarders returns the file that gives the package's structs their own copy of each such method
 // that they have by embedding. A call through an interface would reach the real one.
+//
+//	type api struct{ *http.Server }
+//	=> func (x api) Close() (error) { return __net_http.OfServer(x.Server).Close() }
+//	=> var _ = __s.Me
 func (r *rewriter) forwarders() string {
 	r.file = &file{standIns: map[string]bool{}}
 	imports, text := map[string]string{}, ""
@@ -172,6 +183,12 @@ func (r *rewriter) refusedMethods() map[string][]*types.Func {
 }
 
 // receiver returns the operand of a selector.
+//
+//	io.Closer(&http.Server{}).Close()
+//	=> __s.Wrapped(io.Closer(&http.Server{}), __net_http.OfServer).Close()
+//
+//	io.ReaderFrom(&net.TCPConn{}).ReadFrom(nil)
+//	=> __s.RefusedType(io.ReaderFrom(&net.TCPConn{}), "net.TCPConn", ...).ReadFrom(nil)
 func (r *rewriter) receiver(n *ast.SelectorExpr) string {
 	text := r.text(n.X)
 	f, isMethod := r.info.Uses[n.Sel].(*types.Func)

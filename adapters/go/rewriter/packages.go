@@ -26,6 +26,10 @@ type file struct {
 	counters    map[token.Pos]int // the numbers of its blocks; see block.counter
 }
 
+// standInName returns the name under which a file imports a stand-in.
+//
+//	http.Get("/vote")
+//	=> __net_http.Get("/vote")
 func standInName(path string) string {
 	return "__" + strings.NewReplacer("/", "_", ".", "_").Replace(path)
 }
@@ -35,6 +39,10 @@ func (f *file) standIn(path string) string {
 	return standInName(path)
 }
 
+// runtimeImports returns the imports of package sched and of the file's stand-ins.
+//
+//	var mutex sync.Mutex
+//	=> import __s "scrutineer/sched"; import __sync "scrutineer/standin/sync"
 func (f *file) runtimeImports() []string {
 	all := []string{`import __s "scrutineer/sched"`}
 	for _, path := range sortedKeys(f.standIns) {
@@ -58,6 +66,9 @@ type initialisation struct {
 }
 
 // `isProgram`: the root is a package main, which runs alone.
+//
+//	func main() {}
+//	=> func ScrutineerMain() { __s.Run(__main) }
 func rewrite(p *project, isProgram bool) {
 	r := &rewriter{analysis: analyse(p), usedStandIns: map[string]bool{},
 		twins: map[string]int{}, kept: map[ast.Node]string{}}
@@ -115,6 +126,12 @@ func (r *rewriter) findAdapter() (found *ast.FuncDecl) {
 	return found
 }
 
+// functionName renames main and init, so that each start of a node can call them.
+//
+//	func init() {}
+//	func main() {}
+//	=> func __init0() {...} func __main() {...}
+//	=> Initialise: func() { __init0() }
 func (r *rewriter) functionName(f *ast.FuncDecl, steps *initialisation) string {
 	if f.Recv == nil && f.Name.Name == "main" && r.info.Defs[f.Name].Pkg().Name() == "main" {
 		return "__main"
@@ -126,6 +143,12 @@ func (r *rewriter) functionName(f *ast.FuncDecl, steps *initialisation) string {
 	return f.Name.Name
 }
 
+// fileText keeps each import, even if only its stand-in is still used.
+//
+//	var mutex sync.Mutex
+//	=> package main; import __s ...; import _ "sync"
+//	   var mutex __sync.Mutex
+//	   var _ = __s.Me
 func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
 	source := r.fset.File(parsed.Pos())
 	above := strings.TrimPrefix(r.raw(source.Pos(0), parsed.Package), "\ufeff")
@@ -227,6 +250,11 @@ func (r *rewriter) isMadeOnce(value ast.Expr) (is bool) {
 	return is
 }
 
+// noteGlobals lets each start of a node evaluate the initial values again.
+//
+//	var votes = map[int]bool{}
+//	=> func __value0() { votes = map[int]bool{} }
+//	=> Initialise: func() { __value0() }
 func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 	for i := 0; group.Tok == token.VAR && !r.file.isGenerated && i < len(group.Specs); i++ {
 		spec := group.Specs[i].(*ast.ValueSpec)
@@ -254,6 +282,14 @@ func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 	}
 }
 
+// noteGlobal resets a global at each start, and puts it into the state if it may change.
+//
+//	var votes []int
+//	=> Resets: []func(){__s.Clearer(&votes)}
+//	=> Globals: []__s.Global{{"votes", &votes}}
+//
+//	var word = regexp.MustCompile(`\w+`)
+//	=> Resets: []func(){__s.Restorer(&word)}
 func (r *rewriter) noteGlobal(v types.Object, isKept bool, steps *initialisation) {
 	if isKept {
 		steps.resets = append(steps.resets, "__s.Restorer(&"+v.Name()+")")
@@ -267,6 +303,11 @@ func (r *rewriter) noteGlobal(v types.Object, isKept bool, steps *initialisation
 }
 
 // typeLists returns the package's types, and the constants of its integer types.
+//
+//	type role int
+//	const follower, leader role = 0, 1
+//	=> Constants: map[interface{}]__s.Name{follower: "follower", leader: "leader"},
+//	   Types: []interface{}{[]role{}, ...}
 func (r *rewriter) typeLists() (typeList, constants []string) {
 	scope := r.source.types.Scope()
 	names := scope.Names()
@@ -294,6 +335,13 @@ func (r *rewriter) typeLists() (typeList, constants []string) {
 	return typeList, constants
 }
 
+// packageText returns the file that tells the runtime of a package.
+//
+//	var term int
+//	func vote() { term = ask() }
+//	=> var __sites = [...]__s.Site{{Where: "node.go:3", ...}, ...}
+//	   func init() { __s.AddPackage(__s.Package{Path: "example", ...,
+//	   Globals: []__s.Global{{"term", &term}}, Constants: map[interface{}]__s.Name{}, ...}) }
 func (r *rewriter) packageText(steps *initialisation) string {
 	var calls []string
 	for _, one := range r.source.initOrder {
@@ -317,6 +365,9 @@ Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
 }
 
 // The user's package main may give its own meaning to true and false.
+//
+//	os.WriteFile("vote", nil, 0o600)
+//	=> HasFiles: __s.Yes, HasServers: !__s.Yes
 func truth(holds bool) string {
 	if holds {
 		return "__s.Yes"
@@ -326,6 +377,10 @@ func truth(holds bool) string {
 
 // A package main gets one more file. Any other gets a package inside it, which may import it even
 // if it is internal.
+//
+//	func main() {}
+//	=> func main() { __s.SetBuild(__s.Facts{Language: 22, ..., Durations: __s.Durations{}}); ...;
+//	   ScrutineerMain() }
 func (r *rewriter) writeMain() {
 	text, entry := "package main\nimport __s \"scrutineer/sched\"\n", "ScrutineerMain()"
 	if r.mainPath = r.root.path; r.root.Name != "main" {

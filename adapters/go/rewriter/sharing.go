@@ -50,6 +50,9 @@ func newSharing(a *analysis) *sharing {
 }
 
 // before returns the text that precedes a statement.
+//
+//	work(x); work(s[0])
+//	=> work(x); __s.Touch(); work(s[0])
 func (s *sharing) before(n ast.Stmt) string {
 	if s.touches[n] {
 		return "__s.Touch(); "
@@ -58,6 +61,9 @@ func (s *sharing) before(n ast.Stmt) string {
 }
 
 // ofSite returns a further field of the site at this place of a function.
+//
+//	work(ask() + s[0])
+//	=> {Where: "node.go:4", ..., TouchesLater: __s.Yes}
 func (s *sharing) ofSite(place token.Pos, body *ast.BlockStmt) string {
 	touches := s.touchesLater[place]
 	for _, loop := range s.pollingLoops {

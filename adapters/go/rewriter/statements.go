@@ -11,6 +11,15 @@ import (
 )
 
 // statement returns a member of a list of statements, which may have others before and after it.
+//
+//	x = <-c
+//	=> __f.At(&__sites[0], &c, &x); x = __s.Receive(c).Value()
+//
+//	n.term++
+//	=> if __s.Watching { __s.WillWrite() }; n.term++; if __s.Watching {...}
+//
+//	again: select { case <-c: goto again; default: break again }
+//	=> again: __f.At(...); __again: switch ... {... goto again; default: break __again }
 func (r *rewriter) statement(n ast.Stmt) string {
 	gotoLabels, loopLabel := "", ""
 	for labelled, ok := n.(*ast.LabeledStmt); ok; labelled, ok = n.(*ast.LabeledStmt) {
@@ -74,6 +83,13 @@ func (r *rewriter) isTarget(label *ast.Ident, ofGoto bool) (is bool) {
 	return is
 }
 
+// mayRest keeps a busy wait from running for ever.
+//
+//	for x > 0 { work(x) }
+//	=> for ; x > 0; { if __s.Spins() { __f.At(...); __s.Rest() }; { work(x) } }
+//
+//	again: work(x); goto again
+//	=> if __s.Spins() { __f.At(...); __s.Rest() }; goto again
 func (r *rewriter) mayRest(at token.Pos) string {
 	return fmt.Sprintf("if __s.Spins() { %s; __s.Rest() }; ", r.at(at, nil))
 }
@@ -91,6 +107,9 @@ func (r *rewriter) statements(list []ast.Stmt, end token.Pos) string {
 }
 
 // opening returns what comes before the first statement of a block. The process ends with main.
+//
+//	func main() { work(1) }
+//	=> func __main() { __s.Admit(); defer __s.MainReturns(); work(1) }
 func (r *rewriter) opening(n *ast.BlockStmt) string {
 	if r.source.Name == "main" && n == r.bodies[r.source.types.Scope().Lookup("main")] {
 		return "defer __s.MainReturns(); "
@@ -102,10 +121,14 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
 		return "{" + r.opening(n) + r.statements(n.List, n.Rbrace) + r.line(n.Rbrace) + "}"
+	//	outer: for range "ab" { continue outer }
+	//	=> __outer: for range "ab" { { continue __outer } }
 	case *ast.BranchStmt:
 		if n.Label != nil && n.Tok != token.GOTO {
 			return fmt.Sprint(n.Tok, " __", n.Label)
 		}
+	//	if x > 0 { work(1) } else if ask() > 0 { work(2) }
+	//	=> if ; x > 0 { work(1) } else { ... if ; __s.After(..., ask() > 0) { work(2) } }
 	case *ast.IfStmt:
 		text := fmt.Sprintf("if %s; %s %s", r.text(n.Init), r.noting(n.Cond), r.text(n.Body))
 		if n.Else != nil {
@@ -118,10 +141,17 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 		return fmt.Sprintf("switch %s; %s %s", r.text(n.Init), r.typeGuard(n.Assign), r.clauses(n.Body))
 	case *ast.SelectStmt:
 		return r.selection(n)
+	//	c <- x
+	//	=> __s.Select(__s.Out(c)(x))
 	case *ast.SendStmt:
 		return fmt.Sprintf("__s.Select(%s)", r.sendCase(n))
 	case *ast.GoStmt:
 		return r.goStatement(n)
+	//	defer close(c)
+	//	=> defer __s.Close(c)
+	//
+	//	defer recover()
+	//	=> defer recover()
 	case *ast.DeferStmt:
 		if r.builtin(n.Call) == "recover" { // it recovers nothing, but Recovered around it would
 			return r.raw(n.Pos(), n.End())
@@ -130,6 +160,10 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 	return r.splice(n, r.text)
 }
 
+// clauses returns the body of a switch.
+//
+//	switch x { case 1, ask(): work(1); default: }
+//	=> switch ; x { case 1, __s.After(__f.At(...), ask()): work(1); default: }
 func (r *rewriter) clauses(block *ast.BlockStmt) string {
 	text := "{\n"
 	for _, one := range block.List {
@@ -148,6 +182,10 @@ func (r *rewriter) clauses(block *ast.BlockStmt) string {
 	return text + "}"
 }
 
+// typeGuard returns the head of a type switch.
+//
+//	switch v := any(ask()).(type) { case int: work(v) }
+//	=> switch ; v := __s.After(__f.At(...), any(ask())).(type) { case int: work(v) }
 func (r *rewriter) typeGuard(guard ast.Stmt) string {
 	if assignment, ok := guard.(*ast.AssignStmt); ok {
 		return r.text(assignment.Lhs[0]) + " := " + r.typeGuard(&ast.ExprStmt{X: assignment.Rhs[0]})
@@ -155,11 +193,22 @@ func (r *rewriter) typeGuard(guard ast.Stmt) string {
 	return r.noting(unparen(guard.(*ast.ExprStmt).X).(*ast.TypeAssertExpr).X) + ".(type)"
 }
 
+// sendCase returns a send as a case of a select.
+//
+//	select { case c <- x + 1: }
+//	=> __case0 := __s.Out(c)(x + 1)
 func (r *rewriter) sendCase(n *ast.SendStmt) string {
 	return fmt.Sprintf("__s.Out(%s)(%s)", r.moved(n.Chan), r.moved(n.Value))
 }
 
 // A select becomes a switch, so break and labels keep their meaning.
+//
+//	select { case v := <-c: work(v); case c <- x: }
+//	=> switch __case0, __case1 := __s.In(c), __s.Out(c)(x); __s.Select(__case0.Case, __case1) {
+//	   case 0: v := __case0.Value(); work(v); case 1: default: for {} }
+//
+//	select { case <-c: default: work(0) }
+//	=> switch __case0 := __s.In(c); __s.TrySelect(__case0.Case) { case 0: default: work(0) }
 func (r *rewriter) selection(n *ast.SelectStmt) string {
 	var names, cases []string
 	arguments, clauses, hasDefault := "", "", false
@@ -200,6 +249,20 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 }
 
 // The function and its arguments are evaluated now, and the call is made later.
+//
+//	go work(x)
+//	=> { var __argument0 = x; __s.Go(func() { work(__argument0) }, &__sites[0], &__argument0) }
+//	=> {Where: "node.go:4", ..., Starts: "work"}
+//
+//	go n.run()
+//	=> { __function := n.run; __receiver := n;
+//	   __s.Go(func() { __function() }, &__sites[0], &__receiver) }
+//
+//	go func() { work(x) }()
+//	=> { __function := func() {...}; __s.Go(func() { __function() }, &__sites[0], &x) }
+//
+//	func handOver(mutex *sync.Mutex) { go mutex.Unlock() }
+//	=> Starts: "mutex.Unlock", Unlocks: __s.Yes
 func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	first := ""
 	var hidden []string
@@ -245,6 +308,9 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 }
 
 // typeFromUse names the type that a comparison or a shift gets from the parameter; else "".
+//
+//	go func(flag) {}(x > 0)
+//	=> var __argument0 flag = x > 0
 func (r *rewriter) typeFromUse(e ast.Expr) string {
 	switch unparen(e).(type) {
 	case *ast.BinaryExpr, *ast.UnaryExpr:

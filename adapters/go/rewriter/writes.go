@@ -11,6 +11,13 @@ import (
 )
 
 // afterWrites lets a trace show what a statement has written, unless only its function can see it.
+//
+//	n.term = x
+//	=> n.term = x;
+//	   if __s.Watching { __s.Wrote("n.term", func() __s.Values { return __s.Values{n.term} }) }
+//
+//	use(func() { x++ })
+//	=> x++; if __s.Watching { __s.WroteCaptured("x", ...) }
 func (r *rewriter) afterWrites(n ast.Stmt) string {
 	var targets []ast.Expr
 	switch n := n.(type) {
@@ -41,6 +48,10 @@ func (r *rewriter) afterWrites(n ast.Stmt) string {
 }
 
 // writtenByCall knows delete, and the functions and methods of sync/atomic.
+//
+//	var votes map[int]bool
+//	func forget() { delete(votes, 1) }
+//	=> delete(votes, 1); if __s.Watching { __s.Wrote("votes", ...) }
 func (r *rewriter) writtenByCall(e ast.Expr) []ast.Expr {
 	call, ok := e.(*ast.CallExpr)
 	if !ok {
