@@ -221,8 +221,8 @@ foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
   add_entry(nodes/${name}
     ${here}/node_examples.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
 endforeach()
-foreach(name first linters library_linters loops reuse programs standins incident leases service
-             hashicorp ${go_versions})
+foreach(name first unit linters library_linters loops reuse programs standins incident leases
+             service hashicorp ${go_versions})
   add_entry(go/${name} ${here}/go/run.sh
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()

@@ -16,7 +16,7 @@ set(first_tier
   cli/show cli/simulate cli/suite cli/threads cli/verdicts cli/why_not
   released/checkpoints released/files
   setup/bootstrap setup/skipping setup/version tidy
-  go/first nodes/peers nodes/sql)
+  go/first go/unit nodes/peers nodes/sql)
 
 # Only `./bootstrap test --all` runs these, since they may have to fetch a Go.
 set(go_versions 1.19 1.20 1.21 1.22 1.23 1.24 1.25 1.26 1.27)

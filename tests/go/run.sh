@@ -3,8 +3,9 @@
 #
 #   run.sh SOURCE_DIR PROGRAM CACHE ENTRY
 #
-# ENTRY is first, linters, library_linters, loops, reuse, programs, standins, incident, leases,
-# service, hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if that is set.
+# ENTRY is first, unit, linters, library_linters, loops, reuse, programs, standins, incident,
+# leases, service, hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if that is
+# set.
 set -eu
 
 # shellcheck source=tests/skipping.sh
@@ -96,6 +97,11 @@ case $entry in
     cat "$work/report"
     [ "$status" -eq 1 ]
     grep -q 'VIOLATED: fencing in 11 steps' "$work/report"
+    ;;
+  unit)
+    # The rewriter builds without cgo too, so both share Go's compiled library. `linters` runs vet.
+    cd adapters/go
+    CGO_ENABLED=0 GOPROXY=off go test -count=1 -vet=off ./...
     ;;
   linters)
     need_tools gofmt
