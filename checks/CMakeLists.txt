@@ -22,7 +22,7 @@ target_sources(scrutineer_words PRIVATE
   check.cpp
   forecast/growth.cpp
   protocols/kit_cover.cpp protocols/kit_subject.cpp protocols/kit_trace_model.cpp
-  protocols/node_checks.cpp protocols/own_subject.cpp
+  protocols/own_subject.cpp
   protocols/raft/examples.cpp protocols/raft/subject.cpp
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
   report/coverage.cpp report/text.cpp
@@ -32,7 +32,8 @@ target_sources(scrutineer_words PRIVATE
   suite/reports/github.cpp suite/reports/html.cpp suite/reports/json.cpp suite/reports/junit.cpp
   suite/reports/markdown.cpp suite/reports/sarif.cpp suite/reports/source_place.cpp
   suite/reports/suite_report.cpp suite/reports/text.cpp
-  sweep/finding.cpp sweep/ladder.cpp sweep/margins.cpp sweep/report.cpp sweep/searches.cpp
-  sweep/faults.cpp sweep/sweep.cpp sweep/verdict.cpp
+  sweep/climbing.cpp sweep/ladder.cpp sweep/ladder_maker.cpp sweep/offer.cpp sweep/proofs_worth.cpp
+  sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/refining.cpp
+  sweep/report.cpp sweep/results.cpp sweep/scheduler.cpp sweep/target.cpp sweep/violations.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

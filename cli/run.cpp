@@ -87,7 +87,7 @@ int run_or_explain(const std::vector<std::string>& words, const Streams& streams
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const kit::RuleFault& error) {
     return report(streams, "", error.what(), exit_bad_configuration);
-  } catch (const kit::ProgramFault& error) {
+  } catch (const kit::Refusal& error) {
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const TellsServersApart& error) {
     return report(streams, "", error.what(), exit_bad_configuration);

@@ -49,8 +49,9 @@ struct Setting {
   /// Of a text: which are accepted, in words; and its usual spelling, or nothing if it is not.
   std::string_view form = {};
   std::optional<std::string> (*spelled)(std::string_view) = nullptr;
-  bool says_any = false;   // `no_bound` is an assumption that reports show, and is written `any`
-  bool is_effort = false;  // it says how hard to test, so a list of bounds leaves it out
+  bool says_any = false;     // `no_bound` is an assumption that reports show, and is written `any`
+  bool is_effort = false;    // it says how hard to test, so a list of bounds leaves it out
+  bool is_off_at_0 = false;  // a list of bounds leaves it out then
 };
 
 /// The value of a bound that is not set. It is read from `none` and from `any`.

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "explorer/checkpoint/checkpoint.h"
 #include "model/user_text.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
@@ -85,7 +86,7 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
       all.insert(key);
     }
   } catch (const std::exception& error) {
-    throw kit::ProgramFault(fmt::format(
+    throw kit::Refusal(fmt::format(
         R"(the node program's answer to hello is wrong: {}; accepted: "settings": {{NAME: )"
         R"({{"default": ..., "min": ..., "max": ..., "choices": [...]}}}}, )"
         R"("usual": {{KEY: VALUE}})",
@@ -135,17 +136,16 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
     if (std::ranges::count(rows, row.key, &Setting::key) == 0) rows.push_back(row);
   };
   for (const kit::Detour one : kit::detours) {
-    const std::string_view budget = kit::detour_texts[one].budget;
-    if (has_events_ || one == kit::Detour::delay) add(kit::event_setting(budget));
+    if (has_events_ || one == kit::Detour::delay) add(kit::event_setting(*kit::detour_bounds[one]));
   }
-  if (has_events_) add(kit::event_setting(kit::signal_budget));
+  if (has_events_) add(kit::event_setting(kit::signal_bound));
   if (has_events_ && environment_.has_service()) {
-    add({local_tokens,
-         SettingType::boolean,
-         0,
-         1,
-         {},
-         "a new token differs only from the ones that its own node holds, which is quicker"});
+    add({.key = local_tokens,
+         .type = SettingType::boolean,
+         .max = 1,
+         .sentence =
+             "a new token differs only from the ones that its own node holds, which is quicker",
+         .is_off_at_0 = true});
     for_progress_[local_tokens] = 1;  // these searches need tables
   }
   add(spot_checks_setting());
@@ -171,7 +171,12 @@ std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Co
 
 ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& program) {
   ServedProtocol served = program->described_;
-  served.program = program;
+  served.reference = program_reference;
+  served.ending_property = no_panic;
+  served.recording_member = "node";
+  served.may_change_unseen = served.has_costly_rules = served.has_last_term = true;
+  served.any_word_may_be_name = true;
+  served.knows_only_traces = !program->is_live();
   served.surroundings = surroundings;
   served.history = "elected";
   served.ready_members = all_ready_members;
@@ -202,8 +207,10 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.other_actions = [program] {
     std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out", "view",
                                       "bound",      "tick",       "renewal"};
-    for (const Setting& row : program->described_.settings) {
-      if (kit::is_event_setting(row) && row.key != "max_delays") names.emplace_back(row.key);
+    for (const kit::EventBound* one :
+         {&kit::failed_write_bound, &kit::failed_dial_bound, &kit::signal_bound}) {
+      if (kit::event_row(program->described_.settings, *one) != nullptr)
+        names.emplace_back(one->key);
     }
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
@@ -266,6 +273,7 @@ std::string CheckedProgram::hello_for(const Settings& values) const {
 // A trace that continues the recorded one has to name that edition too.
 void CheckedProgram::draw_as(const CheckedProgram& recorded) {
   if (recorded.edition_ == edition_) return;
+  SCRUTINEER_REQUIRES(programs_.empty());
   edition_ = recorded.edition_;
   is_of_other_edition_ = true;
   json greeting = object_in(greeting_);
@@ -324,9 +332,9 @@ Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Set
   Growth growth;
   try {
     (void)kit::fault_in([&] {
-      growth = walk_around({rules, kit::bounds_of(values)}, values["max_entries"] != no_bound);
+      growth = walk_around(rules, kit::bounds_of(values), values["max_entries"] != no_bound);
     });
-  } catch (const kit::ProgramFault& fault) {
+  } catch (const kit::Refusal& fault) {
     if (family.refusal.empty()) family.refusal = fault.what();
   } catch (const WorkStopped&) {
   } catch (const std::bad_alloc&) {
@@ -338,7 +346,7 @@ void CheckedProgram::require_unrefused(const Settings& values) {
   const std::lock_guard lock(mutex_);
   (void)rules(values);
   const std::string& refusal = families_[family_key(values)].refusal;
-  if (!refusal.empty()) throw kit::ProgramFault(refusal);
+  if (!refusal.empty()) throw kit::Refusal(refusal);
 }
 
 bool CheckedProgram::lacks_words(const Settings& values) {
@@ -356,6 +364,20 @@ bool CheckedProgram::learn_words(const Settings& values) {
   family.words = family.needed->words;
   family.rules.clear();
   return true;
+}
+
+void CheckedProgram::with_all_words(const Settings& values, const SearchOptions& options,
+                                    FunctionRef<void()> work) {
+  const Program::Room room(*program_for(values), options.limits.memory_bytes_max);
+  for (;;) {
+    require_unrefused(values);
+    try {
+      return work();
+    } catch (const kit::RuleFault&) {
+      if (!learn_words(values)) throw;
+    }
+    if (options.checkpoint != nullptr) options.checkpoint->begin_again();
+  }
 }
 
 Growth CheckedProgram::growth(const Settings& values) {

@@ -13,18 +13,22 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "explorer/options.h"
+#include "model/contract.h"
 #include "programs/rules/first_walks.h"
 #include "programs/rules/rules.h"
 #include "properties/served_protocol.h"
 
 namespace scrutineer::node {
 
+/// What traces and checkpoints call every node program: no file may say what to start.
+inline constexpr std::string_view program_reference = "node program";
 inline constexpr std::string_view leave_out_prefix = "leave_out.";
 
 /// The requests of a run with their answers, in the order of its steps.
 using Run = std::vector<Exchange>;
 
-/// Any thread. Its functions throw kit::ProgramFault.
+/// Any thread. Its functions throw kit::Refusal.
 class CheckedProgram {
  public:
   /// `copies`: null for a program that `keep` tells all it knows. `greeting`: its answer to hello.
@@ -36,8 +40,10 @@ class CheckedProgram {
       const std::shared_ptr<Copies>& copies, const std::set<std::string>& keys);
 
   [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
-  /// REQUIRES: is_live().
-  [[nodiscard]] const Command& command() const { return copies_->command; }
+  [[nodiscard]] const Command& command() const {
+    SCRUTINEER_REQUIRES(is_live());
+    return copies_->command;
+  }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   [[nodiscard]] const Environment& environment() const { return environment_; }
   /// The members of bodies that traces do not show.
@@ -50,8 +56,7 @@ class CheckedProgram {
   [[nodiscard]] Dialect dialect_for(int servers) const {
     return {servers, {}, !is_live(), environment_, has_events_, coverage_};
   }
-  /// Asks the program to draw its random numbers as it did for a trace. REQUIRES: no search has
-  /// begun.
+  /// Asks the program to draw its random numbers as it did for a trace, before any search.
   void draw_as(const CheckedProgram& recorded);
   /// What is returned keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
@@ -59,10 +64,16 @@ class CheckedProgram {
   /// Throws kit::RuleFault for a program that cannot even start under these settings.
   [[nodiscard]] std::shared_ptr<const Rules> rules(const Settings& values,
                                                    bool keeps_leaders = false);
+  /// The rules that it has made with this extent.
+  [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
   /// Whether steps have needed words that the rules under these settings lack.
   [[nodiscard]] bool lacks_words(const Settings& values);
   /// Takes in the words that steps have needed under these settings. Returns whether there are any.
   bool learn_words(const Settings& values);
+  /// Runs the work, and again whenever it has failed for want of a word (`rules/rules.h`). The
+  /// states in the checkpoint of `options` are of no use to another run.
+  void with_all_words(const Settings& values, const SearchOptions& options,
+                      FunctionRef<void()> work);
   /// Throws what the walks under these settings have found wrong with the program.
   void require_unrefused(const Settings& values);
   /// Says what has no end in the local states under these settings, if a walk has seen that.
@@ -108,7 +119,6 @@ class CheckedProgram {
   }
   [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family,
                                                         bool keeps_leaders);
-  [[nodiscard]] std::shared_ptr<const Rules> rules_of(const kit::Extent& extent);
   [[nodiscard]] static Growth walk(const std::shared_ptr<const Rules>& rules,
                                    const Settings& values, Family& family);
   void require_sensible(const Settings& values);

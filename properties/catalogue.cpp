@@ -84,7 +84,10 @@ Catalogue catalogue_of(const ServedProtocol& protocol) {
   catalogue.name = protocol.name;
   catalogue.sentence = protocol.sentence;
   catalogue.reference = protocol.file.empty() ? protocol.name : protocol.file;
-  if (protocol.program) catalogue.reference = program_reference;
+  if (!protocol.reference.empty()) catalogue.reference = protocol.reference;
+  catalogue.ending_property = protocol.ending_property;
+  catalogue.recording_member = protocol.recording_member;
+  catalogue.may_change_unseen = protocol.may_change_unseen;
   catalogue.edition = std::string(protocol.edition) + protocol.constraint;
   catalogue.leaves_states_out = !protocol.constraint.empty();
   if (catalogue.leaves_states_out) {
@@ -99,8 +102,7 @@ Catalogue catalogue_of(const ServedProtocol& protocol) {
   const Settings correct(catalogue.settings);
   const auto add_properties = [&](const std::vector<Property<kit::Cluster>>& all) {
     for (const Property<kit::Cluster>& one : all) {
-      // Only a search may run a node program, under the settings that the user has chosen.
-      catalogue.add_property(one, !protocol.is_default || (!protocol.program &&
+      catalogue.add_property(one, !protocol.is_default || (!protocol.has_costly_rules &&
                                                            protocol.is_default(correct, one.name)));
     }
   };
@@ -179,12 +181,13 @@ PropertyChoice Catalogue::choose(const Settings& values, std::span<const std::st
         reference));
   }
   PropertyChoice choice = choose_properties(known, names, questions);
-  // A run ends at a panic, so nothing holds of a program unless this first property does.
   const auto is_claim = [&](const PropertyText& text) {
     return text.kind != PropertyKind::reachable && std::ranges::count(choice.names, text.name) > 0;
   };
-  if (is_program() && !is_claim(known.front()) && std::ranges::any_of(known, is_claim)) {
-    choice.names.insert(choice.names.begin(), known.front().name);
+  const bool lacks_ending =
+      !ending_property.empty() && std::ranges::count(choice.names, ending_property) == 0;
+  if (lacks_ending && std::ranges::any_of(known, is_claim)) {
+    choice.names.insert(choice.names.begin(), ending_property);
   }
   return choice;
 }

@@ -20,9 +20,6 @@ namespace scrutineer {
 
 struct ServedProtocol;
 
-/// The `reference` of every node program: no file may say what to start.
-inline constexpr std::string_view program_reference = "node program";
-
 /// Its views point into itself, or at texts that outlive it. So it can move but not be copied.
 struct Catalogue {
   Catalogue() = default;
@@ -45,6 +42,13 @@ struct Catalogue {
   /// Says which properties are checked when the user names none; null leaves that to their texts.
   std::function<bool(const Settings&, std::string_view property)> is_default;
 
+  /// A run ends where this property is violated, so no other claim holds without it. Usually empty.
+  std::string_view ending_property;
+  /// The member in which a trace file records what the rules have answered. Usually empty.
+  std::string_view recording_member;
+  /// The rules and the settings may change between two runs, and the edition does not tell.
+  bool may_change_unseen = false;
+
   bool needs_property = true;  // a check that asks nothing is refused
 
   /// A reachable property without which `property` says nothing.
@@ -58,7 +62,6 @@ struct Catalogue {
   /// step ("step ReceiveVote").
   std::map<std::string, std::size_t, std::less<>> lines;
 
-  [[nodiscard]] bool is_program() const { return reference == program_reference; }
   /// Returns 0 for what no file declares.
   [[nodiscard]] std::size_t line_of(std::string_view declared) const;
   /// Returns "my-raft.lua:88" for the function that takes steps of this kind, or "".

@@ -1,7 +1,7 @@
 // The premises of the ready properties that speak of leaders and logs: one definition for the
-// built-in Raft, for node programs, and for protocol files whose invariants have these names.
+// built-in Raft, and for any other protocol whose invariants have these names.
 //
-// Idea: all three call their members `role`, `term`, `commit` and `log`, so a premise reads a node
+// Idea: they all call their members `role`, `term`, `commit` and `log`, so a premise reads a node
 // by these names. It asks for something that happens *during* a run. A cluster may begin with a
 // leader and a committed entry, and then these have put no rule to the test.
 #pragma once
@@ -22,7 +22,7 @@ inline constexpr std::string_view premise_of_election = "(election)";
 /// What a sweep needs before it says *holds*: two elections. It belongs to no property.
 inline constexpr std::string_view premise_of_sweep = "(two elections)";
 
-/// Returns a member that is a count, also where it is a node program's JSON; 0 for null.
+/// Returns a member that is a count, also where it is a datum; 0 for null.
 [[nodiscard]] std::int64_t count_in(const kit::FieldPlace* field, kit::Value value);
 
 /// Returns the names of `all_ready_members` that these nodes have, with their usual kinds.

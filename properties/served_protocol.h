@@ -34,9 +34,6 @@
 #include "properties/property_choice.h"
 
 namespace scrutineer {
-namespace node {
-class CheckedProgram;
-}
 
 /// The protocol under other settings.
 struct ServedVariant {
@@ -76,11 +73,22 @@ struct ServedProtocol {
   /// The members of a node, where no file tells them, and what is recorded of it.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> node_fields = {};
   std::string_view history = {};
-  /// The members of the one service that a node program may have.
+  /// The same of the one service that such a protocol may have.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> service_fields = {};
 
-  /// The user's own code, where the rules are that (`programs/checked_program.h`).
-  std::shared_ptr<node::CheckedProgram> program = {};
+  // ---- where the rules come from outside; see also the same members of Catalogue
+
+  std::string_view reference = {};  // in the place of the file or the name
+  std::string_view ending_property = {};
+  std::string_view recording_member = {};
+  bool may_change_unseen = false;
+  /// Making its rules runs the user's code, so it gets none for settings that nobody has chosen.
+  bool has_costly_rules = false;
+  bool has_last_term = false;         // see kit::Abilities
+  bool any_word_may_be_name = false;  // of a server, in a question
+  bool knows_only_traces = false;     // its rules have no steps beside the recorded ones
+
+  // ---- what only some protocols need
 
   /// States of which one of these is false are not expanded: the user's own constraints.
   std::function<std::vector<Property<kit::Cluster>>(const kit::Extent&)> within = {};

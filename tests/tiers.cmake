@@ -37,4 +37,4 @@ string(JOIN "|" long_with_addresses explorer/sleep_sets
   "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 
 # The longest begin first, so that no processor is idle at the end.
-set(longest checks/spot_checks_slow cli/sweep_slow docs/commands released/documents)
+set(longest programs/spot_checks_slow cli/sweep_slow docs/commands released/documents)

@@ -11,6 +11,7 @@
 #include <boost/range/iterator_range_core.hpp>
 
 #include "model/kit/texts.h"
+#include "model/packed/images.h"
 
 namespace scrutineer::cover {
 namespace {
@@ -137,8 +138,7 @@ class Renamings {
     const kit::Protocol& rules = machine_.protocol();
     const kit::NewNames& to = cover_.names[g];
     if (images.size() == count() && images[0] == node &&
-        (rules.is_opaque() ? rules.shows_renamed(rules.node_fields(), node, images[g], to)
-                           : images[g] == kit::renamed(rules.node_fields(), node, to))) {
+        kit::looks_renamed(rules, node, images[g], to)) {
       return;
     }
     throw Rejected("the image of a node does not look like the renamed node");

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "model/packed/images.h"
 #include "model/packed/known.h"
 #include "model/packed/tables.h"
 
@@ -209,12 +210,12 @@ Rows::Reply Rows::reply_to(RowKey key) const {
   return reply;
 }
 
-// `guides`: for each key the replies under all renamings, of which the first is known. It tells a
-// program whether the others will be idle. Without guides, the keys are asked as they are.
+// `guides`: for each key the replies under all renamings, of which the first is known. It tells the
+// rules whether the others will be idle. Without guides, the keys are asked as they are.
 void Rows::prepare(std::span<const RowKey> keys, std::span<const Reply> guides,
                    kit::TableWork& work) const {
   using Guess = kit::ComingTurn::Guess;
-  if (is_one_part_ || !rules_.is_opaque()) return;
+  if (is_one_part_ || !rules_.has_costly_turns()) return;
   std::vector<kit::ComingTurn> turns;
   for (std::size_t k = 0; k < keys.size(); ++k) {
     if (guides.empty()) turns.push_back(turn_of(keys[k]));
@@ -227,7 +228,7 @@ void Rows::prepare(std::span<const RowKey> keys, std::span<const Reply> guides,
         turns.back().guess = is_idle ? Guess::idle : Guess::changing;
     }
   }
-  work.prepare(rules_, std::move(turns));
+  work.prepare(*rules_.abilities().costly_turns, std::move(turns));
 }
 
 void Rows::ask(std::vector<RowKey> keys, kit::TableWork& work) {
@@ -267,8 +268,8 @@ void Rows::ask(std::vector<RowKey> keys, kit::TableWork& work) {
   }
 }
 
-// Brings the messages of all replies into the order of the first one's. Only a node program knows
-// what is in a body, so there the messages of one type to one receiver pair up in their order.
+// Brings the messages of all replies into the order of the first one's. Nobody can rename an opaque
+// message, so such messages of one type to one receiver pair up in their order.
 void Rows::pair_messages(std::span<Reply> replies) const {
   const kit::Outcome& here = replies[0].outcome;
   for (std::size_t g = 1; g < replies.size(); ++g) {
@@ -277,7 +278,7 @@ void Rows::pair_messages(std::span<Reply> replies) const {
       const kit::Envelope way = rules_.envelope(here.sent[k]);
       const auto place = there.begin() + static_cast<std::ptrdiff_t>(k);
       const auto image = std::find_if(place, there.end(), [&](kit::Value one) {
-        if (!rules_.is_opaque()) {
+        if (!rules_.has_opaque_values()) {
           return one == kit::renamed(rules_.message_fields(), here.sent[k], names_[g]);
         }
         const kit::Envelope other = rules_.envelope(one);
@@ -327,9 +328,7 @@ std::vector<Row> Rows::rows_of(std::size_t part, std::span<Reply> replies) {
     const kit::NewNames& to = names_[g];
     ids.push_back(is_one_part_ ? core_id(*replies[g].world)
                                : local_id(to[part + 1] - 1U, there.node));
-    if (g > 0 && ids[0] >= known_locals &&
-        !(rules_.is_opaque() ? rules_.shows_renamed(rules_.node_fields(), here.node, there.node, to)
-                             : there.node == kit::renamed(rules_.node_fields(), here.node, to))) {
+    if (g > 0 && ids[0] >= known_locals && !kit::looks_renamed(rules_, here.node, there.node, to)) {
       tell_asymmetry();
     }
     rows[g] = {no_id,

@@ -361,7 +361,7 @@ scrutineer::Settings allowing_start(const LivenessCheck& check, scrutineer::Sett
 }
 
 LivenessResult check_loops(const LivenessCheck& check) {
-  if (check.rulebook.described.program || !kit::bounds_of(check.values).max_inputs.empty()) {
+  if (check.rulebook.described.has_last_term || !kit::bounds_of(check.values).max_inputs.empty()) {
     throw SettingError("",
                        "a question about what goes on for ever needs relative terms and endless "
                        "inputs, so it goes with neither a node program nor max_inputs; accepted: "

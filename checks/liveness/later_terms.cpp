@@ -104,7 +104,7 @@ bool reads_only_members(const Property<kit::Cluster>& goal, const kit::Protocol&
 LaterTerms::LaterTerms(const Settings& settings, const LivenessQuestion& question)
     : narrow_(*settings.machine),
       question_(question),
-      wide_(settings.rules->is_opaque() ? settings : with_many_terms(settings)),
+      wide_(settings.rules->abilities().has_last_term ? settings : with_many_terms(settings)),
       machine_(*wide_.machine),
       rules_(*wide_.rules),
       goal_(goal_of(wide_, question)),
@@ -122,7 +122,8 @@ bool LaterTerms::Reach::holds(const State& state) const {
 }
 
 bool LaterTerms::rules_out_goal(const State& begin) {
-  if (rules_.is_opaque() || std::ranges::any_of(rules_.inputs(), &kit::InputText::is_common) ||
+  if (rules_.abilities().has_last_term ||
+      std::ranges::any_of(rules_.inputs(), &kit::InputText::is_common) ||
       !reads_only_members(goal_, rules_)) {
     return false;
   }

@@ -177,11 +177,13 @@ class TrapSearch {
     return std::nullopt;
   }
 
-  // The plain rules have room for terms that no tables have. A program is asked for one term more
-  // than the user's, and no further.
+  [[nodiscard]] bool has_last_term() const { return machine_.protocol().abilities().has_last_term; }
+
+  // The plain rules have room for terms that no tables have. Rules with a last term are asked for
+  // one term more than the user's, and no further.
   [[nodiscard]] std::optional<Settings> with_later_terms() const {
     const int last = kit::max_term_of(settings_.values);
-    if (!machine_.protocol().is_opaque()) return with_many_terms(settings_);
+    if (!has_last_term()) return with_many_terms(settings_);
     if (last != asked_.terms || last == 0 || last == kit::terms_max) return std::nullopt;
     try {
       return with_values(settings_, kit::with_last_term(settings_.values, last + 1));
@@ -208,7 +210,7 @@ class TrapSearch {
           found.steps_at_most = std::max(found.steps_at_most, steps);
           continue;
         }
-        is_trap = future.is_whole && !future.is_at_bound && !machine_.protocol().is_opaque();
+        is_trap = future.is_whole && !future.is_at_bound && !has_last_term();
       }
       (is_trap || later.rules_out_goal(state) ? traps_ : still_open).push_back(one);
     }
@@ -224,8 +226,7 @@ class TrapSearch {
       found.first_open = actions_of(trace_of(asked_.settings, *path));
     }
     // The way has been sought in all terms that a user could ask for, so a higher one is no advice.
-    const bool has_budgets =
-        !machine_.bounds().max_inputs.empty() || machine_.protocol().is_opaque();
+    const bool has_budgets = !machine_.bounds().max_inputs.empty() || has_last_term();
     const Setting* const entries = find_setting(settings_.values.table(), "max_entries");
     const bool has_entries = entries != nullptr && settings_.values.get(*entries) > 0;
     found.open_reason =

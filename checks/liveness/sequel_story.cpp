@@ -13,8 +13,6 @@
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 #include "model/kit/texts.h"
-#include "programs/checked_program.h"
-#include "programs/wire/plain_text.h"
 #include "traces/kit/phrases.h"
 #include "traces/text/amounts.h"
 
@@ -161,21 +159,8 @@ class SequelProof {
     }
   }
 
-  // A node program's long message is shortened as in the table, so that it keeps its reply.
   [[nodiscard]] std::string message_text(const kit::Protocol& rules, kit::Value message) const {
-    std::string text = kit::describe(rules, message);
-    if (!rules.is_opaque()) return text;
-    const kit::FieldPlace& field = rules.message_fields().back();
-    const std::uint64_t body = field.number_in(message);
-    std::set<std::uint64_t> bodies = {body};
-    for (const auto& [action, after] : trace_.path.steps) {
-      for (const kit::Value one : after.messages) {
-        bodies.insert(machine_.protocol().message_fields().back().number_in(one));
-      }
-    }
-    text.resize(text.size() - rules.body_text(body).size());
-    text += node::body_texts(bodies, settings_.rulebook->described.program->hidden()).at(body);
-    return text.erase(text.find_last_not_of(' ') + 1);
+    return settings_.rulebook->phrases.message_after(trace_, rules, message);
   }
 
   // Names the first messages of an attempt that leave their receivers as they are. A copy of a
@@ -208,7 +193,7 @@ class SequelProof {
   }
 
   // What nodes might do by themselves and cannot, with one example of each kind: "Timeout(n1) and 2
-  // more of its kind, as it hears n2". A node program gives no reason for an input that it lacks.
+  // more of its kind, as it hears n2".
   void of_refusals(const State& here, std::string_view when, ServerSet nodes) {
     std::map<unsigned, std::vector<Action>> refused;  // by kind
     for (const Action& input : machine_.helpful_inputs()) {
@@ -225,7 +210,7 @@ class SequelProof {
       texts.push_back(fmt::format("{}{}, as {}", describe(inputs[0], settings_), more,
                                   conditions_of(settings_, here, inputs[0]).refusal()));
     }
-    if (texts.empty() || machine_.protocol().is_opaque()) return;
+    if (texts.empty() || !machine_.protocol().abilities().explains_refusals) return;
     say(fmt::format("Not possible{}: {}.", when, fmt::join(texts, "; ")));
   }
 

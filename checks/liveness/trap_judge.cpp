@@ -30,7 +30,7 @@ std::optional<Objection> objection_to_trap(const Settings& settings, const Path<
   CalmFuture future = calm_future(settings, trap, question);
   if (!future.way && !future.is_at_bound) return std::nullopt;
   // A way out may use later terms than a trace has.
-  const bool is_later = !future.way && !settings.rules->is_opaque();
+  const bool is_later = !future.way && !settings.rules->abilities().has_last_term;
   const Settings wide = is_later ? with_many_terms(settings) : settings;
   if (is_later) future = later_future(settings, wide, trap, question);
   if (!future.way) return Objection{"a bound blocks a step that may lead out"};
@@ -52,7 +52,7 @@ CalmFuture calm_future(const Settings& settings, const State& begin,
   if (!future.way && !future.is_at_bound && !future.is_whole && states_max > tried_states_max) {
     future = bounded_future(settings, begin, question, states_max);
   }
-  if (future.way || !future.is_at_bound || settings.rules->is_opaque()) return future;
+  if (future.way || !future.is_at_bound || settings.rules->abilities().has_last_term) return future;
   if (LaterTerms(settings, question).rules_out_goal(begin)) {
     future.is_at_bound = false;
     future.is_whole = future.is_endless = true;

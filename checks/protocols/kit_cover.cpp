@@ -8,7 +8,6 @@
 #include "checks/cover/cover_check.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/thresholds.h"
-#include "programs/checked_program.h"
 
 namespace scrutineer::served {
 namespace {
@@ -48,9 +47,7 @@ std::string KitSubject::obstacle_to_cover(const Values& values,
   }
   if (kit::has_relative_terms(values)) return "terms is relative";
   if (leaves_states_out) return "a constraint leaves states out";
-  if (is_program() && rulebook_.described.program->rules(values)->program().lacks_state()) {
-    return "the program gives no state, so each copy of a message leads to a new local state";
-  }
+  if (std::string why = obstacle_in_rules(values); !why.empty()) return why;
   PropertyChoice asked = choice;
   asked.witnesses.clear();
   for (const auto& one : rulebook_.chosen(asked, rulebook_.configured(values, choice.names))) {
@@ -60,14 +57,13 @@ std::string KitSubject::obstacle_to_cover(const Values& values,
   return "";
 }
 
-CheckOutcome KitSubject::cover_once(const Values& values, const PropertyChoice& choice,
-                                    const CheckOptions& options,
-                                    const ReductionNames& in_force) const {
+CheckOutcome KitSubject::cover(const Values& values, const PropertyChoice& choice,
+                               const CheckOptions& options, const ReductionNames& in_force) const {
   const auto begin = std::chrono::steady_clock::now();
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const auto exactly = [&](const CoverSummary& cover) {
-    CheckOutcome exact = check_once(values, choice, options.left_since(begin), in_force);
+    CheckOutcome exact = KitSubject::check(values, choice, options.left_since(begin), in_force);
     exact.cover = cover;
     return exact;
   };
@@ -77,7 +73,7 @@ CheckOutcome KitSubject::cover_once(const Values& values, const PropertyChoice& 
         cover::check(here.machine->with(here.machine->bounds(), end_of(way)),
                      rulebook_.chosen(choice, here), options, has_reduction(in_force, "symmetry"));
   } catch (const kit::RuleFault&) {
-    if (is_program() && rulebook_.described.program->lacks_words(values)) throw;
+    if (has_stale_rules(values)) throw;
     return exactly({.suspected = {"a rule that fails"}});
   }
   auto checked = with_traces(here, way, std::move(found.properties));
@@ -96,7 +92,8 @@ CheckOutcome KitSubject::cover_once(const Values& values, const PropertyChoice& 
   if (!suspected.empty() && !has_ended() && outcome.stop != StopReason::witnessed) {
     const CheckOptions brief =
         with_states_max(options.left_since(begin), threshold::states_of_hunt);
-    take_decided(outcome, hunt_once(values, narrowed(choice, suspected), brief.search).properties);
+    take_decided(outcome,
+                 KitSubject::hunt(values, narrowed(choice, suspected), brief.search).properties);
     if (!has_ended() && (was_given_up || !suspected.empty())) {
       if (suspected.empty()) suspected.emplace_back("what comes after a violation");
       return exactly(*outcome.cover);
@@ -110,7 +107,7 @@ CheckOutcome KitSubject::cover_once(const Values& values, const PropertyChoice& 
   brief.closure_rows_max = brief.table_rows_max = 0;
   brief.guesses = false;
   const std::string violated = std::ranges::find_if(outcome.properties, ends_search)->name;
-  const CheckOutcome shorter = check_once(values, narrowed(choice, {violated}), brief, {});
+  const CheckOutcome shorter = KitSubject::check(values, narrowed(choice, {violated}), brief, {});
   if (shorter.verdict == Verdict::violated) take_decided(outcome, shorter.properties);
   return outcome;
 }

@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "checks/protocols/kit_subject.h"
-#include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
@@ -121,7 +120,7 @@ class Hunt {
     outcome.found_at.resize(found.size());
     for (int width = 1; width <= novelty_width_max; ++width) {
       searches_.emplace_back(terrain, seeds_, lister(width), workers_);
-      if (!terrain.machine().protocol().is_opaque()) continue;
+      if (!terrain.machine().protocol().has_costly_turns()) continue;
       const auto poll = [this] { deadline_.heed(); };
       searches_.back().set_courtesy({announcer(terrain.machine(), workers_, poll), poll});
     }
@@ -254,8 +253,8 @@ class Hunt {
 
 }  // namespace
 
-HuntOutcome KitSubject::hunt_once(const Values& values, const PropertyChoice& choice,
-                                  const SearchOptions& options) const {
+HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
+                             const SearchOptions& options) const {
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const Terrain terrain(here, way);
@@ -264,35 +263,21 @@ HuntOutcome KitSubject::hunt_once(const Values& values, const PropertyChoice& ch
   return std::move(done.outcome);
 }
 
-HuntOutcome KitSubject::hunt(const Values& values, const PropertyChoice& choice,
-                             const SearchOptions& options) const {
-  const Deadline deadline = options.deadline();
-  const auto search = [&] {
-    SearchOptions left = options;
-    left.limits.time_max = deadline.time_max();
-    node::count_calls(rulebook_, values, left);
-    return hunt_once(values, choice, left);
-  };
-  return node::with_all_words(rulebook_, values, search, options);
-}
-
 WalkOutcome KitSubject::simulate(const Values& values, const PropertyChoice& choice,
                                  const SimulationOptions& options) const {
-  return node::with_all_words(rulebook_, values, [&]() -> WalkOutcome {
-    const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
-    const Path<Model> way = path_after(Model(here), start_);
-    const Terrain terrain(here, way);
-    const ShorteningLimits limits{options.deadline().with_grace()};
-    SimulationOptions own = options;
-    own.on_failure = [&](const WalkFinding& place) {
-      terrain.report_fault(walked_path(terrain, options.seed, place), limits);
-    };
-    const auto asked = on_worlds(rulebook_.chosen(choice, here));
-    auto found =
-        simulate_judged(terrain, with_kept_answers(asked, *here.rules), terrain.plain, asked, own);
-    auto checked = with_traces(here, way, std::move(found.properties));
-    return {static_cast<SimulationSummary&&>(found), std::move(checked)};
-  });
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+  const Path<Model> way = path_after(Model(here), start_);
+  const Terrain terrain(here, way);
+  const ShorteningLimits limits{options.deadline().with_grace()};
+  SimulationOptions own = options;
+  own.on_failure = [&](const WalkFinding& place) {
+    terrain.report_fault(walked_path(terrain, options.seed, place), limits);
+  };
+  const auto asked = on_worlds(rulebook_.chosen(choice, here));
+  auto found =
+      simulate_judged(terrain, with_kept_answers(asked, *here.rules), terrain.plain, asked, own);
+  auto checked = with_traces(here, way, std::move(found.properties));
+  return {static_cast<SimulationSummary&&>(found), std::move(checked)};
 }
 
 }  // namespace scrutineer::served

@@ -9,13 +9,11 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "checks/protocols/node_checks.h"
 #include "checks/safety/kit_check.h"
 #include "checks/safety/learner.h"
+#include "checks/sweep/offer.h"
 #include "checks/vacuity/cuts.h"
 #include "checks/vacuity/vacuity.h"
-#include "explorer/checkpoint/checkpoint.h"
-#include "programs/properties/lease_properties.h"
 #include "properties/lua/questions.h"
 #include "traces/kit/phrases.h"
 
@@ -38,11 +36,19 @@ KitSubject::KitSubject(ServedProtocol protocol, const Phrases* words,
   reductions = representatives != nullptr ? representatives->reductions() : kit_reductions();
 }
 
+const sweep::Offer* KitSubject::sweep_offer() const {
+  static const sweep::Offer usual;
+  return &usual;
+}
+
 // ---- settings
 
+std::unique_ptr<KitSubject> KitSubject::copy_for(ServedProtocol protocol) const {
+  return std::make_unique<KitSubject>(std::move(protocol), &rulebook_.phrases, representatives_);
+}
+
 std::unique_ptr<KitSubject> KitSubject::with(ServedProtocol protocol) const {
-  auto other =
-      std::make_unique<KitSubject>(std::move(protocol), &rulebook_.phrases, representatives_);
+  auto other = copy_for(std::move(protocol));
   other->own_properties_ = own_properties_;
   return other;
 }
@@ -147,21 +153,6 @@ void KitSubject::require_available(const PropertyChoice& choice, const Values& v
   }
 }
 
-std::string KitSubject::add_needed_bound(Values& values) const {
-  const auto& program = rulebook_.described.program;
-  const auto entries =
-      program && !starts_in_trace() ? program->needed_entries(values) : std::nullopt;
-  if (!entries) return "";
-  values.set(setting_named(values.table(), "max_entries"), *entries);
-  return fmt::format(
-      "the log has no end, so max_entries is {}; --set max_entries=N chooses another bound",
-      *entries);
-}
-
-void KitSubject::fit_to_progress(Values& values) const {
-  if (const auto& program = rulebook_.described.program) program->fit_to_progress(values);
-}
-
 // ---- plans
 
 OwnRepresentatives::Questions KitSubject::questions_in(const PropertyChoice& choice,
@@ -214,8 +205,7 @@ std::vector<CheckedProperty> KitSubject::with_traces(
     return trace_of(searched, whole);
   });
   for (const CheckedProperty& one : all) {
-    const bool needs_judge = is_program() && one.trace && one.verdict == PropertyVerdict::violated;
-    if (needs_judge) (void)node::run_of(searched, kit_path(*one.trace));
+    if (one.trace && one.verdict == PropertyVerdict::violated) confirm(searched, *one.trace);
   }
   if (searched.rules->services().empty()) return all;
   // A service keeps history only for the properties that are asked, so a trace needs its own rules.
@@ -233,72 +223,6 @@ std::vector<CheckedProperty> KitSubject::with_traces(
 
 CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choice,
                                const CheckOptions& options, const ReductionNames& in_force) const {
-  return search(&KitSubject::check_in_stages, values, choice, options, in_force);
-}
-
-CheckOutcome KitSubject::cover(const Values& values, const PropertyChoice& choice,
-                               const CheckOptions& options, const ReductionNames& in_force) const {
-  return search(&KitSubject::cover_once, values, choice, options, in_force);
-}
-
-CheckOutcome KitSubject::search(SearchOnce once, const Values& values, const PropertyChoice& choice,
-                                const CheckOptions& options, const ReductionNames& in_force) const {
-  const auto begin = std::chrono::steady_clock::now();
-  const auto attempt = [&] {
-    CheckOptions left = is_program() ? options.left_since(begin) : options;
-    const std::string growth = node::fit_options(rulebook_, values, left);
-    CheckOutcome outcome = (this->*once)(values, choice, left, in_force);
-    if (!growth.empty() && outcome.tables) {
-      outcome.tables->obstacle = "the local states seem to have no end";
-      outcome.tables->endless = growth;
-    }
-    return outcome;
-  };
-  return node::with_all_words(rulebook_, values, attempt, options.search);
-}
-
-// To remember who has led would multiply all states, and rule symmetry out. So a handover has a
-// search of its own, which ends at the first one.
-CheckOutcome KitSubject::check_in_stages(const Values& values, const PropertyChoice& choice,
-                                         const CheckOptions& options,
-                                         const ReductionNames& in_force) const {
-  PropertyChoice first = choice;
-  const std::size_t later = std::erase_if(first.names, node::asks_for_handover) +
-                            std::erase_if(first.witnesses, node::asks_for_handover);
-  if (!rulebook_.described.service_fields || later == 0 || first.names.empty()) {
-    return check_once(values, choice, options, in_force);
-  }
-  const auto begin = std::chrono::steady_clock::now();
-  CheckOutcome outcome = check_once(values, first, options, in_force);
-  CheckOutcome second;
-  if (outcome.stop == StopReason::exhausted || outcome.stop == StopReason::witnessed ||
-      outcome.stop == StopReason::constraint) {
-    CheckOptions left = options.left_since(begin);
-    left.search.checkpoint = nullptr;
-    left.graph_states_max.reset();
-    PropertyChoice alone;
-    alone.names = {node::handover};
-    second = check_once(values, alone, left, {});
-    if (is_limit(second.stop)) outcome.stop = second.stop;
-  }
-  const bool is_cut_short = is_limit(second.stop) && second.stop != StopReason::constraint;
-  const std::vector<CheckedProperty> known = std::exchange(outcome.properties, {});
-  for (const auto& one : rulebook_.chosen(choice, rulebook_.configured(values))) {
-    CheckedProperty& told = outcome.properties.emplace_back(CheckedProperty{summary_of(one)});
-    if (!node::asks_for_handover(one.name)) {
-      told = *std::ranges::find(known, one.name, &CheckedProperty::name);
-    } else if (!second.properties.empty()) {
-      told = second.properties[0];
-      told.name = one.name;
-    }
-    if (is_cut_short && !told.trace) told.verdict = PropertyVerdict::undecided;
-  }
-  return outcome;
-}
-
-CheckOutcome KitSubject::check_once(const Values& values, const PropertyChoice& choice,
-                                    const CheckOptions& options,
-                                    const ReductionNames& in_force) const {
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const auto asked = rulebook_.chosen(choice, here);
@@ -335,21 +259,15 @@ LivenessResult KitSubject::check_liveness(const Values& values, const LivenessQu
   const Values prepared = representatives_ == nullptr
                               ? values
                               : representatives_->for_liveness(values, visit_of(values) != nullptr);
-  const auto search = [&] {
-    return served::check_liveness({*this, rulebook_, prepared, question, options, in_force},
-                                  visit_of(prepared));
-  };
-  return node::with_all_words(rulebook_, values, search, options.search);
+  return served::check_liveness({*this, rulebook_, prepared, question, options, in_force},
+                                visit_of(prepared));
 }
 
 // ---- what a result is worth
 
 void KitSubject::check_vacuity(const Check& check, const CheckOptions& options,
                                CheckOutcome& outcome) const {
-  // The searches behind remarks may ask a program for more rows, which are no part of the evidence.
-  if (is_program()) node::vouch_for(rulebook_, check, options, outcome);
   served::check_vacuity(rulebook_, check, options, outcome);
-  if (is_program()) node::add_remarks(rulebook_, check, options, outcome);
 }
 
 Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const WalkOutcome& outcome,
@@ -374,7 +292,7 @@ std::vector<std::string> KitSubject::remark_subjects() const {
   for (const Setting& one : settings) {
     if (may_cut_behaviour(one.key)) all.emplace_back(one.key);
   }
-  if (!is_program()) {
+  if (!rulebook_.described.has_costly_rules) {
     const served::Settings usual = rulebook_.configured(variants.front().settings);
     if (usual.rules->types().empty()) all.emplace_back("max_cuts");
     for (const std::string& action : usual.machine->kinds().names) all.push_back(action);

@@ -29,7 +29,7 @@ class OwnRepresentatives {
   /// Throws SettingError.
   [[nodiscard]] virtual Values for_liveness(const Values& values, bool is_visited) const = 0;
 
-  // ---- REQUIRES: exist(values)
+  // ---- only for values under which they exist
 
   /// Throws SettingError. `may_lower_terms`: the search may use relative terms.
   virtual void require_supported(const Values& values, bool may_lower_terms) const = 0;
@@ -43,7 +43,7 @@ class OwnRepresentatives {
   [[nodiscard]] virtual Visit visit(const Values& values, const ReductionNames& in_force) const = 0;
 };
 
-class KitSubject final : public Subject {
+class KitSubject : public Subject {
  public:
   using Values = scrutineer::Settings;
 
@@ -51,14 +51,13 @@ class KitSubject final : public Subject {
   explicit KitSubject(ServedProtocol protocol, const Phrases* words = nullptr,
                       const OwnRepresentatives* representatives = nullptr);
 
-  [[nodiscard]] const Rulebook& rulebook() const { return rulebook_; }
+  [[nodiscard]] const Rulebook* rulebook() const final { return &rulebook_; }
+  [[nodiscard]] const sweep::Offer* sweep_offer() const override;
 
   [[nodiscard]] const Subject& asking(std::span<const std::string> names) const override;
   [[nodiscard]] const Subject& starting(const StartPoint& start) const override;
   void require_supported(const Values& values) const override;
   void require_available(const PropertyChoice& choice, const Values& values) const override;
-  std::string add_needed_bound(Values& values) const override;
-  void fit_to_progress(Values& values) const override;
 
   [[nodiscard]] ReductionPlan plan(const Values& values, const PropertyChoice& choice,
                                    const ReductionNames& asked) const override;
@@ -93,24 +92,18 @@ class KitSubject final : public Subject {
   [[nodiscard]] TraceFile open(const nlohmann::json& document,
                                std::string_view property) const override;
 
+ protected:
+  /// Returns a subject of the same kind for this protocol, which has more questions.
+  [[nodiscard]] virtual std::unique_ptr<KitSubject> copy_for(ServedProtocol protocol) const;
+  /// Says why the rules are unfit for a cover; empty if they are fit.
+  [[nodiscard]] virtual std::string obstacle_in_rules(const Values& /*values*/) const { return ""; }
+  /// Whether a rule may have failed only because the rules have to be made anew.
+  [[nodiscard]] virtual bool has_stale_rules(const Values& /*values*/) const { return false; }
+  /// Hears each counterexample before anybody else does, and may throw to reject it.
+  virtual void confirm(const served::Settings& /*settings*/, const Trace& /*trace*/) const {}
+
  private:
   [[nodiscard]] std::unique_ptr<KitSubject> with(ServedProtocol protocol) const;
-  [[nodiscard]] CheckOutcome check_once(const Values& values, const PropertyChoice& choice,
-                                        const CheckOptions& options,
-                                        const ReductionNames& in_force) const;
-  [[nodiscard]] CheckOutcome check_in_stages(const Values& values, const PropertyChoice& choice,
-                                             const CheckOptions& options,
-                                             const ReductionNames& in_force) const;
-  [[nodiscard]] CheckOutcome cover_once(const Values& values, const PropertyChoice& choice,
-                                        const CheckOptions& options,
-                                        const ReductionNames& in_force) const;
-  [[nodiscard]] HuntOutcome hunt_once(const Values& values, const PropertyChoice& choice,
-                                      const SearchOptions& options) const;
-  using SearchOnce = CheckOutcome (KitSubject::*)(const Values&, const PropertyChoice&,
-                                                  const CheckOptions&, const ReductionNames&) const;
-  [[nodiscard]] CheckOutcome search(SearchOnce once, const Values& values,
-                                    const PropertyChoice& choice, const CheckOptions& options,
-                                    const ReductionNames& in_force) const;
   void begin_at(const StartPoint& start);
   [[nodiscard]] bool has_representatives(const Values& values) const;
   [[nodiscard]] bool lowers_terms(const Values& values) const;

@@ -8,9 +8,9 @@
 #include "checks/liveness/judges.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/outlook.h"
-#include "programs/traces/recording.h"
 #include "properties/lua/questions.h"
 #include "traces/json/fields.h"
+#include "traces/kit/phrases.h"
 #include "traces/replay/trace_file.h"
 
 namespace scrutineer::served {
@@ -104,12 +104,12 @@ class KitTraceModel final : public TraceModel {
   }
 
   [[nodiscard]] Json recording(const Trace& path) const override {
-    return node::recording_json(here_, kit_path(path));
+    return here_.rulebook->phrases.recording(here_, kit_path(path));
   }
 
   [[nodiscard]] Story story(const TraceFile& trace) const override {
     const KitTrace own = kit_trace(trace);
-    Story story = protocol.is_program() ? node::story_of(own) : tell_explained(own);
+    Story story = here_.rulebook->phrases.story(own);
     if (trace.sequel && has_all_rules()) explain_sequel(story, own);
     story.document = [trace] { return trace_file_text(trace); };
     return story;
@@ -153,10 +153,7 @@ class KitTraceModel final : public TraceModel {
   }
 
  private:
-  // A recorded node program knows nothing beside its trace.
-  [[nodiscard]] bool has_all_rules() const {
-    return !protocol.is_program() || here_.rulebook->described.program->is_live();
-  }
+  [[nodiscard]] bool has_all_rules() const { return !here_.rulebook->described.knows_only_traces; }
 
   [[nodiscard]] Action named(const kit::Action& action) const {
     return {served::describe(action, here_), action};

@@ -258,7 +258,7 @@ class OwnSubject final : public Subject {
     if (outcome.stop != StopReason::exhausted) return;
     for (const CheckedProperty& one : outcome.properties) {
       if (one.verdict != PropertyVerdict::expectation_not_met) continue;
-      outcome.remarks.push_back({one.name, one.name + " was never reached"});
+      outcome.remarks.push_back(never_reached(one.name));
     }
     for (const auto& [action, count] : outcome.actions) {
       if (count == 0) outcome.remarks.push_back({action, action + " was never enabled"});

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/subject/basis.h"
 #include "checks/subject/liveness.h"
 #include "model/kit/bounds.h"
 #include "model/user_text.h"
@@ -49,11 +50,10 @@ std::string advice_text(const CheckOutcome& outcome, bool may_cover) {
   std::string text;
   if (!outcome.tables->endless.empty()) {
     text = fmt::format("growth      has no end in {}\n", outcome.tables->endless);
-  } else if (outcome.code && outcome.code->has_service) {
-    text = "growth      can be bounded by servers, max_delay, max_failures and max_ticks\n";
-    may_cover = false;
-  } else if (outcome.code) {
-    text = "growth      can be bounded by max_term, max_entries and max_inputs.NAME\n";
+  } else if (outcome.basis != nullptr) {
+    const Basis::Remedy remedy = outcome.basis->remedy();
+    text = fmt::format("growth      can be bounded by {}\n", remedy.bounds);
+    may_cover = may_cover && remedy.may_cover;
   } else if (!outcome.tables->widest.empty()) {
     text = fmt::format(
         "growth      is fastest in {}; lower their ranges, or the bounds on terms, entries and "
@@ -70,7 +70,8 @@ std::string masked_text(const Check& check, const CheckOutcome& outcome) {
   bool has_panicked = false;
   for (const CheckedProperty& one : outcome.properties) {
     if (one.verdict == PropertyVerdict::undecided) open.push_back(one.name);
-    has_panicked |= one.name == "no_panic" && one.verdict == PropertyVerdict::violated;
+    has_panicked |= one.verdict == PropertyVerdict::violated && check.protocol != nullptr &&
+                    one.name == check.protocol->ending_property;
   }
   if (!has_panicked || open.empty() || !check.properties.companions_stop ||
       outcome.stop != StopReason::violation) {

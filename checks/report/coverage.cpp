@@ -9,7 +9,6 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
-#include "programs/rows/coverage.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {
@@ -34,23 +33,23 @@ std::string path_from_here(const std::string& path) {
   return error || near.empty() || *near.begin() == ".." ? path : near.string();
 }
 
-BlockCounts block_counts(const node::Coverage& coverage) {
+BlockCounts block_counts(const Coverage& coverage) {
   BlockCounts counts;
-  for (const node::CoveredFile& file : coverage.files) {
+  for (const CoveredFile& file : coverage.files) {
     counts.all += file.blocks.size();
-    for (const node::Block& block : file.blocks) counts.ran += block.has_run ? 1 : 0;
+    for (const CodeBlock& block : file.blocks) counts.ran += block.has_run ? 1 : 0;
   }
   return counts;
 }
 
-void add_unrun_code(const node::CoveredFile& file, std::vector<UnrunCode>& all) {
-  std::vector<const node::Block*> blocks;
-  for (const node::Block& block : file.blocks) blocks.push_back(&block);
-  std::ranges::stable_sort(
-      blocks, {}, [](const node::Block* one) { return std::pair(one->line, one->column); });
+void add_unrun_code(const CoveredFile& file, std::vector<UnrunCode>& all) {
+  std::vector<const CodeBlock*> blocks;
+  for (const CodeBlock& block : file.blocks) blocks.push_back(&block);
+  std::ranges::stable_sort(blocks, {},
+                           [](const CodeBlock* one) { return std::pair(one->line, one->column); });
   const std::string path = path_from_here(file.path);
-  const node::Block* last = nullptr;
-  for (const node::Block* block : blocks) {
+  const CodeBlock* last = nullptr;
+  for (const CodeBlock* block : blocks) {
     const bool goes_on = last != nullptr && !last->has_run && last->entry == block->entry;
     last = block;
     if (block->has_run) continue;
@@ -64,17 +63,17 @@ void add_unrun_code(const node::CoveredFile& file, std::vector<UnrunCode>& all) 
 }
 
 // A branch that never ran says more than a whole function, such as `main`. So branches come first.
-std::vector<UnrunCode> unrun_code(const node::Coverage& coverage) {
+std::vector<UnrunCode> unrun_code(const Coverage& coverage) {
   std::vector<UnrunCode> all;
-  for (const node::CoveredFile& file : coverage.files) add_unrun_code(file, all);
+  for (const CoveredFile& file : coverage.files) add_unrun_code(file, all);
   std::ranges::stable_sort(all, {}, [](const UnrunCode& one) { return !one.is_branch; });
   return all;
 }
 
-std::string go_profile(const node::Coverage& coverage) {
+std::string go_profile(const Coverage& coverage) {
   std::string text = "mode: set\n";
-  for (const node::CoveredFile& file : coverage.files) {
-    for (const node::Block& one : file.blocks) {
+  for (const CoveredFile& file : coverage.files) {
+    for (const CodeBlock& one : file.blocks) {
       text += fmt::format(
           "{}:{}.{},{}.{} {} {}\n", file.profile_name.empty() ? file.path : file.profile_name,
           one.line, one.column, one.end_line, one.end_column, one.statements, one.has_run ? 1 : 0);
@@ -83,9 +82,9 @@ std::string go_profile(const node::Coverage& coverage) {
   return text;
 }
 
-std::string lcov_record(const node::CoveredFile& file) {
+std::string lcov_record(const CoveredFile& file) {
   std::map<int, bool> lines;
-  for (const node::Block& block : file.blocks) {
+  for (const CodeBlock& block : file.blocks) {
     for (const int line : block.lines.empty() ? std::vector{block.line} : block.lines) {
       lines[line] = lines[line] || block.has_run;
     }
@@ -99,14 +98,30 @@ std::string lcov_record(const node::CoveredFile& file) {
   return text + fmt::format("LF:{}\nLH:{}\nend_of_record\n", lines.size(), hit);
 }
 
+// Afterwards a block has run if it has in either.
+void merge(Coverage& all, const Coverage& other) {
+  std::vector<CoveredFile>& files = all.files;
+  all.is_of_go = other.is_of_go && (all.is_of_go || files.empty());
+  for (const CoveredFile& file : other.files) {
+    const auto place = std::ranges::lower_bound(files, file.path, {}, &CoveredFile::path);
+    if (place == files.end() || place->path != file.path) {
+      files.insert(place, file);
+      continue;
+    }
+    for (std::size_t k = 0; k < std::min(file.blocks.size(), place->blocks.size()); ++k) {
+      place->blocks[k].has_run |= file.blocks[k].has_run;
+    }
+  }
+}
+
 }  // namespace
 
 SharedCoverage coverage_in(std::span<const CheckOutcome* const> outcomes) {
-  std::shared_ptr<node::Coverage> all;
+  std::shared_ptr<Coverage> all;
   for (const CheckOutcome* one : outcomes) {
-    if (!one->code || one->code->coverage == nullptr) continue;
-    if (all == nullptr) all = std::make_shared<node::Coverage>();
-    all->merge(*one->code->coverage);
+    if (one->coverage == nullptr) continue;
+    if (all == nullptr) all = std::make_shared<Coverage>();
+    merge(*all, *one->coverage);
   }
   return all;
 }
@@ -131,7 +146,7 @@ std::string coverage_text(const SharedCoverage& coverage, std::size_t indent) {
                             count_text(unrun.size() - shown_max));
 }
 
-nlohmann::ordered_json coverage_json(const node::Coverage& coverage) {
+nlohmann::ordered_json coverage_json(const Coverage& coverage) {
   const auto [all, ran] = block_counts(coverage);
   nlohmann::ordered_json json = {
       {"blocks", all}, {"ran", ran}, {"never_ran", nlohmann::ordered_json::array()}};
@@ -145,10 +160,10 @@ nlohmann::ordered_json coverage_json(const node::Coverage& coverage) {
   return json;
 }
 
-std::string coverage_file(const node::Coverage& coverage) {
+std::string coverage_file(const Coverage& coverage) {
   if (coverage.is_of_go) return go_profile(coverage);
   std::string text;
-  for (const node::CoveredFile& file : coverage.files) text += lcov_record(file);
+  for (const CoveredFile& file : coverage.files) text += lcov_record(file);
   return text;
 }
 

@@ -7,11 +7,12 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "checks/subject/coverage.h"
 #include "checks/subject/outcome.h"
 
 namespace scrutineer {
 
-using SharedCoverage = std::shared_ptr<const node::Coverage>;
+using SharedCoverage = std::shared_ptr<const Coverage>;
 
 /// What has run in any of these searches; null if none of them knows.
 [[nodiscard]] SharedCoverage coverage_in(std::span<const CheckOutcome* const> outcomes);
@@ -20,8 +21,8 @@ using SharedCoverage = std::shared_ptr<const node::Coverage>;
 /// columns. Empty for null.
 [[nodiscard]] std::string coverage_text(const SharedCoverage& coverage, std::size_t indent);
 /// `docs/json.md` has the members.
-[[nodiscard]] nlohmann::ordered_json coverage_json(const node::Coverage& coverage);
+[[nodiscard]] nlohmann::ordered_json coverage_json(const Coverage& coverage);
 /// A profile for `go tool cover` if all the code is Go; else LCOV.
-[[nodiscard]] std::string coverage_file(const node::Coverage& coverage);
+[[nodiscard]] std::string coverage_file(const Coverage& coverage);
 
 }  // namespace scrutineer

@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checks/report/coverage.h"
 #include "checks/report/records.h"
+#include "checks/subject/basis.h"
 #include "checks/subject/subject.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
@@ -163,16 +163,7 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
                      {"certified", cover->is_certified},
                      {"suspected", cover->suspected}};
   }
-  if (const auto& code = outcome.code) {
-    const std::string growth = outcome.tables ? outcome.tables->endless : "";
-    json["code"] = {{"calls", code->calls},
-                    {"local_states", code->local_states},
-                    {"determinism_tests", code->replays},
-                    {"state_tests", code->state_tests},
-                    {"assumes", code->assumptions},
-                    {"growth", growth.empty() ? Json() : Json(growth)}};
-    if (code->coverage != nullptr) json["code"]["coverage"] = coverage_json(*code->coverage);
-  }
+  if (outcome.basis != nullptr) outcome.basis->add_to(json, outcome);
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;
   json["limits"] = limits_json(check.limits, outcome.stop);

@@ -80,8 +80,8 @@ SavedCheck saved_check_of(const std::string& text, const ProtocolFinder& find) {
   saved.check.protocol = &protocol;
   saved.check.settings = Settings(protocol.settings);
   saved.check.properties = choose_properties(protocol.properties, names, protocol.questions);
-  // A node program may have gained a setting since then, which keeps its usual value.
-  if (protocol.reference == program_reference) {
+  // The rules may have gained a setting since then, which keeps its usual value.
+  if (protocol.may_change_unseen) {
     nlohmann::ordered_json settings = write_record(saved.check.settings);
     settings.update(json.at("settings"));
     json["settings"] = std::move(settings);

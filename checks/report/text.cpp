@@ -8,6 +8,7 @@
 
 #include "checks/report/advice.h"
 #include "checks/report/coverage.h"
+#include "checks/subject/basis.h"
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
 #include "explorer/graph/step_graph.h"
@@ -122,29 +123,8 @@ std::string tables_text(const CheckOutcome& outcome) {
                      tables.rounds, tables.rounds == 1 ? "" : "s");
 }
 
-std::string code_text(const CheckOutcome& outcome, bool is_brief = false) {
-  if (!outcome.code) return "";
-  const CodeSummary& code = *outcome.code;
-  const std::string of_state =
-      !code.has_state ? "its history is its state"
-      : code.state_tests == 0
-          ? "the completeness of its state was not tested"
-          : fmt::format("{} spot checks that its state is complete", count_text(code.state_tests));
-  std::string text = fmt::format("code        was asked {} times, in {} local states\n",
-                                 count_text(code.calls), count_text(code.local_states));
-  if (is_brief && code.assumptions.empty()) return text;
-  if (is_brief) {
-    return text + fmt::format("rests on    {} of the adapter, which --full lists\n",
-                              count_text(code.assumptions.size(), "assumption", "assumptions"));
-  }
-  text += fmt::format(
-      "rests on    these bounds; steps that are atomic{}; {} spot checks that it is deterministic; "
-      "{}\n",
-      code.has_crash_points ? " between its crash points" : "", count_text(code.replays), of_state);
-  for (const std::string& one : code.assumptions) {
-    text += fmt::format("            the adapter assumes: {}\n", printable(one));
-  }
-  return text;
+std::string basis_text(const CheckOutcome& outcome, bool is_brief = false) {
+  return outcome.basis == nullptr ? "" : outcome.basis->text(is_brief);
 }
 
 std::string cover_text(const CheckOutcome& outcome) {
@@ -165,7 +145,7 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome, bool is
     return cover_text(outcome) +
            fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
                        size_text(check.peak_memory_bytes)) +
-           code_text(outcome, is_brief) + advice_text(outcome);
+           basis_text(outcome, is_brief) + advice_text(outcome);
   }
   const bool may_cover =
       is_limit(outcome.stop) && check.protocol != nullptr &&
@@ -195,7 +175,7 @@ std::string counts_text(const Check& check, const CheckOutcome& outcome, bool is
       text += fmt::format("levels      up to depth {} are exact\n", outcome.exact_depth());
     }
   }
-  text += tables_text(outcome) + code_text(outcome, is_brief);
+  text += tables_text(outcome) + basis_text(outcome, is_brief);
   if (!is_brief) text += fmt::format("actions     {}\n", fmt::join(actions, ", "));
   if (outcome.graph) {
     const GraphAnalysis analysis = analyse(*outcome.graph);
@@ -375,11 +355,11 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
 
 std::string tried_text(const CheckOutcome& outcome) {
   if (!outcome.tables) return "";
-  if (outcome.code) {
+  if (outcome.basis != nullptr) {
     return fmt::format(
         "  tried all runs{}\n{}{}",
         is_limit(outcome.stop) ? " of up to " + steps_text(outcome.exact_depth()) : "",
-        code_text(outcome), outcome.tables->endless.empty() ? "" : advice_text(outcome));
+        basis_text(outcome), outcome.tables->endless.empty() ? "" : advice_text(outcome));
   }
   if (outcome.tables->is_whole()) {
     return "  tried every rule on every local state and event that might meet; none fails\n";
@@ -487,14 +467,15 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
   }
   text += properties_text(results) + remarks_text(outcome.remarks);
   // What a search has covered, and what that rests on, matters where something is said to hold.
-  const bool is_brief = outcome.verdict == Verdict::violated && !view.is_full && outcome.code &&
+  const bool is_brief = outcome.verdict == Verdict::violated && !view.is_full &&
+                        outcome.basis != nullptr &&
                         std::ranges::none_of(outcome.properties, [](const One& one) {
                           return one.verdict == PropertyVerdict::holds && !one.trace;
                         });
   text += has_search(outcome) ? counts_text(check, outcome, is_brief)
-                              : code_text(outcome, is_brief) + advice_text(outcome);
-  if (outcome.verdict == Verdict::holds && outcome.code) {
-    text += coverage_text(outcome.code->coverage, std::string_view("rests on    ").size());
+                              : basis_text(outcome, is_brief) + advice_text(outcome);
+  if (outcome.verdict == Verdict::holds) {
+    text += coverage_text(outcome.coverage, std::string_view("rests on    ").size());
   }
   return text + masked_text(check, outcome) + unasked_text(check) + verdict_line(check, outcome);
 }

@@ -208,11 +208,12 @@ class Rounds {
 Found after_limit(const ReadableModel& model, const std::vector<Property<Cluster>>& properties,
                   StopReason stop, const std::vector<Property<Cluster>>& within) {
   using std::chrono::milliseconds;
-  // A node program that has answered few calls so far may be slow.
+  // Costly rules that have answered few calls so far may be slow.
   const kit::Protocol& rules = model.machine().protocol();
+  const kit::CostlyTurns* const costly = rules.abilities().costly_turns;
   const bool is_quick =
       rules.runaways() == 0 &&
-      (!rules.is_opaque() || rules.call_counts().calls > threshold::states_after_limit);
+      (costly == nullptr || costly->call_counts().calls > threshold::states_after_limit);
   CheckOptions brief;
   brief.search.threads = 1;
   brief.search.limits = {threshold::states_after_limit, {}, milliseconds(is_quick ? 100 : 0)};
@@ -257,7 +258,7 @@ std::string why_messages_stay(const std::vector<Property<Cluster>>& properties) 
 std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& symmetry,
                             const std::vector<Property<Cluster>>& properties) {
   constexpr std::size_t states_max = 100;
-  if (machine.protocol().is_opaque()) return "";  // only packed states can be renamed
+  if (machine.protocol().has_opaque_values()) return "";  // only packed states can be renamed
   const auto is_same = [&](const Property<Cluster>& property, const Cluster& before,
                            const Cluster& after) {
     const auto ask = [&](const Cluster& one, const Cluster& next) {

@@ -39,6 +39,10 @@ std::vector<MetRow> rows_met(const kit::Tables& tables, Ranks& ranks) {
   return rows;
 }
 
+bool has_digest(const kit::Machine& machine) {
+  return !machine.protocol().abilities().outside_source.empty();
+}
+
 bool has_failed(const MetRow& row) {
   return kit::Effect{kit::Effect::none, static_cast<std::uint32_t>(row.mark)}.is_fault();
 }
@@ -104,7 +108,7 @@ Learner::Knowledge& Learner::knowledge_of(const kit::Machine& machine) {
     (void)guess(machine, {machine.initial()}, threshold::guessed_states, knowledge);
   } else {
     std::span<const std::uint64_t> numbers = knowledge.stored;
-    if (machine.protocol().is_opaque()) {
+    if (has_digest(machine)) {
       knowledge.stored_digest = numbers.back();
       numbers = numbers.first(numbers.size() - 1);
     }
@@ -128,9 +132,10 @@ std::shared_ptr<const kit::Tables> Learner::learned_tables(const kit::Machine& m
     throw kit::TablesTooLarge("the servers have too many states under all their names");
   }
   auto tables = std::make_shared<const kit::Tables>(machine, kit::TableBudget{rows_max}, &known);
-  if (machine.protocol().is_opaque()) knowledge.digest = tables->digest();
+  if (has_digest(machine)) knowledge.digest = tables->digest();
   if (std::exchange(knowledge.stored_digest, {}).value_or(knowledge.digest) != knowledge.digest) {
-    throw UnusableStates("the node program answers otherwise now");
+    throw UnusableStates(std::string(machine.protocol().abilities().outside_source) +
+                         " answers otherwise now");
   }
   tell_checkpoint();
   return tables;
@@ -255,7 +260,7 @@ void Learner::throw_fault() const {
 }
 
 // ---- checkpoints: for each extent its key, whether it looks symmetric, a number that nobody
-// reads, and the known values. Nothing tells that a node program has changed, so a digest of its
+// reads, and the known values. Nothing tells that an outside source has changed, so a digest of its
 // tables follows.
 
 void Learner::read_checkpoint() {
@@ -278,7 +283,7 @@ void Learner::tell_checkpoint() const {
     numbers.insert(numbers.end(), knowledge.stored.begin(), knowledge.stored.end());
     if (!knowledge.machine) continue;
     knowledge.known.write(knowledge.machine->protocol(), numbers);
-    if (knowledge.machine->protocol().is_opaque()) numbers.push_back(knowledge.digest);
+    if (has_digest(*knowledge.machine)) numbers.push_back(knowledge.digest);
   }
   options_.search.checkpoint->set_learned(std::move(all));
 }

@@ -5,6 +5,7 @@
 #include <bit>
 #include <exception>
 
+#include "model/contract.h"
 #include "model/kit/coming_turns.h"
 #include "model/kit/texts.h"
 
@@ -106,17 +107,19 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
 
 std::function<void(const std::deque<kit::World>&, std::size_t)> announcer(
     const kit::Machine& machine, Workers& workers, std::function<void()> poll) {
-  return [&machine, &workers, poll = std::move(poll), calls = std::uint64_t{0}](
+  SCRUTINEER_REQUIRES(machine.protocol().has_costly_turns());
+  const kit::CostlyTurns& costly = *machine.protocol().abilities().costly_turns;
+  return [&machine, &costly, &workers, poll = std::move(poll), calls = std::uint64_t{0}](
              const std::deque<kit::World>& frontier, std::size_t count) mutable {
     constexpr std::size_t states_per_call_max = 16;  // beyond, to list the turns costs more
-    const std::uint64_t before = std::exchange(calls, machine.protocol().call_counts().calls);
+    const std::uint64_t before = std::exchange(calls, costly.call_counts().calls);
     if ((calls - before + 1) * states_per_call_max < count) return;
     std::vector<kit::ComingTurn> turns;
     for (std::size_t k = 0; k < count; ++k) add_coming_turns(machine, frontier[k], turns);
     const auto share = [&](std::size_t slices, FunctionRef<void(std::size_t)> body) {
       workers.for_each_index(slices, true, body);
     };
-    prepare_turns(machine.protocol(), std::move(turns), share, poll);
+    prepare_turns(costly, std::move(turns), share, poll);
   };
 }
 
@@ -131,7 +134,7 @@ bool visit_novel(const kit::Machine& machine, std::span<const kit::World> seeds,
     if (is_sought && is_sought(state)) out.push_back(detail::hash_final);
   };
   NoveltySearch<kit::ReadableModel> search(model, seeds, list, workers);
-  if (machine.protocol().is_opaque()) {
+  if (machine.protocol().has_costly_turns()) {
     search.set_courtesy({announcer(model.machine(), workers, heed_limits), heed_limits});
   }
   const auto keep = [&](const kit::World*, const kit::World& state) {

@@ -34,16 +34,16 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
 [[nodiscard]] std::uint64_t hash_without_messages(const kit::World& world,
                                                   kit::Value members = ~kit::Value{0});
 
-/// Announces the turns of a batch to a node program (`model/kit/coming_turns.h`), as long as the
-/// batches bring new calls. The machine and the workers must outlive it.
+/// Announces the turns of a batch to rules with costly turns (`model/kit/coming_turns.h`), as long
+/// as the batches bring new calls. The machine and the workers must outlive it.
 [[nodiscard]] std::function<void(const std::deque<kit::World>&, std::size_t)> announcer(
     const kit::Machine& machine, Workers& workers, std::function<void()> poll);
 
 /// Calls `see` in order, from the calling thread, with the seeds and with each state that the
 /// search keeps, up to `states_max` states. A state whose handler throws (kit::RuleFault,
 /// kit::OutOfRange) is not expanded further. Returns whether it came to its end before
-/// `states_max`. `poll` is called between batches, and `heed_limits` by any thread while a node
-/// program answers; both may throw. The first state that `is_sought` is kept even if it is not
+/// `states_max`. `poll` is called between batches, and `heed_limits` by any thread while such
+/// rules answer; both may throw. The first state that `is_sought` is kept even if it is not
 /// novel.
 bool visit_novel(
     const kit::Machine& machine, std::span<const kit::World> seeds, int width,

@@ -17,10 +17,6 @@ inline constexpr std::size_t brief_learned_divisor = 16;
 inline constexpr std::size_t images_divisor = 16;
 /// A closure with so many times the local states that runs reach is mostly waste.
 inline constexpr std::size_t waste_factor = 8;
-/// For a node program without `state`, where every delivery leads somewhere new.
-inline constexpr std::size_t history_rows = 8192;
-/// For a node program with a service, where most rows ask the program nothing.
-inline constexpr std::size_t service_rows = std::size_t{1} << 22U;
 
 // ---- the search by novelty that guesses which values the tables need
 
@@ -29,7 +25,7 @@ inline constexpr std::uint64_t guessed_states = 2048;
 /// Beyond these, for each seed, and for so many states of the last round.
 inline constexpr std::uint64_t guessed_per_seed = 4;
 inline constexpr std::uint64_t searched_per_guessed = 8;
-/// For a node program with a service, a scout goes so many times as deep as the last round.
+/// With an opaque service, a scout goes so many times as deep as the last round.
 inline constexpr std::uint32_t scout_factor = 3;
 /// So many of its states are tried for symmetry.
 inline constexpr std::size_t symmetry_samples = 64;
@@ -44,8 +40,6 @@ inline constexpr int short_hunt_width = 1;
 inline constexpr std::uint64_t short_hunt_states = 12'000;
 /// After a limit that came before any tables were ready.
 inline constexpr std::uint64_t states_after_limit = 1000;
-/// The default limit where the local states of a node program have no end.
-inline constexpr std::uint64_t endless_states = 100'000;
 
 // ---- after a suspicion of the covering search
 

@@ -105,7 +105,7 @@ void TidiestTraces::add_renamings(const PackedSpace& space, ActionTerms<PackedSp
   const bool is_symmetric = std::all_of(types.begin(), types.end(), [&](const CycleType& type) {
     return kit::renamed(machine.protocol(), initial, type.names) == initial;
   });
-  if (!is_symmetric || machine.protocol().is_opaque()) return;
+  if (!is_symmetric || machine.protocol().has_opaque_values()) return;
   for (std::size_t k = 1; k < types.size(); ++k) {
     const auto fixes = [&space, &machine, names = types[k].names](const auto& action) {
       const kit::Action one = space.unpack(action);

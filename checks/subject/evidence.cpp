@@ -42,4 +42,20 @@ PropertyVerdict earned_verdict(const LivenessResult& answer) {
   return answer.is_vacuous ? PropertyVerdict::vacuous : PropertyVerdict::holds;
 }
 
+Verdict earned_verdict(const SweepEvidence& evidence) {
+  if (!evidence.can_ask) return Verdict::expectation_not_met;
+  if (evidence.has_proof && !evidence.has_doubts) return Verdict::holds;
+  return evidence.has_work_left ? Verdict::incomplete : Verdict::expectation_not_met;
+}
+
+Verdict earned_verdict(std::span<const SweepEvidence> choices, bool has_finding) {
+  const auto has_any = [&](Verdict verdict) {
+    return std::ranges::any_of(
+        choices, [&](const SweepEvidence& one) { return earned_verdict(one) == verdict; });
+  };
+  if (has_finding) return Verdict::violated;
+  if (has_any(Verdict::expectation_not_met)) return Verdict::expectation_not_met;
+  return choices.empty() || has_any(Verdict::incomplete) ? Verdict::incomplete : Verdict::holds;
+}
+
 }  // namespace scrutineer

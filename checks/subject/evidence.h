@@ -4,6 +4,8 @@
 // ask. The verdict of a check follows from these alone, whatever any search has called its result.
 #pragma once
 
+#include <span>
+
 #include "checks/subject/liveness.h"
 #include "checks/subject/outcome.h"
 
@@ -16,5 +18,16 @@ namespace scrutineer {
 
 /// Returns *holds* for a question about progress only if its search has decided every situation.
 [[nodiscard]] PropertyVerdict earned_verdict(const LivenessResult& answer);
+
+/// What a sweep has in hand for one choice of its varied settings. At first it has nothing.
+struct SweepEvidence {
+  bool can_ask = true;        // else no search of these rules could answer the question
+  bool has_proof = false;     // a judged search that has come to its end, and is large enough
+  bool has_doubts = false;    // a remark or a property that no proof has put to the test
+  bool has_work_left = true;  // a search that might settle both has not come to its end
+};
+[[nodiscard]] Verdict earned_verdict(const SweepEvidence& evidence);
+/// Returns *holds* for a whole sweep only if it has no finding, and every choice holds.
+[[nodiscard]] Verdict earned_verdict(std::span<const SweepEvidence> choices, bool has_finding);
 
 }  // namespace scrutineer

@@ -29,10 +29,9 @@ struct Shortest {
   std::vector<Path<Model>> others = {};  // see `explorer/paths/other_paths.h`
 };
 
-struct LivenessResult;
-namespace node {
+class Basis;
 struct Coverage;
-}  // namespace node
+struct LivenessResult;
 
 /// What became of a property, but for the trace that shows it.
 struct PropertySummary {
@@ -94,6 +93,13 @@ template <class Told, class Model, class Tell>
 
 /// Something that makes a result worth less than it seems.
 struct Remark {
+  /// Code tells remarks apart by this, never by their words.
+  enum class Kind : std::uint8_t {
+    of_bounds,      // larger bounds may take it away
+    never_reached,  // the subject is a witness, and no state is one
+    caveat,         // about how the user has described the rules, so it holds in any bounds
+    never_seen,     // no run has had the subject; one search that has it is enough
+  };
   std::string subject;  // what `allow` names: a guard, a property, an action, or "max_term"
   std::string text;     // a sentence without a full stop
   /// Unless it is allowed, the check has not answered what it was asked.
@@ -105,12 +111,19 @@ struct Remark {
   bool is_cut_short = false;
   /// It is decisive, and no longer search could change that. So it outranks a limit.
   bool is_final = false;
+  Kind kind = Kind::of_bounds;
 
   [[nodiscard]] bool fails_strict_suite() const { return !is_allowed && !is_notice; }
 };
 
 [[nodiscard]] inline Remark notice(std::string subject, std::string text) {
   return {.subject = std::move(subject), .text = std::move(text), .is_notice = true};
+}
+
+[[nodiscard]] inline Remark never_reached(const std::string& witness) {
+  return {.subject = witness,
+          .text = witness + " was never reached",
+          .kind = Remark::Kind::never_reached};
 }
 
 /// On what a protocol of the kit was searched.
@@ -122,24 +135,10 @@ struct TableSummary {
   bool has_marks = false;
   std::string obstacle = {};  // why there are none
   std::string widest = {};    // at a limit: the member and the message with the most values
-  std::string endless = {};   // what keeps growing in the local states of a node program
+  std::string endless = {};   // what keeps growing in the local states
 
   /// Whether every handler was called on all that might ever reach it, and none has failed.
   [[nodiscard]] bool is_whole() const { return form == Form::closure && !has_marks; }
-};
-
-/// On what a verdict about a node program rests: see `programs/rows/program.h`.
-struct CodeSummary {
-  std::uint64_t calls = 0;
-  std::uint64_t local_states = 0;
-  std::uint64_t replays = 0;
-  std::uint64_t state_tests = 0;
-  bool has_state = false;
-  bool has_crash_points = false;
-  std::uint64_t aimed_tests = 0;              // of `state_tests`: at the members under `leave_out`
-  std::vector<std::string> assumptions = {};  // of the adapter
-  bool has_service = false;
-  std::shared_ptr<const node::Coverage> coverage = nullptr;  // if the program tells what runs
 };
 
 /// What a covering search (`checks/cover/cover.h`) has come to.
@@ -176,7 +175,8 @@ struct OutcomeSummary {
   std::optional<StopReason> stop_before_answers;
   std::optional<TableSummary> tables;  // empty for other models than the kit's
   std::optional<CoverSummary> cover;
-  std::optional<CodeSummary> code;  // of a node program
+  std::shared_ptr<const Basis> basis;        // null if the verdict rests on the bounds alone
+  std::shared_ptr<const Coverage> coverage;  // null unless the rules tell which of their code runs
   /// Reductions that the plan has in force, and that the tables did not allow.
   std::vector<SwitchedOff> switched_off;
 

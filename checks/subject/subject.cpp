@@ -8,6 +8,7 @@
 
 #include "checks/subject/evidence.h"
 #include "checks/subject/liveness.h"
+#include "model/kit/bounds.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/amounts.h"
 
@@ -17,6 +18,23 @@ TraceFile Subject::open(const nlohmann::json& document, std::string_view propert
   return read_trace(document, property, *this, [this](const Settings& values, std::string_view of) {
     return model(values, of);
   });
+}
+
+// A closure without marks has tried every function on everything. Otherwise only a search can tell
+// whether a failure is reached, and a short one must do.
+CheckOutcome Subject::rehearse(Check trial, CheckOptions options,
+                               FunctionRef<void(const std::string&)>) const {
+  constexpr std::uint64_t states_max = 50'000;
+  Settings& values = trial.settings;
+  if (kit::has_relative_terms(values)) assign_text(values, "terms", "bounded");
+  const auto begin = std::chrono::steady_clock::now();
+  options.search.limits.states_max = 1;
+  CheckOutcome outcome = check(values, {}, options, {});
+  if (!outcome.tables || outcome.tables->is_whole()) return outcome;
+  if (outcome.stop != StopReason::state_limit) return outcome;
+  options = options.left_since(begin);
+  options.search.limits.states_max = states_max;
+  return check(values, {}, options, plan(values, {}, all_reductions()).in_force);
 }
 
 TraceFile Subject::first_trace(std::string variant, std::string description,

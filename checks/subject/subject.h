@@ -2,7 +2,8 @@
 //
 // A subject is a Catalogue of plain data, with functions that validate settings, search, judge
 // results and open traces. `checks/protocols/` has two kinds: KitSubject (Raft, the bully, protocol
-// files, elections in C++) and OwnSubject (any other model in C++). This interface is internal; a
+// files, elections in C++) and OwnSubject (any other model in C++). A higher layer may add more.
+// Callers ask a subject for an ability, and never for its kind. This interface is internal; a
 // user's program gives a protocol to `scrutineer::run` (`cli/scrutineer.h`).
 //
 // Rejected: templates over the protocol all the way up. One suite may check several protocols, and
@@ -26,12 +27,19 @@
 #include "checks/subject/liveness.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
+#include "model/function_ref.h"
 #include "properties/catalogue.h"
 #include "traces/replay/trace_model.h"
 
 namespace scrutineer {
 
 class Subject;
+namespace served {
+class Rulebook;
+}
+namespace sweep {
+class Offer;
+}
 
 /// How the properties are decided: by every state, by a cover, or only refuted by a hunt.
 enum class Method : std::uint8_t { check, cover, hunt };
@@ -88,6 +96,27 @@ class Subject : public Catalogue {
   explicit Subject(Catalogue catalogue) : Catalogue(std::move(catalogue)) {}
   virtual ~Subject() = default;
 
+  // ---- what only some subjects have
+
+  /// Null unless it is made of nodes and messages. Only such a subject can be hunted.
+  [[nodiscard]] virtual const served::Rulebook* rulebook() const { return nullptr; }
+  /// The bounds and the strategies of its sweep; null if it has none.
+  [[nodiscard]] virtual const sweep::Offer* sweep_offer() const { return nullptr; }
+  /// Whether its outcomes say which of the user's code has run.
+  [[nodiscard]] virtual bool has_coverage() const { return false; }
+
+  /// How a suite's file names a subject.
+  struct Origin {
+    enum class Form : std::uint8_t { name, folder, command };  // a name may be that of a file
+    std::string_view key;
+    Form form = Form::name;
+    std::vector<std::string> words;
+    std::string working_folder = {};  // of a command; empty for the current one
+  };
+  [[nodiscard]] virtual Origin origin() const {
+    return {"protocol", Origin::Form::name, {std::string(reference)}};
+  }
+
   // ---- settings
 
   /// Returns the subject with the questions among these names (`properties/lua/question_text.h`)
@@ -100,6 +129,15 @@ class Subject : public Catalogue {
   /// Throws UnavailableProperty, or kit::RuleFault for a question, if a chosen property says
   /// nothing under these settings.
   virtual void require_available(const PropertyChoice& choice, const Settings& values) const = 0;
+
+  /// Under the usual settings.
+  struct Standing {
+    bool is_default = false;
+    std::string obstacle = {};  // why it cannot be asked; empty if it can
+  };
+  [[nodiscard]] virtual Standing standing_of(const PropertyText& property) const {
+    return {property.is_default};
+  }
 
   /// Sets a bound that the user has left open, if no search would end without it. Returns a
   /// sentence about that, or "".
@@ -121,8 +159,7 @@ class Subject : public Catalogue {
                                                       const PropertyChoice& /*choice*/) const {
     return "this model is not made of nodes and messages";
   }
-  /// Does the work of `check` with a cover (`checks/cover/cover.h`). REQUIRES: there is no
-  /// obstacle.
+  /// Does the work of `check` with a cover (`checks/cover/cover.h`), if there is no obstacle.
   [[nodiscard]] virtual CheckOutcome cover(const Settings& values, const PropertyChoice& choice,
                                            const CheckOptions& options,
                                            const ReductionNames& in_force) const {
@@ -139,6 +176,10 @@ class Subject : public Catalogue {
   /// Throws kit::RuleFault, also for a model that is not of the kit.
   [[nodiscard]] virtual HuntOutcome hunt(const Settings& values, const PropertyChoice& choice,
                                          const SearchOptions& options) const = 0;
+
+  /// Tries the rules in a short search, for a dry run. `show` hears what the user should see of it.
+  [[nodiscard]] virtual CheckOutcome rehearse(Check trial, CheckOptions options,
+                                              FunctionRef<void(const std::string&)> show) const;
 
   // ---- what a result is worth
 

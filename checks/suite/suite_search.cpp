@@ -72,7 +72,7 @@ class SuiteSearch {
       RunResult result;
       result.status = RunStatus::error;
       result.is_fault_of_rules = dynamic_cast<const kit::RuleFault*>(&error) != nullptr ||
-                                 dynamic_cast<const kit::ProgramFault*>(&error) != nullptr;
+                                 dynamic_cast<const kit::Refusal*>(&error) != nullptr;
       result.reason = result.error = error.what();
       finish(k, std::move(result));
     }

@@ -1,86 +1,83 @@
-// The rungs of a sweep: the bounds in which real bugs have shown, the cheapest first.
+// The bounds that a sweep raises, and their combinations.
 //
-// Rejected: all combinations of bounds in the order of their forecasts, as `grow` takes them. Its
-// hundred rungs spend most of two minutes below the four terms that Figure 8 needs.
+// An *axis* is one bound with the values that it may take, such as max_term with 1, 2, 3 and 4. A
+// *rung* has one value on each axis.
 #pragma once
 
-#include <functional>
-#include <optional>
-#include <set>
+#include <compare>
+#include <cstddef>
+#include <span>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
-#include "checks/subject/subject.h"
-#include "model/kit/condition.h"
+#include "checks/sweep/faults.h"
+#include "checks/sweep/target.h"
 
 namespace scrutineer::sweep {
 
-/// Keys and values, as `--set` takes them.
-using Assignments = std::vector<std::pair<std::string, std::string>>;
-
-/// The target does not take these settings, or does not start under them.
-class Unfit : public kit::RuleFault {
- public:
-  using kit::RuleFault::RuleFault;
-};
-
-/// What the user has named.
-struct Target {
-  /// Returns its check with these further settings. Throws Unfit.
-  std::function<Check(const Assignments&)> check_with;
-  std::set<std::string> fixed;  // the keys that the user has set
-};
-
-/// One bound that the sweep raises.
 struct Axis {
   std::vector<std::string> keys;  // several budgets rise together
-  std::vector<int> values;
-  std::size_t column;  // of the table of rungs
-  /// A bound on time, whose last value is `no_bound`. The sweep goes beyond what the user has set.
-  bool is_of_time = false;
+  std::vector<int> values;        // ascending; the last may be `no_bound`
+  const Fault* fault = nullptr;   // that it bounds, if any
+  bool passes_users_bound = false;
+  std::size_t index = 0;  // in its ladder
 
+  [[nodiscard]] const std::string& key() const { return keys.front(); }
+  [[nodiscard]] std::size_t last_place() const { return values.size() - 1; }
   [[nodiscard]] std::string text_at(std::size_t place) const {
-    return values[place] == no_bound ? "any" : std::to_string(values[place]);
+    return values.at(place) == no_bound ? "any" : std::to_string(values[place]);
+  }
+  /// A preemption is only another order of a node's own steps.
+  [[nodiscard]] bool is_of_failures() const {
+    return fault != nullptr && fault != &faults::preemption;
   }
 };
 
-/// For each axis, a place among its values.
-using Rung = std::vector<std::size_t>;
+/// For each axis of a ladder, a place among its values.
+class Rung {
+ public:
+  /// The lowest rung of a ladder with so many axes.
+  explicit Rung(std::size_t axes) : places_(axes) {}
 
-/// Whether every run within `inner` is one within `outer`.
-[[nodiscard]] bool includes(const Rung& outer, const Rung& inner);
+  [[nodiscard]] std::size_t place_on(const Axis& axis) const { return places_.at(axis.index); }
+  [[nodiscard]] int value_on(const Axis& axis) const { return axis.values.at(place_on(axis)); }
+  [[nodiscard]] bool raises(const Axis& axis) const { return place_on(axis) > 0; }
+  [[nodiscard]] Rung with(const Axis& axis, std::size_t place) const;
 
-/// The rungs for one choice of the varied settings.
-struct Ladder {
-  Assignments varied;
-  std::vector<Axis> axes = {};  // the first is of servers, and may have one value
-  std::vector<Rung> rungs = {};
-  Assignments fixed = {};               // the other settings around the nodes that matter
-  bool is_blind = false;                // nobody could tell whether it elects
-  bool has_covers = true;               // else its proofs are plain checks
-  std::vector<std::string> notes = {};  // what it has decided for the user
-  bool has_margins = false;             // it has one rung, and `margins.h` adds the others
-  Assignments raised = {};              // the program's own settings, as it has asked for them
+  /// Whether every run within `inner` is one within this rung. That needs the same servers.
+  [[nodiscard]] bool includes(const Rung& inner) const;
 
-  /// The varied settings and the bounds, without the keys that the user has set.
-  [[nodiscard]] Assignments settings_of(const Rung& rung, const Target& target) const;
-  /// The place of this bound's axis, if the sweep raises it.
-  [[nodiscard]] std::optional<std::size_t> place_of(std::string_view key) const;
-  /// Whether the axis is of crashes, signals, failed writes or failed dials; and whether the rung
-  /// raises such an axis.
-  [[nodiscard]] bool is_of_fault(std::size_t axis) const;
-  [[nodiscard]] bool has_fault(const Rung& rung) const;
-  [[nodiscard]] int servers_of(const Rung& rung) const { return axes[0].values[rung[0]]; }
+  auto operator<=>(const Rung&) const = default;
+
+ private:
+  std::vector<std::size_t> places_;
 };
 
-/// Counts terms and entries from the first state, and finds the inputs that need a budget. Throws
-/// what `check_with` throws.
-[[nodiscard]] Ladder ladder_for(const Target& target, Assignments varied, Assignments raised = {});
+/// The axes and the rungs for one choice of the varied settings.
+struct Ladder {
+  Assignments varied;
+  Assignments raised = {};              // the subject's own settings, as it has asked for them
+  std::vector<Axis> axes = {};          // the first is of servers, and may have one value
+  std::vector<Rung> rungs = {};         // the cheapest first; a strategy may try others too
+  Assignments fixed = {};               // the other settings around the nodes that matter
+  std::vector<std::string> notes = {};  // what it has decided for the user
+  std::string blindness = {};           // why nobody could tell whether it elects; usually empty
+  bool has_covers = true;               // else its proofs are plain checks
+  bool needs_trial = false;             // a search of one state may show a slip in the rules
+  bool has_short_heads = false;         // in its table, which would be too wide
 
-/// All combinations of values of these settings, the values of `settings` first. Throws
-/// SettingError.
-[[nodiscard]] std::vector<Assignments> variations(const Settings& settings,
-                                                  const std::vector<std::string>& keys);
+  [[nodiscard]] const Axis& servers() const { return axes.at(0); }
+  [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }
+  /// Null if the sweep does not raise this bound.
+  [[nodiscard]] const Axis* axis_of(std::string_view key) const;
+  [[nodiscard]] const Axis* axis_of(const Fault& fault) const;
+
+  [[nodiscard]] int servers_of(const Rung& rung) const { return rung.value_on(servers()); }
+  /// Whether the rung allows a crash, a signal, a failed write or a failed dial.
+  [[nodiscard]] bool has_failure(const Rung& rung) const;
+  /// The varied settings and the bounds, without the keys that the user has set.
+  [[nodiscard]] Assignments settings_of(const Rung& rung, const Target& target) const;
+};
 
 }  // namespace scrutineer::sweep

@@ -2,17 +2,16 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "checks/report/json.h"
-#include "checks/subject/evidence.h"
-#include "checks/suite/suite_search.h"
-#include "checks/sweep/faults.h"
+#include "checks/sweep/offer.h"
+#include "checks/sweep/proved_runs.h"
 #include "model/user_text.h"
-#include "model/version.h"
 #include "properties/lua/question_text.h"
 #include "traces/json/fields.h"
 #include "traces/text/amounts.h"
@@ -27,47 +26,45 @@ std::string_view name_of(Status status) {
 }
 
 // A larger rung says more of what was done, and a smaller one of what was left or has failed.
-bool is_worth_a_row(const Climb& climb, const RungResult& result) {
-  if (result.status == Status::refused) return false;
-  const bool is_done = result.status == Status::proved || result.status == Status::hunted;
-  return std::ranges::none_of(climb.rungs, [&](const RungResult& other) {
-    if (&other == &result || other.status != result.status) return false;
-    return is_done ? includes(other.rung, result.rung) : includes(result.rung, other.rung);
+bool is_worth_a_row(const Climb& climb, const Row& row) {
+  if (row.status == Status::refused) return false;
+  const bool is_done = row.status == Status::proved || row.status == Status::hunted;
+  return std::ranges::none_of(climb.rows, [&](const Row& other) {
+    if (&other == &row || other.status != row.status) return false;
+    return is_done ? other.rung.includes(row.rung) : row.rung.includes(other.rung);
   });
 }
 
+// "max_write_failures" may shrink to "writes".
+std::string head_of(const Ladder& ladder, const Axis& axis) {
+  std::string head = axis.keys.size() > 1 ? "max_inputs" : printable(axis.key());
+  if (!ladder.has_short_heads || &axis == &ladder.servers()) return head;
+  head.erase(0, std::string_view("max_").size());
+  if (head.ends_with("_failures")) head.replace(head.find('_'), head.npos, "s");
+  return head;
+}
+
 std::string rows_text(const Climb& climb) {
-  const std::vector<Axis>& axes = climb.ladder.axes;
-  const auto has_axis = [&](const Fault& one) {
-    return climb.ladder.place_of(one.key).has_value();
-  };
-  const bool are_heads_short = climb.ladder.has_margins || std::ranges::any_of(events(), has_axis);
   const auto line = [&](std::string_view status, const auto& cell, std::string_view states,
                         std::string_view time) {
     std::string text = fmt::format("{:<11}", status);
-    for (std::size_t a = 0; a < axes.size(); ++a) {
-      std::string head = axes[a].keys.size() > 1 ? "max_inputs" : printable(axes[a].keys[0]);
-      if (are_heads_short && a > 0) head.erase(0, std::string_view("max_").size());
-      if (are_heads_short && head.ends_with("_failures"))
-        head.replace(head.find('_'), head.npos, "s");
-      text += fmt::format("  {:>{}}", cell(a, head), head.size());
+    for (const Axis& axis : climb.ladder.axes) {
+      text += fmt::format("  {:>{}}", cell(axis), head_of(climb.ladder, axis).size());
     }
     text += fmt::format("  {:>11}  {:>7}", states, time);
     return text.erase(text.find_last_not_of(' ') + 1) + "\n";
   };
   std::string text = line(
-      "", [](std::size_t, const std::string& head) { return head; }, "states", "time");
+      "", [&](const Axis& axis) { return head_of(climb.ladder, axis); }, "states", "time");
   for (const Status status :
        {Status::violated, Status::proved, Status::hunted, Status::not_tried}) {
-    std::vector<const RungResult*> rows;
-    for (const RungResult& one : climb.rungs) {
+    std::vector<const Row*> rows;
+    for (const Row& one : climb.rows) {
       if (one.status == status && is_worth_a_row(climb, one)) rows.push_back(&one);
     }
-    std::ranges::sort(rows, {}, &RungResult::rung);
-    for (const RungResult* one : rows) {
-      const auto value = [&](std::size_t a, const std::string&) {
-        return axes[a].text_at(one->rung[a]);
-      };
+    std::ranges::sort(rows, {}, &Row::rung);
+    for (const Row* one : rows) {
+      const auto value = [&](const Axis& axis) { return axis.text_at(one->rung.place_on(axis)); };
       const bool has_cost = status != Status::not_tried;
       text += line(name_of(status), value, has_cost ? count_text(one->states) : "",
                    has_cost ? fmt::format("{:.1f} s", one->seconds) : "");
@@ -76,61 +73,41 @@ std::string rows_text(const Climb& climb) {
   return text;
 }
 
-std::vector<const Attempt*> judged_attempts(const Climb& climb) {
-  std::vector<const Attempt*> all;
-  for (const RungResult& one : climb.rungs) {
-    if (one.is_judged) all.push_back(&*one.proof);
+// The remarks that all judged proofs have: one proof that has seen the thing is enough.
+std::vector<std::string> never_seen_in(const std::vector<const Row*>& proofs) {
+  std::vector<std::string> texts;
+  if (proofs.empty()) return texts;
+  for (const Remark& remark : proofs.back()->proof->attempt.outcome.remarks) {
+    const auto has_it = [&](const Row* one) {
+      const std::vector<Remark>& all = one->proof->attempt.outcome.remarks;
+      return std::ranges::count(all, remark.subject, &Remark::subject) > 0;
+    };
+    const bool is_open =
+        remark.kind == Remark::Kind::never_seen && std::ranges::all_of(proofs, has_it);
+    if (is_open) texts.push_back(remark.text);
   }
-  return all;
+  return texts;
 }
 
+// What the user should know beside the bounds that the table has.
 std::vector<std::string> notes_of(const Climb& climb) {
   std::vector<std::string> notes = climb.ladder.notes;
-  for (const RungResult& one : climb.rungs) {
-    const auto is_told = [&](const std::string& note) {
-      return note.starts_with(one.refusal.substr(0, 28));
-    };
-    if (one.status == Status::refused && std::ranges::none_of(notes, is_told))
-      notes.push_back(one.refusal);
+  std::set<std::string> refused;
+  for (const Row& one : climb.rows) {
+    if (one.status != Status::refused || !refused.insert(one.refusal.what).second) continue;
+    notes.push_back(fmt::format("{} cannot be checked: {}", one.refusal.what, one.refusal.why));
   }
-  // What the user should know of a proof, apart from the bounds that the table has.
-  for (const RungResult& one : climb.rungs) {
-    if (!one.is_judged) continue;
-    for (const Remark& remark : one.proof->outcome.remarks) {
-      const bool is_of_program = remark.subject == "view" || remark.subject == "leave_out" ||
-                                 remark.subject == "bound" ||
-                                 remark.text.find(" is off: ") != std::string::npos;
-      const auto is_told = [&](const std::string& note) {
-        return note.starts_with(remark.text.substr(0, 40));
-      };
-      if (is_of_program && std::ranges::none_of(notes, is_told)) notes.push_back(remark.text);
+  // Each proof has the same caveats, with counts and examples of its own at their ends.
+  constexpr std::size_t beginning = 40;
+  std::set<std::string> told;
+  for (const Row* one : climb.judged_rows()) {
+    for (const Remark& remark : one->proof->attempt.outcome.remarks) {
+      if (remark.kind != Remark::Kind::caveat) continue;
+      if (told.insert(remark.text.substr(0, beginning)).second) notes.push_back(remark.text);
     }
   }
-  // One proof in which a holder renews is enough.
-  const Remark* unrenewed = nullptr;
-  for (const Attempt* proof : judged_attempts(climb)) {
-    const std::vector<Remark>& remarks = proof->outcome.remarks;
-    const auto found = std::ranges::find(remarks, "renewal", &Remark::subject);
-    if (found == remarks.end()) return notes;
-    unrenewed = &*found;
-  }
-  if (unrenewed != nullptr) notes.push_back(unrenewed->text);
+  std::ranges::move(never_seen_in(climb.judged_rows()), std::back_inserter(notes));
   return notes;
-}
-
-// A bound of 0 says nothing where the next line lists the faults that no proof had.
-std::string bounds_text(const Attempt& proof) {
-  Assignments all = {{"servers", std::to_string(proof.check.settings["servers"])}};
-  for (const Setting& row : proof.check.settings.table()) {
-    const int value = proof.check.settings.get(row);
-    const auto is_it = [&](const auto& one) { return one.first == row.key; };
-    const bool is_bound = row.key.starts_with("max_");
-    const bool is_chosen = std::ranges::any_of(proof.settings, is_it);
-    const bool is_shown =
-        is_chosen ? !is_bound || value != 0 || row.says_any : is_bound && value != row.usual;
-    if (is_shown && row.key != "servers") all.emplace_back(row.key, value_text(row, value));
-  }
-  return text_of(all);
 }
 
 std::vector<std::string> faults_left_out(const SweepResult& result) {
@@ -156,9 +133,8 @@ std::string worth_text(const SweepResult& result) {
 std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses) {
   std::vector<std::string> names;
   for (const Climb& climb : result.climbs) {
-    for (const RungResult& rung : climb.rungs) {
-      if (!rung.is_judged) continue;
-      for (const CheckedProperty& one : rung.proof->outcome.properties) {
+    for (const Row* row : climb.judged_rows()) {
+      for (const CheckedProperty& one : row->proof->attempt.outcome.properties) {
         const bool is_new = std::ranges::count(names, one.name) == 0;
         const bool is_of_kind = (one.kind == PropertyKind::reachable) == are_witnesses;
         if (is_new && is_of_kind && one.verdict == PropertyVerdict::holds)
@@ -169,19 +145,9 @@ std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses)
   return names;
 }
 
-std::string flags_of(const Assignments& settings) {
-  std::vector<std::string> flags;
-  for (const auto& [key, value] : settings) flags.push_back(fmt::format("--set {}={}", key, value));
-  return fmt::format("{}", fmt::join(flags, " "));
-}
+}  // namespace
 
-std::string command_text_of(const Finding& finding, const Invocation& invocation) {
-  std::vector<std::string> command = command_for(finding, invocation);
-  for (std::string& word : command) word = shell_word(word);
-  return fmt::format("{}", fmt::join(command, " "));
-}
-
-Json object_of(const Assignments& settings) {
+Json Invocation::json_of(const Assignments& settings) const {
   Json json = Json::object();
   for (const auto& [key, value] : settings) {
     const Json typed = Json::parse(value, nullptr, false);
@@ -189,8 +155,6 @@ Json object_of(const Assignments& settings) {
   }
   return json;
 }
-
-}  // namespace
 
 std::vector<std::string> command_for(const Finding& finding, const Invocation& invocation) {
   const Check& check = finding.attempt.check;
@@ -212,6 +176,12 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
   return words;
 }
 
+std::string command_line_for(const Finding& finding, const Invocation& invocation) {
+  std::vector<std::string> command = command_for(finding, invocation);
+  for (std::string& word : command) word = shell_word(word);
+  return fmt::format("{}", fmt::join(command, " "));
+}
+
 std::string needs_text(const Finding& finding) {
   std::vector<std::string> parts;
   for (const std::string& one : finding.needs) {
@@ -231,13 +201,10 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
     text += fmt::format("fixed        {}\n", text_of(climb.ladder.fixed));
     for (const std::string& note : notes_of(climb))
       text += fmt::format("note         {}\n", printable(note));
-    for (const Margin& one : climb.margins) text += fmt::format("margin       {}\n", one.text);
-    if (!climb.passing.empty()) text += fmt::format("passes with  {}\n", flags_of(climb.passing));
+    for (const auto& one : climb.sections) text += one->text();
   }
-  const auto has_proof = [](const Climb& one) {
-    return !one.ladder.has_margins && std::ranges::any_of(one.rungs, &RungResult::is_judged);
-  };
-  if (!result.findings.empty() && std::ranges::any_of(result.climbs, has_proof)) {
+  const auto has_proof = [](const Climb& one) { return !one.judged_rows().empty(); };
+  if (!result.closed.empty() && std::ranges::any_of(result.climbs, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
   }
   text += "not tried    any larger bounds\n";
@@ -255,7 +222,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
 SharedCoverage coverage_of(const SweepResult& result) {
   std::vector<const CheckOutcome*> outcomes;
   for (const Climb& climb : result.climbs) {
-    for (const Attempt* proof : judged_attempts(climb)) outcomes.push_back(&proof->outcome);
+    for (const Row* one : climb.judged_rows()) outcomes.push_back(&one->proof->attempt.outcome);
   }
   return coverage_in(outcomes);
 }
@@ -289,27 +256,16 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
                {"reason", result.reason.empty() ? Json() : Json(result.reason)}};
   for (const char* list : {"rungs", "findings", "notes"}) json[list] = Json::array();
   for (const Climb& climb : result.climbs) {
-    for (const RungResult& one : climb.rungs) {
-      json["rungs"].push_back({{"settings", object_of(climb.ladder.settings_of(one.rung, {}))},
-                               {"fixed", object_of(climb.ladder.fixed)},
-                               {"status", name_of(one.status)},
-                               {"states", one.states},
-                               {"seconds", one.seconds}});
+    for (const Row& one : climb.rows) {
+      json["rungs"].push_back(
+          {{"settings", invocation.json_of(climb.ladder.settings_of(one.rung, {}))},
+           {"fixed", invocation.json_of(climb.ladder.fixed)},
+           {"status", name_of(one.status)},
+           {"states", one.states},
+           {"seconds", one.seconds}});
     }
     for (const std::string& note : notes_of(climb)) json["notes"].push_back(note);
-    for (const Margin& one : climb.margins) {
-      const Json held = !one.held ? Json() : *one.held == no_bound ? Json("any") : Json(*one.held);
-      json["margins"].push_back(
-          {{"setting", one.key},
-           {"varied", object_of(climb.ladder.varied)},
-           {"holds", held},
-           {"text", one.text},
-           {"command", one.finding ? Json(command_text_of(*one.finding, invocation)) : Json()}});
-    }
-    if (climb.passing.empty()) continue;
-    Assignments passing = climb.ladder.varied;
-    passing.insert(passing.end(), climb.passing.begin(), climb.passing.end());
-    json["passes_with"].push_back(object_of(passing));
+    for (const auto& one : climb.sections) one->add_to(json, invocation);
   }
   for (const Finding& one : result.findings) {
     const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;
@@ -320,90 +276,15 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
          {"needs", one.needs},
          {"unsure", one.unsure},
          {"advice", one.advice.empty() ? Json() : Json(one.advice)},
-         {"command", command_text_of(one, invocation)},
+         {"command", command_line_for(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
   }
-  json["not_varied"] = object_of(invocation.not_varied);
+  json["not_varied"] = invocation.json_of(invocation.not_varied);
   json["assumes"] = invocation.assumptions;
   json["no_proof_had"] = faults_left_out(result);
   if (const SharedCoverage coverage = coverage_of(result))
     json["coverage"] = coverage_json(*coverage);
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
-}
-
-namespace {
-
-// The run that repeats a search. It allows all remarks but the doubts.
-SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) {
-  const Check& check = proof.check;
-  SuiteRun run;
-  run.protocol = check.protocol;
-  run.name = "sweep";
-  for (const auto& [key, value] : proof.settings)
-    run.name += printable(fmt::format("/{}={}", key, value));
-  run.variant = check.variant;
-  run.description = check.description;
-  run.settings = check.settings;
-  run.properties = check.properties;
-  run.method = check.method;
-  run.allowed = check.allowed;
-  for (const Remark& one : proof.outcome.remarks) {
-    if (!one.is_notice && !doubts.contains(one.subject)) run.allowed.insert(one.subject);
-  }
-  for (const CheckedProperty& one : proof.outcome.properties) {
-    if (one.verdict != PropertyVerdict::expectation_not_met || doubts.contains(one.name)) continue;
-    run.expectation.properties.push_back({one.name, one.verdict, std::nullopt});
-  }
-  return run;
-}
-
-}  // namespace
-
-std::vector<ProvedRun> proved_runs(const SweepResult& result) {
-  std::vector<ProvedRun> all;
-  for (const Climb& climb : result.climbs) {
-    for (const RungResult& one : climb.rungs) {
-      const auto is_larger = [&](const RungResult& other) {
-        return &other != &one && other.is_judged && includes(other.rung, one.rung);
-      };
-      if (!one.is_judged || std::ranges::any_of(climb.rungs, is_larger)) continue;
-      if (climb.ladder.has_margins && one.status != Status::proved) continue;
-      all.push_back({run_of(*one.proof, climb.doubts), &*one.proof});
-    }
-  }
-  return all;
-}
-
-std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file) {
-  std::string text = printable(fmt::format("gate         {} checks these bounds, and no others:",
-                                           file == "-" ? "the suite" : file));
-  for (const ProvedRun& one : runs) text += "\n               " + bounds_text(*one.proof);
-  return text + '\n';
-}
-
-SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
-  SuiteReport report;
-  report.suite.title = "sweep of " + check.variant;
-  const auto add = [&](const SuiteRun& run, const Attempt& attempt) {
-    report.suite.runs.push_back(run);
-    CheckOutcome outcome = attempt.outcome;
-    for (Remark& one : outcome.remarks) one.is_allowed = run.allowed.contains(one.subject);
-    outcome.verdict = earned_verdict(outcome);
-    report.results.push_back(compared_result(run, std::move(outcome), attempt.check.reductions,
-                                             attempt.check.limits, false, {}));
-  };
-  for (const Finding& one : result.findings) {
-    SuiteRun run = run_of(one.attempt);
-    run.name += printable("/" + one.property().name);
-    add(run, one.attempt);
-  }
-  for (const ProvedRun& one : proved_runs(result)) add(one.run, *one.proof);
-  if (result.reason.empty()) return report;
-  report.suite.runs.push_back(run_of({{}, check, {}}));
-  RunResult& open = report.results.emplace_back();
-  open.status = result.verdict == Verdict::incomplete ? RunStatus::undecided : RunStatus::failed;
-  open.reason = result.reason;
-  return report;
 }
 
 }  // namespace scrutineer::sweep

@@ -1,76 +1,61 @@
-// The single searches of a sweep, which share its time, and the properties that are still open.
+// All that a scheduler asks of the world: the time, and single searches. `real_searches.h` runs
+// them; a test supplies a clock and results of its own.
 #pragma once
 
-#include <chrono>
-#include <functional>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
 
-#include "checks/sweep/ladder.h"
+#include "checks/sweep/results.h"
+#include "explorer/deadline.h"
 
 namespace scrutineer::sweep {
 
-using Clock = std::chrono::steady_clock;
-using Seconds = std::chrono::duration<double>;
+using Clock = Deadline::Clock;
+using Seconds = Deadline::Seconds;
 
-/// One search, and what it has found.
-struct Attempt {
+struct SearchRequest {
   Assignments settings;
-  Check check;
-  CheckOutcome outcome;
-
-  /// The violated property that a report shows; null if there is none.
-  [[nodiscard]] const CheckedProperty* violated() const;
+  Method method;  // a cover becomes a check where it cannot decide, or would gain nothing
+  Seconds time_max;
+  std::optional<std::uint64_t> states_max = {};
+  /// The one property to ask, beside the ending one (`Catalogue`); empty for all that are open.
+  std::string only = {};
+  bool may_ask = false;  // see Attempt::asked
 };
 
-/// The program has asked for greater values of its own settings, so the sweep has to begin again.
-struct Raised {
-  Assignments settings;
-};
-
+/// No search outlasts the deadline. The functions throw kit::RuleFault, kit::Refusal and
+/// WorkStopped.
 class Searches {
  public:
-  /// Hears the progress of a search, with a name for it.
-  using Show = std::function<void(const std::string& name, Method, const Progress&)>;
+  /// The target must outlive it.
+  Searches(const Target& its_target, Deadline its_deadline)
+      : target(its_target), deadline(its_deadline) {}
+  Searches(const Searches&) = delete;
+  Searches& operator=(const Searches&) = delete;
+  virtual ~Searches() = default;
 
-  /// `options` have the limit of memory, the threads and the signal; all must outlive this.
-  Searches(const Target& its_target, const CheckOptions& options, Clock::time_point end, Show show)
-      : target(its_target), options_(options), end_(end), show_(std::move(show)) {}
+  [[nodiscard]] virtual Clock::time_point now() const = 0;
+  /// Nothing is left after a signal.
+  [[nodiscard]] Seconds time_left() const { return deadline.left(now()); }
 
-  /// What is left; nothing after a signal.
-  [[nodiscard]] Seconds time_left() const;
-  [[nodiscard]] CheckOptions options_for(Seconds time_max) const;
+  [[nodiscard]] virtual Ladder ladder(const Assignments& varied, const Assignments& raised) = 0;
+  [[nodiscard]] virtual Attempt run(const SearchRequest& request) = 0;
+  /// Adds the remarks and the verdict, as `judge_outcome` does.
+  virtual void judge(Attempt& attempt) = 0;
 
-  /// A proof becomes a `check` where a cover cannot decide, or would gain nothing. `only`: the one
-  /// property to ask beside `no_panic`, or empty for all that are open. Throws kit::RuleFault,
-  /// WorkStopped and Raised.
-  [[nodiscard]] Attempt run(const Assignments& settings, Method method, Seconds time_max,
-                            std::optional<std::uint64_t> states_max = {},
-                            const std::string& only = {}) const;
+  /// The fault that takes down a node without a disk in the run of this violation; usually null.
+  [[nodiscard]] virtual const Fault* fault_that_erases(const Attempt& violation) const = 0;
+  /// See `refining.h`.
+  [[nodiscard]] virtual Finding refined(Attempt violation, const Ladder& ladder, const Rung& rung,
+                                        Seconds patience) = 0;
+  /// Takes its traces again, if later searches may have numbered the states otherwise.
+  virtual void renew_traces(Attempt& attempt) const = 0;
 
   const Target& target;
-  std::set<std::string> closed;  // the properties that have a finding
-  std::set<std::string> kept;    // the settings that must not be raised
-  bool may_raise = true;
-
- private:
-  void raise_if_asked(const Check& check) const;
-  [[nodiscard]] static CheckOutcome outcome_of(Check& check, const CheckOptions& options,
-                                               bool needs_premises);
-
-  const CheckOptions& options_;
-  Clock::time_point end_;
-  Show show_;
+  const Deadline deadline;
+  std::set<std::string> closed;  // the properties that have a finding; no search asks them
 };
-
-/// Whether a cover can decide the check, and may have fewer states.
-[[nodiscard]] bool is_for_cover(const Check& check);
-
-/// Whether the nodes have a role and a term, from which a run's elections follow.
-[[nodiscard]] bool shows_elections(const Check& check);
-
-/// "servers 3, max_term 2".
-[[nodiscard]] std::string text_of(const Assignments& settings);
 
 }  // namespace scrutineer::sweep

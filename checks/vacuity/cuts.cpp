@@ -37,9 +37,8 @@ class CutSearch {
         roomy_(with_room(machine)),
         values_(values),
         is_term_known_(is_term_known) {
-    const auto known = machine.protocol().known_cuts();
-    is_program_ = known.has_value();
-    if (known) sought_ = *known;
+    const bool known = log_ != nullptr;
+    if (known) sought_ = log_->known_cuts();
     const Setting* const entries = find_setting(values.table(), "max_entries");
     if (!known && kit::max_term_of(values) > 0 && !is_term_known) sought_.insert({"max_term"});
     if (!known && entries != nullptr && values.get(*entries) > 0) sought_.insert({"max_entries"});
@@ -59,17 +58,17 @@ class CutSearch {
       for (const kit::Action& action : machine_.actions_to_try(world)) look(world, action);
       return sought_.empty();
     };
-    // A program's rows name the cuts to look for, so a longer search is seldom in vain.
+    // A log names the cuts to look for, so a longer search is seldom in vain.
     const Sought end = sought_.empty() ? Sought::found
                                        : seek_state(machine_, start, look_at, stop_requested,
-                                                    is_program_ ? 512 : 64);
+                                                    log_ != nullptr ? 512 : 64);
     if (end == Sought::impossible) sought_.clear();
     const bool is_stopped = stop_requested != nullptr && stop_requested->load();
     std::vector<Remark> remarks;
     for (const auto& [cut, example] : found_) add(remarks, cut, text_of(cut, example));
     for (const Cut& cut : sought_) {
       const bool is_named = std::ranges::count(remarks, subject_of(cut), &Remark::subject) > 0;
-      if (cut.kind == Cut::Kind::adapter || !is_named) {
+      if (cut.kind == Cut::Kind::declared || !is_named) {
         add(remarks, {cut.bound, cut.kind == Cut::Kind::burst ? Cut::Kind::drop : cut.kind},
             "may cut behaviour, though a partial search did not see that");
       }
@@ -90,7 +89,7 @@ class CutSearch {
   struct Turn {
     bool is_possible = false;
     std::string bound = {};    // that alone withholds it
-    std::string cut = {};      // by the adapter
+    std::string cut = {};      // by a declared bound
     std::ptrdiff_t burst = 0;  // the most messages for one receiver
   };
 
@@ -138,7 +137,7 @@ class CutSearch {
       const bool is_delivery = kinds.is_delivery(action.kind);
       return note({all.bound, is_delivery ? Cut::Kind::delivery : Cut::Kind::input}, example);
     }
-    if (!all.cut.empty()) note({all.cut, Cut::Kind::adapter}, example);
+    if (!all.cut.empty()) note({all.cut, Cut::Kind::declared}, example);
     if (!machine_.bounds().has_queues() || all.burst == 0) return;
     if (all.burst > machine_.bounds().max_queue &&
         !found_.contains({"max_queue", Cut::Kind::burst})) {
@@ -154,8 +153,8 @@ class CutSearch {
   template <class Example>
   void note(const Cut& cut, const Example& example) {
     sought_.erase(cut);
-    // Without a program's rows, any example of a bound ends the search for it.
-    if (!is_program_ && cut.kind == Cut::Kind::delivery) sought_.erase({cut.bound});
+    // Without a log, any example of a bound ends the search for it.
+    if (log_ == nullptr && cut.kind == Cut::Kind::delivery) sought_.erase({cut.bound});
     if (found_.contains(cut) || (is_term_known_ && cut.bound == "max_term")) return;
     found_.emplace(cut, example());
   }
@@ -167,7 +166,7 @@ class CutSearch {
   // ---- words
 
   [[nodiscard]] static std::string subject_of(const Cut& cut) {
-    return cut.kind == Cut::Kind::adapter || cut.kind == Cut::Kind::start ? "bound" : cut.bound;
+    return cut.is_declared() ? "bound" : cut.bound;
   }
 
   [[nodiscard]] std::string text_of(const Cut& cut, const std::string& example) const {
@@ -175,7 +174,7 @@ class CutSearch {
       case Cut::Kind::input: return "withholds inputs, such as " + example;
       case Cut::Kind::delivery: return "withholds deliveries, such as " + example;
       case Cut::Kind::drop: return "drops messages that find their queue full, as in " + example;
-      case Cut::Kind::adapter:
+      case Cut::Kind::declared:
       case Cut::Kind::start: return "cuts behaviour, as in " + example;
       case Cut::Kind::burst: break;
     }
@@ -187,19 +186,19 @@ class CutSearch {
 
   void add(std::vector<Remark>& remarks, const Cut& cut, const std::string& text) const {
     const std::string subject = subject_of(cut);
-    const std::string name = subject == "bound"
-                                 ? fmt::format("the adapter's bound \"{}\"", cut.bound)
-                                 : fmt::format("{} {}", subject, values_[subject]);
+    const std::string name = cut.is_declared() ? log_->name_of_bound(cut.bound)
+                                               : fmt::format("{} {}", subject, values_[subject]);
     Remark& one = remarks.emplace_back(notice(subject, fmt::format("{} {}", name, text)));
     one.is_decisive = cut.kind == Cut::Kind::burst;
     one.is_notice = !one.is_decisive;
+    if (cut.is_declared()) one.kind = Remark::Kind::caveat;
   }
 
   const kit::Machine& machine_;
   kit::Machine roomy_;
   const scrutineer::Settings& values_;
   bool is_term_known_;
-  bool is_program_ = false;
+  const kit::CutLog* log_ = machine_.protocol().abilities().cut_log;
   std::set<Cut> sought_;
   std::map<Cut, std::string> found_;  // with a step that shows it
   std::ptrdiff_t burst_ = 0;          // of that step

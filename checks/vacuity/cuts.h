@@ -21,7 +21,7 @@ namespace scrutineer::served {
 [[nodiscard]] bool may_cut_behaviour(std::string_view key);
 
 /// Returns a remark for each bound that cuts behaviour, with its key as the subject, and for each
-/// text of an adapter. Only a step whose messages can never fit their queue is decisive. The answer
+/// declared bound. Only a step whose messages can never fit their queue is decisive. The answer
 /// is the same in every run, unless a stop is requested. `is_term_known`: the check has a witness
 /// of its own for max_term.
 [[nodiscard]] std::vector<Remark> remarks_on_cuts(const kit::Machine& machine,

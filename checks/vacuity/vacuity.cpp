@@ -101,7 +101,7 @@ class SearchRemarks {
 
   void remark_on(CheckedProperty& one, const Property<kit::Cluster>& property) {
     if (one.verdict == PropertyVerdict::expectation_not_met) {
-      add(one.name, fmt::format("{} was never reached", one.name));
+      outcome_.remarks.push_back(never_reached(one.name));
     }
     if (one.verdict != PropertyVerdict::holds || one.kind == PropertyKind::reachable) return;
     const std::string why = why_idle(property);
@@ -153,7 +153,8 @@ class SearchRemarks {
 
   // Returns "; try max_term = 3" for a change that was seen to help. Else it names the suspects.
   [[nodiscard]] std::string advice_on(std::string_view premise) const {
-    const bool is_built_in = rulebook_.described.file.empty() && !rulebook_.described.program;
+    const bool is_built_in =
+        rulebook_.described.file.empty() && !rulebook_.described.has_costly_rules;
     std::vector<SettingChange> changes;
     if (is_built_in) changes = searched_advice(premise);
     std::vector<std::string> keys;
@@ -183,7 +184,7 @@ class SearchRemarks {
                : fmt::format("; if it can happen at all, raise {}", fmt::join(keys, " or "));
   }
 
-  // A search by novelty needs no tables, which take a protocol file or a program seconds.
+  // A search by novelty needs no tables, which take interpreted or costly rules seconds.
   [[nodiscard]] bool is_hunted_down(std::string_view premise,
                                     const scrutineer::Settings& values) const {
     constexpr std::uint64_t states_max = 4000;

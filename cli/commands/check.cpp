@@ -11,8 +11,6 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
-#include "checks/protocols/kit_subject.h"
-#include "checks/protocols/node_checks.h"
 #include "checks/report/advice.h"
 #include "checks/report/json.h"
 #include "checks/report/text.h"
@@ -175,32 +173,17 @@ bool is_cut_short(const CheckOutcome& outcome) {
          outcome.stop != StopReason::constraint;
 }
 
-// A closure without marks has tried every function on everything. Otherwise only a search can tell
-// whether a failure is reached, and a short one must do.
-CheckOutcome try_rules(const Subject& subject, Settings settings, CheckOptions options) {
-  constexpr std::uint64_t states_max = 50'000;
-  if (kit::has_relative_terms(settings)) assign_text(settings, "terms", "bounded");
-  const auto begin = std::chrono::steady_clock::now();
-  options.search.limits.states_max = 1;
-  CheckOutcome outcome = subject.check(settings, {}, options, {});
-  if (!outcome.tables || outcome.tables->is_whole()) return outcome;
-  if (outcome.stop != StopReason::state_limit) return outcome;
-  options = options.left_since(begin);
-  options.search.limits.states_max = states_max;
-  return subject.check(settings, {}, options,
-                       subject.plan(settings, {}, subject.all_reductions()).in_force);
-}
-
 // A protocol file may have a function for crashes, which other settings leave alone. What else
 // fails after a crash is no fault under these settings.
-std::string try_crash(const Check& check, const CheckOptions& options) {
-  Settings settings = check.settings;
+std::string try_crash(Check check, const CheckOptions& options) {
+  Settings& settings = check.settings;
   const Setting* const crashes = find_setting(settings.table(), "max_crashes");
   if (crashes == nullptr || settings.get(*crashes) > 0) return "";
   if (!is_protocol_file(check.protocol->reference)) return "";
   settings.set(*crashes, 1);
   try {
-    const bool is_cut = is_cut_short(try_rules(*check.protocol, settings, options));
+    const bool is_cut =
+        is_cut_short(check.protocol->rehearse(check, options, [](const std::string&) {}));
     return is_cut ? "  did not finish trying a crash\n" : "  tried the same with one crash\n";
   } catch (const CrashFault&) {
     throw;
@@ -209,37 +192,13 @@ std::string try_crash(const Check& check, const CheckOptions& options) {
   }
 }
 
-// Shows the first exchanges, and tests the program in a short search. A panic ends the dry run.
-CheckOutcome try_program(Check check, CheckOptions options, const Streams& streams) {
-  const auto& rulebook = static_cast<const served::KitSubject&>(*check.protocol).rulebook();
-  streams.out << node::first_exchanges(rulebook, check.settings) << std::flush;
-  choose_properties(check, std::vector<std::string>{"no_panic"});
-  // Local states without an end have long histories, and each new row replays one.
-  const bool is_endless = !rulebook.described.program->growth(check.settings).text.empty();
-  options.search.limits.states_max = is_endless ? 300 : 5000;
-  options.closure_rows_max = options.table_rows_max = 0;
-  options.guesses = false;
-  CheckOutcome outcome = check.protocol->check(check.settings, check.properties, options, {});
-  check.reductions = {};
-  if (outcome.verdict == Verdict::violated) {
-    streams.out << "\n" << render_report(check, outcome, {}, {});
-  } else {
-    node::vouch_for(rulebook, check, options, outcome, true);
-  }
-  return outcome;
-}
-
 int finish_dry_run(const Check& check, const CheckOptions& options, const Streams& streams) {
   const auto begin = std::chrono::steady_clock::now();
   std::string tried;
   try {
-    CheckOutcome outcome;
-    if (check.protocol->is_program()) {
-      outcome = try_program(check, options, streams);
-      if (outcome.verdict == Verdict::violated) return exit_violated;
-    } else {
-      outcome = try_rules(*check.protocol, check.settings, options);
-    }
+    const CheckOutcome outcome = check.protocol->rehearse(
+        check, options, [&](const std::string& text) { streams.out << text << std::flush; });
+    if (outcome.verdict == Verdict::violated) return exit_violated;
     tried = tried_text(outcome);
     tried += is_cut_short(outcome) ? fmt::format("  {}\n", stop_text(outcome, check.limits))
                                    : try_crash(check, options.left_since(begin));
@@ -351,7 +310,7 @@ void write_results(const CheckArguments& arguments, const Check& check, const Ch
   if (!arguments.json.empty()) {
     write_text(arguments.json, report_json(check, outcome), streams);
   }
-  write_coverage(arguments.coverage, outcome.code ? outcome.code->coverage : nullptr, streams);
+  write_coverage(arguments.coverage, outcome.coverage, streams);
   write_traces(arguments.trace, arguments.view, check,
                traced_property(outcome.properties, check.properties.companions_stop), streams);
 }

@@ -43,9 +43,9 @@ namespace {
 // line: a conversation reads in one piece.
 class ExploreSession {
  public:
-  // Both must outlive it.
-  ExploreSession(Exploration& exploration, std::ostream& out)
-      : exploration_(exploration), out_(out) {}
+  // All must outlive it.
+  ExploreSession(const Subject& subject, Exploration& exploration, std::ostream& out)
+      : subject_(subject), exploration_(exploration), out_(out) {}
 
   // Says what is explored, and shows the state with its actions.
   void greet();
@@ -77,6 +77,7 @@ class ExploreSession {
   void show_history();
   void show_help();
 
+  const Subject& subject_;
   Exploration& exploration_;
   std::ostream& out_;
   bool has_quit_ = false;
@@ -135,7 +136,8 @@ CheckOutcome search_from(const Subject& from, const Settings& values,
 
 // Goes to the next state in which the expression is true of some nodes: along the history if such a
 // state lies ahead, else by a shortest way. If it stays, it returns why. Throws kit::RuleFault.
-std::optional<std::string> go_until(Exploration& walk, const std::string& expression) {
+std::optional<std::string> go_until(const Subject& subject, Exploration& walk,
+                                    const std::string& expression) {
   const std::size_t here = walk.position();
   StartPoint start{"here", actions_of(walk.trace().path)};
   const auto readings = walk.model().evaluate({&expression, 1}, start.actions);
@@ -147,7 +149,7 @@ std::optional<std::string> go_until(Exploration& walk, const std::string& expres
   }
   start.actions.resize(here);
   const CheckOutcome found =
-      search_from(protocol_of(walk.trace()).starting(start), walk.model().settings, expression);
+      search_from(subject.starting(start), walk.model().settings, expression);
   const std::optional<Trace>& trace = found.properties.front().trace;
   if (!trace) {
     return found.stop == StopReason::exhausted
@@ -209,7 +211,7 @@ void ExploreSession::greet() {
   const TraceFile& trace = exploration_.trace();
   out_ << printable(trace.variant)
        << (trace.description.empty() ? "" : ": " + printable(trace.description)) << "\n  "
-       << protocol_of(trace).bounds_text(trace.model->settings) << "\n";
+       << subject_.bounds_text(trace.model->settings) << "\n";
   show_here();
 }
 
@@ -303,7 +305,7 @@ void ExploreSession::go_to(const std::string& rest) {
 
 void ExploreSession::until(const std::string& expression) {
   if (expression.empty()) throw Refusal("until what? accepted: until EXPR, such as until not a.up");
-  if (const auto refusal = go_until(exploration_, expression)) throw Refusal(*refusal);
+  if (const auto refusal = go_until(subject_, exploration_, expression)) throw Refusal(*refusal);
   show_here();
 }
 
@@ -451,8 +453,8 @@ class ExploreCommand : public Command {
   }
 
   int run(const Streams& streams) override {
-    Exploration exploration = beginning(streams);
-    ExploreSession session(exploration, streams.out);
+    auto [subject, exploration] = beginning(streams);
+    ExploreSession session(*subject, exploration, streams.out);
     session.greet();
     if (streams.is_in_terminal && streams.out_terminal.is_terminal) {
       converse(session, streams);
@@ -491,7 +493,7 @@ class ExploreCommand : public Command {
     }
   }
 
-  [[nodiscard]] Exploration beginning(const Streams& streams) const {
+  [[nodiscard]] std::pair<const Subject*, Exploration> beginning(const Streams& streams) const {
     const TypedSettings settings = target_.settings();
     const std::string& name = target_.name;
     const bool has_start = !target_.start.empty();
@@ -501,7 +503,8 @@ class ExploreCommand : public Command {
     }
     if (!has_start && is_trace_name(name)) {
       if (settings.empty()) {
-        return replayable_part(name, read_live_trace(name, property_, streams), streams);
+        const OpenTrace trace = read_live_trace(name, property_, streams);
+        return {trace.subject, replayable_part(name, trace, streams)};
       }
       throw UsageError(
           fmt::format("{} cannot be set; {} has its own settings", settings.front().first, name));
@@ -509,8 +512,9 @@ class ExploreCommand : public Command {
     if (!property_.empty()) throw UsageError("--property goes with a trace as TARGET");
     const Check check = check_of_target(target_, streams);
     const Subject& protocol = *check.protocol;
-    return {protocol.first_trace(check.variant, check.description, check.settings),
-            protocol.start().size()};
+    return {&protocol,
+            Exploration(protocol.first_trace(check.variant, check.description, check.settings),
+                        protocol.start().size())};
   }
 
   Target target_;

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/node_programs.h"
@@ -16,8 +15,6 @@
 #include "cli/system/errors.h"
 #include "model/lua/prelude.h"
 #include "model/user_text.h"
-#include "programs/checked_program.h"
-#include "programs/properties/view_properties.h"
 #include "traces/formats/format_list.h"
 
 namespace scrutineer::cli {
@@ -97,23 +94,12 @@ void add_source(std::string& text, std::string_view source) {
   if (!source.empty()) text += fmt::format("  {:<20} source: {}\n", "", printable(source));
 }
 
-// Whether a property is a default, and why it cannot be asked. A node program's view decides both.
-std::pair<bool, std::string> standing_of(const Subject& protocol, const PropertyText& property) {
-  if (!protocol.is_program()) return {property.is_default, ""};
-  const Settings& usual = protocol.variants.front().settings;
-  const auto& program =
-      static_cast<const served::KitSubject&>(protocol).rulebook().described.program;
-  program->require_unrefused(usual);
-  return {protocol.is_default(usual, property.name),
-          node::obstacle_to(program->rules(usual)->words(), property.name)};
-}
-
 std::string list_properties() {
   return of_each(
       "properties", " (* marks the defaults of --property)", [](const Subject& protocol) {
         std::string text;
         for (const PropertyText& property : protocol.properties) {
-          const auto [is_default, obstacle] = standing_of(protocol, property);
+          const auto [is_default, obstacle] = protocol.standing_of(property);
           text += fmt::format("{} {:<18} {}: {}\n", is_default ? " *" : "  ", property.name,
                               property_kind_name(property.kind), printable(property.sentence));
           if (!obstacle.empty()) text += fmt::format("  {:<20} off: {}\n", "", obstacle);

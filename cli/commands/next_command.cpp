@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "model/kit/bounds.h"
@@ -38,9 +37,9 @@ bool suits_sweep_and_hunt(const CheckArguments& arguments, const Check& check) {
     const auto found = std::ranges::find(all, name, &PropertyText::name);
     return found != all.end() && found->kind != PropertyKind::reachable;
   };
-  return dynamic_cast<const served::KitSubject*>(check.protocol) != nullptr &&
-         arguments.target.start.empty() && check.properties.liveness.empty() &&
-         !check.protocol->leaves_states_out && !kit::has_relative_terms(check.settings) &&
+  return check.protocol->rulebook() != nullptr && arguments.target.start.empty() &&
+         check.properties.liveness.empty() && !check.protocol->leaves_states_out &&
+         !kit::has_relative_terms(check.settings) &&
          std::ranges::any_of(check.properties.names, is_invariant);
 }
 

@@ -3,14 +3,13 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
-#include "checks/protocols/node_checks.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
 #include "cli/files/trace_source.h"
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
+#include "programs/traces/departure.h"
 #include "traces/replay/replay.h"
 
 namespace scrutineer::cli {
@@ -37,8 +36,8 @@ class ReplayCommand : public Command {
   }
 
   int run(const Streams& streams) override {
-    const TraceFile trace = read_trace(trace_, property_, streams);
-    const Subject* const program = live_program(trace);
+    const OpenTrace trace = read_trace(trace_, property_, streams);
+    const node::ProgramSubject* const program = live_program(trace);
     Replay replay = scrutineer::replay(trace, true);
     if (program != nullptr && !replay.fault) ask_the_code(*program, trace, replay);
     const bool is_contradiction =
@@ -58,11 +57,10 @@ class ReplayCommand : public Command {
 
  private:
   // The file agrees with its own recording. What follows its last step is not asked again.
-  static void ask_the_code(const Subject& program, const TraceFile& trace, Replay& replay) {
-    const auto& live = static_cast<const served::KitSubject&>(program).rulebook().described.program;
-    const auto departure =
-        node::departure_from(node::run_of(node::settings_of(trace), served::kit_path(trace.path)),
-                             *live->program_for(settings_for(program, trace)));
+  static void ask_the_code(const node::ProgramSubject& live, const OpenTrace& trace,
+                           Replay& replay) {
+    const auto departure = node::departure_from(
+        recorded_run(trace), *live.program().program_for(settings_for(live, trace)));
     replay.sequel.reset();
     if (!departure) return;
     const std::size_t step = departure->step;

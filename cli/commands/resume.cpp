@@ -28,23 +28,24 @@ stored states, it says so and searches again.)"};
 
 SavedCheck check_of(const Checkpoint& checkpoint) {
   try {
-    SavedCheck saved = saved_check_of(checkpoint.subject(), [&](std::string_view name) {
-      const bool is_typed = node_options().is_typed();
-      if (is_typed != (name == program_reference)) {
-        throw UsageError(is_typed ? node_options().words()[0] +
-                                        " goes with the checkpoint of a node program"
-                                  : "this checkpoint is of a node program, and never starts one; "
-                                    "accepted: --node with its command, or --go with its folder");
-      }
-      if (!is_typed) return find_protocol(name);
-      return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));
-    });
+    SavedCheck saved =
+        saved_check_of(checkpoint.subject(), [&](std::string_view name) -> const Subject* {
+          const bool is_typed = node_options().is_typed();
+          if (is_typed != (name == node::program_reference)) {
+            throw UsageError(
+                is_typed ? node_options().words()[0] + " goes with the checkpoint of a node program"
+                         : "this checkpoint is of a node program, and never starts one; "
+                           "accepted: --node with its command, or --go with its folder");
+          }
+          if (!is_typed) return find_protocol(name);
+          return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));
+        });
     if (!has_changed_file(saved)) return saved;
     throw std::runtime_error(
         fmt::format("{} has changed since the check began", saved.check.protocol->reference));
   } catch (const UsageError&) {
     throw;
-  } catch (const kit::ProgramFault&) {
+  } catch (const kit::Refusal&) {
     throw;
   } catch (const std::exception& error) {
     throw ConfigurationError(

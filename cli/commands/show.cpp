@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/node_checks.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
@@ -13,6 +12,7 @@
 #include "cli/options/target.h"
 #include "cli/options/view.h"
 #include "cli/system/errors.h"
+#include "programs/traces/recording.h"
 #include "traces/replay/replay.h"
 #include "traces/replay/trace_file.h"
 
@@ -43,7 +43,7 @@ class ShowCommand : public Command {
     const ViewOptions view = wants_requests ? ViewOptions() : view_;
     const TraceFormat& format = chosen_format(view);
     refuse_option_as_file("--output", view_.output);
-    const TraceFile trace = wants_outlook_ || node_options().is_typed()
+    const OpenTrace trace = wants_outlook_ || node_options().is_typed()
                                 ? read_live_trace(trace_, property_, streams)
                                 : read_trace(trace_, property_, streams);
     require_legal(trace);
@@ -55,7 +55,7 @@ class ShowCommand : public Command {
     }
     Story story = trace.model->story(trace);
     add_shown_values(story, trace,
-                     shown_expressions(view_.shown, protocol_of(trace), trace.model->settings));
+                     shown_expressions(view_.shown, *trace.subject, trace.model->settings));
     if (wants_outlook_) add_outlook(story, trace);
     const Terminal& terminal = streams.out_terminal;
     const RenderOptions options =
@@ -69,23 +69,22 @@ class ShowCommand : public Command {
   }
 
  private:
-  [[nodiscard]] std::string requests_in(const TraceFile& trace) const {
-    if (!protocol_of(trace).is_program()) {
+  [[nodiscard]] std::string requests_in(const OpenTrace& trace) const {
+    if (trace.node_program == nullptr) {
       throw UsageError("--format requests goes with the trace of a node program");
     }
-    const served::Settings settings = node::settings_of(trace);
-    const int servers = settings.rules->servers();
+    const Settings& settings = trace.model->settings;
+    const int servers = settings["servers"];
     const ServerId server = node::server_named(view_.servers, servers);
-    const node::Environment& more = settings.rulebook->described.program->environment();
+    const node::Environment& more = trace.node_program->environment();
     if (server == no_server && !(more.has_service() && view_.servers == more.service)) {
       throw UsageError(fmt::format("--format requests needs one --server, from n1 to n{}{}",
                                    servers, more.has_service() ? ", or " + more.service : ""));
     }
-    node::Run run = node::run_of(settings, served::kit_path(trace.path));
+    node::Run run = recorded_run(trace);
     const std::size_t last = parse_step("--to", view_.to, shown_name(trace_), trace.length());
     std::erase_if(run, [&](const node::Exchange& one) { return one.step > last; });
-    return node::requests_text(settings.rulebook->described.program->hello_for(settings.values),
-                               run, server);
+    return node::requests_text(trace.node_program->hello_for(settings), run, server);
   }
 
   static void add_outlook(Story& story, const TraceFile& trace) {

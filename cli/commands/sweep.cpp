@@ -1,6 +1,4 @@
 // `scrutineer sweep`: looks for a bug, and proves what it can, without bounds from the user.
-#include "checks/sweep/sweep.h"
-
 #include <algorithm>
 #include <ostream>
 
@@ -10,7 +8,11 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/report/hunt.h"
 #include "checks/subject/exit_status.h"
+#include "checks/sweep/offer.h"
+#include "checks/sweep/proved_runs.h"
+#include "checks/sweep/real_searches.h"
 #include "checks/sweep/report.h"
+#include "checks/sweep/scheduler.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
 #include "cli/files/coverage_file.h"
@@ -23,7 +25,6 @@
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "model/user_text.h"
-#include "programs/checked_program.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {
@@ -56,7 +57,7 @@ class SweepCommand final : public Command {
     add(option::reaches, &properties_.reaches);
     add(option::keep_going, &options_.continues,
         "continue after a finding, to collect one for each property");
-    add(option::threads, &options_.check.search.threads);
+    add(option::threads, &check_options_.search.threads);
     add(option::max_memory, &limits_.memory_bytes_max,
         "the memory for each search: 512M, 4G; default: 90% of the machine's");
     add(option::time_limit, &limits_.time_max,
@@ -116,7 +117,7 @@ class SweepCommand final : public Command {
     return usual_check(more, streams);
   } catch (const ConfigurationError& error) {
     throw sweep::Unfit(error.what());
-  } catch (const kit::ProgramFault& error) {
+  } catch (const kit::Refusal& error) {
     throw sweep::Unfit(error.what());
   }
 
@@ -173,14 +174,13 @@ class SweepCommand final : public Command {
     sweep::Invocation all;
     all.program = program_name();
     all.target = target_words(target_);
-    if (!check.protocol->is_program()) return all;
-    auto& program =
-        *static_cast<const served::KitSubject&>(*check.protocol).rulebook().described.program;
-    for (const Setting& row : program.own_settings()) {
+    const sweep::Offer* const offer = check.protocol->sweep_offer();
+    if (offer == nullptr) return all;
+    for (const Setting& row : offer->own_settings()) {
       if (std::ranges::count(varied_, row.key) > 0) continue;
       all.not_varied.emplace_back(row.key, value_text(row, check.settings[row.key]));
     }
-    all.assumptions = program.program_for(check.settings)->evidence().assumptions;
+    all.assumptions = offer->assumptions(check);
     return all;
   }
 
@@ -240,14 +240,13 @@ class SweepCommand final : public Command {
   sweep::SweepResult sweep_all(const sweep::Target& target, const Check& check,
                                const SignalWatch& signals, const Streams& streams) try {
     ProgressLine progress(streams.err, streams.is_err_terminal);
-    SearchOptions& search = options_.check.search;
+    SearchOptions& search = check_options_.search;
     search.limits.memory_bytes_max =
         limits_.memory_bytes_max ? limits_.memory_bytes_max : default_memory_limit(search.threads);
     search.level_folder = default_level_folder();
     search.stop_requested = &signals.stop_requested();
     search.progress_interval = progress.interval();
-    options_.end = begun_ + *limits_.time_max;
-    options_.on_progress = [&](const std::string& name, Method method, const Progress& one) {
+    const auto show = [&](const std::string& name, Method method, const Progress& one) {
       if (is_quiet_) return;
       if (method == Method::hunt) return progress.show_text(name + "  " + hunt_progress_text(one));
       progress.show(one, name);
@@ -277,7 +276,9 @@ class SweepCommand final : public Command {
     if (!is_quiet_) {
       tell(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n", check, streams);
     }
-    return run_sweep(target, variations, options_);
+    sweep::RealSearches searches(target, check_options_, begun_ + *limits_.time_max, show);
+    return sweep::Scheduler(searches, options_)
+        .run(variations, sweep::offer_of(check).strategies());
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
   } catch (const kit::RuleFault& fault) {
@@ -341,6 +342,7 @@ class SweepCommand final : public Command {
   SuiteOutputs outputs_;
   ViewOptions view_;
   bool is_quiet_ = false;
+  CheckOptions check_options_;
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;
 };

@@ -37,7 +37,7 @@ class WhyNotCommand : public Command {
   }
 
   int run(const Streams& streams) override {
-    const TraceFile trace = read_live_trace(trace_, property_, streams);
+    const OpenTrace trace = read_live_trace(trace_, property_, streams);
     // An illegal step can be asked about all the same.
     const Replay replay = scrutineer::replay(trace, true);
     if (replay.fault) {

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <boost/container_hash/hash.hpp>
 
-#include "checks/protocols/kit_subject.h"
 #include "checks/safety/learner.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/output.h"
@@ -18,6 +17,7 @@
 #include "model/packed/tables.h"
 #include "model/user_text.h"
 #include "properties/lua/protocol_file.h"
+#include "traces/kit/rulebook.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::cli {
@@ -42,7 +42,8 @@ std::string resume_text(const std::string& folder) {
   try {
     const SavedCheck stored = saved_check_of(there.subject(), [&](std::string_view name) {
       const Subject* const own = saved.check.protocol;
-      return own->is_program() && name == own->reference ? own : find_protocol(name);
+      const Subject* const found = find_protocol(name);
+      return found == nullptr && name == own->reference ? own : found;
     });
     difference = scrutineer::difference(stored, saved);
     if (difference.empty() && has_changed_file(stored)) difference = "the protocol file differs";
@@ -183,10 +184,8 @@ struct TablesOfToday {
 
 TablesOfToday tables_of_today(const SavedCheck& saved, const CheckOptions& options) {
   if (is_compiled_by_user(*saved.check.protocol)) return {program_identity()};
-  const served::Settings settings =
-      dynamic_cast<const served::KitSubject&>(*saved.check.protocol)
-          .rulebook()
-          .configured(saved.check.settings, saved.check.properties.names);
+  const served::Settings settings = saved.check.protocol->rulebook()->configured(
+      saved.check.settings, saved.check.properties.names);
   // The search meets the same clock and signal, so it cannot go on from states that this has not
   // vouched for. That is not so of a limit on memory.
   CheckOptions timed = options;
@@ -197,7 +196,7 @@ TablesOfToday tables_of_today(const SavedCheck& saved, const CheckOptions& optio
   const auto stop = learner.limited([&] {
     const auto closure = learner.closure_of(*settings.machine);
     identity = closure == nullptr ? std::string(learned_by) + program_identity()
-                                  : fmt::format("{:016x}", saved.check.protocol->is_program()
+                                  : fmt::format("{:016x}", saved.check.protocol->may_change_unseen
                                                                ? closure->digest()
                                                                : TablesDigest(*closure).value());
   });

@@ -5,22 +5,15 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "cli/files/output.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
-#include "programs/checked_program.h"
 
 namespace scrutineer::cli {
 
 void require_coverage(const std::string& path, std::span<const Subject* const> subjects) {
-  const auto has_coverage = [](const Subject* one) {
-    return one->is_program() && static_cast<const served::KitSubject&>(*one)
-                                    .rulebook()
-                                    .described.program->has_coverage();
-  };
   if (path == "-") throw UsageError("--coverage is '-'; accepted: the name of a file");
-  if (path.empty() || std::ranges::any_of(subjects, has_coverage)) return;
+  if (path.empty() || std::ranges::any_of(subjects, &Subject::has_coverage)) return;
   throw UsageError(
       "--coverage needs code that says which of its blocks run; accepted: --go, or --node with "
       "Python's package sim");

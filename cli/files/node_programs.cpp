@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
@@ -21,9 +20,9 @@ namespace scrutineer::cli {
 namespace {
 
 struct Programs {
-  std::deque<served::KitSubject> subjects;
+  std::deque<node::ProgramSubject> subjects;
   std::map<node::Command, std::shared_ptr<node::Copies>> copies;
-  std::map<std::pair<node::Command, std::set<std::string>>, const Subject*> current;
+  std::map<std::pair<node::Command, std::set<std::string>>, const node::ProgramSubject*> current;
   std::map<std::string, std::string> go_programs;  // by package
   Deadline deadline;
   std::optional<std::uint64_t> memory_bytes_max;
@@ -40,18 +39,18 @@ void limit(node::Copies& copies) {
   copies.memory_bytes_max = programs().memory_bytes_max;
 }
 
-const Subject& subject_of(const std::shared_ptr<node::CheckedProgram>& program) {
+const node::ProgramSubject& subject_of(const std::shared_ptr<node::CheckedProgram>& program) {
   try {
-    return programs().subjects.emplace_back(node::CheckedProgram::served(program));
+    return programs().subjects.emplace_back(program);
   } catch (const std::invalid_argument& error) {
     throw ConfigurationError(
         fmt::format("the node program's answer to hello is wrong: {}", error.what()));
   }
 }
 
-const Subject& program_of(const node::Command& command, std::set<std::string> keys) {
+const node::ProgramSubject& program_of(const node::Command& command, std::set<std::string> keys) {
   std::erase_if(keys, [](const std::string& key) { return key.find('.') == std::string::npos; });
-  const Subject*& subject = programs().current[{command, keys}];
+  const node::ProgramSubject*& subject = programs().current[{command, keys}];
   std::shared_ptr<node::Copies>& copies = programs().copies[command];
   if (copies == nullptr) copies = std::make_shared<node::Copies>(command);
   limit(*copies);
@@ -143,7 +142,7 @@ std::chrono::steady_clock::duration unlimited_build_time() {
   return is_limited ? std::chrono::steady_clock::duration() : programs().build_time;
 }
 
-const Subject& typed_program(const std::set<std::string>& keys) {
+const node::ProgramSubject& typed_program(const std::set<std::string>& keys) {
   const NodeOptions& typed = node_options();
   if (typed.command.empty()) return program_of(go_command(typed.go_package), keys);
   return program_of({words_of_command(typed.command), "", typed.timeout}, keys);
@@ -182,12 +181,12 @@ const Subject* program_in(const std::string& path, std::initializer_list<const t
   const node::Command command = is_go ? go_command_in(path, *node) : command_in(path, *node);
   try {
     return &program_of(command, keys);
-  } catch (const kit::ProgramFault& fault) {
+  } catch (const kit::Refusal& fault) {
     reject_node(path, *node, fault.what());
   }
 }
 
-const Subject& recorded_program(const nlohmann::json& document) {
+const node::ProgramSubject& recorded_program(const nlohmann::json& document) {
   return subject_of(node::recorded_program(document));
 }
 

@@ -11,8 +11,8 @@
 
 #include <toml++/toml.h>
 
-#include "checks/subject/subject.h"
 #include "cli/system/streams.h"
+#include "programs/subject/program_subject.h"
 
 namespace scrutineer::cli {
 
@@ -40,8 +40,8 @@ void limit_builds(const Deadline& deadline);
 [[nodiscard]] std::chrono::steady_clock::duration unlimited_build_time();
 
 /// The program of --node or --go; it starts now. `keys`: the settings that the user names. Throws
-/// UsageError, kit::ProgramFault and ConfigurationError.
-[[nodiscard]] const Subject& typed_program(const std::set<std::string>& keys);
+/// UsageError, kit::Refusal and ConfigurationError.
+[[nodiscard]] const node::ProgramSubject& typed_program(const std::set<std::string>& keys);
 [[nodiscard]] bool names_program(const toml::table& table);
 /// The program of the first of these tables that names any protocol, with the settings of them all;
 /// null if that is no program. A typed program takes its place. A table may be null.
@@ -49,7 +49,7 @@ void limit_builds(const Deadline& deadline);
                                         std::initializer_list<const toml::table*> tables,
                                         std::set<std::string> keys = {});
 /// The program as far as a trace file or a result has recorded it. Throws NotATrace.
-[[nodiscard]] const Subject& recorded_program(const nlohmann::json& document);
+[[nodiscard]] const node::ProgramSubject& recorded_program(const nlohmann::json& document);
 
 /// Reports a check whose time has run out before its program was ready, and returns the exit
 /// status. `json`: the file of --json, if any.

@@ -12,6 +12,7 @@
 #include "cli/files/input.h"
 #include "cli/files/node_programs.h"
 #include "cli/system/errors.h"
+#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
 #include "properties/bully/properties.h"
@@ -103,9 +104,10 @@ FoundVariant variant_in_file(const std::string& name) {
 
 std::function<std::shared_ptr<const kit::Protocol>(const kit::Extent&)> rules_of_file(
     const Subject& protocol, const Settings& values) {
-  // What a file describes is served by its handlers.
-  return [rulebook = &static_cast<const served::KitSubject&>(protocol).rulebook(),
-          values](const kit::Extent& extent) { return rulebook->rules_within(extent, values); };
+  SCRUTINEER_REQUIRES(protocol.rulebook() != nullptr);
+  return [rulebook = protocol.rulebook(), values](const kit::Extent& extent) {
+    return rulebook->rules_within(extent, values);
+  };
 }
 
 const Subject* find_protocol(std::string_view name) {

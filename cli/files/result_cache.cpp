@@ -30,7 +30,7 @@ std::string ResultCache::file_of(const std::string& key) const {
 
 std::optional<CheckOutcome> ResultCache::recall(const SuiteRun& run, const ReductionPlan& plan) {
   // Nothing tells us that a node program has changed.
-  if (folder_.empty() || run.protocol->is_program()) return std::nullopt;
+  if (folder_.empty() || run.protocol->may_change_unseen) return std::nullopt;
   const std::string key = record_key(program_, run, plan.in_force);
   const std::string path = file_of(key);
   const auto ignore = [&](std::string_view reason) {
@@ -54,7 +54,7 @@ std::optional<CheckOutcome> ResultCache::recall(const SuiteRun& run, const Reduc
 
 void ResultCache::keep(const SuiteRun& run, const ReductionPlan& plan,
                        const CheckOutcome& outcome) {
-  if (folder_.empty() || run.protocol->is_program()) return;
+  if (folder_.empty() || run.protocol->may_change_unseen) return;
   const std::string key = record_key(program_, run, plan.in_force);
   try {
     std::error_code error;  // write_file says what is wrong

@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/protocols/kit_subject.h"
-#include "checks/protocols/node_checks.h"
 #include "cli/files/input.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
 #include "cli/system/errors.h"
+#include "model/contract.h"
+#include "programs/traces/recording.h"
 #include "traces/json/place.h"
 #include "traces/judge.h"
 #include "traces/text/decoding.h"
@@ -79,43 +79,50 @@ bool is_trace_name(const std::string& target) {
 
 std::string shown_name(const std::string& name) { return name == "-" ? "standard input" : name; }
 
-TraceFile read_trace(const std::string& name, const std::string& property, const Streams& streams) {
+OpenTrace read_trace(const std::string& name, const std::string& property, const Streams& streams) {
   const std::string text = text_of(name, streams);
   try {
     const nlohmann::json document =
         parse_strictly(text.find_first_not_of(" \t\n") == text.npos ? std::string_view() : text);
     const JsonPlace model = JsonPlace(document).member("model");
     const Subject* protocol = nullptr;
-    if (model.is_string()) {
-      protocol = model.string() == program_reference
-                     ? &recorded_program(document)
-                     : find_protocol(place_of_protocol(model.string(), name));
+    node::CheckedProgram* program = nullptr;
+    if (model.is_string() && model.string() == node::program_reference) {
+      const node::ProgramSubject& recorded = recorded_program(document);
+      protocol = &recorded;
+      program = &recorded.program();
+    } else if (model.is_string()) {
+      protocol = find_protocol(place_of_protocol(model.string(), name));
     }
     if (protocol == nullptr) {
       model.reject(fmt::format("'{}', or a protocol file", fmt::join(protocol_names(), "', '")));
     }
     protocol = &protocol->asking(properties_in(document));
     if (!property.empty()) require_known(*protocol, property);
-    return protocol->open(document, property);
+    return {protocol->open(document, property), protocol, program};
   } catch (const NotATrace& error) {
     throw ConfigurationError(fmt::format("{}: {}", shown_name(name), error.what()));
   }
 }
 
-const Subject* live_program(const TraceFile& trace, std::set<std::string> keys) {
+node::Run recorded_run(const OpenTrace& trace) {
+  SCRUTINEER_REQUIRES(trace.node_program != nullptr);
+  return node::run_of(*trace.node_program,
+                      trace.subject->rulebook()->configured(trace.model->settings),
+                      served::kit_path(trace.path));
+}
+
+const node::ProgramSubject* live_program(const OpenTrace& trace, std::set<std::string> keys) {
   const bool is_typed = node_options().is_typed();
-  if (is_typed != protocol_of(trace).is_program()) {
+  if (is_typed != (trace.node_program != nullptr)) {
     throw UsageError(is_typed ? node_options().words()[0] + " goes with the trace of a node program"
                               : "this needs the node program, and a trace never starts one; "
                                 "accepted: --node with its command, or --go with its folder");
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
   if (!is_typed) return nullptr;
-  const auto program_of = [](const auto& subject) -> node::CheckedProgram& {
-    return *static_cast<const served::KitSubject&>(subject).rulebook().described.program;
-  };
-  const Subject& live = typed_program(keys);
-  program_of(live).draw_as(program_of(trace.model->protocol));
+  const node::ProgramSubject& live = typed_program(keys);
+  live.program().draw_as(*trace.node_program);
   return &live;
 }
 
@@ -135,19 +142,19 @@ Settings settings_for(const Subject& program, const TraceFile& trace) {
   return values;
 }
 
-TraceFile read_live_trace(const std::string& name, const std::string& property,
+OpenTrace read_live_trace(const std::string& name, const std::string& property,
                           const Streams& streams, const std::set<std::string>& keys) {
-  TraceFile trace = read_trace(name, property, streams);
-  const Subject* program = live_program(trace, keys);
-  if (program == nullptr) return trace;
-  std::vector<std::string> asked = {asked_as(protocol_of(trace).properties, trace.property)};
+  OpenTrace trace = read_trace(name, property, streams);
+  const node::ProgramSubject* const live = live_program(trace, keys);
+  if (live == nullptr) return trace;
+  std::vector<std::string> asked = {asked_as(trace.subject->properties, trace.property)};
   if (trace.sequel) asked.push_back(trace.sequel->question);
-  program = &program->asking(asked);
-  const Settings values = settings_for(*program, trace);
-  const auto& rulebook = static_cast<const served::KitSubject&>(*program).rulebook();
+  trace.subject = &live->asking(asked);
+  trace.node_program = &live->program();
+  const Settings values = settings_for(*trace.subject, trace);
   try {
-    node::with_all_words(rulebook, values, [&] {
-      const auto model = program->model(values, trace.property);
+    live->program().with_all_words(values, {}, [&] {
+      const auto model = trace.subject->model(values, trace.property);
       trace.path = replayed(*model, no_property, actions_of(trace.path));
       trace.model = model;
     });

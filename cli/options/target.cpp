@@ -119,7 +119,7 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
 
 Check check_from_trace(const std::string& trace, const std::string& at,
                        const TypedSettings& settings, const Streams& streams) {
-  const TraceFile from = read_live_trace(trace, "", streams, keys_of(settings));
+  const OpenTrace from = read_live_trace(trace, "", streams, keys_of(settings));
   const std::size_t step = parse_step("--at", at, shown_name(trace), from.length());
   if (replay(from, false).fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
   StartPoint start{fmt::format("step {} of {}", step, trace), actions_of(from.path)};
@@ -127,7 +127,7 @@ Check check_from_trace(const std::string& trace, const std::string& at,
 
   Check check;
   check.variant = from.variant;
-  check.protocol = &protocol_of(from).starting(start);
+  check.protocol = &from.subject->starting(start);
   check.settings = moved_to(check.protocol->settings, from.model->settings);
   try {
     for (const auto& [key, value] : settings) assign_text(check.settings, key, value);

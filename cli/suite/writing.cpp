@@ -7,11 +7,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "checks/protocols/kit_subject.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
-#include "programs/checked_program.h"
+#include "programs/wire/wire.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -48,11 +47,11 @@ std::string seen_from(const fs::path& folder, const fs::path& file) {
 }
 
 // A suite runs a program in its own folder. So each word that names a file has to do so from there.
-std::vector<std::string> words_from(const fs::path& folder, const node::Command& command) {
+std::vector<std::string> words_from(const fs::path& folder, const Subject::Origin& command) {
   std::vector<std::string> words = command.words;
   for (std::string& word : words) {
     const bool is_first = &word == words.data();
-    const fs::path file = fs::path(command.folder) / word;
+    const fs::path file = fs::path(command.working_folder) / word;
     std::error_code error;  // what cannot be looked at is no file
     if (word.empty() || word.starts_with('/') || !fs::exists(file, error)) continue;
     if (is_first && word.find('/') == std::string::npos) continue;  // it is on the PATH
@@ -62,16 +61,15 @@ std::vector<std::string> words_from(const fs::path& folder, const node::Command&
   return words;
 }
 
-std::string subject_line(const Subject& subject, const fs::path& folder) {
-  const auto& program =
-      static_cast<const served::KitSubject&>(subject).rulebook().described.program;
-  if (program != nullptr && !program->command().go_package.empty()) {
-    return "go = " +
-           toml_text(place_of(program->command().go_package).lexically_relative(folder).string());
+std::string origin_text(const Subject::Origin& origin, const fs::path& folder) {
+  const std::string& first = origin.words.front();
+  switch (origin.form) {
+    case Subject::Origin::Form::folder:
+      return toml_text(place_of(first).lexically_relative(folder).string());
+    case Subject::Origin::Form::command: return toml_list(words_from(folder, origin));
+    case Subject::Origin::Form::name: break;
   }
-  if (program != nullptr) return "node = " + toml_list(words_from(folder, program->command()));
-  const std::string name(subject.reference);
-  return "protocol = " + toml_text(is_protocol_file(name) ? seen_from(folder, name) : name);
+  return toml_text(is_protocol_file(first) ? seen_from(folder, first) : first);
 }
 
 std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
@@ -104,9 +102,10 @@ std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
                        std::vector<std::string> properties, const std::string& path) {
   const Check& check = proofs.front().proof->check;
   const fs::path folder = path == "-" ? place_of(".") : place_of(fs::absolute(path).parent_path());
-  std::string text = fmt::format("title = {}\n\n[defaults]\n{}\n",
-                                 toml_text("the proved bounds of " + check.variant),
-                                 subject_line(*check.protocol, folder));
+  const Subject::Origin origin = check.protocol->origin();
+  std::string text = fmt::format("title = {}\n\n[defaults]\n{} = {}\n",
+                                 toml_text("the proved bounds of " + check.variant), origin.key,
+                                 origin_text(origin, folder));
   properties = properties.empty() ? check.properties_in_file
                                   : with_questions(std::move(properties), check.questions);
   if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));

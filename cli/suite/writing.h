@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/sweep/report.h"
+#include "checks/sweep/proved_runs.h"
 
 namespace scrutineer::cli {
 

@@ -74,9 +74,10 @@ ActionKinds::ActionKinds(const Protocol& protocol)
       is_no_help.push_back(taken != Detour::none);
     }
   };
-  add_ways(std::string(protocol.torn_name()), protocol.crash_points(), Detour::none);
+  add_ways(std::string(protocol.torn_name()), protocol.abilities().crash_points, Detour::none);
   for (const Detour one : detours) {
-    add_ways(fmt::format("{}Receive", detour_texts[one].action), protocol.choices(one), one);
+    add_ways(fmt::format("{}Receive", detour_texts[one].action), protocol.abilities().detours[one],
+             one);
   }
 }
 

@@ -22,26 +22,12 @@ Setting optional(Setting setting) {
   return setting;
 }
 
-const std::vector<std::pair<std::string_view, Setting>>& event_settings() {
-  const auto row = [](std::string_view key, std::string_view sentence) {
-    return optional(integer_setting(key, 0, 7, 0, sentence));
-  };
-  static const std::vector<std::pair<std::string_view, Setting>> all = {
-      {signal_budget, row("max_signals", "signals in a run that the code listens for, at most")},
-      {detour_texts[Detour::failed_write].budget,
-       row("max_write_failures", "writes to a disk that fail in a run, at most")},
-      {detour_texts[Detour::failed_dial].budget,
-       row("max_dial_failures", "dials that fail in a run, at most")},
-      {detour_texts[Detour::delay].budget,
-       row("max_delays", "steps in a run in which a node's threads go another way, at most")}};
-  return all;
+const EventBound* event_bound_of(std::string_view budget) {
+  const auto found = std::ranges::find(event_bounds, budget, &EventBound::budget);
+  return found == event_bounds.end() ? nullptr : *found;
 }
 
-bool is_own_budget(std::string_view name) {
-  const auto is_it = [&](const auto& one) { return one.first == name; };
-  return name == failure_budget || name == tick_budget ||
-         std::ranges::any_of(event_settings(), is_it);
-}
+bool is_own_budget(std::string_view name) { return !own_budget_key(name).empty(); }
 
 int value_or_0(const Settings& settings, std::string_view key) {
   return find_setting(settings.table(), key) == nullptr ? 0 : settings[key];
@@ -55,8 +41,12 @@ Setting max_queue_setting() {
 Setting budget_setting(std::string_view key) {
   return bound_setting(key, "how often this input happens in a run, at all nodes together");
 }
+std::string_view own_budget_key(std::string_view name) {
+  if (const EventBound* const bound = event_bound_of(name)) return bound->key;
+  return name == failure_budget ? "max_failures" : name == tick_budget ? "max_ticks" : "";
+}
 std::string budget_key(std::string_view name) {
-  return is_own_budget(name) ? fmt::format("max_{}", name.substr(1, name.size() - 2))
+  return is_own_budget(name) ? std::string(own_budget_key(name))
                              : fmt::format("{}{}", budget_prefix, name);
 }
 std::string budget_text(const std::string& name) {
@@ -65,13 +55,14 @@ std::string budget_text(const std::string& name) {
   std::ranges::replace(text, '_', ' ');
   return text;
 }
-const Setting& event_setting(std::string_view budget) {
-  const auto is_it = [&](const auto& one) { return one.first == budget; };
-  return std::ranges::find_if(event_settings(), is_it)->second;
+Setting event_setting(const EventBound& bound) {
+  Setting row = optional(integer_setting(bound.key, 0, 7, 0, bound.sentence));
+  row.is_off_at_0 = true;
+  return row;
 }
-bool is_event_setting(const Setting& row) {
-  const auto is_it = [&](const auto& one) { return one.second.key == row.key; };
-  return row.is_optional && std::ranges::any_of(event_settings(), is_it);
+const Setting* event_row(SettingTable table, const EventBound& bound) {
+  const Setting* const row = find_setting(table, bound.key);
+  return row != nullptr && row->is_off_at_0 ? row : nullptr;
 }
 bool Bounds::has_budget(std::string_view name) const {
   return std::ranges::any_of(max_inputs, [&](const auto& one) { return one.first == name; });
@@ -168,9 +159,9 @@ Bounds bounds_of(const Settings& settings) {
       if (row.says_any && row.key == budget_key(name)) add_budget(row, name);
     }
   }
-  for (const auto& [name, usual] : event_settings()) {
-    const Setting* const row = find_setting(settings.table(), usual.key);
-    if (row != nullptr && is_event_setting(*row) && settings.get(*row) > 0) add_budget(*row, name);
+  for (const EventBound* one : event_bounds) {
+    const Setting* const row = event_row(settings.table(), *one);
+    if (row != nullptr && settings.get(*row) > 0) add_budget(*row, one->budget);
   }
   const Setting* const failing = find_setting(settings.table(), failing_links_setting().key);
   return with_failing_links(bounds, failing == nullptr ? no_bound : settings.get(*failing));

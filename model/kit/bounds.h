@@ -81,12 +81,58 @@ using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 [[nodiscard]] Setting budget_setting(std::string_view key);
 /// The key of a budget's setting: "max_inputs.timeout", or "max_delays".
 [[nodiscard]] std::string budget_key(std::string_view name);
+/// The same, if the budget is not that of an input; else "".
+[[nodiscard]] std::string_view own_budget_key(std::string_view name);
 /// What a budget counts: "inputs timeout", or "delays".
 [[nodiscard]] std::string budget_text(const std::string& name);
-/// The row of the budget of signals, or of a detour. Such a budget is 0 unless it is set.
-[[nodiscard]] const Setting& event_setting(std::string_view budget);
-/// Whether it is such a row. A protocol may have a setting of its own with the same key.
-[[nodiscard]] bool is_event_setting(const Setting& row);
+
+/// A bound on signals, or on a detour. It is 0 unless it is set.
+struct EventBound {
+  std::string_view budget;  // among the budgets of inputs
+  std::string_view key;
+  std::string_view sentence;
+  std::string_view need;        // in a list of what a run needs
+  std::string_view left_out;    // what a bound of 0 leaves out
+  std::string_view unseen;      // why a higher bound has tested nothing
+  std::string_view alias = {};  // see Setting::alias
+};
+inline constexpr EventBound preemption_bound = {
+    .budget = detour_texts[Detour::delay].budget,
+    .key = "max_delays",
+    .sentence = "steps in a run in which a node's threads go another way, at most",
+    .need = "a race inside a node",
+    .left_out = "the races inside a node",
+    .unseen = "no step has had choices"};
+inline constexpr EventBound signal_bound = {
+    .budget = signal_budget,
+    .key = "max_signals",
+    .sentence = "signals in a run that the code listens for, at most",
+    .need = "a signal",
+    .left_out = "the signals that the code listens for",
+    .unseen = "no node has listened for a signal"};
+inline constexpr EventBound failed_write_bound = {
+    .budget = detour_texts[Detour::failed_write].budget,
+    .key = "max_write_failures",
+    .sentence = "writes to a disk that fail in a run, at most",
+    .need = "a failed write",
+    .left_out = "that a write to the disk may fail",
+    .unseen = "no node has written to its disk"};
+inline constexpr EventBound failed_dial_bound = {.budget = detour_texts[Detour::failed_dial].budget,
+                                                 .key = "max_dial_failures",
+                                                 .sentence = "dials that fail in a run, at most",
+                                                 .need = "a failed dial",
+                                                 .left_out = "that a dial may fail",
+                                                 .unseen = "no node has dialled"};
+inline constexpr ByDetour<const EventBound*> detour_bounds = {
+    {&preemption_bound, &failed_write_bound, &failed_dial_bound}};
+/// In the order of their budgets in a state.
+inline constexpr std::array event_bounds = {&signal_bound, &failed_write_bound, &failed_dial_bound,
+                                            &preemption_bound};
+
+[[nodiscard]] Setting event_setting(const EventBound& bound);
+/// The row of this bound; null if the table has none. A protocol may have a setting of its own with
+/// the same key.
+[[nodiscard]] const Setting* event_row(SettingTable table, const EventBound& bound);
 
 /// Three rows for questions about progress: `terms`, `max_lag` and `max_losses`.
 [[nodiscard]] Setting terms_setting();

@@ -15,7 +15,7 @@ void add_coming_turns(const Machine& machine, const World& world, std::vector<Co
   }
 }
 
-void prepare_turns(const Protocol& rules, std::vector<ComingTurn> turns, Share share,
+void prepare_turns(const CostlyTurns& rules, std::vector<ComingTurn> turns, Share share,
                    FunctionRef<void()> poll) {
   constexpr std::size_t slices_min = 16;  // so that all threads have work to the end
   constexpr std::size_t slice_min = 24;

@@ -1,7 +1,7 @@
 // Turns that a search announces before it asks for them.
 //
-// A node program answers many calls in one local state much faster than the same calls one by one
-// (`programs/rows/program.h`). Searches meet them in another order, so they collect them first.
+// Rules with CostlyTurns answer many calls in one local state much faster than the same calls one
+// by one. Searches meet them in another order, so they collect them first.
 #pragma once
 
 #include <cstddef>
@@ -18,8 +18,8 @@ using Share = FunctionRef<void(std::size_t, FunctionRef<void(std::size_t)>)>;
 /// Appends the turns that the steps out of this state will ask for.
 void add_coming_turns(const Machine& machine, const World& world, std::vector<ComingTurn>& turns);
 
-/// Sorts the turns by local state, and shares them out to Protocol::prepare.
-void prepare_turns(const Protocol& rules, std::vector<ComingTurn> turns, Share share,
+/// Sorts the turns by local state, and shares them out to CostlyTurns::prepare.
+void prepare_turns(const CostlyTurns& rules, std::vector<ComingTurn> turns, Share share,
                    FunctionRef<void()> poll);
 
 }  // namespace scrutineer::kit

@@ -78,8 +78,8 @@ class RuleFault : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// A node program that cannot be checked, whether or not a run reaches what has shown it.
-class ProgramFault : public std::runtime_error {
+/// Rules that cannot be checked at all, whether or not a run reaches what has shown it.
+class Refusal : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };

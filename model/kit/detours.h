@@ -16,7 +16,6 @@ inline constexpr std::array detours = {Detour::delay, Detour::failed_write, Deto
 struct DetourText {
   std::string_view budget;  // among the budgets of inputs; no input has such a name
   std::string_view action;  // what the names of its actions begin with
-  std::string_view need;    // in a list of what a run needs
 };
 
 /// One value for each kind of detour.
@@ -31,9 +30,8 @@ struct ByDetour {
   bool operator==(const ByDetour&) const = default;
 };
 
-inline constexpr ByDetour<DetourText> detour_texts = {
-    {{{"(delays)", "DelayIn", "a delay"},
-      {"(write_failures)", "WriteFailsIn", "a failed write"},
-      {"(dial_failures)", "DialFailsIn", "a failed dial"}}}};
+inline constexpr ByDetour<DetourText> detour_texts = {{{{"(delays)", "DelayIn"},
+                                                        {"(write_failures)", "WriteFailsIn"},
+                                                        {"(dial_failures)", "DialFailsIn"}}}};
 
 }  // namespace scrutineer::kit

@@ -82,7 +82,7 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
       bounds_(bounds),
       start_(std::move(start)),
       kinds_(*protocol_),
-      glances_(protocol_->glances()),
+      glances_(protocol_->abilities().glances),
       budgets_(kinds_.count),
       cuts_(cuts_in(bounds, kinds_)) {
   for (unsigned input = 0; input < protocol_->inputs().size(); ++input) {
@@ -349,7 +349,7 @@ Machine::Events Machine::events_of(const World& world, const Action& action) con
   };
   const InputText* const common = common_input(action);
   if (common == nullptr) {
-    if (glances_) event.amount = protocol_->glance(world, actor_of(action));
+    if (glances_ != nullptr) event.amount = glances_->glance(world, actor_of(action));
     add(actor_of(action));
     return events;
   }

@@ -158,7 +158,7 @@ class Machine {
   Bounds bounds_;
   std::optional<World> start_;
   ActionKinds kinds_;
-  bool glances_;
+  const Glances* glances_;        // may be null
   std::vector<Budgets> budgets_;  // by kind
   std::vector<Action> shared_;    // of inputs from the first on that is not a node's alone
   std::vector<Action> cuts_;      // changes of links

@@ -5,10 +5,9 @@
 // class of an author's types; another description language would be another implementation.
 //
 // What is not here is not the protocol's: the network, partitions, who is down, and how often any
-// of that may happen (`bounds.h`).
+// of that may happen (`bounds.h`). What only some protocols can do is in `abilities.h`.
 #pragma once
 
-#include <compare>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -18,83 +17,13 @@
 #include <string_view>
 #include <vector>
 
-#include <boost/container/small_vector.hpp>
-
-#include "model/function_ref.h"
-#include "model/kit/detours.h"
+#include "model/kit/abilities.h"
+#include "model/kit/event.h"
 #include "model/kit/fields.h"
 #include "model/kit/turn.h"
 #include "model/servers.h"
 
 namespace scrutineer::kit {
-
-struct Cluster;
-
-/// What happens to a node.
-struct Event {
-  enum class Kind : std::uint8_t {
-    input,     // `number` of inputs(): something that it does by itself
-    delivery,  // of `message`
-    crash,
-    restart,
-    order,  // `number` of orders(): something that is done to it from outside
-    torn,   // a delivery of `message` that goes the way `number`: see Protocol::other_ways
-  };
-  Kind kind = Kind::input;
-  unsigned number = 0;
-  Value message = 0;
-  // Where others take part (see InputText and Protocol::service_of):
-  Value service = 0;          // the state of the service
-  ServerId peer = no_server;  // whom the input is about
-  int amount = 0;             // or which number; or see Protocol::glance
-  Chosen chosen = {};
-  bool hears = false;  // of deliveries, see Protocol::listens
-  auto operator<=>(const Event&) const = default;
-};
-
-/// What an event does to a node.
-struct Outcome {
-  bool is_possible = true;    // if not, nothing else is set
-  Value node = 0;             // the node after it
-  std::uint32_t records = 0;  // what became history: bits of records()
-  Value service = 0;          // the service after it
-  boost::container::small_vector<Value, servers_max> sent;
-  boost::container::small_vector<Value, Entries::usual_room> marks;  // see Protocol::mark_fields
-  // GCC 12 warns of a read past the end when it moves a struct that ends with a small_vector.
-  bool is_wanted = true;  // see TurnBase::wants
-  bool operator==(const Outcome&) const = default;
-};
-
-/// A turn that somebody is about to ask for (`coming_turns.h`).
-struct ComingTurn {
-  enum class Guess : std::uint8_t { none, idle, changing };  // what it will do to the node
-  ServerId me = no_server;
-  Value node = 0;
-  Event event;
-  Guess guess = Guess::none;
-  auto operator<=>(const ComingTurn&) const = default;
-};
-
-/// How much the code of a node program has been asked so far.
-struct CallCounts {
-  std::uint64_t calls = 0;         // pairs of a local state and a request
-  std::uint64_t local_states = 0;  // that are up
-};
-
-/// A way in which a bound takes behaviours away.
-struct Cut {
-  enum class Kind : std::uint8_t {
-    input,     // the bound withholds one
-    delivery,  // likewise
-    drop,      // a message finds its queue full
-    burst,     // a step sends more messages over one link than its queue can ever hold
-    adapter,   // the adapter of a node program says so
-    start,     // likewise, at a first start, which every run has
-  };
-  std::string bound;  // the key of its setting, or the adapter's text
-  Kind kind = Kind::input;
-  auto operator<=>(const Cut&) const = default;
-};
 
 struct Envelope {
   unsigned type = 0;  // of types()
@@ -151,16 +80,22 @@ class Protocol {
   Protocol& operator=(const Protocol&) = delete;
   virtual ~Protocol() = default;
 
+  [[nodiscard]] const Abilities& abilities() const { return abilities_; }
+  [[nodiscard]] bool has_opaque_values() const { return abilities_.opaque_values != nullptr; }
+  [[nodiscard]] bool has_opaque_service() const {
+    return has_opaque_values() && !services().empty();
+  }
+  [[nodiscard]] bool has_costly_turns() const { return abilities_.costly_turns != nullptr; }
+
   /// How many turns may be taken to find what a node can do (`tables.h`): some ten seconds' worth.
   /// Beyond the usual number, the tables of one node take more than some hundred megabytes.
   [[nodiscard]] virtual std::size_t turns_max() const { return std::size_t{1} << 24U; }
   /// Counts the different ways in which a handler has run away. Each costs as much as a table.
   [[nodiscard]] virtual std::size_t runaways() const { return 0; }
   /// The memory that the rules have taken for what they remember; it counts towards the limit.
-  [[nodiscard]] virtual std::uint64_t bytes() const { return 0; }
-  /// The cuts in all turns so far, whether or not a run reaches them; nothing if nobody knows. They
-  /// say nothing of budgets and of queues that fill up, which are not the rules' to know.
-  [[nodiscard]] virtual std::optional<std::set<Cut>> known_cuts() const { return std::nullopt; }
+  [[nodiscard]] std::uint64_t bytes() const {
+    return abilities_.costly_turns == nullptr ? 0 : abilities_.costly_turns->remembered_bytes();
+  }
 
   [[nodiscard]] virtual const Extent& extent() const = 0;
   [[nodiscard]] int servers() const { return extent().servers; }
@@ -173,15 +108,17 @@ class Protocol {
   /// The service that messages of a type go to; -1 for those to nodes, which come first. What goes
   /// to a service is from its node to itself. It arrives at most once, whatever the network: no
   /// link that fails carries it, and no crash takes it. The delivery is an event of its sender.
-  [[nodiscard]] virtual int service_of(unsigned type) const = 0;
+  [[nodiscard]] virtual int service_of(unsigned /*type*/) const { return -1; }
   /// How many things may be done to a node from outside.
-  [[nodiscard]] virtual unsigned orders() const = 0;
+  [[nodiscard]] virtual unsigned orders() const { return 0; }
   /// How many things may become history, for each node.
   [[nodiscard]] virtual unsigned records() const = 0;
   /// What they say of a node: "elected", and of the k-th one "elected in term 1".
   [[nodiscard]] virtual std::string_view record_name() const = 0;
   [[nodiscard]] virtual std::string record_text(unsigned k) const = 0;
-  [[nodiscard]] virtual int term_of_record(unsigned k) const { return static_cast<int>(k) + 1; }
+  [[nodiscard]] int term_of_record(unsigned k) const {
+    return abilities_.records_term_0 && k + 1 == records() ? 0 : static_cast<int>(k) + 1;
+  }
   /// What may become history of all nodes together, at most 8: "alerted".
   [[nodiscard]] virtual std::span<const std::string_view> sights() const = 0;
   /// Those that are seen where the nodes give these signals (0 for those that are down), as bits.
@@ -217,11 +154,11 @@ class Protocol {
   /// 255. Where timeouts need a suspicion, an input that waits for silence is possible only while
   /// no signal that the node heeds reaches it.
   [[nodiscard]] virtual int signal(ServerId me, Value node) const = 0;
-  [[nodiscard]] virtual Heed heeds(ServerId me, Value node) const = 0;
+  [[nodiscard]] virtual Heed heeds(ServerId /*me*/, Value /*node*/) const { return {}; }
   /// Who gives such a signal: "a coordinator".
-  [[nodiscard]] virtual std::string_view signaller() const = 0;
+  [[nodiscard]] virtual std::string_view signaller() const { return {}; }
   /// Whether it matters to a delivery of this type that its receiver hears such a signal.
-  [[nodiscard]] virtual bool listens(unsigned type) const = 0;
+  [[nodiscard]] virtual bool listens(unsigned /*type*/) const { return false; }
   [[nodiscard]] bool listens_to_any() const {
     unsigned type = 0;
     while (type < types().size() && !listens(type)) ++type;
@@ -229,7 +166,7 @@ class Protocol {
   }
   /// With how many live nodes, itself included, a node has to be linked both ways. Where timeouts
   /// need a suspicion, an input that waits for isolation is possible only with fewer.
-  [[nodiscard]] virtual int company(Value node) const = 0;
+  [[nodiscard]] virtual int company(Value /*node*/) const { return 0; }
 
   /// Whether the nodes of `company`, among them `me`, are enough to elect `me`: a majority of all,
   /// unless the protocol `has_own_quorums`. `nodes`: by server.
@@ -255,44 +192,17 @@ class Protocol {
   /// Whether a delivery of this type may go other ways; and what a crash in its middle is called.
   [[nodiscard]] virtual bool tears(unsigned type) const = 0;
   [[nodiscard]] virtual std::string_view torn_name() const = 0;
-  /// At how many places of such a delivery a crash may come.
-  [[nodiscard]] virtual std::size_t crash_points() const { return 1; }
-  /// How many detours of this kind it may take.
-  [[nodiscard]] virtual std::size_t choices(Detour /*detour*/) const { return 0; }
   /// The crash points come first, and then the detours in the order of their kinds.
   [[nodiscard]] std::size_t other_ways() const {
-    std::size_t count = crash_points();
-    for (const Detour one : detours) count += choices(one);
+    std::size_t count = abilities_.crash_points;
+    for (const Detour one : detours) count += abilities_.detours[one];
     return count;
   }
   /// Whether messages of this type are ever sent under these settings, as far as the protocol says.
-  [[nodiscard]] virtual bool is_used(unsigned type) const = 0;
+  [[nodiscard]] virtual bool is_used(unsigned /*type*/) const { return true; }
 
-  /// Whether a node's turn depends on the whole cluster. Such a protocol can have no tables.
-  [[nodiscard]] virtual bool glances() const { return false; }
-  /// What it depends on, from 0 to 255. The turn finds that in Event::amount.
-  [[nodiscard]] virtual int glance(const Cluster& /*cluster*/, ServerId /*me*/) const { return 0; }
-
-  /// Whether values have more in them than their members say, as those of a node program do. Then
-  /// only turns can make a value, or tell what a renaming does to it (`model/packed/images.h`).
-  [[nodiscard]] virtual bool is_opaque() const { return false; }
-  [[nodiscard]] bool has_opaque_service() const { return is_opaque() && !services().empty(); }
-  /// Of an opaque protocol: whether all that properties see of `image` is `value` under the new
-  /// names, where both have these members; and the messages that its turns have sent so far.
-  [[nodiscard]] virtual bool shows_renamed(std::span<const FieldPlace> /*fields*/, Value /*value*/,
-                                           Value /*image*/,
-                                           std::span<const std::uint8_t> /*to*/) const {
-    return false;
-  }
-  [[nodiscard]] virtual std::set<Value> sent_messages() const { return {}; }
-  /// What texts say of a message's body, which is a datum, beside its type and term.
-  [[nodiscard]] virtual std::string body_text(std::uint64_t body) const {
-    return datum_of(body).as_body;
-  }
-  /// Makes these turns quick, if many together cost less than each alone. It changes no outcome.
-  /// `poll` is called every few hundredths of a second, and may throw.
-  virtual void prepare(std::span<const ComingTurn> /*turns*/, FunctionRef<void()> /*poll*/) const {}
-  [[nodiscard]] virtual CallCounts call_counts() const { return {}; }
+ protected:
+  Abilities abilities_;  // only a constructor sets them
 };
 
 }  // namespace scrutineer::kit

@@ -79,7 +79,9 @@ std::string parameters(const Protocol& protocol, Value message) {
     }
     if (field.is_quiet && number == field.made) continue;
     if (field.kind == FieldKind::datum) {
-      if (const std::string body = protocol.body_text(number); !body.empty()) text += " " + body;
+      const OpaqueValues* const opaque = protocol.abilities().opaque_values;
+      const std::string body = opaque == nullptr ? "" : opaque->body_text(number);
+      if (!body.empty()) text += " " + body;
     } else if (field.name == "from") {
       text += " " + way_of(protocol, message);
     } else if (field.kind == FieldKind::term) {
@@ -179,7 +181,8 @@ std::string describe(const Machine& machine, const Action& action) {
   if (kinds.is_delivery(action.kind)) {
     const Protocol& protocol = machine.protocol();
     std::string text = parameters(protocol, action.message);
-    if (action.kind >= kinds.torn && (protocol.is_opaque() || tears_several_types(protocol))) {
+    if (action.kind >= kinds.torn &&
+        (protocol.has_opaque_values() || tears_several_types(protocol))) {
       text +=
           fmt::format("{}{}", type_mark, protocol.types()[protocol.envelope(action.message).type]);
     }

@@ -14,7 +14,7 @@ namespace scrutineer::kit {
 
 /// "Timeout(n1)", "ReceiveAnswer(n2>n1)", "Partition({n1} {n2 n3})".
 [[nodiscard]] std::string describe(const Machine& machine, const Action& action);
-/// Where a crash can tear deliveries of several types, or a node program's, the type comes last:
+/// Where a crash can tear deliveries of several types, or of opaque messages, the type comes last:
 /// "CrashInReceive(t1 n1>n2, type Vote)". Stored traces, fingerprints and users may leave it out.
 [[nodiscard]] std::string without_type(std::string action);
 [[nodiscard]] bool is_same_action(const std::string& one, const std::string& other);

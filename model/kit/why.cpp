@@ -265,11 +265,9 @@ ActionConditions conditions_of(const Machine& machine, const World& world, const
     }
     for (const std::size_t k : machine.budgets_of(action.kind)) {
       const auto& [name, most] = machine.bounds().max_inputs[k];
-      std::string_view key = "max_inputs";  // a condition keeps only a view of it
-      for (const std::string_view own : {"max_delays", "max_failures", "max_ticks", "max_signals",
-                                         "max_write_failures", "max_dial_failures"}) {
-        if (own == budget_key(name)) key = own;
-      }
+      // A condition keeps only a view of its key.
+      const std::string_view key =
+          own_budget_key(name).empty() ? "max_inputs" : own_budget_key(name);
       all.enabling.push_back(
           below(fmt::format("{} so far ({}) are", budget_text(name), world.spent[k]),
                 world.spent[k], key, most));

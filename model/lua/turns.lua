@@ -390,7 +390,7 @@ local function unknown_name(name)
     fail("%s is not a node; there are %d", name, host.servers)
   end
   local accepted = {}
-  for one in pairs(env) do accepted[#accepted + 1] = one ~= "_of_program" and one or nil end
+  for one in pairs(env) do accepted[#accepted + 1] = one ~= "_of_kind" and one or nil end
   for one in pairs(own) do accepted[#accepted + 1] = one end
   table.sort(accepted)
   fail_unknown("name", name, accepted)

@@ -335,7 +335,7 @@ local function parse(text, from)
   parsed[whole] = parsed[whole] or all
   return parsed[whole], at + 1
 end
-function env._of_program(kind)  -- a number of any size, or a datum
+function env._of_kind(kind)  -- a number of any size, or a datum
   run.has_data = true
   return new_type(kind, function(n) return kind == 6 and n or (parse(host.json_of(n), 1)) end)
 end

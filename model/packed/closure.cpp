@@ -289,7 +289,7 @@ class Tables::Survey {
 
   [[nodiscard]] bool is_crash(const Event& event) const {
     return event.kind == Event::Kind::crash ||
-           (event.kind == Event::Kind::torn && event.number < protocol_.crash_points());
+           (event.kind == Event::Kind::torn && event.number < protocol_.abilities().crash_points);
   }
 
   void ask(Group& group, std::size_t stride, std::size_t offset) {
@@ -335,16 +335,16 @@ class Tables::Survey {
         const ComingTurn one = turn_of(call);
         call.has_failed =
             fails([&] { outcomes_[k] = protocol_.turn(one.me, one.node, one.event); });
-        if (call.has_failed || protocol_.is_opaque()) require_few_runaways(protocol_);
+        if (call.has_failed || protocol_.has_costly_turns()) require_few_runaways(protocol_);
       }
     };
     outcomes_.resize(std::max(outcomes_.size(), calls_.size()));
     const std::size_t pieces = (calls_.size() + piece - 1) / piece;
     TableWork* const work = TableWork::current();
-    if (work != nullptr && protocol_.is_opaque()) {
+    if (work != nullptr && protocol_.has_costly_turns()) {
       std::vector<ComingTurn> turns;
       for (const Call& call : calls_) turns.push_back(turn_of(call));
-      work->prepare(protocol_, std::move(turns));
+      work->prepare(*protocol_.abilities().costly_turns, std::move(turns));
     }
     if (work != nullptr) {
       const bool are_many = calls_.size() >= protocol_.turns_max() / batch_size;
@@ -568,7 +568,8 @@ class Tables::Survey {
 
 Tables::Tables(Machine machine, const TableBudget& budget, const Known* known)
     : machine_(std::move(machine)), cut_code_(bounds()), is_learned_(known != nullptr) {
-  if (protocol().glances()) throw TablesTooLarge("a step depends on all nodes");
+  if (protocol().abilities().glances != nullptr)
+    throw TablesTooLarge("a step depends on all nodes");
   Survey survey(*this, budget);
   if (known != nullptr) {
     survey.cover(*known);

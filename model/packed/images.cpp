@@ -25,8 +25,11 @@ void require_few_rows(const Known& known, std::size_t rows_max) {
 }
 
 Images::Images(const Machine& machine, const Known& known, const NewNames& to)
-    : machine_(machine), rules_(machine.protocol()), to_(to) {
-  if (!rules_.is_opaque()) return;
+    : machine_(machine),
+      rules_(machine.protocol()),
+      opaque_(rules_.abilities().opaque_values),
+      to_(to) {
+  if (opaque_ == nullptr) return;
   // What the nodes have shown together names them, and nobody renames that.
   are_found_ = (rules_.sights().empty() || std::ranges::is_sorted(to)) && follow(known) &&
                is_one_to_one(service_, known.services[0].size()) &&
@@ -38,17 +41,17 @@ Images::Images(const Machine& machine, const Known& known, const NewNames& to)
 }
 
 Value Images::of_node(ServerId i, Value node) const {
-  return rules_.is_opaque() ? locals_[at(i)].at(node) : renamed(rules_.node_fields(), node, to_);
+  return opaque_ != nullptr ? locals_[at(i)].at(node) : renamed(rules_.node_fields(), node, to_);
 }
 Value Images::of_service(std::size_t k, Value state) const {
-  return rules_.is_opaque() ? service_.at(state) : renamed(rules_.services()[k].fields, state, to_);
+  return opaque_ != nullptr ? service_.at(state) : renamed(rules_.services()[k].fields, state, to_);
 }
 Value Images::of_message(Value message) const {
-  return rules_.is_opaque() ? messages_.at(message)
+  return opaque_ != nullptr ? messages_.at(message)
                             : renamed(rules_.message_fields(), message, to_);
 }
 Value Images::of_mark(Value mark) const {
-  return rules_.is_opaque() ? marks_.at(mark) : renamed(rules_.mark_fields(), mark, to_);
+  return opaque_ != nullptr ? marks_.at(mark) : renamed(rules_.mark_fields(), mark, to_);
 }
 
 bool Images::add_to(Known& known) const {
@@ -96,12 +99,12 @@ bool Images::follow(const Known& known) {
       }
       require_few_runaways(rules_);
     };
-    if (work != nullptr) {
+    if (work != nullptr && rules_.has_costly_turns()) {
       std::vector<ComingTurn> coming;
       for (const Turn& one : turns) coming.push_back({i, one.before, one.event});
-      work->prepare(rules_, std::move(coming));
-      work->share(turns.size(), turns.size() > 16, take);
+      work->prepare(*rules_.abilities().costly_turns, std::move(coming));
     }
+    if (work != nullptr) work->share(turns.size(), turns.size() > 16, take);
     for (std::size_t k = 0; work == nullptr && k < turns.size(); ++k) take(k);
     for (Turn& one : turns) {
       if (!brings_any(known, one)) continue;
@@ -151,7 +154,7 @@ bool Images::pair_up_service(const Known& known, Value here, Value there) {
       if (takes_part && machine_.service_in({i, event}) >= 0) events_[at(i)].push_back(event);
     }
   }
-  return rules_.shows_renamed(rules_.services()[0].fields, here, there, to_);
+  return opaque_->shows_renamed(rules_.services()[0].fields, here, there, to_);
 }
 
 bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcome there) {
@@ -159,7 +162,7 @@ bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcom
     return false;
   if (known.locals[at(i)].contains(here.node) &&
       locals_[at(i)].emplace(here.node, there.node).second) {
-    if (!rules_.shows_renamed(rules_.node_fields(), here.node, there.node, to_)) return false;
+    if (!opaque_->shows_renamed(rules_.node_fields(), here.node, there.node, to_)) return false;
     met_[at(i)].emplace_back(here.node, 0);
   }
   for (const Value message : here.sent) {
@@ -180,6 +183,12 @@ bool Images::pair_up(const Known& known, ServerId i, const Outcome& here, Outcom
     if (known.marks.contains(here.marks[k])) marks_.emplace(here.marks[k], there.marks[k]);
   }
   return true;
+}
+
+bool looks_renamed(const Protocol& rules, Value node, Value image, const NewNames& to) {
+  const OpaqueValues* const opaque = rules.abilities().opaque_values;
+  return opaque == nullptr ? image == renamed(rules.node_fields(), node, to)
+                           : opaque->shows_renamed(rules.node_fields(), node, image, to);
 }
 
 }  // namespace scrutineer::kit

@@ -1,10 +1,10 @@
 // What a renaming of the servers makes of local states, states of services, messages and marks.
 //
-// For most protocols that follows from the kinds of the members. A node program keeps its state to
-// itself, so there it follows by induction. The image of a local state is the state that the
+// For most protocols that follows from the kinds of the members. Opaque values hide what is in
+// them, so there it follows by induction. The image of a local state is the state that the
 // renamed node reaches by the renamed history. The image of a message is what the renamed turn
-// sends to the renamed receiver; the messages to one receiver pair up in order. A node program
-// has at most one service, whose images follow in the same way.
+// sends to the renamed receiver; the messages to one receiver pair up in order. Opaque rules
+// have at most one service, whose images follow in the same way.
 //
 // One way to each value is enough for that. Whether all other turns agree is for `Symmetry` to say.
 #pragma once
@@ -56,6 +56,7 @@ class Images {
 
   const Machine& machine_;
   const Protocol& rules_;
+  const OpaqueValues* opaque_;  // null if the members tell all
   NewNames to_;
   bool are_found_ = true;
   std::array<Map, servers_max + 1> locals_;
@@ -68,5 +69,9 @@ class Images {
 
 /// Throws TablesTooLarge if the deliveries among these values alone are more than `rows_max`.
 void require_few_rows(const Known& known, std::size_t rows_max);
+
+/// Whether all that properties see of `image` is this node under the new names.
+[[nodiscard]] bool looks_renamed(const Protocol& rules, Value node, Value image,
+                                 const NewNames& to);
 
 }  // namespace scrutineer::kit

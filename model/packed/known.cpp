@@ -93,7 +93,7 @@ std::size_t Known::local_count() const {
 
 bool Known::add_renamed(const Machine& machine, std::size_t values_max) {
   const Protocol& protocol = machine.protocol();
-  if (protocol.is_opaque()) {
+  if (protocol.has_opaque_values()) {
     // Asymmetric rules have no images, or ever more of them. Then the values stay as they are.
     Known all = *this;
     const std::vector<NewNames> exchanges = neighbour_exchanges(protocol.servers());
@@ -156,7 +156,7 @@ bool Known::read(const Machine& machine, std::span<const std::uint64_t> numbers)
       set.insert(is_wide(fields) ? value_of(fields, numbers.first(each)) : numbers[0]);
     }
   });
-  // A node program knows a local state by a history, which the way to the images finds again.
+  // Opaque rules know a local state by a history, which the way to the images finds again.
   return fits && numbers.empty() && Images(machine, *this, {0, 1, 2, 3, 4, 5, 6, 7}).are_found();
 }
 
@@ -183,7 +183,7 @@ std::string Known::widest(const Protocol& protocol) const {
 
 bool has_symmetric_steps(const Machine& machine, const World& world) {
   const Protocol& rules = machine.protocol();
-  if (rules.is_opaque()) return true;  // only its images can tell
+  if (rules.has_opaque_values()) return true;  // only its images can tell
   bool is_same = true;
   for (const NewNames& to : neighbour_exchanges(rules.servers())) {
     for (ServerId i = 1; i <= rules.servers(); ++i) {

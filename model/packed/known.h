@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "model/kit/machine.h"
 
@@ -54,7 +55,9 @@ template <class Call>
     return false;
   } catch (const std::bad_alloc&) {
     throw;
-  } catch (const ProgramFault&) {
+  } catch (const Refusal&) {
+    throw;
+  } catch (const BrokenContract&) {
     throw;
   } catch (const std::exception&) {
     return true;

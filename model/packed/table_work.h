@@ -33,8 +33,8 @@ class TableWork {
   /// Throws to end the work. Any thread.
   virtual void heed_limits() const = 0;
 
-  /// Announces turns to a node program.
-  void prepare(const Protocol& rules, std::vector<ComingTurn> turns) {
+  /// Announces turns to rules that gain from it.
+  void prepare(const CostlyTurns& rules, std::vector<ComingTurn> turns) {
     const auto among_threads = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
       share(count, true, body);
     };

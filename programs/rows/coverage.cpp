@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "model/user_text.h"
@@ -31,7 +32,7 @@ RangeTexts ranges_in_rows(const Program& program) {
   return all;
 }
 
-void mark_as_run(const std::string& ranges, std::vector<Block>& blocks) {
+void mark_as_run(const std::string& ranges, std::vector<CodeBlock>& blocks) {
   std::istringstream stream(ranges);
   for (std::string range; std::getline(stream, range, ',');) {
     const std::size_t last = std::stoul(range.substr(range.find('-') + 1));
@@ -47,27 +48,14 @@ CoveredFile file_in(const nlohmann::json& file) {
                           block.value("function", ""), block.at("entry"),
                           block.value("lines", std::vector<int>())});
   }
-  for (const Block& block : one.blocks) (void)one.blocks.at(block.entry);
+  for (const CodeBlock& block : one.blocks) (void)one.blocks.at(block.entry);
   return one;
 }
 
 }  // namespace
 
-void Coverage::merge(const Coverage& other) {
-  is_of_go = other.is_of_go && (is_of_go || files.empty());
-  for (const CoveredFile& file : other.files) {
-    const auto place = std::ranges::lower_bound(files, file.path, {}, &CoveredFile::path);
-    if (place == files.end() || place->path != file.path) {
-      files.insert(place, file);
-      continue;
-    }
-    for (std::size_t k = 0; k < std::min(file.blocks.size(), place->blocks.size()); ++k) {
-      place->blocks[k].has_run |= file.blocks[k].has_run;
-    }
-  }
-}
-
 Coverage coverage_of(Program& program) try {
+  SCRUTINEER_REQUIRES(!program.dialect.coverage.empty());
   RangeTexts ranges = ranges_in_rows(program);
   nlohmann::json request = {{"type", "blocks"}, {"files", nlohmann::json::array()}};
   for (const auto& [name, texts] : ranges) request["files"].push_back(name);
@@ -80,9 +68,11 @@ Coverage coverage_of(Program& program) try {
   std::ranges::sort(all.files, {}, &CoveredFile::path);
   return all;
 } catch (const nlohmann::json::exception& error) {
-  throw kit::ProgramFault("the node program's blocks cannot be read: " + printable(error.what()));
+  throw kit::Refusal("the node program's blocks cannot be read: " + printable(error.what()));
+} catch (const BrokenContract&) {
+  throw;
 } catch (const std::logic_error&) {
-  throw kit::ProgramFault("the node program names a block that its answer to blocks does not have");
+  throw kit::Refusal("the node program names a block that its answer to blocks does not have");
 }
 
 }  // namespace scrutineer::node

@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "programs/wire/plain_text.h"
@@ -351,7 +352,7 @@ void Program::require_same_view(const History& first, const History& second) con
     for (const char* name : {"view", "inputs", "due", "signals"}) part[name] = all[name];
     return part;
   };
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program has one state and disk, but two views or two lists of inputs: {}. The "
       "first history is: {}. The second is: {}. Put all that they depend on into state",
       first_difference(shown(*first.answer), "after the first history", shown(*second.answer),
@@ -365,7 +366,7 @@ void Program::require_same(const Requests& history, const Answer& first, const A
   require_no_more(*process, {}, 0, milliseconds(100));  // then the answers are out of step
   const std::string difference = first_difference(defined_part(first, dialect), "the first time",
                                                   defined_part(again, dialect), "the second time");
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program answers the same history in two ways: {}. The history is: {}. {}{}",
       difference, history_text(history), usual_causes,
       first.is_end || again.is_end ? "; for a slow step, raise --node-timeout" : ""));
@@ -397,7 +398,7 @@ void Program::require_same_effect(const History& row, const Requests& other, con
     require_same(other, answer, *last_answer(other));
   }
   const auto before_last = [](const Requests& all) { return std::span(all).first(all.size() - 1); };
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program has one state for two histories that behave differently, so its state "
       "lacks something. The first history is: {}. The second is: {}. This event tells them "
       "apart: {}. Then {}",
@@ -416,19 +417,20 @@ void Program::refuse_state(const History& row, const Requests& other, std::uint6
     });
     require_same_effect(row, other, *answer);
   }
-  throw kit::ProgramFault(
+  throw kit::Refusal(
       fmt::format("the node program answers the same history in two ways, though seldom. The "
                   "history is: {}. {}",
                   history_text(other), usual_causes));
 }
 
 void Program::require_any_order(const History& row) {
+  SCRUTINEER_REQUIRES(has_two_orders(row));
   std::vector<std::string> texts = answers_.spellings_of(row.request.what);
   const Requests history = requests_of(&row);
   if (last_answer(history, texts[1])->effect == row.answer->effect) return;
   require_same_effect(row, history, *last_answer(history));
   std::ranges::sort(texts);
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program writes {} and {}, and acts differently on them, but the order of members "
       "does not count; accepted: a list, where order matters",
       quoted_line(texts[0]), quoted_line(texts[1])));
@@ -477,8 +479,7 @@ std::string Program::answer_to(const std::string& request) {
   std::unique_ptr<Process> process = copies_->take(hello);
   Process::Heard heard = process->ask(request + '\n', 1, copies_->patience());
   if (!heard.end.empty()) {
-    throw kit::ProgramFault(
-        fmt::format("the node program {} at {}", heard.end, quoted_line(request)));
+    throw kit::Refusal(fmt::format("the node program {} at {}", heard.end, quoted_line(request)));
   }
   require_no_more(*process, heard, 1);
   copies_->give_back(std::move(process));

@@ -67,7 +67,7 @@ struct Exchange {
 [[nodiscard]] std::string history_text(std::span<const Request> requests);
 [[nodiscard]] std::vector<Request> requests_of(const History* history);
 
-/// A program under one `hello`. Any thread. Its functions throw kit::ProgramFault, WorkStopped,
+/// A program under one `hello`. Any thread. Its functions throw kit::Refusal, WorkStopped,
 /// and std::bad_alloc if its answers outgrow their room.
 class Program {
  public:
@@ -163,7 +163,7 @@ class Program {
   [[nodiscard]] bool has_two_orders(const History& row) const {
     return answers_.spellings_of(row.request.what).size() > 1;
   }
-  /// Both orders must have one effect. REQUIRES: has_two_orders(row).
+  /// Refuses the program unless the two orders of such a row have one effect.
   void require_any_order(const History& row);
   /// What the spot checks have tried so far; null before the first ones.
   [[nodiscard]] std::shared_ptr<const SpotLedger> spot_ledger();

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "model/contract.h"
 #include "programs/rules/view_fields.h"
 
 namespace scrutineer::node {
@@ -61,7 +62,9 @@ CallRules::CallRules(const CallBounds& bounds, const Environment& environment,
 }
 
 std::size_t CallRules::slot_of(const std::string& name) const {
-  return static_cast<std::size_t>(std::ranges::find(names_, name) - names_.begin());
+  const auto found = std::ranges::find(names_, name);
+  SCRUTINEER_REQUIRES(found != names_.end());
+  return static_cast<std::size_t>(found - names_.begin());
 }
 
 std::string CallRules::suffix_of(std::size_t slot) const {

@@ -59,9 +59,9 @@ class CallRules {
 
   [[nodiscard]] std::size_t slots() const { return names_.size() + at(bounds_.max_orphans); }
   [[nodiscard]] bool is_orphan(std::size_t slot) const { return slot >= names_.size(); }
-  /// REQUIRES of both: the name is known, and the slot is not an orphan's.
+  /// Only for a name that is known, and a slot that is not an orphan's.
   [[nodiscard]] std::size_t slot_of(const std::string& name) const;
-  [[nodiscard]] std::uint64_t datum_of(std::size_t slot) const { return data_[slot]; }
+  [[nodiscard]] std::uint64_t datum_of(std::size_t slot) const { return data_.at(slot); }
   /// What the name of an action on this slot ends with: "", "_t0", "Orphan", "Orphan_2".
   [[nodiscard]] std::string suffix_of(std::size_t slot) const;
 

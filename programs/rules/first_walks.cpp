@@ -9,7 +9,6 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
-#include "programs/rules/rules.h"
 
 namespace scrutineer::node {
 namespace {
@@ -111,11 +110,12 @@ struct Seen {
 };
 
 // The input of the program that an action is, if any.
-std::optional<unsigned> own_input(const kit::Machine& machine, const kit::Action& action) {
+std::optional<unsigned> own_input(const kit::Machine& machine, const Rules& rules,
+                                  const kit::Action& action) {
   const kit::ActionKinds& kinds = machine.kinds();
   if (!kinds.is_input(action.kind) || !kinds.is_calm(action.kind)) return std::nullopt;
   const unsigned input = kinds.input_of(action.kind);
-  const Meaning& meaning = dynamic_cast<const Rules&>(machine.protocol()).meaning_of(input);
+  const Meaning& meaning = rules.meaning_of(input);
   return meaning.step == Meaning::Step::input ? std::optional(input) : std::nullopt;
 }
 
@@ -141,12 +141,11 @@ std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
 }
 
 // `action` has led to a local state that is new in this walk.
-Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Value node,
-                 Seen& seen, bool is_log_bounded) {
-  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+Growth growth_at(const kit::Machine& machine, const Rules& rules, const kit::Action& action,
+                 kit::Value node, Seen& seen, bool is_log_bounded) {
   const Dialect& dialect = rules.program().dialect;
   const Answer* const answer = seen.answers.back();
-  if (const auto input = own_input(machine, action)) ++seen.inputs[*input];
+  if (const auto input = own_input(machine, rules, action)) ++seen.inputs[*input];
   const std::uint64_t first = rules.log_length(*seen.answers.front());
   if (!is_log_bounded && rules.log_length(*answer) >= first + endless_log(machine.bounds())) {
     return {"the log; bound it with max_entries", true};
@@ -169,11 +168,10 @@ Growth growth_at(const kit::Machine& machine, const kit::Action& action, kit::Va
 
 // A leader may lose its role in every walk before its counter of heartbeats is noticed. So an input
 // without a budget gets a trial of its own, once it has brought a few local states.
-Growth growth_on_trial(const kit::Machine& machine, const kit::Action& action, kit::Value node,
-                       const Seen& seen) {
+Growth growth_on_trial(const kit::Machine& machine, const Rules& rules, const kit::Action& action,
+                       kit::Value node, const Seen& seen) {
   constexpr std::size_t few = 8;
-  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
-  const auto input = own_input(machine, action);
+  const auto input = own_input(machine, rules, action);
   if (!input || seen.inputs.at(*input) != few || !machine.budgets_of(action.kind).empty() ||
       rules.repetitions(node, *input, Seen::repetitions_max) < Seen::repetitions_max) {
     return {};
@@ -185,9 +183,9 @@ Growth growth_on_trial(const kit::Machine& machine, const kit::Action& action, k
 
 // A step by chance that changes the state.
 std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& machine,
+                                                            const Program& program,
                                                             const kit::World& world,
                                                             std::mt19937_64& random) {
-  const Program& program = dynamic_cast<const Rules&>(machine.protocol()).program();
   std::vector<kit::Action> actions = machine.actions_to_try(world);
   for (; !actions.empty() && !program.is_late(); actions.pop_back()) {
     std::swap(actions[random() % actions.size()], actions.back());
@@ -199,10 +197,12 @@ std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& 
 
 }  // namespace
 
-Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
+Growth walk_around(const std::shared_ptr<const Rules>& its_rules, const kit::Bounds& bounds,
+                   bool is_log_bounded) {
   constexpr int walks = 12;
   constexpr int patience = 24;  // steps without a new local state
-  const auto& rules = dynamic_cast<const Rules&>(machine.protocol());
+  const Rules& rules = *its_rules;
+  const kit::Machine machine(its_rules, bounds);
   std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
   const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
   const bool is_timed = rules.environment() != Environment{};
@@ -213,7 +213,7 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
     kit::World world = machine.initial();
     std::array<Seen, servers_max + 1> seen;
     for (int idle = 0; idle < patience && goes_on(); ++idle) {
-      const auto step = step_from(machine, world, random);
+      const auto step = step_from(machine, rules.program(), world, random);
       if (!step) break;
       world = step->second;
       for (ServerId i = rules.services().empty() ? 1 : no_server; i <= rules.servers(); ++i) {
@@ -231,9 +231,9 @@ Growth walk_around(const kit::Machine& machine, bool is_log_bounded) {
           if (here.answers.size() < Seen::usual_states_max) continue;
           return has_horizon ? Growth() : growth_in_time(here, i, rules);
         }
-        Growth growth = growth_at(machine, step->first, value, here, is_log_bounded);
+        Growth growth = growth_at(machine, rules, step->first, value, here, is_log_bounded);
         if (!growth.text.empty()) return growth;
-        if (tried.text.empty()) tried = growth_on_trial(machine, step->first, value, here);
+        if (tried.text.empty()) tried = growth_on_trial(machine, rules, step->first, value, here);
       }
     }
   }

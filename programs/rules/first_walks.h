@@ -2,10 +2,11 @@
 // (`rules.h`), and notice local states that have no end.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "model/kit/machine.h"
+#include "programs/rules/rules.h"
 
 namespace scrutineer::node {
 
@@ -16,8 +17,8 @@ struct Growth {
   std::vector<std::string> inputs = {};  // that have brought much of it
 };
 
-/// REQUIRES: the machine has a node program's rules. It throws what they throw, also for want of a
-/// word.
-[[nodiscard]] Growth walk_around(const kit::Machine& machine, bool is_log_bounded);
+/// Throws what the rules throw, also for want of a word.
+[[nodiscard]] Growth walk_around(const std::shared_ptr<const Rules>& rules,
+                                 const kit::Bounds& bounds, bool is_log_bounded);
 
 }  // namespace scrutineer::node

@@ -57,9 +57,26 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
   const std::string all = fmt::format("{} {} {}{}", settings, extent_.terms, words_.text(),
                                       bounds_.keeps_leaders ? " leaders" : "");
   extent_.parts = static_cast<unsigned>(kit::hash_of_text(all) >> 32U);
+  declare_abilities();
   list_inputs();
   list_types();
   list_members();
+}
+
+void Rules::declare_abilities() {
+  abilities_ = {.opaque_values = this,
+                .costly_turns = this,
+                .cut_log = this,
+                .crash_points = 0,
+                .has_last_term = true,  // nobody knows where its state keeps terms
+                .records_term_0 = words_.leads_in_term_0,
+                .explains_refusals = false,
+                .outside_source = "the node program"};
+  if (!bounds_.has_local_tokens && words_.draws_again(bounds_.around)) abilities_.glances = this;
+  for (const auto& [name, points] : words_.types) {
+    abilities_.crash_points = std::max(abilities_.crash_points, points);
+  }
+  for (const kit::Detour one : kit::detours) abilities_.detours[one] = words_.choices[one].of("");
 }
 
 Request Rules::first_request(ServerId party) const {
@@ -72,7 +89,7 @@ Vocabulary Rules::with_first_words(Vocabulary words) {
     if (first == nullptr) {
       throw kit::RuleFault(fmt::format("no start of {} is recorded", environment().name_of(i)));
     }
-    if (first->answer->is_unsupported) throw kit::ProgramFault(printable(first->answer->fault));
+    if (first->answer->is_unsupported) throw kit::Refusal(printable(first->answer->fault));
     words.add(*first, bounds_.around);
     const std::lock_guard lock(needed_->mutex);
     needed_->words.add(*first, bounds_.around);
@@ -90,7 +107,18 @@ std::shared_ptr<const Rules> Rules::with(std::shared_ptr<Program> program,
 
 std::string Rules::body_text(std::uint64_t body) const {
   const auto found = body_texts_.find(body);
-  return found == body_texts_.end() ? Protocol::body_text(body) : found->second;
+  return found == body_texts_.end() ? kit::datum_of(body).as_body : found->second;
+}
+
+std::uint64_t Rules::datum_number(std::string_view json) const {
+  return number_of_json(nlohmann::json::parse(json));
+}
+
+std::vector<Rules::Entry> Rules::entries_of_log(std::uint64_t datum) const {
+  std::vector<Entry> all;
+  for (const LogEntry& one : log_of(datum))
+    all.push_back({one.term, kit::datum_of(one.entry).text});
+  return all;
 }
 
 void Rules::add_input(Meaning meaning, std::string called, std::string_view budget) {
@@ -163,12 +191,11 @@ void Rules::list_inputs() {
 }
 
 void Rules::list_types() {
-  const bool has_detours =
-      std::ranges::any_of(kit::detours, [&](kit::Detour one) { return choices(one) > 0; });
+  const bool has_detours = std::ranges::any_of(
+      kit::detours, [&](kit::Detour one) { return abilities_.detours[one] > 0; });
   for (const auto& [name, points] : words_.types) {
     types_.emplace_back(name);
     torn_types_.push_back(points > 0 || has_detours);
-    delivery_points_ = std::max(delivery_points_, points);
   }
 }
 
@@ -223,9 +250,6 @@ const kit::FieldPlace* Rules::member(std::string_view name) const {
 unsigned Rules::records() const {
   if (!words_.has("role") || !words_.has("term")) return 0;
   return static_cast<unsigned>(extent_.terms) + (words_.leads_in_term_0 ? 1 : 0);
-}
-int Rules::term_of_record(unsigned k) const {
-  return static_cast<int>(k + 1) % (extent_.terms + 1);
 }
 std::string Rules::record_text(unsigned k) const {
   return fmt::format("elected in term {}", term_of_record(k));
@@ -318,7 +342,11 @@ std::string Rules::bound_in(const Answer& answer) const {
   return all;
 }
 
-std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
+std::string Rules::name_of_bound(const std::string& text) const {
+  return fmt::format("the adapter's bound \"{}\"", text);
+}
+
+std::set<kit::Cut> Rules::known_cuts() const {
   using Way = kit::Cut::Kind;
   std::set<kit::Cut> cuts;
   for (const History* row : program_->rows()) {
@@ -333,7 +361,7 @@ std::optional<std::set<kit::Cut>> Rules::known_cuts() const {
     }
     const bool is_first = row->before == nullptr && row->request.what == 0;
     if (std::string bound = bound_in(answer); !bound.empty()) {
-      cuts.insert({std::move(bound), is_first ? Way::start : Way::adapter});
+      cuts.insert({std::move(bound), is_first ? Way::start : Way::declared});
     }
     for (ServerId to = 1; to <= extent_.servers && bounds_.around.has_queues(); ++to) {
       const bool fits = std::ranges::count(answer.sent, to, &Sent::to) <= bounds_.around.max_queue;

@@ -53,8 +53,12 @@ struct Meaning {
   std::string_view spent_budget = {};  // the key of its budget, if that is 0
 };
 
-/// Turns throw kit::RuleFault and kit::ProgramFault. Any thread.
-class Rules final : public kit::Protocol {
+/// Turns throw kit::RuleFault and kit::Refusal. Any thread.
+class Rules final : public kit::Protocol,
+                    public kit::OpaqueValues,
+                    public kit::CostlyTurns,
+                    public kit::CutLog,
+                    public kit::Glances {
  public:
   /// The words of the first starts are added to `words`. `settings` is a hash of the settings; the
   /// parts of the extent are a hash of that, the terms and the words.
@@ -71,40 +75,31 @@ class Rules final : public kit::Protocol {
   /// The same rules for one story: with another source of answers, and other texts of bodies.
   [[nodiscard]] std::shared_ptr<const Rules> with(
       std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
-  [[nodiscard]] std::string body_text(std::uint64_t body) const override;
   /// Returns the member of nodes with this name in the view; null if there is none.
   [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
   /// The requests behind the first starts, and behind one step.
   void add_exchanges(std::vector<Exchange>& run) const;
   void add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
                      std::vector<Exchange>& run) const;
-  /// The messages that any turn has sent so far.
-  [[nodiscard]] std::set<kit::Value> sent_messages() const override;
-
-  void prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const override;
-  [[nodiscard]] kit::CallCounts call_counts() const override { return program_->counts(); }
   /// Returns how often in a row this input of the kit changes the node, up to `most`.
   [[nodiscard]] std::size_t repetitions(kit::Value node, unsigned input, std::size_t most) const;
   [[nodiscard]] const Meaning& meaning_of(unsigned input) const { return meanings_[input]; }
   /// How many entries the log has, with the ones that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
+  // ---- as a protocol
+
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
   [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
-  [[nodiscard]] std::uint64_t bytes() const override { return program_->bytes(); }
-  [[nodiscard]] std::optional<std::set<kit::Cut>> known_cuts() const override;
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
   [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return inputs_; }
   [[nodiscard]] std::span<const kit::ServiceText> services() const override {
     return service_ ? std::span(&service_->text(), 1) : std::span<const kit::ServiceText>();
   }
   [[nodiscard]] std::span<const std::string_view> types() const override { return types_; }
-  [[nodiscard]] int service_of(unsigned) const override { return -1; }
-  [[nodiscard]] unsigned orders() const override { return 0; }
   [[nodiscard]] unsigned records() const override;
   [[nodiscard]] std::string_view record_name() const override { return "elected"; }
   [[nodiscard]] std::string record_text(unsigned k) const override;
-  [[nodiscard]] int term_of_record(unsigned k) const override;
   [[nodiscard]] std::span<const std::string_view> sights() const override { return sights_; }
   [[nodiscard]] unsigned seen_in(std::span<const int> signals) const override;
   [[nodiscard]] std::span<const kit::FieldPlace> mark_fields() const override { return mark_; }
@@ -126,26 +121,28 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] const Answer* answer_in(kit::Value node) const;
 
   [[nodiscard]] int signal(ServerId, kit::Value node) const override { return leads(node) ? 1 : 0; }
-  [[nodiscard]] kit::Heed heeds(ServerId, kit::Value) const override { return {}; }
-  [[nodiscard]] std::string_view signaller() const override { return {}; }
-  [[nodiscard]] bool listens(unsigned) const override { return false; }
-  [[nodiscard]] int company(kit::Value) const override { return 0; }
   [[nodiscard]] bool tears(unsigned type) const override { return torn_types_[type]; }
-  [[nodiscard]] std::size_t crash_points() const override { return delivery_points_; }
-  [[nodiscard]] std::size_t choices(kit::Detour detour) const override {
-    return words_.choices[detour].of("");
-  }
-  [[nodiscard]] bool glances() const override {
-    return !bounds_.has_local_tokens && words_.draws_again(bounds_.around);
-  }
-  /// The tokens of this node that anybody holds.
-  [[nodiscard]] int glance(const kit::Cluster& cluster, ServerId me) const override;
   [[nodiscard]] std::string_view torn_name() const override { return "CrashInReceive"; }
-  [[nodiscard]] bool is_used(unsigned) const override { return true; }
-  [[nodiscard]] bool is_opaque() const override { return true; }
+
+  // ---- its abilities
+
   [[nodiscard]] bool shows_renamed(std::span<const kit::FieldPlace> fields, kit::Value value,
                                    kit::Value image,
                                    std::span<const std::uint8_t> to) const override;
+  [[nodiscard]] std::set<kit::Value> sent_messages() const override;
+  [[nodiscard]] std::string body_text(std::uint64_t body) const override;
+  [[nodiscard]] std::uint64_t datum_number(std::string_view json) const override;
+  [[nodiscard]] std::vector<Entry> entries_of_log(std::uint64_t datum) const override;
+
+  void prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const override;
+  [[nodiscard]] kit::CallCounts call_counts() const override { return program_->counts(); }
+  [[nodiscard]] std::uint64_t remembered_bytes() const override { return program_->bytes(); }
+
+  [[nodiscard]] std::set<kit::Cut> known_cuts() const override;
+  [[nodiscard]] std::string name_of_bound(const std::string& text) const override;
+
+  /// The tokens of this node that anybody holds.
+  [[nodiscard]] int glance(const kit::Cluster& cluster, ServerId me) const override;
 
  private:
   class Turn;  // in `turns.cpp`, with all else that takes a step
@@ -154,6 +151,7 @@ class Rules final : public kit::Protocol {
   [[nodiscard]] Vocabulary with_first_words(Vocabulary words);
   [[nodiscard]] std::string bound_in(const Answer& answer) const;
   void add_input(Meaning meaning, std::string called, std::string_view budget);
+  void declare_abilities();
   void list_inputs();
   void list_types();
   void list_members();
@@ -193,7 +191,6 @@ class Rules final : public kit::Protocol {
   std::vector<Meaning> meanings_;  // by input
   std::vector<std::string_view> types_, roles_, sights_;
   std::vector<bool> torn_types_, leading_roles_;
-  std::size_t delivery_points_ = 0;
   std::vector<std::string> members_;  // by member of a node: its name in the view
   std::vector<kit::FieldPlace> node_, message_, mark_;
   std::map<std::uint64_t, std::string> body_texts_;

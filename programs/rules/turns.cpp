@@ -279,16 +279,16 @@ class Rules::Turn {
     const bool is_asked = ask(me_, {Request::Kind::deliver, rules_.envelope(event_.message).from,
                                     rules_.message_[of_body].number_in(event_.message)});
     std::size_t way = event_.kind == Kind::torn ? event_.number + 1 : 0;
-    if (way <= rules_.delivery_points_) {
+    if (way <= rules_.abilities().crash_points) {
       asked_->crash_point = way;
       return is_asked;
     }
-    way -= rules_.delivery_points_;
+    way -= rules_.abilities().crash_points;
     for (const kit::Detour one : kit::detours) {
       asked_->request.detour = one;
       asked_->request.choice = way;
-      if (way <= rules_.choices(one)) break;
-      way -= rules_.choices(one);
+      if (way <= rules_.abilities().detours[one]) break;
+      way -= rules_.abilities().detours[one];
     }
     return is_asked;
   }

@@ -17,7 +17,7 @@ namespace scrutineer::node {
 /// A name for this member of a view that none of the other fields has.
 [[nodiscard]] std::string field_name(const std::string& member,
                                      std::span<const kit::FieldPlace> others);
-/// See kit::Protocol::shows_renamed.
+/// See kit::OpaqueValues::shows_renamed.
 [[nodiscard]] bool is_renamed_view(std::span<const kit::FieldPlace> fields, kit::Value value,
                                    kit::Value image, std::span<const std::uint8_t> to);
 

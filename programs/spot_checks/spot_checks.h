@@ -29,7 +29,7 @@ struct SpotCheckCounts {
 /// Its value; 1 for a program that has a setting of its own by this name.
 [[nodiscard]] unsigned spot_check_factor(const Settings& values);
 
-/// The histories keep to the budgets of inputs in `bounds`. Throws kit::ProgramFault with two
+/// The histories keep to the budgets of inputs in `bounds`. Throws kit::Refusal with two
 /// histories that `state` takes for one, and what `share` throws; then nothing counts as tried.
 [[nodiscard]] SpotCheckCounts spot_check(Program& program, const kit::Bounds& bounds,
                                          kit::Share share, std::uint64_t seed = 1,

@@ -30,12 +30,12 @@ bool is_countdown(std::span<const kit::FieldPlace> fields, kit::Value before, ki
 
 class LeaseStory {
  public:
-  LeaseStory(Story& story, const served::KitTrace& trace, const Run& run)
+  LeaseStory(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run)
       : story_(story),
         path_(trace.path),
         run_(run),
         machine_(*trace.settings.machine),
-        rules_(dynamic_cast<const Rules&>(*trace.settings.rules)),
+        rules_(rules),
         last_(trace.path.steps.size()) {}
 
   void tell(std::string_view property) {
@@ -367,7 +367,7 @@ class LeaseStory {
     add_first("a signal",
               [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });
     for (const kit::Detour one : kit::detours) {
-      add_first(one == kit::Detour::delay ? "a race inside a node" : kit::detour_texts[one].need,
+      add_first(kit::detour_bounds[one]->need,
                 [&](std::size_t k) { return kinds_.detour[action(k).kind] == one; });
     }
     return cite_.sentence(
@@ -389,8 +389,8 @@ class LeaseStory {
 
 }  // namespace
 
-void tell_lease(Story& story, const served::KitTrace& trace, const Run& run) {
-  LeaseStory(story, trace, run).tell(trace.property);
+void tell_lease(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run) {
+  LeaseStory(story, trace, rules, run).tell(trace.property);
 }
 
 }  // namespace scrutineer::node

@@ -9,7 +9,7 @@
 
 namespace scrutineer::node {
 
-/// `story` is the kit's story of `trace`, and `run` has the trace's exchanges.
-void tell_lease(Story& story, const served::KitTrace& trace, const Run& run);
+/// `story` is the kit's story of `trace`, which has these rules and these exchanges.
+void tell_lease(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run);
 
 }  // namespace scrutineer::node

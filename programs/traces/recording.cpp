@@ -1,44 +1,19 @@
 #include "programs/traces/recording.h"
 
 #include <array>
-#include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
-#include "programs/traces/lease_story.h"
-#include "programs/wire/plain_text.h"
-#include "traces/explain/wording.h"
 #include "traces/json/place.h"
-#include "traces/kit/uses.h"
-#include "traces/text/amounts.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::node {
 namespace {
 
 using nlohmann::json;
-
-const Rules& rules_in(const served::Settings& settings) {
-  return dynamic_cast<const Rules&>(*settings.rules);
-}
-
-// Gives the run's answers to a program that is not live; the run then has that program's copies.
-void teach(Program& program, Run& run, const std::vector<std::string>& answers) {
-  std::array<const History*, servers_max + 1> last{};
-  for (std::size_t k = 0; k < run.size(); ++k) {
-    const History*& history = last.at(at(run[k].server));
-    const bool is_start = run[k].request.kind == Request::Kind::start;
-    if (!is_start && (history == nullptr || history->local == 0)) {
-      throw std::invalid_argument("a request goes to a node that does not run");
-    }
-    history = program.add(is_start ? nullptr : history, run[k].request, answers[k]);
-    run[k].answer = history->answer;
-  }
-}
 
 json words_json(const Vocabulary& words, bool is_timed) {
   json all = {{"inputs", words.inputs},        {"types", words.types},
@@ -101,63 +76,20 @@ Vocabulary words_in(const json& all) {
   return words;
 }
 
-std::vector<std::string> lines_in(const std::string& text) {
-  std::vector<std::string> lines;
-  std::istringstream stream(text);
-  for (std::string line; std::getline(stream, line);) lines.push_back(printable(line));
-  return lines;
-}
-
-// The text of a panic may be a whole stack, and the log has what an exit leaves behind.
-void tell_panic(const Exchange& one, Story& story) {
-  constexpr std::size_t lines_max = 6;
-  std::vector<std::string> text = lines_in(*one.answer->panic);
-  std::vector<std::string> log = lines_in(one.log);
-  text.resize(std::clamp<std::size_t>(text.size(), 1, lines_max));
-  log.erase(log.begin(), log.end() - static_cast<std::ptrdiff_t>(std::min(log.size(), lines_max)));
-  std::vector<std::string>& remarks = story.moments.at(one.step).remarks;
-  remarks.push_back(fmt::format("n{} panics: {}", one.server, text[0]));
-  remarks.insert(remarks.end(), text.begin() + 1, text.end());
-  for (const std::string& line : log) remarks.push_back("standard error: " + line);
-  std::vector<Sentence>& proof = story.explanation.proof;
-  if (proof.empty() || one.step != story.length()) return;
-  std::string quoted =
-      fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
-  if (!log.empty() &&
-      text[0].starts_with("the program ")) {  // it has ended without a text of its own
-    quoted += fmt::format(" Its standard error ends with \"{}\".", fmt::join(log, "\", \""));
-  }
-  proof.insert(proof.begin(), {std::move(quoted), {one.step}});
-}
-
-// Returns "This run needs a delay (step 3), but no pause and no duplicate."
-Sentence needs_sentence(const served::KitTrace& trace, const Run& run) {
-  const served::Uses uses = served::uses_of(trace.settings, trace.path);
-  std::vector<std::pair<std::string_view, std::size_t>> all = {
-      {"delay", uses.detour[kit::Detour::delay]}, {"duplicate", uses.duplicate}};
-  // Few runs have one of these, so a run without them does not say so.
-  for (const auto& rare : {std::pair("signal", uses.signal),
-                           {"failed write", uses.detour[kit::Detour::failed_write]},
-                           {"failed dial", uses.detour[kit::Detour::failed_dial]}}) {
-    if (rare.second > 0) all.emplace_back(rare);
-  }
-  if (trace.settings.rulebook->described.program->reports_pauses()) {
-    all.emplace(all.begin(), "pause", first_pause(run));
-  }
-  Sentence sentence;
-  std::vector<std::string> needed, needless;
-  for (const auto& [what, step] : all) {
-    if (step == 0) needless.push_back(fmt::format("no {}", what));
-    if (step == 0) continue;
-    needed.push_back(fmt::format("a {} (step {})", what, step));
-    sentence.steps.push_back(step);
-  }
-  sentence.text = fmt::format("This run needs {}{}{}.", listed(needed),
-                              needed.empty() || needless.empty() ? "" : ", but ", listed(needless));
-  return sentence;
-}
-
 }  // namespace
+
+void teach(Program& program, Run& run, const std::vector<std::string>& answers) {
+  std::array<const History*, servers_max + 1> last{};
+  for (std::size_t k = 0; k < run.size(); ++k) {
+    const History*& history = last.at(at(run[k].server));
+    const bool is_start = run[k].request.kind == Request::Kind::start;
+    if (!is_start && (history == nullptr || history->local == 0)) {
+      throw std::invalid_argument("a request goes to a node that does not run");
+    }
+    history = program.add(is_start ? nullptr : history, run[k].request, answers[k]);
+    run[k].answer = history->answer;
+  }
+}
 
 std::size_t first_pause(const Run& run) {
   const auto found =
@@ -165,28 +97,29 @@ std::size_t first_pause(const Run& run) {
   return found == run.end() ? 0 : found->step;
 }
 
-Run run_of(const served::Settings& settings, const Path<served::Model>& path) {
-  const Rules& rules = rules_in(settings);
+Run run_of(CheckedProgram& program, const served::Settings& settings,
+           const Path<served::Model>& path) {
+  const auto rules = program.rules_of(settings.rules->extent());
   Run run;
-  rules.add_exchanges(run);
+  rules->add_exchanges(run);
   for (std::size_t k = 1; k <= path.steps.size(); ++k) {
     const kit::World& before = state_after(path, k - 1);
     for (const auto& [i, event] : settings.machine->events_of(before, path.steps[k - 1].first)) {
-      rules.add_exchanges(k, i, before.node[at(i)], event, run);
+      rules->add_exchanges(k, i, before.node[at(i)], event, run);
     }
   }
-  return settings.rulebook->described.program->confirmed(rules, std::move(run));
+  return program.confirmed(*rules, std::move(run));
 }
 
-nlohmann::ordered_json recording_json(const served::Settings& settings,
+nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Settings& settings,
                                       const Path<served::Model>& path) {
+  const auto rules = program.rules_of(settings.rules->extent());
   json exchanges = json::array();
-  for (const Exchange& one : run_of(settings, path)) {
-    json& told = exchanges.emplace_back(
-        json{{"step", one.step},
-             {"server", one.server},
-             {"request", json::parse(one.request.line())},
-             {"answer", rules_in(settings).program().recorded(*one.answer)}});
+  for (const Exchange& one : run_of(program, settings, path)) {
+    json& told = exchanges.emplace_back(json{{"step", one.step},
+                                             {"server", one.server},
+                                             {"request", json::parse(one.request.line())},
+                                             {"answer", rules->program().recorded(*one.answer)}});
     if (one.is_preview) told["is_preview"] = true;
     if (one.crash_point > 0) told["crash_point"] = one.crash_point;
     if (!one.log.empty()) told["log"] = one.log;
@@ -195,10 +128,9 @@ nlohmann::ordered_json recording_json(const served::Settings& settings,
     if (!one.pause.empty()) told["pause"] = one.pause;
     if (!one.changes.empty()) told["changes"] = one.changes;
   }
-  const Rules& rules = rules_in(settings);
   const json all = {{"wire", 1},
-                    {"hello", json::parse(settings.rulebook->described.program->greeting())},
-                    {"words", words_json(rules.words(), rules.environment() != Environment{})},
+                    {"hello", json::parse(program.greeting())},
+                    {"words", words_json(rules->words(), rules->environment() != Environment{})},
                     {"exchanges", std::move(exchanges)}};
   return nlohmann::ordered_json::parse(text_of_json(all));
 }
@@ -261,69 +193,6 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
         fmt::format("the member node, which records the program's answers, cannot be read: {}",
                     printable(error.what())));
   }
-}
-
-Story story_of(served::KitTrace trace) {
-  const Run run = run_of(trace.settings, trace.path);
-  const Rules& rules = rules_in(trace.settings);
-  const Dialect& dialect = rules.program().dialect;
-  const auto program = std::make_shared<Program>(
-      nullptr, "", Dialect{dialect.servers, {}, true, dialect.environment, dialect.has_events});
-  std::vector<std::string> answers;
-  std::set<std::uint64_t> bodies;
-  for (const Exchange& one : run) {
-    answers.push_back(text_of_json(rules.program().recorded(*one.answer)));
-    for (const Sent& sent : one.answer->sent) bodies.insert(sent.body);
-  }
-  Run taught = run;
-  teach(*program, taught, answers);
-  trace.settings.rules =
-      rules.with(program, body_texts(bodies, trace.settings.rulebook->described.program->hidden()));
-  trace.settings.machine =
-      std::make_shared<const kit::Machine>(trace.settings.rules, trace.settings.machine->bounds());
-  Story story = tell_explained(trace);
-  for (std::string* key : {&story.key, &story.brief_key}) {
-    if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
-  }
-  for (const Exchange& one : run) {
-    Moment& moment = story.moments.at(one.step);
-    const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
-    const std::string who = is_of_all ? dialect.environment.name_of(one.server) + ": " : "";
-    for (const std::string& change : one.changes) moment.changes.push_back(who + printable(change));
-    if (one.is_preview && one.step == 0 && one.server == 1) {
-      moment.remarks.emplace_back(
-          "a start may fail, so each Restart of a new node is its first start");
-    }
-    if (one.is_preview) continue;
-    for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
-    const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
-    std::vector<std::string> notes = lines_in(one.note);
-    if (!one.pause.empty()) notes.push_back("this step needs a pause: " + printable(one.pause));
-    for (std::string& line : notes) line.insert(0, who);
-    moment.remarks.insert(place, notes.begin(), notes.end());
-    if (one.answer->panic) tell_panic(one, story);
-    if (!one.answer->exit.empty() && one.crash_point == 0) {
-      moment.remarks.push_back(
-          fmt::format("n{} ends, and may start again: {}", one.server, one.answer->exit));
-    }
-    if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) continue;
-    const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
-    moment.remarks.push_back(
-        fmt::format("n{} crashes inside this step, after {} of its {}; its disk {}", one.server,
-                    point.sent, count_text(one.answer->sent.size(), "message", "messages"),
-                    point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
-  }
-  if (dialect.environment != Environment{}) {
-    tell_lease(story, trace, run);
-    return story;
-  }
-  const bool says_needs = trace.settings.rulebook->described.program->reports_pauses() ||
-                          rules.words().choices != kit::ByDetour<Choices>() ||
-                          trace.settings.machine->bounds().has_budget(kit::signal_budget);
-  if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
-    story.explanation.proof.push_back(needs_sentence(trace, run));
-  }
-  return story;
 }
 
 std::string requests_text(const std::string& hello, const Run& run, ServerId server) {

@@ -14,22 +14,24 @@
 
 namespace scrutineer::node {
 
-/// Returns the run behind a path, as new processes have confirmed it. Throws kit::ProgramFault.
-[[nodiscard]] Run run_of(const served::Settings& settings, const Path<served::Model>& path);
+/// Returns the run behind a path, as new processes have confirmed it. Throws kit::Refusal.
+[[nodiscard]] Run run_of(CheckedProgram& program, const served::Settings& settings,
+                         const Path<served::Model>& path);
 
 /// The first step that needs a node to pause; 0 if there is none.
 [[nodiscard]] std::size_t first_pause(const Run& run);
 
 /// The member `node` of a trace.
-[[nodiscard]] nlohmann::ordered_json recording_json(const served::Settings& settings,
+[[nodiscard]] nlohmann::ordered_json recording_json(CheckedProgram& program,
+                                                    const served::Settings& settings,
                                                     const Path<served::Model>& path);
 /// Returns the program that a trace file or a result has recorded. Throws NotATrace.
 [[nodiscard]] std::shared_ptr<CheckedProgram> recorded_program(const nlohmann::json& document);
 /// The keys of the settings in a trace file, a result or a checkpoint.
 [[nodiscard]] std::set<std::string> setting_keys(const nlohmann::json& document);
 
-/// Returns the story of a trace, with the logs of its steps and the texts of its panics.
-[[nodiscard]] Story story_of(served::KitTrace trace);
+/// Gives the run's answers to a program that is not live; the run then has that program's copies.
+void teach(Program& program, Run& run, const std::vector<std::string>& answers);
 
 /// The lines that take one node through the run, `hello` first.
 [[nodiscard]] std::string requests_text(const std::string& hello, const Run& run, ServerId server);

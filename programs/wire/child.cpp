@@ -85,7 +85,7 @@ Process::Process(const Command& command) {
     spawn(command);
   } catch (const std::system_error& error) {
     stop();
-    throw kit::ProgramFault(
+    throw kit::Refusal(
         fmt::format("the node program '{}' cannot be started{}: {}", command.words.front(),
                     command.folder.empty() ? "" : " in " + command.folder, error.code().message()));
   }
@@ -167,7 +167,7 @@ void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
   }
   unread_.erase(0, begin);
   if (unread_.size() <= line_bytes_max) return;
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program wrote a line of more than {0} MiB to standard output; accepted: answers of "
       "at most {0} MiB, and a hash will do as a state",
       line_bytes_max >> 20U));

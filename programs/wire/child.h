@@ -33,7 +33,7 @@ struct Command {
 /// One thread at a time.
 class Process {
  public:
-  /// Throws kit::ProgramFault if the program cannot be started.
+  /// Throws kit::Refusal if the program cannot be started.
   explicit Process(const Command& command);
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
@@ -45,7 +45,7 @@ class Process {
     bool has_hung = false;
   };
   /// Writes the text, and reads until `count` lines have come. Each may take `timeout`. Throws
-  /// WorkStopped at the deadline, and kit::ProgramFault for a line without end.
+  /// WorkStopped at the deadline, and kit::Refusal for a line without end.
   [[nodiscard]] Heard ask(std::string_view text, std::size_t count,
                           std::chrono::milliseconds timeout, const Deadline& deadline = {});
   /// Returns what the program has written beyond the lines that `ask` returned.

@@ -47,7 +47,7 @@ void require_no_more(Process& process, const Process::Heard& heard, std::size_t 
   std::string more = heard.lines.size() > count ? heard.lines[count] : process.stray_output(wait);
   if (more.empty() && heard.lines.size() <= count) return;
   (void)object_in(more.substr(0, more.find('\n')));
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program wrote {} to standard output, and more lines than it got requests; "
       "accepted: one answer a request, each with its newline, and all else on standard error",
       quoted_line(odd != heard.lines.end() ? *odd : more)));
@@ -63,19 +63,19 @@ std::string Copies::greet(Process& process, const std::string& hello, const Dead
   if (heard.lines.empty()) {
     const std::string_view hint =
         heard.has_hung ? " (does it flush its output after each line?)" : "";
-    throw kit::ProgramFault(fmt::format("the node program '{}' {} at hello{}{}",
-                                        fmt::join(command.words, " "), heard.end, hint,
-                                        log_note(process.take_log())));
+    throw kit::Refusal(fmt::format("the node program '{}' {} at hello{}{}",
+                                   fmt::join(command.words, " "), heard.end, hint,
+                                   log_note(process.take_log())));
   }
   const nlohmann::json answer = object_in(heard.lines[0]);
   if (answer.value("version", nlohmann::json()) != 1) {
-    throw kit::ProgramFault(fmt::format(
+    throw kit::Refusal(fmt::format(
         R"(the node program answered hello with {}; accepted: {{"version": 1, "name": ...}})",
         quoted_line(heard.lines[0])));
   }
   if (!first_greeting.empty() &&
       Environment::of(answer) != Environment::of(object_in(first_greeting))) {
-    throw kit::ProgramFault(fmt::format(
+    throw kit::Refusal(fmt::format(
         "the node program answered {} with another service, tick or ages than its first hello; "
         "accepted: the same under all settings",
         quoted_line(hello)));

@@ -21,7 +21,7 @@ class Copies {
  public:
   explicit Copies(Command its_command) : command(std::move(its_command)) {}
 
-  /// Sends `hello`, and returns the answer. Throws kit::ProgramFault and WorkStopped.
+  /// Sends `hello`, and returns the answer. Throws kit::Refusal and WorkStopped.
   std::string greet(Process& process, const std::string& hello, const Deadline& last);
   /// Returns a copy that has answered this `hello`. Throws as `greet`.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
@@ -51,7 +51,7 @@ class Copies {
   std::map<std::string, std::vector<std::string>> assumptions_;
 };
 
-/// Throws kit::ProgramFault if the process has written more than `count` lines, or does so within
+/// Throws kit::Refusal if the process has written more than `count` lines, or does so within
 /// `wait`. A line too many would be taken for the answer to the next request.
 void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
                      std::chrono::milliseconds wait = {});

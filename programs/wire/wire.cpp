@@ -298,7 +298,7 @@ std::string quoted_line(std::string_view line) {
 
 Environment Environment::of(const json& greeting) {
   const auto refuse = [&](const char* name, std::string_view accepted) {
-    throw kit::ProgramFault(
+    throw kit::Refusal(
         fmt::format("the node program's answer to hello is wrong: {} is {}; accepted: {}", name,
                     printable(beginning_of(text_of_json(greeting[name]), 80)), accepted));
   };
@@ -425,7 +425,7 @@ json object_in(std::string_view line) {
   const std::string_view exact = quoted.empty() ? line : quoted;
   json value = may_be_deep ? json::parse(exact, watch, false) : json::parse(exact, nullptr, false);
   if (value.is_object() && !is_too_deep) return value;
-  throw kit::ProgramFault(fmt::format(
+  throw kit::Refusal(fmt::format(
       "the node program wrote {} to standard output; accepted: one JSON object a line{}, and all "
       "else on standard error",
       quoted_line(line), is_too_deep ? fmt::format(" of at most {} levels", depth_max) : ""));
@@ -440,7 +440,7 @@ std::vector<std::string> texts_in(const json& greeting, const char* name) {
   const json& all = member_of(greeting, name);
   const auto is_text = [](const json& one) { return one.is_string(); };
   if (!all.is_null() && !(all.is_array() && std::ranges::all_of(all, is_text))) {
-    throw kit::ProgramFault(fmt::format(
+    throw kit::Refusal(fmt::format(
         R"(the node program's answer to hello is wrong: {} is {}; accepted: ["TEXT", ...])", name,
         printable(beginning_of(text_of_json(all), 80))));
   }

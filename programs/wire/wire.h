@@ -47,7 +47,7 @@ struct Environment {
   /// A call cannot grow older within any finite `max_delay` and `max_drift`.
   static constexpr int exact_ages = 511;
 
-  /// Throws kit::ProgramFault.
+  /// Throws kit::Refusal.
   [[nodiscard]] static Environment of(const nlohmann::json& greeting);
   [[nodiscard]] bool has_service() const { return !service.empty(); }
   [[nodiscard]] bool has_time() const { return !tick.empty(); }
@@ -191,11 +191,11 @@ struct Dialect {
   std::string coverage = {};  // "go" or "lcov"; empty if it has none
 };
 
-/// Throws kit::ProgramFault, which quotes the line, unless it is a JSON object.
+/// Throws kit::Refusal, which quotes the line, unless it is a JSON object.
 [[nodiscard]] nlohmann::json object_in(std::string_view line);
 /// The number of the datum in this text. REQUIRES: it is a value of a line that `object_in` takes.
 [[nodiscard]] std::uint64_t number_of_text(std::string_view text);
-/// The `assumes` or the `hides` of an answer to hello. Throws kit::ProgramFault.
+/// The `assumes` or the `hides` of an answer to hello. Throws kit::Refusal.
 [[nodiscard]] std::vector<std::string> texts_in(const nlohmann::json& greeting, const char* name);
 /// Throws as `object_in`. If the state is `known`, the line may have any value in its place.
 [[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect,

@@ -65,7 +65,7 @@ Answers::Read Answers::read_of(const OwnProperty& property) const {
 }
 
 // A member that not every message has is a slip that a search may come across late. So what is
-// asked of messages is asked once of each type before. A program's messages have no defaults.
+// asked of messages is asked once of each type before. A message with a datum has no default.
 void Answers::rehearse(const char* function) const {
   if (std::ranges::count(message_, kit::FieldKind::datum, &kit::FieldPlace::kind) > 0) return;
   for (std::size_t place = 0; place < said_.properties.size(); ++place) {

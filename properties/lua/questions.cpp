@@ -154,14 +154,14 @@ std::string kind_text(const kit::FieldPlace& field) {
                  : fmt::format("flag(\"{}\", \"{}\")", field.words[0], field.words[1]);
     case kit::FieldKind::choice:
       return fmt::format("one_of(\"{}\")", fmt::join(field.words, "\", \""));
-    case kit::FieldKind::term: return field.most > 0 ? "_of_program(6)" : "term";
+    case kit::FieldKind::term: return field.most > 0 ? "_of_kind(6)" : "term";
     case kit::FieldKind::server:
     case kit::FieldKind::peer: return "node_or_none";
     case kit::FieldKind::servers: return "set_of_nodes";
     case kit::FieldKind::number: return fmt::format("up_to({})", field.most);
     case kit::FieldKind::entries: return "log";
     case kit::FieldKind::counts: return "numbers_by_node";
-    case kit::FieldKind::datum: return "_of_program(9)";
+    case kit::FieldKind::datum: return "_of_kind(9)";
   }
   return "";
 }
@@ -297,7 +297,7 @@ ServedProtocol asking(const ServedProtocol& protocol, std::span<const std::strin
     auto all = questions_among(script::properties_of(answers_for(protocol, texts, extent, known)),
                                questions);
     for (auto& one : all) {
-      if (protocol.program) one.tells_names = nullptr;  // any word of a view may be a name
+      if (protocol.any_word_may_be_name) one.tells_names = nullptr;
     }
     return all;
   };
@@ -319,8 +319,7 @@ ServedProtocol asking(const ServedProtocol& protocol, std::span<const std::strin
   }
   if (!served.property_texts.empty()) {
     // Which says what is wrong with them. A file need not be right for every number of servers.
-    // The members of a node program are known only under its settings.
-    if (!protocol.program) (void)asked({3, 2, kit::all_parts});
+    if (!protocol.has_costly_rules) (void)asked({3, 2, kit::all_parts});
     for (auto& one : texts_of(questions, kinds)) {
       if (!is_constraint(one.source)) served.property_texts.push_back(std::move(one));
     }

@@ -120,8 +120,7 @@ TEST_CASE("messages in flight: questions have the answers of a plain enumeration
     for (const std::string& text : row.settings) {
       assign_text(values, text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
     }
-    const auto configured =
-        dynamic_cast<const served::KitSubject&>(protocol).rulebook().configured(values);
+    const auto configured = protocol.rulebook()->configured(values);
     const auto expected = nearest(*configured.machine, row.is_so);
     if (expected) ++found;
     const PropertyChoice choice = protocol.choose(values, std::vector<std::string>{row.question});
@@ -153,8 +152,7 @@ TEST_CASE("messages in flight: a constraint leaves out the states of a plain enu
         cli::find_protocol(protocol)->asking(std::vector<std::string>{constraint});
     Settings values(asked.settings);
     assign_text(values, "servers", "2");
-    const auto configured =
-        dynamic_cast<const served::KitSubject&>(asked).rulebook().configured(values);
+    const auto configured = asked.rulebook()->configured(values);
     const kit::Protocol& rules = configured.machine->protocol();
     const auto is_outside = [&](const World& world) {
       return std::any_of(world.messages.begin(), world.messages.end(), [&](kit::Value message) {

@@ -20,7 +20,7 @@ served::Settings settings_named(const std::string& name, const cli::TypedSetting
                                       : cli::find_variant(name);
   Settings values = found.variant->settings;
   for (const auto& [key, value] : typed) assign_text(values, key, value);
-  return dynamic_cast<const served::KitSubject&>(*found.protocol).rulebook().configured(values);
+  return found.protocol->rulebook()->configured(values);
 }
 
 using MachineSteps = std::vector<std::pair<kit::Action, kit::World>>;

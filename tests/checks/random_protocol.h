@@ -89,7 +89,7 @@ struct PlainAnswers {
 
 // Empty if there are more states than `states_max`.
 inline std::optional<PlainAnswers> plain_answers(const Check& check, std::size_t states_max) {
-  const auto& rulebook = dynamic_cast<const served::KitSubject&>(*check.protocol).rulebook();
+  const auto& rulebook = *check.protocol->rulebook();
   const served::Settings settings = rulebook.configured(check.settings);
   const auto properties = rulebook.chosen(check.properties, settings);
   PlainAnswers answers;

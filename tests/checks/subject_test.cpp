@@ -201,8 +201,8 @@ TEST_CASE("protocols: a reduction brings along what it needs") {
 }
 
 TEST_CASE("subject: a torn delivery is no step where the rules tear none") {
-  const auto& raft = dynamic_cast<const served::KitSubject&>(*cli::find_protocol("raft"));
-  const served::Settings settings = raft.rulebook().configured(raft.variants.front().settings);
+  const auto& raft = *cli::find_protocol("raft");
+  const served::Settings settings = raft.rulebook()->configured(raft.variants.front().settings);
   const kit::Machine& machine = *settings.machine;
   const kit::World asked = machine.after(machine.initial(), machine.all_inputs().front()).value();
   REQUIRE(machine.kinds().count == machine.kinds().torn);

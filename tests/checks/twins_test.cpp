@@ -25,11 +25,11 @@ struct BothRules {
     values.set(guard, guard.usual);
     return values;
   }
-  BothRules(const served::KitSubject& protocol, const Settings& values, const Setting& guard)
-      : off(protocol.rulebook().configured(values)),
+  BothRules(const Subject& protocol, const Settings& values, const Setting& guard)
+      : off(protocol.rulebook()->configured(values)),
         on(served::with_values(off, with_on(values, guard))),
-        twins{{*off.machine, protocol.rulebook().chosen(protocol.choose(off.values, {}), off)},
-              {*on.machine, protocol.rulebook().chosen(protocol.choose(off.values, {}), on)}} {}
+        twins{{*off.machine, protocol.rulebook()->chosen(protocol.choose(off.values, {}), off)},
+              {*on.machine, protocol.rulebook()->chosen(protocol.choose(off.values, {}), on)}} {}
 
   served::Settings off;
   served::Settings on;
@@ -48,13 +48,9 @@ Likeness without(const std::string& guard, const std::string& max_term,
   return served::compare(both.twins, pairs_max);
 }
 
-const served::KitSubject& built_in_raft() {
-  return dynamic_cast<const served::KitSubject&>(raft::subject());
-}
-
 // Holds the search of representatives against the plain comparison; returns the latter's answer.
 Likeness require_same_likeness(const Settings& values, const Setting& guard) {
-  const BothRules both(built_in_raft(), values, guard);
+  const BothRules both(raft::subject(), values, guard);
   const Likeness plain = served::compare(both.twins, 3'000);
   const served::Parting parting = served::find_parting(both.twins, 1'000'000, 20'000);
   if (plain == Likeness::alike) CHECK(parting.is_impossible);
@@ -80,7 +76,7 @@ TEST_CASE("twins: one message or one answer that differs tells them apart") {
 TEST_CASE("twins: beyond the states that were looked at nothing is known") {
   CHECK(without("persist_vote", "2", 10) == Likeness::unknown);
   const Settings values = raft::values_of(settings_of("servers=4 guards.clear_votes=false"));
-  const BothRules both(built_in_raft(), values,
+  const BothRules both(raft::subject(), values,
                        setting_named(values.table(), "guards.clear_votes"));
   for (const auto& limits : {std::pair(10U, 1'000'000U), {1'000'000U, 10U}}) {
     const served::Parting parting = served::find_parting(both.twins, limits.first, limits.second);

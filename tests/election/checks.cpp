@@ -11,10 +11,6 @@
 namespace scrutineer::raft {
 namespace {
 
-const served::KitSubject& served_services() {
-  return dynamic_cast<const served::KitSubject&>(subject());
-}
-
 Path<ReadableModel> readable_path(const Translation& translation, const WorldPath& path) {
   Path<ReadableModel> told{{translation.state(path.initial), {}}};
   for (const auto& [action, world] : path.steps) {
@@ -52,17 +48,16 @@ RaftSimulation simulate(const Settings& settings, const PropertyChoice& properti
                         const SimulationOptions& options) {
   require_available(properties, settings);
   const served::Settings walked =
-      served_services().rulebook().configured(values_of(settings), properties.names);
-  auto outcome = scrutineer::simulate(
-      kit::ReadableModel(*walked.machine),
-      on_worlds(served_services().rulebook().chosen(properties, walked)), options);
+      subject().rulebook()->configured(values_of(settings), properties.names);
+  auto outcome =
+      scrutineer::simulate(kit::ReadableModel(*walked.machine),
+                           on_worlds(subject().rulebook()->chosen(properties, walked)), options);
   auto told = readable_properties(settings, properties, std::move(outcome.properties));
   return {std::move(outcome), std::move(told)};
 }
 
 served::Settings settings_to_tell(const Settings& settings, std::string_view property) {
-  return served_services().rulebook().configured(values_of(settings),
-                                                 told_beside(settings, property));
+  return subject().rulebook()->configured(values_of(settings), told_beside(settings, property));
 }
 
 ElectionTrial::ElectionTrial(const Settings& settings, std::string_view property)

@@ -20,9 +20,7 @@ TEST_CASE(
     const raft::ReadableModel model(settings);
     CAPTURE(raft::differences_from_default(settings));
     std::set<std::string_view> missed_if_absent;
-    const auto configured = dynamic_cast<const served::KitSubject&>(raft::subject())
-                                .rulebook()
-                                .configured(raft::values_of(settings));
+    const auto configured = raft::subject().rulebook()->configured(raft::values_of(settings));
     const auto kinds = model.action_kinds();
     for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
       if (served::is_expected(configured, kind)) {

@@ -7,8 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "programs/wire/wire.h"
-
 namespace scrutineer {
 
 using kit::FieldKind;
@@ -80,8 +78,12 @@ std::uint64_t read_counts(const JsonPlace& place, int most, const kit::Extent& e
   return counts.mask();
 }
 
-std::uint64_t read_datum(const JsonPlace& place, const kit::FieldText& field) {
-  if (!field.is_hidden) return node::number_of_json(place.value("any JSON"));
+std::uint64_t read_datum(const JsonPlace& place, const kit::FieldText& field,
+                         const kit::OpaqueValues* opaque) {
+  if (!field.is_hidden && opaque != nullptr) {
+    const nlohmann::json& value = place.value("any JSON");
+    return opaque->datum_number(value.dump(-1, ' ', false, Json::error_handler_t::replace));
+  }
   const std::string text = place.string("a hash");
   std::uint64_t hash = 0;
   const char* const end = text.data() + text.size();
@@ -94,7 +96,8 @@ std::uint64_t read_datum(const JsonPlace& place, const kit::FieldText& field) {
 }  // namespace
 
 std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
-                          const kit::Extent& extent) {
+                          const kit::Protocol& rules) {
+  const kit::Extent& extent = rules.extent();
   const auto integer = [](const JsonPlace& at, int min, int max) {
     return static_cast<std::uint64_t>(at.integer(min, max));
   };
@@ -120,7 +123,7 @@ std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
     case FieldKind::number: return integer(place, 0, most);
     case FieldKind::entries: return read_entries(place, field.most_in(extent), extent);
     case FieldKind::counts: return read_counts(place, most, extent);
-    case FieldKind::datum: return read_datum(place, field);
+    case FieldKind::datum: return read_datum(place, field, rules.abilities().opaque_values);
     case FieldKind::term: break;
   }
   return integer(place, 0, field.most > 0 ? most : extent.terms);

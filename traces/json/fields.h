@@ -12,6 +12,7 @@
 
 #include "model/kit/bounds.h"
 #include "model/kit/fields.h"
+#include "model/kit/protocol.h"
 #include "model/settings.h"
 #include "traces/json/place.h"
 #include "traces/value.h"
@@ -23,7 +24,7 @@ using Json = nlohmann::ordered_json;  // members in the order of the schema
 [[nodiscard]] Json number_json(const kit::FieldText& field, std::uint64_t number);
 /// Throws NotATrace.
 [[nodiscard]] std::uint64_t read_number(const JsonPlace& place, const kit::FieldText& field,
-                                        const kit::Extent& extent);
+                                        const kit::Protocol& rules);
 
 /// Reads what is in flight: sorted, each once, but where links are queues.
 template <class Read>

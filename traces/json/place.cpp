@@ -12,7 +12,7 @@
 namespace scrutineer {
 namespace {
 
-// The depth of a result of `check` is 11, and a node program's answers add up to 200. The longest
+// The depth of a result of `check` is 11, and recorded answers add up to 200. The longest
 // traces have some 100,000 values.
 constexpr std::size_t depth_max = 256;
 constexpr std::size_t values_max = std::size_t{1} << 22U;

@@ -48,7 +48,7 @@ kit::Value read_members(std::span<const kit::FieldPlace> fields, const JsonPlace
     const JsonPlace member = place.member(field.name);
     const std::uint64_t number = is_type && field.kind == kit::FieldKind::choice
                                      ? read_name(member, field.words_in(extent), settings)
-                                     : read_number(member, field, extent);
+                                     : read_number(member, field, *settings.rules);
     if (is_type) type = number;
     editor.set(field, number);
     others.push_back(field.name);
@@ -279,7 +279,7 @@ Action read_action(const JsonPlace& place, const Settings& settings) {
     if (has_amount)
       action.amount = place.member("amount").integer(0, std::max(input.amounts - 1, 0));
   } else if (is_common) {
-    action.chosen = ServerSet::from_mask(read_number(value, chosen_field, extent_of(settings)));
+    action.chosen = ServerSet::from_mask(read_number(value, chosen_field, *settings.rules));
   } else if (parameter == "links") {
     action.links = read_links(value, machine.bounds().servers);
     if (action.kind != kinds.partition && value.size("") != 1) value.reject("one link");

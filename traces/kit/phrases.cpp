@@ -175,6 +175,8 @@ Sentences Phrases::proof(const Settings& settings, const Trial& trial, const Wor
                              trial.property().name);
 }
 
+nlohmann::ordered_json Phrases::recording(const Settings&, const Path<Model>&) const { return {}; }
+
 bool Phrases::falls_away(const Settings&, const State&, const Action&) const { return false; }
 
 std::vector<Sentence> Phrases::allowance(std::string_view, bool) const { return {}; }
@@ -207,12 +209,11 @@ std::string Phrases::bounds_text(const scrutineer::Settings& values,
     if (row.key == "max_term" && max_lag) return fmt::format("max_lag {}", *max_lag);
     if (row.key == "max_cuts") return fmt::format("max_cuts {}", bounds.max_cuts);
     const bool is_of_terms = row.key == "terms" || row.key == "max_lag";
-    const bool is_off_unless_set = kit::is_event_setting(row) || row.key == "local_tokens";
     const bool is_idle = row.key == "max_losses" || (is_of_terms && values.get(row) == 0) ||
                          (bounds.max_cuts == 0 && row.key.starts_with("cut")) ||
                          (!bounds.failing_links.empty() && row.key == "cut") ||
                          (!bounds.has_queues() && row.key == "max_queue") ||
-                         (is_off_unless_set && values.get(row) == 0);
+                         (row.is_off_at_0 && values.get(row) == 0);
     return is_idle ? std::string() : std::move(usual);
   });
 }

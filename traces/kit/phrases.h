@@ -59,8 +59,20 @@ class Phrases {
   [[nodiscard]] virtual std::optional<nlohmann::json> migrated(
       const nlohmann::json& document) const;
 
+  /// Returns the trace with its explanation; by default as `tell_explained`.
+  [[nodiscard]] virtual Story story(const KitTrace& trace) const { return tell_explained(trace); }
+  /// See TraceModel::recording.
+  [[nodiscard]] virtual nlohmann::ordered_json recording(const Settings& settings,
+                                                         const Path<Model>& path) const;
+
   // ---- states and steps
 
+  /// A message of a run that goes on from this trace, perhaps under other rules.
+  [[nodiscard]] virtual std::string message_after(const KitTrace& /*trace*/,
+                                                  const kit::Protocol& rules,
+                                                  kit::Value message) const {
+    return kit::describe(rules, message);
+  }
   /// Returns the name that an action or a type of message has under other settings, or "". Both
   /// names are in lower case.
   [[nodiscard]] virtual std::string_view synonym_of(std::string_view /*name*/) const { return {}; }

@@ -163,14 +163,17 @@ std::vector<Action> all_actions(const Settings& settings) {
     }
   };
   const kit::Protocol& rules = *settings.rules;
+  const kit::OpaqueValues* const opaque = rules.abilities().opaque_values;
+  const std::set<kit::Value> sent =
+      opaque == nullptr ? std::set<kit::Value>() : opaque->sent_messages();
   const auto add_deliveries = [&](bool to_services, bool is_torn = false) {
     for (unsigned type = 0; type < rules.types().size(); ++type) {
       if (!rules.is_used(type) || (rules.service_of(type) >= 0) != to_services) continue;
       if (is_torn && !rules.tears(type)) continue;
       const unsigned first = is_torn ? kinds.torn : kinds.delivery_of(type);
       for (unsigned kind = first; kind < (is_torn ? kinds.count : first + 1); ++kind) {
-        if (!rules.is_opaque()) all.push_back({kind, no_server, sample_message(rules, type)});
-        for (const kit::Value message : rules.sent_messages()) {
+        if (opaque == nullptr) all.push_back({kind, no_server, sample_message(rules, type)});
+        for (const kit::Value message : sent) {
           if (rules.envelope(message).type == type) all.push_back({kind, no_server, message});
         }
       }
@@ -398,7 +401,7 @@ Action action_of_words(std::string_view words, const Settings& settings) {
   for (Action action : all) {
     if (!is_name_of(kinds, action.kind, name)) continue;
     if (example.empty()) example = describe(action, settings);
-    if (kinds.is_delivery(action.kind) && !settings.rules->is_opaque())
+    if (kinds.is_delivery(action.kind) && !settings.rules->has_opaque_values())
       action = nearest_delivery(action, typed, settings);
     const std::string text = describe(action, settings);
     for (const Tokens& known :
@@ -479,7 +482,7 @@ std::string step_text(const kit::Machine& machine, const Action& action) {
 
 // A fingerprint is not worth large tables. Without a closure the states of the trace must tell.
 bool are_names_arbitrary(const kit::Machine& machine, const Path<Model>& path) {
-  if (machine.protocol().is_opaque()) return false;  // nobody can rename its messages
+  if (machine.protocol().has_opaque_values()) return false;  // nobody can rename its messages
   try {
     const auto tables = kit::tables_of(machine, {{brief_rows(machine.protocol())}});
     return kit::Symmetry(tables).obstacle().empty();

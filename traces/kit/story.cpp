@@ -18,7 +18,7 @@ namespace {
 using kit::FieldKind;
 using kit::FieldPlace;
 
-// A lane has `up` as its tone, and a node program's panic has a remark.
+// A lane has `up` as its tone, and a panic has a remark.
 bool is_shown(const FieldPlace& field) {
   return field.name != "up" &&
          (field.name != "panic" || std::ranges::count(field.words, "panicked") == 0);

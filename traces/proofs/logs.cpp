@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "programs/wire/wire.h"
 #include "properties/ready_premises.h"
 #include "traces/proofs/elections.h"
 #include "traces/text/amounts.h"
@@ -39,7 +38,7 @@ struct Log {
   }
 };
 
-// A log is a node program's JSON, the kit's own entries, or a list of records in a Lua file.
+// A log is a datum, the kit's own entries, or a list of records in a Lua file.
 Log log_in(const Timeline& h, kit::Value node) {
   const auto count = [&](std::string_view name) {
     return static_cast<std::size_t>(count_in(h.member(name), node));
@@ -48,9 +47,10 @@ Log log_in(const Timeline& h, kit::Value node) {
   const kit::FieldPlace* const field = h.member("log");
   if (field == nullptr) return log;
   const std::uint64_t number = field->number_in(node);
-  if (field->kind == kit::FieldKind::datum) {
-    for (const node::LogEntry& one : node::log_of(number)) {
-      log.entries.push_back({static_cast<int>(one.term), kit::datum_of(one.entry).text});
+  const kit::OpaqueValues* const opaque = h.machine().protocol().abilities().opaque_values;
+  if (field->kind == kit::FieldKind::datum && opaque != nullptr) {
+    for (const kit::OpaqueValues::Entry& one : opaque->entries_of_log(number)) {
+      log.entries.push_back({static_cast<int>(one.term), one.text});
     }
   } else if (field->kind == kit::FieldKind::entries) {
     for (auto rest = kit::Entries::from_mask(number); rest.size() > 0; rest = rest.after(1)) {

@@ -3,26 +3,10 @@
 #include <algorithm>
 #include <map>
 
-#include <fmt/format.h>
-
 #include "traces/proofs/elections.h"
 #include "traces/proofs/logs.h"
 
 namespace scrutineer::proofs {
-namespace {
-
-// The story of a node program adds the text of the panic.
-Sentences of_panic(const Timeline& h) {
-  const kit::Protocol& protocol = h.machine().protocol();
-  const ServerId i = h.actor(h.length());
-  if (!protocol.is_opaque() || i == no_server) return {};
-  Citations cite = h.citations();
-  return {cite.sentence(fmt::format(
-      "n{} could not handle {}; its view was:{}.", i, h.step_and_cause(h.length(), cite),
-      kit::describe("", protocol.node_fields(), h.node(h.length() - 1, i))))};
-}
-
-}  // namespace
 
 Sentences ready_proof(const Timeline& timeline, std::string_view property) {
   static const std::map<std::string_view, Sentences (*)(const Timeline&)> all = {
@@ -39,8 +23,7 @@ Sentences ready_proof(const Timeline& timeline, std::string_view property) {
       {"committed_stays", of_lost_entry},
       {"leader_append_only", of_rewritten_log},
       {"commit_monotonic", of_falling_commit},
-      {"entry_decided", of_committed_entry},
-      {"no_panic", of_panic}};
+      {"entry_decided", of_committed_entry}};
   const auto found = all.find(property);
   Sentences sentences = found == all.end() ? Sentences() : found->second(timeline);
   // Only a trace with several faults at once has more. Its facts then share a sentence.

@@ -1,6 +1,6 @@
 // A behaviour as proofs read it: each server's role, term and vote, and who heard from whom.
 //
-// Idea: the built-in Raft, Lua files and node programs all call these members `role`, `term` and
+// Idea: the built-in Raft and all protocols like it call these members `role`, `term` and
 // `voted_for`, whatever they call their messages. A message is a vote if its sender had voted for
 // the receiver when it sent it. A node has acted on a message if the delivery changed the node.
 // Only a protocol's own words know more, and they override the virtual functions.

@@ -120,12 +120,18 @@ void add_sequel(const JsonPlace& place, TraceFile& trace) {
   trace.model->require_question(trace, place);
 }
 
+std::vector<std::string_view> with_recording(std::vector<std::string_view> members,
+                                             const Catalogue& protocol) {
+  if (!protocol.recording_member.empty()) members.push_back(protocol.recording_member);
+  return members;
+}
+
 TraceFile read_own_file(const JsonPlace& top, std::string_view property, const Catalogue& protocol,
                         const ModelMaker& make_model) {
-  static constexpr std::array<std::string_view, 13> members = {
-      "schema",   "version", "program", "model", "variant", "description", "settings",
-      "property", "sequel",  "initial", "steps", "digest",  "node"};
-  top.allow_members(std::span(members).first(protocol.is_program() ? 13 : 12));
+  top.allow_members(
+      with_recording({"schema", "version", "program", "model", "variant", "description", "settings",
+                      "property", "sequel", "initial", "steps", "digest"},
+                     protocol));
   const int its_version = top.member("sequel").is_missing() ? 1 : trace_file_version;
   (void)top.member("version").integer(its_version, its_version);
   TraceFile trace;
@@ -191,8 +197,7 @@ TraceFile read_result(const JsonPlace& top, std::string_view property, const Cat
   const auto names = protocol.property_names();
   trace.property = future.is_missing() ? names.at(one.member("name").choice(names)) : no_property;
   trace.model = make_model(read_settings(values, protocol.settings), trace.property);
-  static constexpr std::array<std::string_view, 3> members = {"initial", "steps", "node"};
-  one.member("trace").allow_members(std::span(members).first(protocol.is_program() ? 3 : 2));
+  one.member("trace").allow_members(with_recording({"initial", "steps"}, protocol));
   read_path(one.member("trace"), trace);
   if (!future.is_missing()) add_sequel(future.member("sequel"), trace);
   return trace;
@@ -204,30 +209,31 @@ Json TraceModel::recording(const Trace&) const { return {}; }
 
 Json path_json(const TraceModel& model, const Trace& path) {
   Json json = steps_json(model, path);
-  if (model.protocol.is_program()) json["node"] = model.recording(path);
+  const std::string member(model.protocol.recording_member);
+  if (!member.empty()) json[member] = model.recording(path);
   return json;
 }
 
 // The places of steps do not count: a protocol file may get another line above a rule, and its
-// traces stay the same. Nor does a node program's recording: its logs may have the time in them.
+// traces stay the same. Nor does a recording: its logs may have the time in them.
 // Nor does the type in the text of a torn delivery, which version 0.2.0 has only in other members.
-std::string digest_of_content(Json content) {
+std::string digest_of_content(Json content, std::string_view recording_member) {
   for (Json& step : content["steps"]) {
     step.erase("place");
     step["action"]["text"] = kit::without_type(step["action"]["text"].get<std::string>());
   }
-  content.erase("node");
+  content.erase(std::string(recording_member));
   const boost::uuids::name_generator_sha1 generate(boost::uuids::ns::url());
   return boost::uuids::to_string(generate(dumped(content, -1)));
 }
 
 std::string digest_of(const TraceFile& trace) {
-  return digest_of_content(content_json(trace, false));
+  return digest_of_content(content_json(trace, false), trace.model->protocol.recording_member);
 }
 
 std::string trace_file_text(const TraceFile& trace) {
   Json json = content_json(trace);
-  json["digest"] = digest_of_content(json);
+  json["digest"] = digest_of_content(json, trace.model->protocol.recording_member);
   return dumped(json, 2) + "\n";
 }
 

@@ -32,7 +32,8 @@ inline constexpr int trace_file_version = 2;
 
 /// Returns the digest of a trace, or of the members of its file without `digest`.
 [[nodiscard]] std::string digest_of(const TraceFile& trace);
-[[nodiscard]] std::string digest_of_content(nlohmann::ordered_json content);
+[[nodiscard]] std::string digest_of_content(nlohmann::ordered_json content,
+                                            std::string_view recording_member = {});
 
 using ModelMaker =
     std::function<std::shared_ptr<const TraceModel>(const Settings&, std::string_view property)>;

@@ -25,7 +25,7 @@ struct CoveredRaft {
     assign_text(check.settings, "servers", "3");
     assign_text(check.settings, "max_term", "1");
     choose_properties(check, std::vector<std::string>{"election_safety", "vote_once"});
-    const auto& rulebook = dynamic_cast<const served::KitSubject&>(*check.protocol).rulebook();
+    const auto& rulebook = *check.protocol->rulebook();
     const served::Settings settings = rulebook.configured(check.settings);
     machine = *settings.machine;
     claims = rulebook.chosen(check.properties, settings);

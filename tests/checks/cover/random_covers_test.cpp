@@ -18,7 +18,7 @@ struct CoverTally {
 // The cover alone, without the searches that decide what it suspects.
 std::optional<Outcome<kit::ReadableModel>> bare_cover(const Check& check, unsigned threads,
                                                       bool has_symmetry) {
-  const auto& rulebook = dynamic_cast<const served::KitSubject&>(*check.protocol).rulebook();
+  const auto& rulebook = *check.protocol->rulebook();
   const served::Settings settings = rulebook.configured(check.settings);
   CheckOptions options;
   options.search.continue_after_violation = true;

@@ -87,13 +87,13 @@ TEST_CASE("combinations: no election without pre-vote has a trap, in any number 
 
 TEST_CASE("combinations: each is counted once, and has its way by the plain rules" *
           doctest::test_suite("unsanitized")) {
-  const auto& raft = dynamic_cast<const served::KitSubject&>(*cli::find_protocol("raft"));
+  const auto& raft = *cli::find_protocol("raft");
   for (const char* change : {"guards.wait_for_quorum=true", "guards.clear_votes=false",
                              "guards.recheck_before_leading=false", "pre_vote=true"}) {
     CAPTURE(change);
     const Settings values = settings_with(raft, {"servers=2", "max_lag=1", change});
     const LivenessResult found = foreseen(raft, values, way_to_leader);
-    const served::Settings plain = raft.rulebook().configured(found.settings);
+    const served::Settings plain = raft.rulebook()->configured(found.settings);
     kit::Bounds bounds = plain.machine->bounds();
     bounds.has_relative_terms = true;
     const kit::Tables tables(kit::Machine(plain.rules, bounds));

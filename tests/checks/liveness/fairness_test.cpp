@@ -67,7 +67,6 @@ std::set<std::size_t> unwanted(const PlainGraph& graph,
 TEST_CASE("fairness: small elections have as many bad beginnings as a fixed point finds" *
           doctest::test_suite("unsanitized")) {
   const Subject& raft = raft::subject();
-  const auto& services = dynamic_cast<const served::KitSubject&>(raft);
   int with_bad_ones = 0;
   using Changes = std::vector<std::string>;
   for (const Changes& changes :
@@ -81,7 +80,7 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
     CAPTURE(all);
     const Settings values = settings_with(raft, changes);
     const served::Settings configured =
-        services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
+        raft.rulebook()->configured(served::for_loops(values, {LivenessKind::settles, ""}));
     const kit::Orderly rules(*configured.machine, kit::max_term_of(values));
     PlainGraph troubled;
     troubled.add(rules.plain(configured.machine->initial(), kit::Weather::troubled));
@@ -94,7 +93,7 @@ TEST_CASE("fairness: small elections have as many bad beginnings as a fixed poin
     }
     calm.follow(rules, kit::Weather::calm);
     for (const std::string goal : {"leader_followed", "n1_gives_way"}) {
-      const auto has_goal = services.rulebook().property(configured, goal).holds;
+      const auto has_goal = raft.rulebook()->property(configured, goal).holds;
       for (const LivenessKind kind : {LivenessKind::settles, LivenessKind::recurs}) {
         CAPTURE(goal);
         CAPTURE(kind);

@@ -263,7 +263,7 @@ int compare_reductions(const std::vector<std::string>& bounds, std::uint64_t sta
 
 TEST_CASE("any order: small elections have as many bad beginnings as a plain graph" *
           doctest::test_suite("unsanitized")) {
-  const auto& raft = dynamic_cast<const served::KitSubject&>(raft::subject());
+  const auto& raft = raft::subject();
   std::map<bool, int> seen;
   using Changes = std::vector<std::string>;
   Sample sample(4);
@@ -276,13 +276,13 @@ TEST_CASE("any order: small elections have as many bad beginnings as a plain gra
     CAPTURE(changes.empty() ? std::string() : changes.back());
     changes.emplace_back("servers=2");
     const Settings values = settings_with(raft, changes);
-    const served::Settings plain = raft.rulebook().configured(kit::with_last_term(values, 7));
+    const served::Settings plain = raft.rulebook()->configured(kit::with_last_term(values, 7));
     const AnyOrder graph(plain);
     CHECK(graph.size() > 500);
     for (const LivenessQuestion& question : loop_questions(values["timeouts"] == 1)) {
       CAPTURE(question.name());
       const std::uint64_t expected =
-          graph.failing(question, raft.rulebook().property(plain, question.goal));
+          graph.failing(question, raft.rulebook()->property(plain, question.goal));
       const Settings asked =
           kit::with_last_term(values, question.assumes(Assumption::alone) ? 1 : 2);
       CHECK(foreseen(raft, asked, question, ReductionNames{}).failing == expected);

@@ -65,8 +65,7 @@ TEST_CASE(
         way.push_back(fmt::format("Receive{}(t3 n{}>n2 granted)", kind, other));
       }
     }
-    const served::Settings plain =
-        dynamic_cast<const served::KitSubject&>(raft).rulebook().configured(settings);
+    const served::Settings plain = raft.rulebook()->configured(settings);
     return served::goal_of(plain, question)
         .holds(served::end_of(served::path_after(served::Model(plain), way)));
   };

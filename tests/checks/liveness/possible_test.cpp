@@ -91,17 +91,16 @@ Settings settings_in(const Subject& file, const std::string& text) {
 // A protocol file under some settings, and what it has to reach.
 struct GoalOfFile {
   GoalOfFile(const std::string& file, const std::string& settings)
-      : services(
-            dynamic_cast<const served::KitSubject&>(*cli::find_protocol(protocol_files + file))),
+      : services(*cli::find_protocol(protocol_files + file)),
         values(settings_in(services, settings)),
-        configured(services.rulebook().configured(values)) {
-    for (auto& one : services.rulebook().properties(configured)) {
+        configured(services.rulebook()->configured(values)) {
+    for (auto& one : services.rulebook()->properties(configured)) {
       if (one.kind == PropertyKind::reachable && goal.name.empty()) goal = one;
     }
     REQUIRE(!goal.name.empty());
   }
 
-  const served::KitSubject& services;
+  const Subject& services;
   Settings values;
   served::Settings configured;
   Property<kit::Cluster> goal;

@@ -21,9 +21,9 @@ const Texts lost_questions = {"possible", SCRUTINEER_SOURCE_DIR "/examples/proto
 // Why two servers that take these steps, and the last of them for ever, are no counterexample.
 std::string objection(const Texts& stem, const Texts& round, const std::string& assumed,
                       int terms_later, int chosen = 0) {
-  const auto& raft = dynamic_cast<const served::KitSubject&>(raft::subject());
+  const auto& raft = raft::subject();
   const served::Settings settings =
-      raft.rulebook().configured(settings_with(raft, {"servers=2", "max_term=7", "max_cuts=1"}));
+      raft.rulebook()->configured(settings_with(raft, {"servers=2", "max_term=7", "max_cuts=1"}));
   Sequel sequel;
   sequel.calm_from = stem.size();
   sequel.round = round.size();

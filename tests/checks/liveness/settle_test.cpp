@@ -105,7 +105,6 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
       "reaches: a.role == 'leader' and count(others, function(b) return b.role == 'leader' end) == "
       "0";
   const Subject& raft = raft::subject().asking(std::vector<std::string>{alone});
-  const auto& services = dynamic_cast<const served::KitSubject&>(raft);
   std::map<Verdict, int> seen;
   using Changes = std::vector<std::string>;
   for (const Changes& changes :
@@ -119,14 +118,14 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
     if (!is_sampled && !runs_all()) continue;
     const Settings values = settings_with(raft, changes);
     const served::Settings configured =
-        services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
+        raft.rulebook()->configured(served::for_loops(values, {LivenessKind::settles, ""}));
     for (const std::string& name : {std::string(goal), alone, std::string("n1_gives_way")}) {
       for (const LivenessKind kind : {LivenessKind::settles, LivenessKind::recurs}) {
         const std::string all = fmt::format("{}: {}", fmt::join(changes, " "), name);
         CAPTURE(all);
         CAPTURE(kind);
         const Verdict expected =
-            plain_answer(configured, services.rulebook().property(configured, name),
+            plain_answer(configured, raft.rulebook()->property(configured, name),
                          kit::max_term_of(values), kind == LivenessKind::recurs);
         // The definition is applied within the lag. Beyond it, a deaf server disturbs nobody.
         const bool runs_away =
@@ -143,14 +142,13 @@ TEST_CASE("settle: both questions about the end have the answers of their defini
 
 TEST_CASE("settle: n1 stands for every server that may be a stale leader") {
   const Subject& raft = raft::subject();
-  const auto& services = dynamic_cast<const served::KitSubject&>(raft);
   for (const bool is_heeded : {true, false}) {
     const std::string guard = "guards.step_down_on_higher_term=";
     const Settings values =
         settings_with(raft, {"max_cuts=2", "cut=links", guard + (is_heeded ? "true" : "false")});
     const served::Settings configured =
-        services.rulebook().configured(served::for_loops(values, {LivenessKind::settles, ""}));
-    const Property<kit::Cluster> of_n1 = services.rulebook().property(configured, "n1_gives_way");
+        raft.rulebook()->configured(served::for_loops(values, {LivenessKind::settles, ""}));
+    const Property<kit::Cluster> of_n1 = raft.rulebook()->property(configured, "n1_gives_way");
     for (std::uint8_t i = 1; i <= 3; ++i) {
       Property<kit::Cluster> of_i = of_n1;
       of_i.holds = [&](const kit::Cluster& cluster) {
@@ -190,8 +188,7 @@ TEST_CASE("settle: what is left out of a state does not matter for what follows"
     if (find_setting(protocol->settings, "max_term") == nullptr) all.pop_back();
     all.insert(all.end(), changes.begin(), changes.end());
     if (changes.back() != "network=fifo") all.emplace_back("network=at-most-once");
-    const auto& services = dynamic_cast<const served::KitSubject&>(*protocol);
-    const auto configured = services.rulebook().configured(settings_with(*protocol, all));
+    const auto configured = protocol->rulebook()->configured(settings_with(*protocol, all));
     const Orderly rules(*configured.machine, 7);
     constexpr std::size_t states_max = 1500;
     CHECK(compared_states(rules, configured.machine->initial(), Weather::troubled, 3, states_max) >
@@ -240,8 +237,8 @@ TEST_CASE("settle: the loop of a trace closes, some terms later, with nothing fa
     CHECK(actions[k].find("Cut") == std::string::npos);
   }
   // Once more around, as the report claims: the same actions are possible again, in later terms.
-  const auto& full = dynamic_cast<const served::KitSubject&>(raft::subject());
-  const auto configured = full.rulebook().configured(found.settings);
+  const auto& full = raft::subject();
+  const auto configured = full.rulebook()->configured(found.settings);
   const Orderly rules(*configured.machine, 7);
   World world = configured.machine->initial();
   std::vector<World> states = {world};

@@ -115,7 +115,7 @@ std::vector<Case> cases() {
   static const served::KitSubject ring(serve<ring::Ring>());
   for (const served::KitSubject* protocol : {&guild, &ring}) {
     for (const Variant& variant : protocol->variants) {
-      const served::Settings settings = protocol->rulebook().configured(variant.settings);
+      const served::Settings settings = protocol->rulebook()->configured(variant.settings);
       const PropertyChoice choice = choose_properties(protocol->properties, {});
       for (const CheckedProperty& one :
            protocol->check(variant.settings, choice, {}, {}).properties) {

@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
-#include "checks/protocols/kit_subject.h"
 #include "programs/checked_program.h"
 #include "programs/spot_checks/spot_checks.h"
 #include "programs/spot_checks/spot_plan.h"
+#include "programs/subject/program_subject.h"
 #include "tests/cli/node_run.h"
 #include "tests/sizes.h"
 
@@ -22,7 +22,7 @@ class Searched {
  public:
   // `settings`: "KEY=VALUE KEY=VALUE".
   Searched(const std::string& program, const std::string& settings)
-      : program_(started(program, settings)), subject_(node::CheckedProgram::served(program_)) {
+      : program_(started(program, settings)), subject_(program_) {
     check_.protocol = &subject_;
     check_.settings = subject_.variants.front().settings;
     search(settings);
@@ -59,7 +59,7 @@ class Searched {
   }
 
   std::shared_ptr<node::CheckedProgram> program_;
-  served::KitSubject subject_;
+  node::ProgramSubject subject_;
   Check check_;
 };
 
@@ -89,7 +89,7 @@ TEST_CASE("spot checks: each forgetful program is refused with each seed") {
       CAPTURE(seed);
       searched.rows().keep_spot_ledger(nullptr);
       CHECK_THROWS_WITH_AS((void)searched.spot_checks(seed),
-                           doctest::Contains("its state lacks something"), kit::ProgramFault);
+                           doctest::Contains("its state lacks something"), kit::Refusal);
     }
   }
 }
@@ -99,14 +99,14 @@ TEST_CASE("spot checks: a larger rung finds what a smaller one could not show") 
     Searched more_terms("slips.py keeps-votes forgets=votes", "max_term=1");
     CHECK(more_terms.spot_checks(seed) > 0);
     more_terms.search("max_term=3");
-    CHECK_THROWS_AS((void)more_terms.spot_checks(seed), kit::ProgramFault);
-    CHECK_THROWS_AS((void)more_terms.spot_checks(seed), kit::ProgramFault);  // in the next run too
+    CHECK_THROWS_AS((void)more_terms.spot_checks(seed), kit::Refusal);
+    CHECK_THROWS_AS((void)more_terms.spot_checks(seed), kit::Refusal);  // in the next run too
 
     // More ticks bring no new row.
     Searched more_ticks("slips.py expiry=9 forgets=ticks", "max_term=1 max_inputs.tick=2");
     CHECK(more_ticks.spot_checks(seed) > 0);
     more_ticks.search("max_inputs.tick=12");
-    CHECK_THROWS_AS((void)more_ticks.spot_checks(seed), kit::ProgramFault);
+    CHECK_THROWS_AS((void)more_ticks.spot_checks(seed), kit::Refusal);
   }
 }
 

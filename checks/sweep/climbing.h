@@ -1,0 +1,14 @@
+// The strategy that climbs the ladder, in three phases: short hunts on all rungs, then proofs
+// (`proving.h`), then longer hunts. The proofs get most of the time, since a cover that does not
+// finish still finds deep bugs sooner than a hunt.
+#pragma once
+
+#include <memory>
+
+#include "checks/sweep/strategy.h"
+
+namespace scrutineer::sweep {
+
+[[nodiscard]] std::shared_ptr<Strategy> climbing();
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,192 @@
+#include "checks/sweep/ladder_maker.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/sweep/offer.h"
+#include "model/contract.h"
+#include "model/user_text.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+// A row with a preemption, a signal, a failed write or a failed dial follows its twin without one,
+// so a subject that has none loses only these rows. A failed write comes with a crash, since only a
+// restart reads the disk. Two terms with a crash come early: that one proof saves the judging of
+// the two rows before it.
+constexpr auto table_of_rungs = std::to_array<Bounds>({
+    {.servers = 3, .terms = 1, .inputs = 2},
+    {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},
+    {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2},
+    {.servers = 3, .terms = 2, .inputs = 3},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3},
+    {.servers = 3, .terms = 1, .inputs = 2, .preemptions = 1},
+    {.servers = 3, .terms = 1, .inputs = 2, .signals = 1},
+    {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .failed_writes = 1},
+    {.servers = 3, .terms = 1, .inputs = 2, .failed_dials = 1},
+    {.servers = 4, .terms = 1, .inputs = 2},
+    {.servers = 5, .terms = 1, .inputs = 2},
+    {.servers = 3, .terms = 1, .inputs = 2, .queue = 2},
+    {.servers = 2, .terms = 3, .entries = 2, .crashes = 1, .inputs = 8},
+    {.servers = 3, .terms = 2, .entries = 2, .inputs = 4},
+    {.servers = 3, .terms = 3, .inputs = 4},
+    {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 1},
+    {.servers = 3, .terms = 2, .inputs = 3, .signals = 1},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .failed_writes = 1},
+    {.servers = 3, .terms = 2, .inputs = 3, .failed_dials = 1},
+    {.servers = 3, .terms = 1, .entries = 3, .crashes = 1, .inputs = 12, .queue = 1},
+    {.servers = 4, .terms = 2, .inputs = 3},
+    {.servers = 3, .terms = 2, .entries = 2, .inputs = 24, .queue = 1},
+    {.servers = 3, .terms = 4, .inputs = 6},
+    {.servers = 3, .terms = 3, .entries = 2, .inputs = 6},
+    {.servers = 3, .terms = 2, .entries = 3, .inputs = 8, .queue = 2},
+    {.servers = 3, .terms = 2, .entries = 2, .crashes = 1, .inputs = 4},
+    {.servers = 3, .terms = 2, .crashes = 2, .inputs = 3},
+    {.servers = 3, .terms = 3, .crashes = 1, .inputs = 6},
+    {.servers = 3, .terms = 3, .inputs = 4, .preemptions = 1},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .preemptions = 1},
+    {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 2},
+    {.servers = 3, .terms = 2, .inputs = 3, .signals = 2, .failed_dials = 2},
+    {.servers = 3,
+     .terms = 2,
+     .crashes = 1,
+     .inputs = 3,
+     .signals = 1,
+     .failed_writes = 2,
+     .failed_dials = 1},
+    {.servers = 5, .terms = 2, .inputs = 3},
+    {.servers = 3, .terms = 4, .entries = 2, .inputs = 8, .queue = 1},
+    {.servers = 2, .terms = 4, .entries = 3, .crashes = 2, .inputs = 48, .queue = 2},
+    {.servers = 3, .terms = 3, .entries = 3, .crashes = 1, .inputs = 12, .queue = 1},
+    {.servers = 4, .terms = 3, .entries = 2, .crashes = 1, .inputs = 8, .queue = 1},
+    {.servers = 5, .terms = 3, .entries = 2, .crashes = 1, .inputs = 8, .queue = 1},
+    {.servers = 3, .terms = 4, .entries = 3, .crashes = 2, .inputs = 48, .queue = 2},
+});
+
+}  // namespace
+
+LadderMaker::LadderMaker(const Target& its_target, Assignments varied, Assignments raised)
+    : target(its_target),
+      ladder{.varied = std::move(varied), .raised = std::move(raised)},
+      fixed_(target.fixed) {
+  for (const auto& [key, value] : ladder.varied) fixed_.insert(key);
+}
+
+Check LadderMaker::check_with(Assignments more) const {
+  std::erase_if(more, [&](const auto& one) { return is_fixed(one.first); });
+  more.insert(more.begin(), ladder.varied.begin(), ladder.varied.end());
+  more.insert(more.end(), ladder.raised.begin(), ladder.raised.end());
+  return target.check_with(more);
+}
+
+bool LadderMaker::is_fixed(std::string_view key) const { return fixed_.contains(std::string(key)); }
+
+// ---- axes
+
+void LadderMaker::push(Axis axis, Column column) {
+  SCRUTINEER_REQUIRES(!axis.values.empty() && ladder.axes.empty() == (axis.key() == "servers"));
+  axis.index = ladder.axes.size();
+  ladder.axes.push_back(std::move(axis));
+  columns_.push_back(column);
+}
+
+// As far as the setting accepts the values.
+void LadderMaker::add_column(Axis axis, const Setting& row, Column column) {
+  std::set<int> values;
+  for (const Bounds& one : table_of_rungs) {
+    values.insert(std::clamp(column.first + one.*column.member, row.min, row.max));
+  }
+  axis.values.assign(values.begin(), values.end());
+  push(std::move(axis), column);
+}
+
+void LadderMaker::add(const Check& check, std::string_view key, int Bounds::*column, int first) {
+  const Setting* const row = find_setting(check.settings.table(), key);
+  if (row != nullptr && !is_fixed(key)) add_column({{std::string(key)}, {}}, *row, {column, first});
+}
+
+void LadderMaker::add(const Check& check, const Fault& fault, int Bounds::*column) {
+  const Setting* const row = fault.row_in(check.settings);
+  if (row == nullptr || is_fixed(row->key)) return;
+  add_column({{std::string(row->key)}, {}, &fault}, *row, {column});
+}
+
+void LadderMaker::add(Axis axis) {
+  const bool is_passed = axis.passes_users_bound && target.fixed.contains(axis.key());
+  if (is_passed || !is_fixed(axis.key())) push(std::move(axis), {});
+}
+
+void LadderMaker::keep_servers(const Check& usual) {
+  if (ladder.axes.empty()) push({{"servers"}, {usual.settings["servers"]}}, {});
+}
+
+// Once an input has a budget, another one may show that it has no end either.
+void LadderMaker::add_budgets(Assignments probe) {
+  constexpr const char* probing_budget = "8";
+  std::vector<std::string> keys;
+  std::string growth;
+  for (std::size_t known = SIZE_MAX; std::exchange(known, keys.size()) != keys.size();) {
+    const Check check = check_with(probe);
+    const Offer::Growth found = offer_of(check).growth(check);
+    // A counter that is left out saves far more than a budget.
+    if (known == 0 && !found.inputs.empty()) ladder.notes.push_back("what grows is " + found.text);
+    growth = found.text;
+    for (const std::string& input : found.inputs) {
+      const std::string key = fmt::format("{}{}", kit::budget_prefix, input);
+      const std::size_t budgets = kit::bounds_of(check.settings).max_inputs.size();
+      if (is_fixed(key) || std::ranges::count(keys, key) > 0 ||
+          budgets + keys.size() - known >= kit::budgets_max) {
+        continue;
+      }
+      keys.push_back(key);
+      probe.emplace_back(key, probing_budget);
+      ladder.notes.push_back(fmt::format("the input {} has no end, so {} bounds it",
+                                         printable(input), printable(key)));
+    }
+  }
+  if (!growth.empty()) ladder.notes.push_back("nothing ends the growth of " + growth);
+  if (keys.empty()) return;
+  add_column({std::move(keys), {}}, kit::budget_setting(kit::budget_prefix), {&Bounds::inputs});
+}
+
+// ---- the end
+
+Ladder LadderMaker::finish(const Check& usual) {
+  SCRUTINEER_REQUIRES(!ladder.axes.empty());
+  list_fixed(usual.settings);
+  list_rungs();
+  return std::move(ladder);
+}
+
+void LadderMaker::list_fixed(const Settings& usual) {
+  for (const Setting& row : usual.table()) {
+    const std::string key(row.key);
+    const auto has_it = [&](const Axis& axis) { return std::ranges::count(axis.keys, key) > 0; };
+    const bool matters = key == "network" || key == "max_cuts" || key == "timeouts" ||
+                         row.says_any || (key.starts_with("max_") && is_fixed(key)) ||
+                         (key.starts_with(kit::budget_prefix) && usual.get(row) != no_bound);
+    if (!matters || has_key(ladder.varied, key) || std::ranges::any_of(ladder.axes, has_it))
+      continue;
+    ladder.fixed.emplace_back(key, value_text(row, usual));
+  }
+}
+
+void LadderMaker::list_rungs() {
+  for (const Bounds& bounds : table_of_rungs) {
+    Rung rung(ladder.axes.size());
+    for (const Axis& axis : ladder.axes) {
+      const Column& column = columns_[axis.index];
+      if (column.member == nullptr) continue;
+      const auto place =
+          std::ranges::lower_bound(axis.values, column.first + bounds.*column.member);
+      rung = rung.with(
+          axis, std::min(static_cast<std::size_t>(place - axis.values.begin()), axis.last_place()));
+    }
+    if (std::ranges::count(ladder.rungs, rung) == 0) ladder.rungs.push_back(std::move(rung));
+  }
+}
+
+}  // namespace scrutineer::sweep

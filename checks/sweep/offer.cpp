@@ -1,0 +1,91 @@
+#include "checks/sweep/offer.h"
+
+#include <algorithm>
+#include <array>
+
+#include "checks/cover/cover_check.h"
+#include "checks/sweep/climbing.h"
+#include "model/contract.h"
+#include "properties/ready_premises.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+served::Settings rules_of(const Check& check) {
+  SCRUTINEER_REQUIRES(check.protocol->rulebook() != nullptr);
+  return check.protocol->rulebook()->configured(check.settings, check.properties.names);
+}
+
+}  // namespace
+
+Strategies Offer::strategies() const { return {climbing()}; }
+
+Ladder Offer::ladder(LadderMaker& maker, const Check& usual) const {
+  maker.add(usual, "servers", &Bounds::servers);
+  maker.keep_servers(usual);
+  const Assignments room = add_axes(maker, usual);
+  if (kit::bounds_of(usual.settings).has_queues()) {
+    maker.add(usual, "max_queue", &Bounds::queue, usual.settings["max_queue"]);
+  }
+  const Check roomy = maker.check_with(room);
+  maker.ladder.blindness = blindness(roomy);
+  maker.ladder.has_covers = is_for_cover(roomy);
+  return maker.finish(usual);
+}
+
+Assignments Offer::add_axes(LadderMaker& maker, const Check& usual) const {
+  maker.add(usual, "max_term", &Bounds::terms);
+  const Setting* const entries = find_setting(usual.settings.table(), "max_entries");
+  if (entries != nullptr && usual.settings.get(*entries) > 0) {
+    maker.add(usual, "max_entries", &Bounds::entries);
+  }
+  maker.add(usual, faults::crash, &Bounds::crashes);
+  return {};
+}
+
+std::span<const Fault* const> Offer::faults() const {
+  static constexpr std::array all = {&faults::crash};
+  return all;
+}
+
+const Offer& offer_of(const Check& check) {
+  const Offer* const offer = check.protocol->sweep_offer();
+  if (offer == nullptr) throw kit::RuleFault("a sweep needs a protocol of nodes and messages");
+  return *offer;
+}
+
+bool is_for_cover(const Check& check) {
+  if (!check.protocol->obstacle_to_cover(check.settings, check.properties).empty()) return false;
+  const served::Settings here = rules_of(check);
+  return cover::is_promising(*here.machine, here.rulebook->chosen(check.properties, here));
+}
+
+bool shows_elections(const Check& check) {
+  const std::vector<std::string_view> members = ready_members_in(*rules_of(check).rules);
+  return std::ranges::count(members, "role") > 0 && std::ranges::count(members, "term") > 0;
+}
+
+std::vector<std::string> faults_left_out(std::span<const Check* const> checks) {
+  std::vector<std::string> all;
+  if (checks.empty()) return all;
+  const auto any = [&](const auto& is_so) {
+    return std::ranges::any_of(checks, [&](const Check* one) { return is_so(*one); });
+  };
+  for (const Fault* fault : offer_of(*checks.front()).faults()) {
+    if (any([&](const Check& one) { return offer_of(one).can_happen(*fault, one); }) &&
+        !any([&](const Check& one) {
+          return one.settings.get(*fault->row_in(one.settings)) != 0;
+        })) {
+      all.emplace_back(fault->need);
+    }
+  }
+  // A cover stands for every network, but a gate or a repeat has the one that the settings name.
+  const auto has = [&](kit::Network network) {
+    return any([&](const Check& one) { return kit::bounds_of(one.settings).network == network; });
+  };
+  if (!has(kit::Network::duplicating)) all.emplace_back("a duplicate");
+  if (has(kit::Network::fifo)) all.emplace_back("reordering");
+  return all;
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,74 @@
+// What a subject offers to a sweep: its bounds, its faults and its strategies. This class is the
+// offer of a model; a subject with more overrides it.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checks/sweep/ladder_maker.h"
+#include "checks/sweep/strategy.h"
+#include "traces/kit/rulebook.h"
+
+namespace scrutineer::sweep {
+
+/// Immutable; any thread. Each `check` is one of the subject that makes this offer.
+class Offer {
+ public:
+  virtual ~Offer() = default;
+
+  /// By default the climb of the ladder (`climbing.h`).
+  [[nodiscard]] virtual Strategies strategies() const;
+  /// By default servers, terms, entries, crashes and queues. Throws what the maker throws.
+  [[nodiscard]] virtual Ladder ladder(LadderMaker& maker, const Check& usual) const;
+
+  /// In the order in which a report names them.
+  [[nodiscard]] virtual std::span<const Fault* const> faults() const;
+  /// Whether one of these could happen, as far as the searches so far have shown.
+  [[nodiscard]] virtual bool can_happen(const Fault& fault, const Check& check) const {
+    return fault.row_in(check.settings) != nullptr;
+  }
+
+  struct Growth {
+    std::string text = {};                 // what has no end in the local states; usually empty
+    std::vector<std::string> inputs = {};  // that bring much of it
+  };
+  [[nodiscard]] virtual Growth growth(const Check& /*check*/) const { return {}; }
+  /// The greater values of its own settings that the searches so far have needed.
+  [[nodiscard]] virtual Assignments asked_settings(const Check& /*check*/) const { return {}; }
+  /// The settings that the rules have declared themselves, and what the rules assume.
+  [[nodiscard]] virtual SettingTable own_settings() const { return {}; }
+  [[nodiscard]] virtual std::vector<std::string> assumptions(const Check& /*check*/) const {
+    return {};
+  }
+
+  /// Whether a node has nowhere to keep anything across a restart.
+  [[nodiscard]] virtual bool lacks_disk(const Check& /*check*/) const { return false; }
+  /// Whether a node has to stand still in this run.
+  [[nodiscard]] virtual bool needs_pause(const served::Settings& /*settings*/,
+                                         const Path<served::Model>& /*path*/) const {
+    return false;
+  }
+  /// Whether a later search may number the states otherwise, so that a trace has to be taken again.
+  [[nodiscard]] virtual bool renumbers_states() const { return false; }
+
+ protected:
+  /// Adds the axes between the servers and the queues. Returns bounds that have room for the first
+  /// state.
+  virtual Assignments add_axes(LadderMaker& maker, const Check& usual) const;
+  /// See Ladder::blindness.
+  [[nodiscard]] virtual std::string blindness(const Check& /*check*/) const { return ""; }
+};
+
+/// Throws kit::RuleFault if the check's subject offers no sweep.
+[[nodiscard]] const Offer& offer_of(const Check& check);
+
+/// Whether a cover can decide the check, and may have fewer states.
+[[nodiscard]] bool is_for_cover(const Check& check);
+/// Whether the nodes have a role and a term, from which a run's elections follow.
+[[nodiscard]] bool shows_elections(const Check& check);
+/// The faults that could happen to the subject, and that none of these checks allows.
+[[nodiscard]] std::vector<std::string> faults_left_out(std::span<const Check* const> checks);
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,102 @@
+#include "checks/sweep/proved_runs.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "checks/subject/evidence.h"
+#include "checks/suite/suite_search.h"
+#include "model/user_text.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+// The run that repeats a search. It allows all remarks but the doubts.
+SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) {
+  const Check& check = proof.check;
+  SuiteRun run;
+  run.protocol = check.protocol;
+  run.name = "sweep";
+  for (const auto& [key, value] : proof.settings)
+    run.name += printable(fmt::format("/{}={}", key, value));
+  run.variant = check.variant;
+  run.description = check.description;
+  run.settings = check.settings;
+  run.properties = check.properties;
+  run.method = check.method;
+  run.allowed = check.allowed;
+  for (const Remark& one : proof.outcome.remarks) {
+    if (!one.is_notice && !doubts.contains(one.subject)) run.allowed.insert(one.subject);
+  }
+  for (const CheckedProperty& one : proof.outcome.properties) {
+    if (one.verdict != PropertyVerdict::expectation_not_met || doubts.contains(one.name)) continue;
+    run.expectation.properties.push_back({one.name, one.verdict, std::nullopt});
+  }
+  return run;
+}
+
+}  // namespace
+
+// A bound of 0 says nothing where the next line lists the faults that no proof had.
+std::string bounds_text(const Attempt& proof) {
+  Assignments all = {{"servers", std::to_string(proof.check.settings["servers"])}};
+  for (const Setting& row : proof.check.settings.table()) {
+    const int value = proof.check.settings.get(row);
+    const auto is_it = [&](const auto& one) { return one.first == row.key; };
+    const bool is_bound = row.key.starts_with("max_");
+    const bool is_chosen = std::ranges::any_of(proof.settings, is_it);
+    const bool is_shown =
+        is_chosen ? !is_bound || value != 0 || row.says_any : is_bound && value != row.usual;
+    if (is_shown && row.key != "servers") all.emplace_back(row.key, value_text(row, value));
+  }
+  return text_of(all);
+}
+
+std::vector<ProvedRun> proved_runs(const SweepResult& result) {
+  std::vector<ProvedRun> all;
+  for (const Climb& climb : result.climbs) {
+    for (const Row& one : climb.rows) {
+      const auto is_larger = [&](const Row& other) {
+        return &other != &one && other.is_judged() && other.rung.includes(one.rung);
+      };
+      if (!one.is_judged() || std::ranges::any_of(climb.rows, is_larger)) continue;
+      if (one.status < Status::proved) continue;  // its strategy has not accepted the proof
+      all.push_back({run_of(one.proof->attempt, climb.doubts), &one.proof->attempt});
+    }
+  }
+  return all;
+}
+
+std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file) {
+  std::string text = printable(fmt::format("gate         {} checks these bounds, and no others:",
+                                           file == "-" ? "the suite" : file));
+  for (const ProvedRun& one : runs) text += "\n               " + bounds_text(*one.proof);
+  return text + '\n';
+}
+
+SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
+  SuiteReport report;
+  report.suite.title = "sweep of " + check.variant;
+  const auto add = [&](const SuiteRun& run, const Attempt& attempt) {
+    report.suite.runs.push_back(run);
+    CheckOutcome outcome = attempt.outcome;
+    for (Remark& one : outcome.remarks) one.is_allowed = run.allowed.contains(one.subject);
+    outcome.verdict = earned_verdict(outcome);
+    report.results.push_back(compared_result(run, std::move(outcome), attempt.check.reductions,
+                                             attempt.check.limits, false, {}));
+  };
+  for (const Finding& one : result.findings) {
+    SuiteRun run = run_of(one.attempt);
+    run.name += printable("/" + one.property().name);
+    add(run, one.attempt);
+  }
+  for (const ProvedRun& one : proved_runs(result)) add(one.run, *one.proof);
+  if (result.reason.empty()) return report;
+  report.suite.runs.push_back(run_of({{}, check, {}}));
+  RunResult& open = report.results.emplace_back();
+  open.status = result.verdict == Verdict::incomplete ? RunStatus::undecided : RunStatus::failed;
+  open.reason = result.reason;
+  return report;
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,15 @@
+// The phase of proofs on a ladder: which rung comes next, and for how long.
+#pragma once
+
+#include "checks/sweep/scheduler.h"
+
+namespace scrutineer::sweep {
+
+/// Whether any search that has come to its end includes the rung.
+[[nodiscard]] bool has_proof(const Climb& climb, const Rung& rung);
+
+/// `judging`: how long the last proof took to judge, in any climb. The phase keeps as much back for
+/// each proof that waits, and renews the value.
+void prove_rungs(Scheduler& scheduler, Climb& climb, const Deadline& end, Seconds& judging);
+
+}  // namespace scrutineer::sweep

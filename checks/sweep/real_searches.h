@@ -1,0 +1,38 @@
+// The searches of a sweep on the subject itself, by the wall clock.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+
+#include "checks/sweep/searches.h"
+
+namespace scrutineer::sweep {
+
+class RealSearches final : public Searches {
+ public:
+  /// Hears the progress of a search, with a name for it.
+  using Show = std::function<void(const std::string& name, Method, const Progress&)>;
+
+  /// The threads, the limit of memory and the signal of `options` serve all searches.
+  RealSearches(const Target& its_target, CheckOptions options, Clock::time_point end, Show show);
+
+  [[nodiscard]] Clock::time_point now() const override { return Clock::now(); }
+  [[nodiscard]] Ladder ladder(const Assignments& varied, const Assignments& raised) override;
+  [[nodiscard]] Attempt run(const SearchRequest& request) override;
+  void judge(Attempt& attempt) override;
+  [[nodiscard]] const Fault* fault_that_erases(const Attempt& violation) const override;
+  [[nodiscard]] Finding refined(Attempt violation, const Ladder& ladder, const Rung& rung,
+                                Seconds patience) override;
+  void renew_traces(Attempt& attempt) const override;
+
+ private:
+  [[nodiscard]] CheckOptions options_for(Seconds time_max) const;
+  [[nodiscard]] Assignments asked_by(const Check& check) const;
+
+  CheckOptions options_;
+  Show show_;
+  std::set<std::string> kept_ = target.fixed;  // the settings that must not be raised
+};
+
+}  // namespace scrutineer::sweep

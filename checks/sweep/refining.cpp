@@ -1,0 +1,222 @@
+#include "checks/sweep/refining.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/sweep/offer.h"
+#include "model/contract.h"
+#include "traces/judge.h"
+#include "traces/kit/uses.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+constexpr int usual_servers = 3;
+constexpr double patiences_of_shortest = 4;
+
+struct Uses : served::Uses {
+  bool pause = false;
+
+  [[nodiscard]] bool has(const Fault& fault) const {
+    const auto is_taken = [&](kit::Detour one) {
+      return fault.event == kit::detour_bounds[one] && detour[one] > 0;
+    };
+    if (&fault == &faults::crash) return crash > 0;
+    return &fault == &faults::signal ? signal > 0 : std::ranges::any_of(kit::detours, is_taken);
+  }
+};
+
+const CheckedProperty& violation_in(const Attempt& attempt) {
+  SCRUTINEER_REQUIRES(attempt.violated() != nullptr);
+  return *attempt.violated();
+}
+
+Uses uses_of(const Attempt& attempt) {
+  const Check& check = attempt.check;
+  const CheckedProperty& one = violation_in(attempt);
+  const served::Settings here = check.protocol->rulebook()->for_traces(check.settings, one.name);
+  const auto path = served::path_after(served::Model(here), actions_of(*one.trace));
+  return {served::uses_of(here, path), offer_of(check).needs_pause(here, path)};
+}
+
+class Refiner {
+ public:
+  Refiner(Attempt found, const Ladder& ladder, Rung rung, Searches& searches, Seconds patience)
+      : best_(std::move(found)),
+        name_(violation_in(best_).name),
+        steps_(actions_of(*violation_in(best_).trace)),
+        ladder_(ladder),
+        rung_(std::move(rung)),
+        searches_(searches),
+        patience_(patience) {}
+
+  Finding run() {
+    bool is_shortest = false;
+    try {
+      lower_bounds();
+      drop_servers();
+      drop_needs();
+      is_shortest =
+          seek(rung_, Method::check, patiences_of_shortest * patience_) == Result::found &&
+          best_.outcome.stop == StopReason::violation;
+    } catch (const WorkStopped&) {
+      // The finding stays as it is.
+    }
+    const Uses uses = uses_of(best_);
+    const std::string panic(best_.check.protocol->ending_property);
+    Finding finding = Finding::of(std::move(best_), is_shortest);
+    finding.follows_panic = name_ != panic && searches_.closed.contains(panic);
+    list_needs(uses, finding);
+    if (const Fault* const fault = fault_that_erases(finding.attempt)) {
+      finding.advice = fmt::format(
+          "a node without a disk forgets everything in a restart. Give it a disk for what it must "
+          "remember; or, if nodes never restart, say --set {}=0",
+          fault->key);
+    }
+    return finding;
+  }
+
+ private:
+  void list_needs(const Uses& uses, Finding& finding) const {
+    const auto add = [&](const Fault& fault, std::string_view need) {
+      if (uses.has(fault)) finding.add_need(std::string(need), needed_.contains(&fault));
+    };
+    add(faults::crash, faults::crash.need);
+    if (uses.pause) finding.add_need("a pause", false);
+    add(faults::preemption, "a delay");
+    for (const Fault* one : faults::events) add(*one, one->need);
+    if (uses.duplicate > 0) finding.add_need("a duplicate", is_duplicate_needed_);
+    if (uses.reordering > 0) finding.add_need("reordering", is_reordering_needed_);
+    constexpr std::array<std::string_view, servers_max + 1> words = {
+        "no", "one", "two", "three", "four", "five", "six", "seven"};
+    const int servers = finding.attempt.check.settings["servers"];
+    if (servers > usual_servers || (servers == 2 && are_servers_needed_)) {
+      finding.add_need(fmt::format("{} servers", words.at(at(servers))), are_servers_needed_);
+    }
+  }
+
+  [[nodiscard]] Assignments settings_of(const Rung& rung) const {
+    Assignments all = ladder_.settings_of(rung, searches_.target);
+    if (!network_.empty()) all.emplace_back("network", network_);
+    return all;
+  }
+
+  enum class Result : std::uint8_t { found, absent, open };
+
+  // If a search on this rung finds the violation, that is the finding from now on.
+  Result seek(const Rung& rung, Method method, Seconds time_max) try {
+    if (searches_.time_left() == Seconds()) return Result::open;
+    Attempt other = searches_.run(
+        {.settings = settings_of(rung), .method = method, .time_max = time_max, .only = name_});
+    if (other.violated() == nullptr || other.violated()->name != name_) {
+      return other.is_exhaustive() ? Result::absent : Result::open;
+    }
+    best_ = std::move(other);
+    rung_ = rung;
+    return Result::found;
+  } catch (const kit::RuleFault&) {
+    return Result::open;  // the rules are unfit for these bounds
+  }
+
+  [[nodiscard]] Rung lower(const Axis& axis) const {
+    return rung_.with(axis, rung_.place_on(axis) - 1);
+  }
+
+  // As far as the same steps stay possible.
+  void lower_bounds() {
+    for (const Axis& axis : ladder_.other_axes()) {
+      while (rung_.raises(axis) && searches_.time_left() > Seconds() && replays_with_less(axis)) {
+      }
+    }
+  }
+
+  bool replays_with_less(const Axis& axis) try {
+    Rung less = lower(axis);
+    const Check check = searches_.target.check_with(settings_of(less));
+    (void)replayed(*check.protocol->model(check.settings, name_), name_, steps_);
+    rung_ = std::move(less);
+    return true;
+  } catch (const TraceRejected&) {
+    return false;
+  } catch (const kit::RuleFault&) {
+    return false;
+  } catch (const UnknownProperty&) {
+    return false;
+  }
+
+  void drop_servers() {
+    const Axis& servers = ladder_.servers();
+    if (ladder_.servers_of(rung_) == 2 && rung_.place_on(servers) < servers.last_place()) {
+      const Rung more = rung_.with(servers, rung_.place_on(servers) + 1);
+      are_servers_needed_ = seek(more, Method::cover, patience_) == Result::absent;
+    }
+    while (ladder_.servers_of(rung_) > usual_servers && rung_.raises(servers)) {
+      const Result result = seek(lower(servers), Method::cover, patience_);
+      are_servers_needed_ = result == Result::absent;
+      if (result != Result::found) break;
+    }
+  }
+
+  void drop_needs() {
+    try_without(faults::crash);
+    try_without(faults::preemption);
+    for (const Fault* one : faults::events) try_without(*one);
+    if (searches_.target.fixed.contains("network") || has_key(ladder_.varied, "network")) return;
+    if (uses_of(best_).duplicate > 0) is_duplicate_needed_ = is_absent_in("at-most-once");
+    const Uses uses = uses_of(best_);
+    if (uses.reordering > 0 && uses.duplicate == 0) is_reordering_needed_ = is_absent_in("fifo");
+  }
+
+  void try_without(const Fault& fault) {
+    const Axis* const axis = ladder_.axis_of(fault);
+    if (axis == nullptr || !rung_.raises(*axis)) return;
+    if (seek(rung_.with(*axis, 0), Method::cover, patience_) == Result::absent)
+      needed_.insert(&fault);
+  }
+
+  // A cover is the same for all networks, so it cannot tell them apart.
+  bool is_absent_in(std::string network) {
+    std::swap(network, network_);
+    Result result = seek(rung_, Method::hunt, patience_ / 2);
+    if (result == Result::open) result = seek(rung_, Method::check, patience_);
+    if (result != Result::found) network_ = std::move(network);
+    return result == Result::absent;
+  }
+
+  Attempt best_;
+  const std::string name_;
+  const std::vector<std::string> steps_;  // as it was found
+  const Ladder& ladder_;
+  Rung rung_;
+  Searches& searches_;
+  const Seconds patience_;
+  // Without each of these, a search has come to its end.
+  std::set<const Fault*> needed_;
+  bool is_duplicate_needed_ = false;
+  bool is_reordering_needed_ = false;
+  bool are_servers_needed_ = false;
+  std::string network_;  // empty: the target's own
+};
+
+}  // namespace
+
+const Fault* fault_that_erases(const Attempt& violation) {
+  if (!offer_of(violation.check).lacks_disk(violation.check)) return nullptr;
+  const Uses uses = uses_of(violation);
+  if (uses.going_down == 0) return nullptr;
+  if (uses.has(faults::crash)) return &faults::crash;
+  const auto* const event =
+      std::ranges::find_if(faults::events, [&](const Fault* one) { return uses.has(*one); });
+  return event == faults::events.end() ? nullptr : *event;
+}
+
+Finding refined(Attempt violation, const Ladder& ladder, Rung rung, Searches& searches,
+                Seconds patience) {
+  return Refiner(std::move(violation), ladder, std::move(rung), searches, patience).run();
+}
+
+}  // namespace scrutineer::sweep

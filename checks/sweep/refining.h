@@ -1,0 +1,17 @@
+// Makes a violation that a sweep has found as plain as the time allows.
+#pragma once
+
+#include "checks/sweep/searches.h"
+
+namespace scrutineer::sweep {
+
+/// Returns the fault that takes down a node without a disk in the run of this violation; usually
+/// null.
+[[nodiscard]] const Fault* fault_that_erases(const Attempt& violation);
+
+/// Lowers the bounds from the rung of the violation, looks for a run that needs less, and then for
+/// a shortest one. Each search takes at most `patience`, and the last a few times as much.
+[[nodiscard]] Finding refined(Attempt violation, const Ladder& ladder, Rung rung,
+                              Searches& searches, Seconds patience);
+
+}  // namespace scrutineer::sweep

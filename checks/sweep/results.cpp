@@ -1,0 +1,68 @@
+#include "checks/sweep/results.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/contract.h"
+#include "properties/ready_premises.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+// The judging takes the witnesses out of an outcome, so this comes before it.
+bool shows_two_elections(const Attempt& proof) {
+  const auto& all = proof.outcome.properties;
+  const auto witness = std::ranges::find(all, premise_of_sweep, &CheckedProperty::name);
+  if (witness != all.end()) return witness->verdict == PropertyVerdict::holds;
+  return kit::max_term_of(proof.check.settings) != 1;
+}
+
+}  // namespace
+
+const CheckedProperty* Attempt::violated() const {
+  const CheckedProperty* found = nullptr;
+  for (const CheckedProperty& one : outcome.properties) {
+    if (one.verdict != PropertyVerdict::violated) continue;
+    if (found == nullptr || (one.stops_search && !found->stops_search)) found = &one;
+  }
+  return found;
+}
+
+Proof::Proof(Attempt exhaustive)
+    : attempt(std::move(exhaustive)), has_two_elections(shows_two_elections(attempt)) {
+  SCRUTINEER_REQUIRES(attempt.is_exhaustive() && attempt.violated() == nullptr);
+}
+
+Finding Finding::of(Attempt violation, bool is_shortest) {
+  SCRUTINEER_REQUIRES(violation.violated() != nullptr);
+  const std::string name = violation.violated()->name;
+  std::erase_if(violation.outcome.properties,
+                [&](const CheckedProperty& one) { return one.name != name; });
+  violation.check.properties.witnesses.clear();
+  return {std::move(violation), is_shortest};
+}
+
+void Finding::add_need(std::string need, bool is_sure) {
+  if (!is_sure) unsure.push_back(need);
+  needs.push_back(std::move(need));
+}
+
+Climb::Climb(Ladder its_ladder) : ladder(std::move(its_ladder)) {
+  SCRUTINEER_REQUIRES(!ladder.rungs.empty());
+  for (const Rung& rung : ladder.rungs) rows.push_back({rung});
+}
+
+Row& Climb::row_at(const Rung& rung) {
+  const auto found = std::ranges::find(rows, rung, &Row::rung);
+  return found != rows.end() ? *found : rows.emplace_back(Row{rung});
+}
+
+std::vector<const Row*> Climb::judged_rows() const {
+  std::vector<const Row*> all;
+  for (const Row& one : rows) {
+    if (one.is_judged()) all.push_back(&one);
+  }
+  return all;
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,173 @@
+#include "checks/sweep/scheduler.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "model/contract.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+constexpr double share_of_postponed = 0.15;  // kept back to refine a finding that is waiting
+constexpr int restarts_max = 6;  // a clock that the code never resets asks for more each time
+
+// The remarks that no larger search could take away; empty if there are none.
+std::string final_remarks_text(const CheckOutcome& outcome) {
+  std::vector<std::string> texts;
+  for (const Remark& one : outcome.remarks) {
+    if (one.is_final && !one.is_allowed) texts.push_back(one.text);
+  }
+  return fmt::format("{}", fmt::join(texts, "; "));
+}
+
+}  // namespace
+
+SweepResult Scheduler::run(const std::vector<Assignments>& variations,
+                           const Strategies& strategies) {
+  SCRUTINEER_REQUIRES(!variations.empty() && result_.climbs.empty());
+  std::vector<Phase> phases;
+  for (const auto& one : strategies) std::ranges::move(one->phases(), std::back_inserter(phases));
+  std::ranges::stable_sort(phases, {}, &Phase::end);
+  try {
+    do {
+      run_phases(variations, phases);
+    } while (state_ == State::restarting);
+  } catch (const WorkStopped&) {
+    if (result_.climbs.empty() && !has_finding()) throw;
+  }
+  for (Climb& climb : result_.climbs) {
+    for (const auto& one : strategies) one->finish(*this, climb);
+  }
+  for (Climb& climb : result_.climbs) {
+    for (Row& row : climb.rows) {
+      if (row.is_judged()) searches.renew_traces(row.proof->attempt);
+    }
+  }
+  for (Finding& one : result_.findings) searches.renew_traces(one.attempt);
+  conclude(variations.size());
+  return std::move(result_);
+}
+
+// A finding from before a restart stays true, so only the climbs are dropped.
+void Scheduler::run_phases(const std::vector<Assignments>& variations,
+                           const std::vector<Phase>& phases) {
+  state_ = State::running;
+  result_.climbs.clear();
+  for (const Assignments& varied : variations) {
+    if (state_ == State::running) add_climb(varied);
+  }
+  const auto is_waiting = [](const Climb& one) { return !one.postponed.empty(); };
+  for (const Phase& phase : phases) {
+    const double kept = std::ranges::any_of(result_.climbs, is_waiting) ? share_of_postponed : 0;
+    const Clock::time_point end = Deadline(begin_).later_by(whole_ * (phase.end - kept)).end();
+    // Each climb gets an even share of what is left of the phase.
+    auto waiting = std::ssize(result_.climbs);
+    for (Climb& climb : result_.climbs) {
+      if (state_ != State::running) return;
+      const Clock::time_point now = searches.now();
+      if (climb.flaw.empty()) phase.run(*this, climb, Deadline(now + (end - now) / waiting));
+      --waiting;
+    }
+  }
+}
+
+// A slip in a view makes every proof worthless, and a search of one state shows it.
+void Scheduler::add_climb(const Assignments& varied) {
+  Climb climb(searches.ladder(varied, raised_));
+  try {
+    const Assignments first = climb.ladder.settings_of(climb.rows.front().rung, searches.target);
+    std::optional<Attempt> trial;
+    if (climb.ladder.needs_trial) trial = attempt({first, Method::cover, whole_, 1});
+    if (trial) {
+      trial->outcome.stop = StopReason::state_limit;
+      searches.judge(*trial);
+      if (trial->violated() == nullptr) climb.flaw = final_remarks_text(trial->outcome);
+    }
+  } catch (const Unfit&) {
+    // The rung's own search says so.
+  }
+  result_.climbs.push_back(std::move(climb));
+}
+
+// ---- for strategies
+
+Seconds Scheduler::left_until(const Deadline& end) const {
+  if (state_ != State::running) return {};
+  return searches.deadline.not_after(end.end()).left(searches.now());
+}
+
+std::optional<Attempt> Scheduler::attempt(SearchRequest request) {
+  if (state_ != State::running) return std::nullopt;
+  request.may_ask = restarts_ < restarts_max && searches.closed.empty();
+  Attempt done = searches.run(request);
+  if (done.asked.empty()) return done;
+  std::erase_if(raised_, [&](const auto& one) { return has_key(done.asked, one.first); });
+  raised_.insert(raised_.end(), done.asked.begin(), done.asked.end());
+  ++restarts_;
+  state_ = State::restarting;
+  return std::nullopt;
+}
+
+std::optional<Attempt> Scheduler::search(const Climb& climb, Row& row, Method method,
+                                         Seconds time_max,
+                                         std::optional<std::uint64_t> states_max) {
+  SCRUTINEER_REQUIRES(row.status != Status::refused);
+  std::optional<Attempt> done =
+      attempt({climb.ladder.settings_of(row.rung, searches.target), method, time_max, states_max});
+  if (!done) return done;
+  row.seconds += done->outcome.seconds;
+  row.states = std::max(row.states, done->outcome.distinct);
+  row.status = std::max(row.status, Status::hunted);
+  return done;
+}
+
+bool Scheduler::judge(Row& row) {
+  if (row.is_judged()) return true;
+  SCRUTINEER_REQUIRES(row.proof.has_value());
+  if (state_ == State::running) {
+    const Clock::time_point begin = searches.now();
+    searches.judge(row.proof->attempt);
+    row.seconds += Seconds(searches.now() - begin).count();
+    if (row.proof->attempt.is_exhaustive()) row.proof->stage = Proof::Stage::judged;
+  }
+  if (!row.is_judged()) row.proof.reset();
+  return row.is_judged();
+}
+
+void Scheduler::add_finding(Finding finding) {
+  SCRUTINEER_REQUIRES(keeps_results());
+  options.on_finding(result_.findings.emplace_back(std::move(finding)));
+}
+
+void Scheduler::close(const std::string& property) { searches.closed.insert(property); }
+
+// ---- the end
+
+void Scheduler::conclude(std::size_t planned) {
+  std::vector<SweepEvidence> evidence(planned);  // a climb that was never begun has none
+  for (std::size_t k = 0; k < result_.climbs.size(); ++k) {
+    Climb& climb = result_.climbs[k];
+    if (!climb.flaw.empty()) {
+      climb.evidence.can_ask = false;
+      climb.reason = climb.flaw;
+    }
+    evidence[k] = climb.evidence;
+  }
+  result_.closed = searches.closed;
+  result_.is_interrupted = searches.deadline.is_interrupted();
+  result_.verdict = earned_verdict(evidence, has_finding());
+  if (result_.verdict == Verdict::holds || result_.verdict == Verdict::violated) return;
+  result_.reason = "some varied settings were not tried";
+  for (const Climb& climb : result_.climbs) {
+    if (earned_verdict(climb.evidence) != result_.verdict) continue;
+    const Assignments& varied = climb.ladder.varied;
+    result_.reason =
+        (varied.empty() ? "" : fmt::format("with {}, ", text_of(varied))) + climb.reason;
+    if (result_.verdict == Verdict::expectation_not_met) return;
+  }
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,84 @@
+// A sweep: searches within many bounds, for a user who does not know where a bug is. Begin here.
+//
+// The subject offers bounds and strategies (`offer.h`). The scheduler shares the time among their
+// phases (`strategy.h`), and notes each search in one table (`results.h`). The verdict follows from
+// the evidence in that table (`checks/subject/evidence.h`).
+//
+// The clock decides how far a sweep comes. Each result that it shows is one of a search that
+// anybody can repeat, with the same answer for any number of threads.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "checks/sweep/searches.h"
+#include "checks/sweep/strategy.h"
+
+namespace scrutineer::sweep {
+
+struct SweepOptions {
+  bool continues = false;  // after a finding, for the other properties
+  std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};  // at once
+  std::function<void()> on_postponed = [] {};
+  std::function<void(const Finding&)> on_finding = [](const Finding&) {};  // when it is refined
+};
+
+/// For one sweep, in one thread. Both arguments must outlive it.
+class Scheduler {
+ public:
+  Scheduler(Searches& its_searches, const SweepOptions& its_options)
+      : searches(its_searches), options(its_options) {}
+
+  /// Throws kit::RuleFault and kit::Refusal, and WorkStopped before the first ladder is made.
+  [[nodiscard]] SweepResult run(const std::vector<Assignments>& variations,
+                                const Strategies& strategies);
+
+  // ---- for strategies
+
+  /// This share of the whole time.
+  [[nodiscard]] Seconds share_of_whole(double share) const { return whole_ * share; }
+  /// Nothing is left after `stop`, or when the sweep has to begin again.
+  [[nodiscard]] Seconds left_until(const Deadline& end) const;
+  [[nodiscard]] Seconds time_left() const { return left_until({}); }
+  /// False when the sweep has to begin again, since the subject has asked for other settings. What
+  /// a strategy finds out then is void.
+  [[nodiscard]] bool keeps_results() const { return state_ != State::restarting; }
+
+  /// Searches the row's rung, and notes the cost. Returns nothing after `stop`, or if the result is
+  /// void. The caller decides what a violation or a kit::RuleFault means for the row.
+  [[nodiscard]] std::optional<Attempt> search(const Climb& climb, Row& row, Method method,
+                                              Seconds time_max,
+                                              std::optional<std::uint64_t> states_max = {});
+  /// Judges the row's proof, unless it is judged. Returns false, and drops the proof, if the time
+  /// is not enough.
+  bool judge(Row& row);
+
+  void add_finding(Finding finding);
+  [[nodiscard]] bool has_finding() const { return !result_.findings.empty(); }
+  /// No later search asks this property, and the settings stay as they are.
+  void close(const std::string& property);
+  /// Ends all phases.
+  void stop() { state_ = State::stopped; }
+
+  Searches& searches;
+  const SweepOptions& options;
+
+ private:
+  enum class State : std::uint8_t { running, restarting, stopped };
+
+  void run_phases(const std::vector<Assignments>& variations, const std::vector<Phase>& phases);
+  void add_climb(const Assignments& varied);
+  [[nodiscard]] std::optional<Attempt> attempt(SearchRequest request);
+  void conclude(std::size_t planned);
+
+  const Clock::time_point begin_ = searches.now();
+  const Seconds whole_ = searches.deadline.end() - begin_;
+  State state_ = State::running;
+  Assignments raised_;
+  int restarts_ = 0;
+  SweepResult result_;
+};
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,39 @@
+// One way to spend the time of a sweep, such as the climb of the ladder. A strategy chooses rungs
+// and searches; the scheduler (`scheduler.h`) keeps the clock and the table.
+//
+// To add one, derive from Strategy, and list it in the `strategies()` of an offer (`offer.h`).
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "explorer/deadline.h"
+
+namespace scrutineer::sweep {
+
+class Scheduler;
+struct Climb;
+
+/// The phases of all strategies run in the order of their ends.
+struct Phase {
+  /// It ends at this share of the whole time, and leaves what it does not need to the next phase.
+  double end;
+  /// Works on one climb until the deadline, which `Scheduler::left_until` reads.
+  std::function<void(Scheduler&, Climb&, const Deadline&)> run;
+};
+
+/// It serves one sweep.
+class Strategy {
+ public:
+  virtual ~Strategy() = default;
+
+  [[nodiscard]] virtual std::vector<Phase> phases() = 0;
+  /// Follows the last phase, however the sweep has ended. By then a strategy that proves anything
+  /// has to have set the climb's `evidence`, `reason` and `doubts`.
+  virtual void finish(Scheduler& /*scheduler*/, Climb& /*climb*/) {}
+};
+
+using Strategies = std::vector<std::shared_ptr<Strategy>>;
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,60 @@
+#include "checks/sweep/target.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "model/user_text.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+// A number has too many values, so it gets its neighbours.
+std::vector<int> values_to_try(const Setting& row, int usual) {
+  constexpr int few = 4;
+  std::vector<int> values = {usual};
+  const bool has_few = row.type != SettingType::integer || row.max - row.min < few;
+  const int last = has_few || usual >= row.max ? row.max : usual + 1;
+  for (int value = has_few ? row.min : std::max(usual - 1, row.min); value <= last; ++value) {
+    if (value != usual) values.push_back(value);
+  }
+  return values;
+}
+
+}  // namespace
+
+std::string text_of(const Assignments& settings) {
+  std::vector<std::string> parts;
+  for (const auto& [key, value] : settings) parts.push_back(fmt::format("{} {}", key, value));
+  return printable(fmt::format("{}", fmt::join(parts, ", ")));
+}
+
+bool has_key(const Assignments& settings, std::string_view key) {
+  return std::ranges::count(settings, key, &Assignments::value_type::first) > 0;
+}
+
+std::vector<Assignments> variations(const Settings& settings,
+                                    const std::vector<std::string>& keys) {
+  constexpr std::size_t variations_max = 64;
+  std::vector<Assignments> all = {{}};
+  for (const std::string& key : keys) {
+    const Setting& row = setting_named(settings.table(), key);
+    if (row.type == SettingType::text) {
+      throw SettingError(key, fmt::format("{} is a text, whose values nobody can list", key));
+    }
+    std::vector<Assignments> longer;
+    for (const Assignments& known : all) {
+      for (const int value : values_to_try(row, settings.get(row))) {
+        longer.emplace_back(known).emplace_back(key, value_text(row, value));
+      }
+    }
+    all = std::move(longer);
+    if (all.size() <= variations_max) continue;
+    throw SettingError(key, fmt::format("the settings to vary have {} combinations; accepted: {}",
+                                        all.size(), variations_max));
+  }
+  return all;
+}
+
+}  // namespace scrutineer::sweep

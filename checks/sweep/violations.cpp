@@ -1,0 +1,120 @@
+#include "checks/sweep/violations.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace scrutineer::sweep {
+namespace {
+
+// Shares of the whole time for one search.
+constexpr double share_of_refining = 0.03;
+constexpr double share_of_harm = 0.1;
+
+bool is_panic(const Attempt& attempt, const CheckedProperty& one) {
+  return one.name == attempt.check.protocol->ending_property;
+}
+
+bool panics_at_start(const Attempt& attempt) {
+  const CheckedProperty* const one = attempt.violated();
+  return one != nullptr && is_panic(attempt, *one) && one->length() == 0;
+}
+
+// Code may be written for one size of cluster.
+void refuse_servers(Climb& climb, int servers, const std::string& why) {
+  for (Row& one : climb.rows) {
+    if (climb.ladder.servers_of(one.rung) != servers || one.status == Status::violated) continue;
+    one.refuse({fmt::format("{} servers", servers), why});
+  }
+}
+
+// Returns nothing if the rules are unfit for the row.
+std::optional<Attempt> search_if_fit(Scheduler& scheduler, Climb& climb, Row& row, Method method,
+                                     Seconds time_max, std::optional<std::uint64_t> states_max) {
+  const int servers = climb.ladder.servers_of(row.rung);
+  const bool is_usual_size = servers == climb.ladder.servers_of(climb.rows.front().rung);
+  try {
+    std::optional<Attempt> attempt = scheduler.search(climb, row, method, time_max, states_max);
+    if (is_usual_size || !attempt || !panics_at_start(*attempt)) return attempt;
+    refuse_servers(climb, servers, "a node panics as it starts");
+  } catch (const Unfit& fault) {
+    if (!is_usual_size) {
+      refuse_servers(climb, servers, fault.what());
+    } else if (row.status != Status::violated) {
+      row.refuse({"some rungs", fault.what()});
+    }
+  } catch (const kit::RuleFault& fault) {
+    if (is_usual_size) throw;
+    refuse_servers(climb, servers, fault.what());
+  }
+  return std::nullopt;
+}
+
+// Any restart lowers the term of a node without a disk. Two leaders show what that does.
+Attempt with_harm(Scheduler& scheduler, Attempt found) {
+  Searches& searches = scheduler.searches;
+  if (found.violated()->stops_search || searches.fault_that_erases(found) == nullptr) return found;
+  for (const CheckedProperty& other : found.outcome.properties) {
+    const bool is_harm = other.stops_search && other.kind == PropertyKind::invariant &&
+                         !is_panic(found, other) && !searches.closed.contains(other.name);
+    if (!is_harm) continue;
+    Attempt worse = searches.run({.settings = found.settings,
+                                  .method = Method::cover,
+                                  .time_max = scheduler.share_of_whole(share_of_harm),
+                                  .only = other.name});
+    if (worse.violated() != nullptr) return worse;
+  }
+  return found;
+}
+
+void take_finding(Scheduler& scheduler, const Climb& climb, const Rung& rung, Attempt attempt) {
+  Searches& searches = scheduler.searches;
+  scheduler.close(attempt.violated()->name);
+  const auto is_open = [&](const CheckedProperty& one) {
+    return one.kind != PropertyKind::reachable && !searches.closed.contains(one.name);
+  };
+  const bool is_any_open = std::ranges::any_of(attempt.outcome.properties, is_open);
+  scheduler.add_finding(searches.refined(std::move(attempt), climb.ladder, rung,
+                                         scheduler.share_of_whole(share_of_refining)));
+  if (!scheduler.options.continues || !is_any_open) scheduler.stop();
+}
+
+}  // namespace
+
+std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row, Method method,
+                                  Seconds time_max, std::optional<std::uint64_t> states_max) {
+  do {
+    auto attempt = search_if_fit(scheduler, climb, row, method, time_max, states_max);
+    if (!attempt || attempt->violated() == nullptr) return attempt;
+    row.status = Status::violated;
+    Attempt violation = with_harm(scheduler, *std::move(attempt));
+    const Fault* const fault = scheduler.searches.fault_that_erases(violation);
+    if (fault != nullptr && climb.ladder.axis_of(*fault) != nullptr) {
+      if (climb.postponed.empty()) scheduler.options.on_postponed();
+      climb.postponed.push_back({std::move(violation), row.rung, fault});
+      return std::nullopt;
+    }
+    scheduler.options.on_violation(violation);
+    take_finding(scheduler, climb, row.rung, std::move(violation));
+  } while (scheduler.time_left() > Seconds());
+  return std::nullopt;
+}
+
+bool is_open_to_search(const Climb& climb, const Row& row) {
+  const auto bars = [&](const Postponed& one) {
+    return row.rung.raises(*climb.ladder.axis_of(*one.fault));
+  };
+  return row.status != Status::refused && std::ranges::none_of(climb.postponed, bars);
+}
+
+void take_postponed(Scheduler& scheduler, Climb& climb) {
+  for (Postponed& one : climb.postponed) {
+    if (scheduler.has_finding() && !scheduler.options.continues) return;
+    if (scheduler.searches.closed.contains(one.attempt.violated()->name)) continue;
+    scheduler.searches.renew_traces(one.attempt);
+    take_finding(scheduler, climb, one.rung, one.attempt);
+  }
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,24 @@
+// A search on a rung of the ladder, and what follows if it finds a violation, or if the rules are
+// unfit for the rung.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "checks/sweep/scheduler.h"
+
+namespace scrutineer::sweep {
+
+/// Returns a search without a violation. A violation becomes a finding; if the sweep continues, the
+/// search runs again without that property. Returns nothing if no such search is left to return.
+[[nodiscard]] std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row,
+                                                Method method, Seconds time_max,
+                                                std::optional<std::uint64_t> states_max = {});
+
+/// False if the rules are unfit for the row, or if it has the fault of a postponed violation.
+[[nodiscard]] bool is_open_to_search(const Climb& climb, const Row& row);
+
+/// Makes findings of the postponed violations, unless the sweep has ended with a plainer one.
+void take_postponed(Scheduler& scheduler, Climb& climb);
+
+}  // namespace scrutineer::sweep

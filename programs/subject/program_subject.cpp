@@ -1,0 +1,264 @@
+#include "programs/subject/program_subject.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/check.h"
+#include "programs/properties/lease_properties.h"
+#include "programs/properties/view_properties.h"
+#include "programs/rows/coverage.h"
+#include "programs/subject/basis.h"
+#include "programs/subject/first_exchanges.h"
+#include "programs/subject/remarks.h"
+#include "programs/sweep/offers.h"
+#include "programs/traces/phrases.h"
+#include "programs/traces/recording.h"
+
+namespace scrutineer::node {
+namespace {
+
+// Rows of tables, at most. Without `state`, every delivery leads somewhere new. With a service,
+// most rows ask the program nothing.
+constexpr std::size_t history_rows = 8192;
+constexpr std::size_t service_rows = std::size_t{1} << 22U;
+// The default limit where the local states have no end.
+constexpr std::uint64_t endless_states = 100'000;
+
+// The verdict does not need it, so it is left out if the time is over.
+std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
+  if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
+  return std::make_shared<const Coverage>(coverage_of(program));
+} catch (const WorkStopped&) {
+  return nullptr;
+}
+
+}  // namespace
+
+ProgramSubject::ProgramSubject(const std::shared_ptr<CheckedProgram>& program)
+    : ProgramSubject(program, CheckedProgram::served(program),
+                     std::make_shared<const ProgramPhrases>(program)) {}
+
+ProgramSubject::ProgramSubject(std::shared_ptr<CheckedProgram> program, ServedProtocol protocol,
+                               std::shared_ptr<const served::Phrases> phrases)
+    : KitSubject(std::move(protocol), phrases.get()),
+      program_(std::move(program)),
+      phrases_(std::move(phrases)),
+      offer_(sweep_offer_of(program_)) {}
+
+std::unique_ptr<served::KitSubject> ProgramSubject::copy_for(ServedProtocol protocol) const {
+  return std::unique_ptr<KitSubject>(new ProgramSubject(program_, std::move(protocol), phrases_));
+}
+
+Subject::Origin ProgramSubject::origin() const {
+  const Command& command = program_->command();
+  if (!command.go_package.empty()) return {"go", Origin::Form::folder, {command.go_package}};
+  return {"node", Origin::Form::command, command.words, command.folder};
+}
+
+// ---- settings
+
+// The view decides which properties there are.
+Subject::Standing ProgramSubject::standing_of(const PropertyText& property) const {
+  const Values& usual = variants.front().settings;
+  program_->require_unrefused(usual);
+  return {is_default(usual, property.name),
+          obstacle_to(program_->rules(usual)->words(), property.name)};
+}
+
+std::string ProgramSubject::add_needed_bound(Values& values) const {
+  const auto entries = starts_in_trace() ? std::nullopt : program_->needed_entries(values);
+  if (!entries) return "";
+  values.set(setting_named(values.table(), "max_entries"), *entries);
+  return fmt::format(
+      "the log has no end, so max_entries is {}; --set max_entries=N chooses another bound",
+      *entries);
+}
+
+std::string ProgramSubject::obstacle_in_rules(const Values& values) const {
+  if (!program_->rules(values)->program().lacks_state()) return "";
+  return "the program gives no state, so each copy of a message leads to a new local state";
+}
+
+// ---- searches
+
+void ProgramSubject::confirm(const served::Settings& here, const Trace& trace) const {
+  (void)run_of(*program_, here, served::kit_path(trace));
+}
+
+void ProgramSubject::count_calls(const Values& values, SearchOptions& options) const {
+  if (!options.on_progress) return;
+  options.on_progress = [rows = program_->program_for(values),
+                         show = options.on_progress](Progress progress) {
+    const kit::CallCounts counts = rows->counts();
+    progress.calls = counts.calls;
+    progress.local_states = counts.local_states;
+    show(progress);
+  };
+}
+
+// Returns what grows, if the local states seem to have no end. Then there are no tables.
+std::string ProgramSubject::fit_options(const Values& values, CheckOptions& options) const {
+  count_calls(values, options.search);
+  std::string growth = program_->growth(values).text;
+  program_->require_unrefused(values);
+  const auto rules = program_->rules(values);
+  // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
+  if (!rules->program().has_state()) {
+    options.closure_rows_max = 0;
+    options.table_rows_max = options.table_rows_max.value_or(history_rows);
+  }
+  // A closure would bring each node the replies of all states of the service, and most never come.
+  if (program_->environment().has_service()) {
+    options.closure_rows_max = 0;
+    options.table_rows_max = options.table_rows_max.value_or(service_rows);
+  }
+  if (rules->abilities().glances != nullptr) options.guesses = false;  // it has no tables
+  if (growth.empty()) return growth;
+  options.closure_rows_max = options.table_rows_max = 0;
+  options.guesses = false;
+  Limits& limits = options.search.limits;
+  if (!limits.states_max && !limits.time_max) limits.states_max = endless_states;
+  return growth;
+}
+
+CheckOutcome ProgramSubject::search(const Values& values, const CheckOptions& options,
+                                    FunctionRef<CheckOutcome(const CheckOptions&)> once) const {
+  const auto begin = Deadline::Clock::now();
+  CheckOutcome outcome;
+  program_->with_all_words(values, options.search, [&] {
+    CheckOptions left = options.left_since(begin);
+    const std::string growth = fit_options(values, left);
+    outcome = once(left);
+    if (growth.empty() || !outcome.tables) return;
+    outcome.tables->obstacle = "the local states seem to have no end";
+    outcome.tables->endless = growth;
+  });
+  return outcome;
+}
+
+CheckOutcome ProgramSubject::check(const Values& values, const PropertyChoice& choice,
+                                   const CheckOptions& options,
+                                   const ReductionNames& in_force) const {
+  return search(values, options, [&](const CheckOptions& left) {
+    return check_in_stages(values, choice, left, in_force);
+  });
+}
+
+CheckOutcome ProgramSubject::cover(const Values& values, const PropertyChoice& choice,
+                                   const CheckOptions& options,
+                                   const ReductionNames& in_force) const {
+  return search(values, options, [&](const CheckOptions& left) {
+    return KitSubject::cover(values, choice, left, in_force);
+  });
+}
+
+// To remember who has led would multiply all states, and rule symmetry out. So a handover has a
+// search of its own, which ends at the first one.
+CheckOutcome ProgramSubject::check_in_stages(const Values& values, const PropertyChoice& choice,
+                                             const CheckOptions& options,
+                                             const ReductionNames& in_force) const {
+  PropertyChoice first = choice;
+  const std::size_t later = std::erase_if(first.names, asks_for_handover) +
+                            std::erase_if(first.witnesses, asks_for_handover);
+  if (!program_->environment().has_service() || later == 0 || first.names.empty()) {
+    return KitSubject::check(values, choice, options, in_force);
+  }
+  const auto begin = std::chrono::steady_clock::now();
+  CheckOutcome outcome = KitSubject::check(values, first, options, in_force);
+  CheckOutcome second;
+  if (outcome.stop == StopReason::exhausted || outcome.stop == StopReason::witnessed ||
+      outcome.stop == StopReason::constraint) {
+    CheckOptions left = options.left_since(begin);
+    left.search.checkpoint = nullptr;
+    left.graph_states_max.reset();
+    PropertyChoice alone;
+    alone.names = {handover};
+    second = KitSubject::check(values, alone, left, {});
+    if (is_limit(second.stop)) outcome.stop = second.stop;
+  }
+  const bool is_cut_short = is_limit(second.stop) && second.stop != StopReason::constraint;
+  const std::vector<CheckedProperty> known = std::exchange(outcome.properties, {});
+  for (const auto& one : rulebook()->chosen(choice, rulebook()->configured(values))) {
+    CheckedProperty& told = outcome.properties.emplace_back(CheckedProperty{summary_of(one)});
+    if (!asks_for_handover(one.name)) {
+      told = *std::ranges::find(known, one.name, &CheckedProperty::name);
+    } else if (!second.properties.empty()) {
+      told = second.properties[0];
+      told.name = one.name;
+    }
+    if (is_cut_short && !told.trace) told.verdict = PropertyVerdict::undecided;
+  }
+  return outcome;
+}
+
+LivenessResult ProgramSubject::check_liveness(const Values& values,
+                                              const LivenessQuestion& question,
+                                              const CheckOptions& options,
+                                              const ReductionNames& in_force) const {
+  LivenessResult result;
+  program_->with_all_words(values, options.search, [&] {
+    result = KitSubject::check_liveness(values, question, options, in_force);
+  });
+  return result;
+}
+
+WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice& choice,
+                                     const SimulationOptions& options) const {
+  WalkOutcome outcome;
+  program_->with_all_words(values, {},
+                           [&] { outcome = KitSubject::simulate(values, choice, options); });
+  return outcome;
+}
+
+HuntOutcome ProgramSubject::hunt(const Values& values, const PropertyChoice& choice,
+                                 const SearchOptions& options) const {
+  const Deadline deadline = options.deadline();
+  HuntOutcome outcome;
+  program_->with_all_words(values, options, [&] {
+    SearchOptions left = options;
+    left.limits.time_max = deadline.time_max();
+    count_calls(values, left);
+    outcome = KitSubject::hunt(values, choice, left);
+  });
+  return outcome;
+}
+
+// Shows the first exchanges, and tests the program in a short search. A panic ends the dry run.
+CheckOutcome ProgramSubject::rehearse(Check trial, CheckOptions options,
+                                      FunctionRef<void(const std::string&)> show) const {
+  show(first_exchanges(*program_, rulebook()->configured(trial.settings)));
+  choose_properties(trial, std::vector{std::string(no_panic)});
+  // Local states without an end have long histories, and each new row replays one.
+  const bool is_endless = !program_->growth(trial.settings).text.empty();
+  options.search.limits.states_max = is_endless ? 300 : 5000;
+  options.closure_rows_max = options.table_rows_max = 0;
+  options.guesses = false;
+  CheckOutcome outcome = trial.protocol->check(trial.settings, trial.properties, options, {});
+  trial.reductions = {};
+  if (outcome.verdict == Verdict::violated) {
+    show("\n" + render_report(trial, outcome, {}, {}));
+    return outcome;
+  }
+  const auto rules = program_->rules(trial.settings);
+  outcome.basis = basis_of(*rules, make_spot_checks(*rules, trial, options, outcome));
+  return outcome;
+}
+
+// ---- what a result is worth
+
+// The searches behind remarks may ask for more rows, which are no part of the basis. So they come
+// last.
+void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& options,
+                                   CheckOutcome& outcome) const {
+  const auto rules = program_->rules(check.settings);
+  SpotCheckCounts tests;
+  if (needs_spot_checks(check, outcome)) tests = make_spot_checks(*rules, check, options, outcome);
+  outcome.basis = basis_of(*rules, tests);
+  outcome.coverage = coverage_if_any(rules->program());
+  KitSubject::check_vacuity(check, options, outcome);
+  add_remarks(program_->rules(check.settings), check, options, tests, outcome);
+}
+
+}  // namespace scrutineer::node

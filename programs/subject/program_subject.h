@@ -1,0 +1,75 @@
+// A node program as the subject of checks. Begin here to read `programs/`.
+//
+// The kit does the searching, as for any protocol. This class adds what only real code needs: a
+// search begins again when the program brings a new word, new processes confirm each
+// counterexample, and spot checks test the program's `state` before anything is said to hold.
+#pragma once
+
+#include <memory>
+
+#include "checks/protocols/kit_subject.h"
+#include "programs/checked_program.h"
+
+namespace scrutineer::node {
+
+/// Its functions may also throw kit::Refusal.
+class ProgramSubject final : public served::KitSubject {
+ public:
+  /// Throws std::invalid_argument if two things in the program's `hello` have one name.
+  explicit ProgramSubject(const std::shared_ptr<CheckedProgram>& program);
+
+  [[nodiscard]] CheckedProgram& program() const { return *program_; }
+
+  [[nodiscard]] const sweep::Offer* sweep_offer() const override { return offer_.get(); }
+  [[nodiscard]] bool has_coverage() const override { return program_->has_coverage(); }
+  [[nodiscard]] Origin origin() const override;
+
+  [[nodiscard]] Standing standing_of(const PropertyText& property) const override;
+  std::string add_needed_bound(Values& values) const override;
+  void fit_to_progress(Values& values) const override { program_->fit_to_progress(values); }
+
+  [[nodiscard]] CheckOutcome check(const Values& values, const PropertyChoice& choice,
+                                   const CheckOptions& options,
+                                   const ReductionNames& in_force) const override;
+  [[nodiscard]] CheckOutcome cover(const Values& values, const PropertyChoice& choice,
+                                   const CheckOptions& options,
+                                   const ReductionNames& in_force) const override;
+  [[nodiscard]] LivenessResult check_liveness(const Values& values,
+                                              const LivenessQuestion& question,
+                                              const CheckOptions& options,
+                                              const ReductionNames& in_force) const override;
+  [[nodiscard]] WalkOutcome simulate(const Values& values, const PropertyChoice& choice,
+                                     const SimulationOptions& options) const override;
+  [[nodiscard]] HuntOutcome hunt(const Values& values, const PropertyChoice& choice,
+                                 const SearchOptions& options) const override;
+  [[nodiscard]] CheckOutcome rehearse(Check trial, CheckOptions options,
+                                      FunctionRef<void(const std::string&)> show) const override;
+
+  void check_vacuity(const Check& check, const CheckOptions& options,
+                     CheckOutcome& outcome) const override;
+
+ private:
+  ProgramSubject(std::shared_ptr<CheckedProgram> program, ServedProtocol protocol,
+                 std::shared_ptr<const served::Phrases> phrases);
+
+  [[nodiscard]] std::unique_ptr<KitSubject> copy_for(ServedProtocol protocol) const override;
+  [[nodiscard]] std::string obstacle_in_rules(const Values& values) const override;
+  [[nodiscard]] bool has_stale_rules(const Values& values) const override {
+    return program_->lacks_words(values);
+  }
+  void confirm(const served::Settings& here, const Trace& trace) const override;
+
+  void count_calls(const Values& values, SearchOptions& options) const;
+  [[nodiscard]] std::string fit_options(const Values& values, CheckOptions& options) const;
+  [[nodiscard]] CheckOutcome search(const Values& values, const CheckOptions& options,
+                                    FunctionRef<CheckOutcome(const CheckOptions&)> once) const;
+  [[nodiscard]] CheckOutcome check_in_stages(const Values& values, const PropertyChoice& choice,
+                                             const CheckOptions& options,
+                                             const ReductionNames& in_force) const;
+
+  std::shared_ptr<CheckedProgram> program_;
+  std::shared_ptr<const served::Phrases> phrases_;
+  std::shared_ptr<const sweep::Offer> offer_;
+};
+
+}  // namespace scrutineer::node

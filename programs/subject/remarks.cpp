@@ -1,0 +1,212 @@
+#include "programs/subject/remarks.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/vacuity/small_searches.h"
+#include "model/user_text.h"
+#include "programs/checked_program.h"
+#include "programs/properties/view_properties.h"
+#include "properties/lua/question_text.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::node {
+namespace {
+
+enum class Weight : std::uint8_t { notice, warning, decisive, final };
+
+Remark caveat(std::string subject, std::string text, Weight weight) {
+  return {.subject = std::move(subject),
+          .text = std::move(text),
+          .is_decisive = weight >= Weight::decisive,
+          .is_notice = weight == Weight::notice,
+          .is_final = weight == Weight::final,
+          .kind = Remark::Kind::caveat};
+}
+
+// A view decides which properties there are, and a slip in it must not pass for a verdict. Without
+// a term the search may have no end, so such a remark is final.
+void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector<Remark>& remarks) {
+  const auto misses = near_misses(words);
+  for (const auto& [member, meant] : misses) {
+    remarks.push_back(
+        caveat("view",
+               fmt::format("the view has {0} and no {1}, so the properties that read {1} are "
+                           "off; rename {0} to {1}, or name what to check with --property",
+                           member, meant),
+               Weight::final));
+  }
+  if (words.has_service && !words.has("role") && misses.empty()) {
+    remarks.push_back(
+        caveat("view",
+               fmt::format(
+                   "{} is off: the view has no role; add it, or name what to check with --property",
+                   without_terms),
+               Weight::final));
+  }
+  if (const std::string why = obstacle_to(words, "election_safety");
+      !why.empty() && !words.has_service) {
+    const bool needs_advice = (words.has("role") || words.has("term")) && misses.empty();
+    const std::string advice =
+        words.has("role") ? fmt::format("; add it, or ask for --property {}", without_terms)
+                          : "; add it, or name what to check with --property";
+    remarks.push_back(
+        caveat("election_safety",
+               fmt::format("election_safety is off: {}{}", why, needs_advice ? advice : ""),
+               needs_advice ? Weight::final : Weight::warning));
+  }
+  if (words.has("log") && !words.has("commit") && misses.empty()) {
+    remarks.push_back(caveat("view", "the properties of commits are off: the view has no commit",
+                             Weight::notice));
+  }
+  for (const std::string_view name : default_properties(words, check.settings)) {
+    if (std::ranges::count(check.properties.names, name) > 0) continue;
+    remarks.push_back(
+        caveat("view",
+               fmt::format("{} was not checked, since the first views lack what it reads; "
+                           "give every view all members",
+                           name),
+               Weight::decisive));
+    return;
+  }
+}
+
+// The roles go into the verdict's line if a premise has failed there.
+void remark_on_roles(const Vocabulary& words, CheckOutcome& outcome) {
+  const auto leads = [&](const std::string& role) { return words.leads(role); };
+  if (!words.has("role") || outcome.stop != StopReason::exhausted) return;
+  const auto elected =
+      std::ranges::find(outcome.properties, someone_elected, &CheckedProperty::name);
+  const bool is_unmet = elected != outcome.properties.end() && !elected->trace;
+  if (!is_unmet && std::ranges::any_of(words.roles, leads)) return;
+  std::string text = roles_text(words);
+  const auto decisive = std::ranges::find_if(outcome.remarks, &Remark::is_decisive);
+  if (decisive != outcome.remarks.end()) {
+    decisive->text += "; " + text;
+  } else {
+    outcome.remarks.push_back(caveat("view", std::move(text), Weight::notice));
+    outcome.remarks.back().is_decisive = is_unmet;
+  }
+}
+
+void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Remark>& remarks) {
+  const std::vector<std::string_view>& asked = check.properties.names;
+  for (const std::string_view name : asked) {
+    for (const std::string_view premise : check.protocol->premises_of(name)) {
+      const std::string why = obstacle_to(words, premise);
+      if (why.empty()) continue;
+      remarks.push_back(
+          {std::string(name),
+           fmt::format("nobody has looked whether {} was put to the test: {}", name, why)});
+    }
+  }
+  const auto is_users = [&](std::string_view name) {
+    return is_question(asked_as(check.protocol->properties, name));
+  };
+  for (const std::string member : {"id", "up"}) {
+    if (!words.has(member) || std::ranges::none_of(asked, is_users)) continue;
+    remarks.push_back(caveat(
+        "view",
+        fmt::format("the view's {0} is view_{0} to a question; {0} is Scrutineer's own", member),
+        Weight::warning));
+  }
+}
+
+void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outcome) {
+  if (outcome.stop != StopReason::exhausted) return;
+  const kit::Bounds bounds = kit::bounds_of(check.settings);
+  for (const kit::EventBound* one : {&kit::preemption_bound, &kit::signal_bound,
+                                     &kit::failed_write_bound, &kit::failed_dial_bound}) {
+    const bool is_set = bounds.has_budget(one->budget);
+    if (is_set == rules.program().has_event(one->budget)) continue;
+    const Setting* const row = kit::event_row(check.settings.table(), *one);
+    const std::string key(row == nullptr ? one->key : row->key);
+    outcome.remarks.push_back(
+        is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, one->unseen), true}
+               : notice(key, fmt::format("{} 0 leaves out {}", key, one->left_out)));
+  }
+}
+
+bool awaits_renewal(const Rules& rules, const kit::World& world) {
+  const History* const service = rules.history_in(no_server, world.service[0]);
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    for (const OpenCall& call : rules.pending_in(world.node[at(i)]).slots) {
+      if (call.phase != OpenCall::Phase::asked) continue;
+      const Request request{Request::Kind::deliver, i, call.body, 0, 0, 0, call.age};
+      if (rules.program().row(service, request)->answer->renews == true) return true;
+    }
+  }
+  return false;
+}
+
+// Tables also ask the service about calls that no run makes, so a renewal needs a real run.
+void remark_on_renewals(const std::shared_ptr<const Rules>& rules, const Check& check,
+                        const CheckOptions& options, CheckOutcome& outcome) {
+  const Program& program = rules->program();
+  if (outcome.stop != StopReason::exhausted || !program.tells_renewals()) return;
+  const kit::Machine machine(rules, kit::bounds_of(check.settings));
+  const auto is_renewing = [&](const kit::World& world) { return awaits_renewal(*rules, world); };
+  served::Sought sought = served::Sought::impossible;
+  if (program.has_renewal()) {
+    (void)kit::fault_in([&] {
+      sought = served::seek_state(machine, machine.initial(), is_renewing,
+                                  options.search.stop_requested);
+    });
+  }
+  if (sought == served::Sought::found) return;
+  outcome.remarks.push_back(notice(
+      "renewal",
+      sought == served::Sought::impossible
+          ? "no holder was ever seen to renew the lease, so a faulty renewal would not show"
+          : "a partial search saw no holder renew the lease, so a faulty renewal may not show"));
+  outcome.remarks.back().kind = Remark::Kind::never_seen;
+}
+
+void remark_on_settings(const Rules& rules, const Check& check, const SpotCheckCounts& tests,
+                        CheckOutcome& outcome) {
+  std::vector<Remark>& remarks = outcome.remarks;
+  for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
+    if (!kit::own_budget_key(name).empty()) continue;
+    const Setting& row = setting_named(check.settings.table(), kit::budget_key(name));
+    if (rules.words().inputs.contains(name) || most == row.usual) continue;
+    remarks.push_back({"max_inputs",
+                       fmt::format("{} bounds nothing: no node has offered this input", row.key),
+                       true});
+  }
+  if (rules.environment().has_service() && !rules.environment().has_time()) {
+    remarks.push_back({"tick",
+                       R"(no time passes, so nothing expires; add "tick": "1s" to the answer to )"
+                       "hello, or pass --allow tick",
+                       true});
+  }
+  for (const std::string& name : rules.program().dialect.left_out) {
+    const std::string key = fmt::format("{}{}", leave_out_prefix, printable(name));
+    if (!rules.program().has_in_state(name)) {
+      remarks.push_back(caveat(
+          "leave_out", key + " leaves nothing out: no state has had this member", Weight::warning));
+    } else if (tests.all > 0) {
+      remarks.push_back(
+          caveat("leave_out",
+                 fmt::format("{}: if this member matters, the verdict may be wrong; {} spot "
+                             "checks were aimed at what is left out",
+                             key, count_text(tests.aimed)),
+                 Weight::notice));
+    }
+  }
+}
+
+}  // namespace
+
+void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
+                 const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome) {
+  remark_on_roles(rules->words(), outcome);
+  remark_on_view(rules->words(), check, outcome.remarks);
+  if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);
+  remark_on_settings(*rules, check, tests, outcome);
+  remark_on_events(*rules, check, outcome);
+  remark_on_renewals(rules, check, options, outcome);
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,36 @@
+#include "programs/sweep/margin_section.h"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "checks/sweep/report.h"
+#include "traces/json/fields.h"
+
+namespace scrutineer::node {
+
+std::string MarginSection::text() const {
+  std::string text;
+  for (const Margin& one : margins) text += fmt::format("margin       {}\n", one.text);
+  if (passing.empty()) return text;
+  text += "passes with ";
+  for (const auto& [key, value] : passing) text += fmt::format(" --set {}={}", key, value);
+  return text + '\n';
+}
+
+void MarginSection::add_to(Json& result, const sweep::Invocation& invocation) const {
+  for (const Margin& one : margins) {
+    const Json held = !one.held ? Json() : *one.held == no_bound ? Json("any") : Json(*one.held);
+    result["margins"].push_back(
+        {{"setting", one.key},
+         {"varied", invocation.json_of(varied)},
+         {"holds", held},
+         {"text", one.text},
+         {"command", one.finding ? Json(command_line_for(*one.finding, invocation)) : Json()}});
+  }
+  if (passing.empty()) return;
+  sweep::Assignments all = varied;
+  all.insert(all.end(), passing.begin(), passing.end());
+  result["passes_with"].push_back(invocation.json_of(all));
+}
+
+}  // namespace scrutineer::node

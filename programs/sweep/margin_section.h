@@ -1,0 +1,29 @@
+// The margins of a lease, as a report has them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checks/sweep/results.h"
+
+namespace scrutineer::node {
+
+/// How far one bound may rise.
+struct Margin {
+  std::string key;
+  std::optional<int> held = {};  // the greatest value that is proved; `no_bound` for any
+  std::optional<sweep::Finding> finding = {};  // at the least value that is known to fail
+  std::string text = {};  // "holds while a call takes at most 1 s; at 2 s, ..."
+};
+
+struct MarginSection final : sweep::Section {
+  [[nodiscard]] std::string text() const override;
+  void add_to(nlohmann::ordered_json& result, const sweep::Invocation& invocation) const override;
+
+  sweep::Assignments varied;
+  std::vector<Margin> margins;
+  sweep::Assignments passing;  // after a finding: bounds under which the sweep holds, if any
+};
+
+}  // namespace scrutineer::node

@@ -1,0 +1,32 @@
+// The strategy for a program with a service: how slow a call, how long a pause and how late a clock
+// it survives.
+//
+// Idea: a client with a flag falls to a long enough pause, and every lease to enough drift. So a
+// bare *violated* tells little, and no fixed bound suits all. Each bound on time rises alone, from
+// the user's bounds if they hold, else from 0. The other faults and a third node follow one at a
+// time, within bounds on time that are known to hold.
+//
+// The first violation that counts becomes the finding: one within the user's bounds on time, or any
+// if the user has set none.
+#pragma once
+
+#include <memory>
+
+#include "checks/sweep/ladder_maker.h"
+#include "checks/sweep/strategy.h"
+#include "programs/wire/wire.h"
+
+namespace scrutineer::node {
+
+namespace time_faults {
+inline constexpr sweep::Fault slow_call = {"max_delay", "a slow call"};
+inline constexpr sweep::Fault pause = {"max_pause", "a pause"};
+inline constexpr sweep::Fault slow_clock = {"max_drift", "a slow clock"};
+}  // namespace time_faults
+
+/// Adds an axis for each bound on time that is not varied: every number of ticks, and then `any`.
+void add_time_axes(sweep::LadderMaker& maker, const Settings& usual);
+
+[[nodiscard]] std::shared_ptr<sweep::Strategy> margins(Environment environment);
+
+}  // namespace scrutineer::node

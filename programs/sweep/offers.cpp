@@ -1,0 +1,172 @@
+#include "programs/sweep/offers.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "model/user_text.h"
+#include "programs/sweep/margins.h"
+#include "programs/traces/recording.h"
+
+namespace scrutineer::node {
+namespace {
+
+using sweep::Assignments;
+using sweep::Bounds;
+using sweep::Fault;
+using sweep::Ladder;
+using sweep::LadderMaker;
+namespace faults = sweep::faults;
+
+constexpr Fault failed_call = {"max_failures", "a failed call"};
+constexpr Fault orphan = {"max_orphans", "a call that lands after its end"};
+
+class ProgramOffer : public sweep::Offer {
+ public:
+  explicit ProgramOffer(std::shared_ptr<CheckedProgram> program) : program_(std::move(program)) {}
+
+  [[nodiscard]] Ladder ladder(LadderMaker& maker, const Check& usual) const override {
+    begin_ladder(maker.ladder);
+    return Offer::ladder(maker, usual);
+  }
+
+  [[nodiscard]] std::span<const Fault* const> faults() const override {
+    static constexpr std::array all = {&faults::crash,        &time_faults::slow_call,
+                                       &time_faults::pause,   &time_faults::slow_clock,
+                                       &failed_call,          &orphan,
+                                       &faults::preemption,   &faults::signal,
+                                       &faults::failed_write, &faults::failed_dial};
+    return all;
+  }
+
+  // Without time and a service, a setting with the key of such a fault is the program's own.
+  [[nodiscard]] bool can_happen(const Fault& fault, const Check& check) const override {
+    if (!Offer::can_happen(fault, check)) return false;
+    if (fault.event != nullptr) return rows_of(check).has_event(fault.event->budget);
+    return &fault == &faults::crash || program_->environment() != Environment{};
+  }
+
+  [[nodiscard]] Growth growth(const Check& check) const override {
+    node::Growth found = program_->growth(check.settings);
+    return {std::move(found.text), std::move(found.inputs)};
+  }
+
+  [[nodiscard]] Assignments asked_settings(const Check& check) const override {
+    Assignments asked;
+    for (const auto& [key, least] : rows_of(check).asked_values()) {
+      const Setting* const row = find_setting(own_settings(), key);
+      if (row == nullptr || row->type != SettingType::integer) continue;
+      const int value = std::min(least, row->max);
+      if (value > check.settings[key]) asked.emplace_back(key, std::to_string(value));
+    }
+    return asked;
+  }
+
+  [[nodiscard]] SettingTable own_settings() const override { return program_->own_settings(); }
+  [[nodiscard]] std::vector<std::string> assumptions(const Check& check) const override {
+    return rows_of(check).evidence().assumptions;
+  }
+
+  [[nodiscard]] bool lacks_disk(const Check& check) const override {
+    return !rows_of(check).has_disk();
+  }
+  [[nodiscard]] bool needs_pause(const served::Settings& settings,
+                                 const Path<served::Model>& path) const override {
+    return program_->reports_pauses() && first_pause(run_of(*program_, settings, path)) > 0;
+  }
+  // A new word changes all values of a program.
+  [[nodiscard]] bool renumbers_states() const override { return true; }
+
+ protected:
+  [[nodiscard]] CheckedProgram& program() const { return *program_; }
+
+  static void begin_ladder(Ladder& ladder) {
+    ladder.needs_trial = true;
+    for (const auto& [key, value] : ladder.raised) {
+      ladder.notes.push_back(printable(fmt::format("the program needs {} {}", key, value)));
+    }
+  }
+
+ private:
+  [[nodiscard]] const Program& rows_of(const Check& check) const {
+    return *program_->program_for(check.settings);
+  }
+
+  // Terms and entries count from the first state, which may lie beyond the usual bounds.
+  Assignments add_axes(LadderMaker& maker, const Check& usual) const override {
+    const auto first = program_->first_state(usual.settings);
+    Assignments room;
+    if (program_->rules(usual.settings)->words().has("term")) {
+      maker.add(usual, "max_term", &Bounds::terms, first.term);
+      room.emplace_back("max_term", std::to_string(std::min(first.term + 2, kit::terms_max)));
+    }
+    if (!maker.check_with(room).chosen_bound.empty()) {
+      maker.add(usual, "max_entries", &Bounds::entries, first.entries);
+      room.emplace_back("max_entries", std::to_string(first.entries + 2));
+    }
+    const Check roomy = maker.check_with(room);
+    const auto add = [&](const Fault& fault, int Bounds::*column) {
+      if (can_happen(fault, roomy)) maker.add(usual, fault, column);
+    };
+    add(faults::crash, &Bounds::crashes);
+    add(faults::preemption, &Bounds::preemptions);
+    add(faults::signal, &Bounds::signals);
+    add(faults::failed_write, &Bounds::failed_writes);
+    add(faults::failed_dial, &Bounds::failed_dials);
+    maker.add_budgets(room);
+    maker.ladder.has_short_heads = std::ranges::any_of(
+        faults::events, [&](const Fault* one) { return maker.ladder.axis_of(*one) != nullptr; });
+    return room;
+  }
+
+  [[nodiscard]] std::string blindness(const Check& check) const override {
+    if (check.properties.companions_stop || sweep::shows_elections(check)) return "";
+    return "the view shows no election; give it a role and a term, or name what to check with "
+           "--property or --holds";
+  }
+
+  std::shared_ptr<CheckedProgram> program_;
+};
+
+class LeaseOffer final : public ProgramOffer {
+ public:
+  using ProgramOffer::ProgramOffer;
+
+  [[nodiscard]] sweep::Strategies strategies() const override {
+    return {margins(program().environment())};
+  }
+
+  // It has one rung, and the search for margins adds the others.
+  [[nodiscard]] Ladder ladder(LadderMaker& maker, const Check& usual) const override {
+    begin_ladder(maker.ladder);
+    maker.ladder.has_short_heads = true;
+    maker.add({{"servers"}, {2, 3}});
+    maker.keep_servers(usual);
+    if (program().environment().has_time()) add_time_axes(maker, usual.settings);
+    for (const Fault* one : {&orphan, &faults::crash, &faults::preemption, &faults::signal,
+                             &faults::failed_write, &faults::failed_dial}) {
+      if (!can_happen(*one, usual)) continue;
+      maker.add({{std::string(one->row_in(usual.settings)->key)}, {0, 1}, one});
+    }
+    const sweep::Rung lowest(maker.ladder.axes.size());
+    const Check first = maker.target.check_with(maker.ladder.settings_of(lowest, maker.target));
+    if (const std::string text = growth(first).text; !text.empty()) {
+      maker.ladder.notes.push_back("nothing ends the growth of " + text);
+    }
+    const Vocabulary& words = program().rules(first.settings)->words();
+    if (words.has("term") || words.service_members.contains("term"))
+      maker.show_as_fixed("max_term");
+    return maker.finish(usual);
+  }
+};
+
+}  // namespace
+
+std::shared_ptr<const sweep::Offer> sweep_offer_of(const std::shared_ptr<CheckedProgram>& program) {
+  if (program->environment().has_service()) return std::make_shared<const LeaseOffer>(program);
+  return std::make_shared<const ProgramOffer>(program);
+}
+
+}  // namespace scrutineer::node

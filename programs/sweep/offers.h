@@ -1,0 +1,15 @@
+// What a node program offers to a sweep. Nodes among peers climb the usual ladder, with more faults
+// than a model has. Nodes with a service get margins (`margins.h`).
+#pragma once
+
+#include <memory>
+
+#include "checks/sweep/offer.h"
+#include "programs/checked_program.h"
+
+namespace scrutineer::node {
+
+[[nodiscard]] std::shared_ptr<const sweep::Offer> sweep_offer_of(
+    const std::shared_ptr<CheckedProgram>& program);
+
+}  // namespace scrutineer::node

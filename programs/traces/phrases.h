@@ -1,0 +1,29 @@
+// Where the traces of a node program differ from those of any protocol of the kit.
+#pragma once
+
+#include <memory>
+#include <utility>
+
+#include "programs/checked_program.h"
+#include "traces/kit/phrases.h"
+
+namespace scrutineer::node {
+
+class ProgramPhrases final : public served::Phrases {
+ public:
+  explicit ProgramPhrases(std::shared_ptr<CheckedProgram> program) : program_(std::move(program)) {}
+
+  [[nodiscard]] Story story(const served::KitTrace& trace) const override;
+  [[nodiscard]] nlohmann::ordered_json recording(const served::Settings& settings,
+                                                 const Path<served::Model>& path) const override;
+  [[nodiscard]] std::string message_after(const served::KitTrace& trace, const kit::Protocol& rules,
+                                          kit::Value message) const override;
+  [[nodiscard]] Sentences proof(const served::Settings& settings, const Trial& trial,
+                                const WorldPath& path,
+                                const std::vector<std::size_t>& numbers) const override;
+
+ private:
+  std::shared_ptr<CheckedProgram> program_;
+};
+
+}  // namespace scrutineer::node

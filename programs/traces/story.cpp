@@ -1,0 +1,147 @@
+#include "programs/traces/story.h"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "programs/traces/lease_story.h"
+#include "programs/traces/recording.h"
+#include "programs/wire/plain_text.h"
+#include "traces/explain/wording.h"
+#include "traces/kit/uses.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::node {
+namespace {
+
+std::vector<std::string> lines_in(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream stream(text);
+  for (std::string line; std::getline(stream, line);) lines.push_back(printable(line));
+  return lines;
+}
+
+// The text of a panic may be a whole stack, and the log has what an exit leaves behind.
+void tell_panic(const Exchange& one, Story& story) {
+  constexpr std::size_t lines_max = 6;
+  std::vector<std::string> text = lines_in(*one.answer->panic);
+  std::vector<std::string> log = lines_in(one.log);
+  text.resize(std::clamp<std::size_t>(text.size(), 1, lines_max));
+  log.erase(log.begin(), log.end() - static_cast<std::ptrdiff_t>(std::min(log.size(), lines_max)));
+  std::vector<std::string>& remarks = story.moments.at(one.step).remarks;
+  remarks.push_back(fmt::format("n{} panics: {}", one.server, text[0]));
+  remarks.insert(remarks.end(), text.begin() + 1, text.end());
+  for (const std::string& line : log) remarks.push_back("standard error: " + line);
+  std::vector<Sentence>& proof = story.explanation.proof;
+  if (proof.empty() || one.step != story.length()) return;
+  std::string quoted =
+      fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
+  if (!log.empty() &&
+      text[0].starts_with("the program ")) {  // it has ended without a text of its own
+    quoted += fmt::format(" Its standard error ends with \"{}\".", fmt::join(log, "\", \""));
+  }
+  proof.insert(proof.begin(), {std::move(quoted), {one.step}});
+}
+
+// Returns "This run needs a delay (step 3), but no pause and no duplicate."
+Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& trace,
+                        const Run& run) {
+  const served::Uses uses = served::uses_of(trace.settings, trace.path);
+  std::vector<std::pair<std::string_view, std::size_t>> all = {
+      {"delay", uses.detour[kit::Detour::delay]}, {"duplicate", uses.duplicate}};
+  // Few runs have one of these, so a run without them does not say so.
+  for (const auto& rare : {std::pair("signal", uses.signal),
+                           {"failed write", uses.detour[kit::Detour::failed_write]},
+                           {"failed dial", uses.detour[kit::Detour::failed_dial]}}) {
+    if (rare.second > 0) all.emplace_back(rare);
+  }
+  if (checked.reports_pauses()) {
+    all.emplace(all.begin(), "pause", first_pause(run));
+  }
+  Sentence sentence;
+  std::vector<std::string> needed, needless;
+  for (const auto& [what, step] : all) {
+    if (step == 0) needless.push_back(fmt::format("no {}", what));
+    if (step == 0) continue;
+    needed.push_back(fmt::format("a {} (step {})", what, step));
+    sentence.steps.push_back(step);
+  }
+  sentence.text = fmt::format("This run needs {}{}{}.", listed(needed),
+                              needed.empty() || needless.empty() ? "" : ", but ", listed(needless));
+  return sentence;
+}
+
+void tell_exchange(const Exchange& one, const Environment& environment, Story& story) {
+  Moment& moment = story.moments.at(one.step);
+  const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
+  const std::string who = is_of_all ? environment.name_of(one.server) + ": " : "";
+  for (const std::string& change : one.changes) moment.changes.push_back(who + printable(change));
+  if (one.is_preview && one.step == 0 && one.server == 1) {
+    moment.remarks.emplace_back(
+        "a start may fail, so each Restart of a new node is its first start");
+  }
+  if (one.is_preview) return;
+  for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
+  const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
+  std::vector<std::string> notes = lines_in(one.note);
+  if (!one.pause.empty()) notes.push_back("this step needs a pause: " + printable(one.pause));
+  for (std::string& line : notes) line.insert(0, who);
+  moment.remarks.insert(place, notes.begin(), notes.end());
+  if (one.answer->panic) tell_panic(one, story);
+  if (!one.answer->exit.empty() && one.crash_point == 0) {
+    moment.remarks.push_back(
+        fmt::format("n{} ends, and may start again: {}", one.server, one.answer->exit));
+  }
+  if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) return;
+  const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
+  moment.remarks.push_back(
+      fmt::format("n{} crashes inside this step, after {} of its {}; its disk {}", one.server,
+                  point.sent, count_text(one.answer->sent.size(), "message", "messages"),
+                  point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
+}
+
+}  // namespace
+
+Story story_of(CheckedProgram& checked, served::KitTrace trace) {
+  const Run run = run_of(checked, trace.settings, trace.path);
+  const auto own_rules = checked.rules_of(trace.settings.rules->extent());
+  const Rules& rules = *own_rules;
+  const Dialect& dialect = rules.program().dialect;
+  const auto program = std::make_shared<Program>(
+      nullptr, "", Dialect{dialect.servers, {}, true, dialect.environment, dialect.has_events});
+  std::vector<std::string> answers;
+  std::set<std::uint64_t> bodies;
+  for (const Exchange& one : run) {
+    answers.push_back(text_of_json(rules.program().recorded(*one.answer)));
+    for (const Sent& sent : one.answer->sent) bodies.insert(sent.body);
+  }
+  Run taught = run;
+  teach(*program, taught, answers);
+  const auto told_rules = rules.with(program, body_texts(bodies, checked.hidden()));
+  trace.settings.rules = told_rules;
+  trace.settings.machine =
+      std::make_shared<const kit::Machine>(trace.settings.rules, trace.settings.machine->bounds());
+  Story story = tell_explained(trace);
+  for (std::string* key : {&story.key, &story.brief_key}) {
+    if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
+  }
+  for (const Exchange& one : run) tell_exchange(one, dialect.environment, story);
+  if (dialect.environment != Environment{}) {
+    tell_lease(story, trace, *told_rules, run);
+    return story;
+  }
+  const bool says_needs = checked.reports_pauses() ||
+                          rules.words().choices != kit::ByDetour<Choices>() ||
+                          trace.settings.machine->bounds().has_budget(kit::signal_budget);
+  if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
+    story.explanation.proof.push_back(needs_sentence(checked, trace, run));
+  }
+  return story;
+}
+
+}  // namespace scrutineer::node
