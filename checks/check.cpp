@@ -162,7 +162,8 @@ void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome
   check.protocol->check_vacuity(check, options, outcome);
   const std::atomic<bool>* const is_interrupted = options.search.stop_requested;
   for (Remark& remark : outcome.remarks) {
-    remark.is_allowed = check.allowed.contains(remark.subject);
+    remark.is_allowed = check.allowed.contains(remark.subject) ||
+                        check.allowed.contains(stored_key(check.settings.table(), remark.subject));
     if (!remark.is_cut_short || remark.is_allowed || is_limit(outcome.stop)) continue;
     const bool is_signal = is_interrupted != nullptr && is_interrupted->load();
     outcome.stop = is_signal ? StopReason::interrupted : StopReason::time_limit;

@@ -66,9 +66,20 @@ bool is_in_use(const Setting& row, const Settings& settings) {
 }
 
 const Setting* find_setting(SettingTable table, std::string_view key) {
-  const auto row = std::find_if(table.begin(), table.end(),
-                                [&](const Setting& setting) { return setting.key == key; });
+  const auto row = std::find_if(table.begin(), table.end(), [&](const Setting& one) {
+    return one.key == key || one.stored_key() == key;
+  });
   return row == table.end() ? nullptr : &*row;
+}
+
+std::string usual_key(SettingTable table, std::string_view word) {
+  const Setting* const row = find_setting(table, word);
+  return std::string(row == nullptr ? word : row->key);
+}
+
+std::string stored_key(SettingTable table, std::string_view word) {
+  const Setting* const row = find_setting(table, word);
+  return std::string(row == nullptr ? word : row->stored_key());
 }
 
 const Setting& setting_named(SettingTable table, std::string_view key) {

@@ -52,6 +52,11 @@ struct Setting {
   bool says_any = false;     // `no_bound` is an assumption that reports show, and is written `any`
   bool is_effort = false;    // it says how hard to test, so a list of bounds leaves it out
   bool is_off_at_0 = false;  // a list of bounds leaves it out then
+  /// A released key that means the same. Users may type either; JSON and stored files have this
+  /// one, so that whatever reads them keeps working.
+  std::string_view alias = {};
+
+  [[nodiscard]] std::string_view stored_key() const { return alias.empty() ? key : alias; }
 };
 
 /// The value of a bound that is not set. It is read from `none` and from `any`.
@@ -121,8 +126,13 @@ class Settings {
 /// Whether what the row is a rule of is switched on.
 [[nodiscard]] bool is_in_use(const Setting& row, const Settings& settings);
 
-/// The row with this key, or null.
+/// The row with this key or alias, or null.
 [[nodiscard]] const Setting* find_setting(SettingTable table, std::string_view key);
+
+/// The key of the row that has this key or alias, and its stored key. Any other word stays as it
+/// is.
+[[nodiscard]] std::string usual_key(SettingTable table, std::string_view word);
+[[nodiscard]] std::string stored_key(SettingTable table, std::string_view word);
 
 /// The row with this key; throws SettingError that names the nearest key, or lists all of them.
 [[nodiscard]] const Setting& setting_named(SettingTable table, std::string_view key);

@@ -41,13 +41,13 @@ std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> field
   return shown;
 }
 
-// All settings that change the rules, but max_term.
+// All settings that change the rules, but max_term. Checkpoints have a hash of it.
 std::string family_key(const Settings& values) {
   std::string key;
   for (const Setting& row : values.table()) {
     const bool is_idle =
         row.key == "max_term" || row.is_effort || (row.is_optional && values.get(row) == row.usual);
-    if (!is_idle) key += fmt::format("{}={} ", row.key, values.get(row));
+    if (!is_idle) key += fmt::format("{}={} ", row.stored_key(), values.get(row));
   }
   return key;
 }
@@ -132,8 +132,10 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
   std::vector<Setting>& rows = described_.settings;
   rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
   // A program that is older than one of these may have a setting of its own by that name.
-  const auto add = [&](const Setting& row) {
-    if (std::ranges::count(rows, row.key, &Setting::key) == 0) rows.push_back(row);
+  const auto add = [&](Setting row) {
+    if (find_setting(rows, row.stored_key()) != nullptr) return;
+    if (find_setting(rows, row.key) != nullptr) row.key = std::exchange(row.alias, {});
+    rows.push_back(std::move(row));
   };
   for (const kit::Detour one : kit::detours) {
     if (has_events_ || one == kit::Detour::delay) add(kit::event_setting(*kit::detour_bounds[one]));
@@ -205,13 +207,15 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs", "max_delays", "leave_out", "view",
-                                      "bound",      "tick",       "renewal"};
+    std::vector<std::string> names = {"max_inputs", "leave_out", "view",
+                                      "bound",      "tick",      "renewal"};
     for (const kit::EventBound* one :
          {&kit::failed_write_bound, &kit::failed_dial_bound, &kit::signal_bound}) {
       if (kit::event_row(program->described_.settings, *one) != nullptr)
         names.emplace_back(one->key);
     }
+    names.insert(names.end(), {std::string(kit::preemption_bound.key),
+                               std::string(kit::preemption_bound.alias)});
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));

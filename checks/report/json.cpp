@@ -108,10 +108,10 @@ Json optional_json(const std::optional<T>& value) {
   return value ? Json(*value) : Json();
 }
 
-Json remarks_json(const CheckOutcome& outcome) {
+Json remarks_json(const Check& check, const CheckOutcome& outcome) {
   Json json = Json::array();
   for (const Remark& remark : outcome.remarks) {
-    json.push_back({{"subject", remark.subject},
+    json.push_back({{"subject", stored_key(check.settings.table(), remark.subject)},
                     {"text", remark.text},
                     {"decisive", remark.is_decisive},
                     {"allowed", remark.is_allowed}});
@@ -148,7 +148,7 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
   json["stop"] = stop_reason_name(outcome.stop);
   json["settings"] = settings_json(check.settings);
   json["properties"] = properties_json(outcome, check, told);
-  json["remarks"] = remarks_json(outcome);
+  json["remarks"] = remarks_json(check, outcome);
   json["distinct"] = outcome.distinct;
   json["generated"] = outcome.generated;
   json["expanded"] = outcome.expanded;

@@ -42,7 +42,7 @@ template <>
 struct Record<Settings> {
   static void fields(const Settings& settings, const FieldWriter& field) {
     for (const Setting& row : settings.table()) {
-      field(std::string(row.key).c_str(), value_text(row, settings));
+      field(std::string(row.stored_key()).c_str(), value_text(row, settings));
     }
   }
   static void fields(Settings& settings, const FieldReader& field) {

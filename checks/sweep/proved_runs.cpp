@@ -80,7 +80,7 @@ SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
   const auto add = [&](const SuiteRun& run, const Attempt& attempt) {
     report.suite.runs.push_back(run);
     CheckOutcome outcome = attempt.outcome;
-    for (Remark& one : outcome.remarks) one.is_allowed = run.allowed.contains(one.subject);
+    for (Remark& one : outcome.remarks) one.is_allowed |= run.allowed.contains(one.subject);
     outcome.verdict = earned_verdict(outcome);
     report.results.push_back(compared_result(run, std::move(outcome), attempt.check.reductions,
                                              attempt.check.limits, false, {}));

@@ -147,11 +147,11 @@ std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses)
 
 }  // namespace
 
-Json Invocation::json_of(const Assignments& settings) const {
+Json Invocation::json_of(const Assignments& values) const {
   Json json = Json::object();
-  for (const auto& [key, value] : settings) {
+  for (const auto& [key, value] : values) {
     const Json typed = Json::parse(value, nullptr, false);
-    json[key] = typed.is_number() || typed.is_boolean() ? typed : Json(value);
+    json[stored_key(settings, key)] = typed.is_number() || typed.is_boolean() ? typed : Json(value);
   }
   return json;
 }

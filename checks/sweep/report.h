@@ -15,8 +15,9 @@ struct Invocation {
   std::vector<std::string> target;  // the words that name the target and its settings
   Assignments not_varied;           // the settings that the rules have declared
   std::vector<std::string> assumptions;
+  SettingTable settings;  // of the target
 
-  [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& settings) const;
+  [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& values) const;
 };
 
 /// The words of the command that finds it again.

@@ -129,6 +129,7 @@ class GrowCommand final : public Command {
         keys_.emplace_back(row->key);
       }
     }
+    for (std::string& key : keys_) key = usual_key(check_.settings.table(), key);
     std::vector<std::string_view> numbers;
     for (const Setting& row : check_.settings.table()) {
       if (row.type == SettingType::integer) numbers.push_back(row.key);

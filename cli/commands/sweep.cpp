@@ -78,9 +78,10 @@ class SweepCommand final : public Command {
     limit_builds(Deadline::after(limits_.time_max, begun_));
     if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
     limit_programs(Deadline::after(limits_.time_max, begun_), limits_.memory_bytes_max);
-    const sweep::Target target{
-        [&](const sweep::Assignments& more) { return check_with(more, streams); }, fixed_keys()};
     const Check check = first_check(streams);
+    const sweep::Target target{
+        [&](const sweep::Assignments& more) { return check_with(more, streams); },
+        fixed_keys(check)};
     begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
     const SignalWatch signals;
@@ -121,12 +122,10 @@ class SweepCommand final : public Command {
     throw sweep::Unfit(error.what());
   }
 
-  [[nodiscard]] std::set<std::string> fixed_keys() const {
-    std::set<std::string> keys;
-    for (const auto& [key, value] : target_.settings()) keys.insert(key);
-    if (is_file_name(target_.name) && !is_protocol_file(target_.name)) {
-      for (const auto& [key, line] : read_settings_file(target_.name, keys).lines) keys.insert(key);
-    }
+  [[nodiscard]] std::set<std::string> fixed_keys(const Check& check) const {
+    std::set<std::string> keys = check.keys_in_file;
+    for (const auto& [key, value] : target_.settings())
+      keys.insert(usual_key(check.settings.table(), key));
     return keys;
   }
 
@@ -148,8 +147,9 @@ class SweepCommand final : public Command {
           "one, or the command check");
     }
     require_heeded(target_, check, true);
+    for (std::string& key : varied_) key = usual_key(check.settings.table(), key);
     for (const auto& [key, value] : target_.settings()) {
-      if (std::ranges::count(varied_, key) == 0) continue;
+      if (std::ranges::count(varied_, usual_key(check.settings.table(), key)) == 0) continue;
       throw UsageError(fmt::format("{} is both set and varied; accepted: one of the two", key));
     }
     for (const std::string& key : varied_) {
@@ -174,6 +174,7 @@ class SweepCommand final : public Command {
     sweep::Invocation all;
     all.program = program_name();
     all.target = target_words(target_);
+    all.settings = check.settings.table();
     const sweep::Offer* const offer = check.protocol->sweep_offer();
     if (offer == nullptr) return all;
     for (const Setting& row : offer->own_settings()) {

@@ -80,9 +80,10 @@ void apply_all(FileSettings& result, const std::string& path, const std::string&
       apply_all(result, path, key + ".", *inner, given);
     } else {
       require_no_slip_of_table(table_of(result), path, key, node);
-      if (!given.insert(key).second) reject_node(path, node, fmt::format("{} is given twice", key));
+      const std::string usual = usual_key(table_of(result), key);
+      if (!given.insert(usual).second) reject_node(path, node, usual + " is given twice");
       apply_setting(result.settings, path, key, node);
-      result.lines[key] = node.source().begin.line;
+      result.lines[usual] = node.source().begin.line;
     }
   }
 }

@@ -70,6 +70,24 @@ std::set<std::string> keys_of(const TypedSettings& settings) {
   return keys;
 }
 
+// A key given twice is a slip, not an order of precedence. So is a key beside its alias.
+void require_once(const TypedSettings& all, SettingTable table) {
+  for (auto one = all.begin(); one != all.end(); ++one) {
+    const std::string key = usual_key(table, one->first);
+    const auto again = std::find_if(one + 1, all.end(), [&](const auto& other) {
+      return usual_key(table, other.first) == key;
+    });
+    if (again == all.end()) continue;
+    throw UsageError(
+        fmt::format("{} is given twice, as {} and {}", key, one->second, again->second));
+  }
+}
+
+void assign_all(Settings& values, const TypedSettings& typed) {
+  require_once(typed, values.table());
+  for (const auto& [key, value] : typed) assign_text(values, key, value);
+}
+
 Check check_by_name(const std::string& target, const TypedSettings& settings) {
   Check check;
   check.variant = target;
@@ -108,7 +126,7 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
     check.settings = variant->settings;
   }
   try {
-    for (const auto& [key, value] : settings) assign_text(check.settings, key, value);
+    assign_all(check.settings, settings);
     check.protocol->require_supported(check.settings);
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
@@ -130,7 +148,7 @@ Check check_from_trace(const std::string& trace, const std::string& at,
   check.protocol = &from.subject->starting(start);
   check.settings = moved_to(check.protocol->settings, from.model->settings);
   try {
-    for (const auto& [key, value] : settings) assign_text(check.settings, key, value);
+    assign_all(check.settings, settings);
     check.protocol->require_supported(check.settings);
     if (!settings.empty()) {
       (void)replayed(*check.protocol->model(check.settings), no_property, start.actions);
@@ -177,7 +195,6 @@ void require_start_for_at(const Target& target) {
   if (target.start.empty() && !target.at.empty()) throw UsageError("--at goes with --start");
 }
 
-// A key given twice is a slip, not an order of precedence.
 TypedSettings Target::settings() const {
   TypedSettings all;
   if (!servers.empty()) all.emplace_back("servers", servers);
@@ -189,13 +206,7 @@ TypedSettings Target::settings() const {
     }
     all.emplace_back(word.substr(0, equals), word.substr(equals + 1));
   }
-  for (auto one = all.begin(); one != all.end(); ++one) {
-    const auto again = std::find_if(one + 1, all.end(),
-                                    [&](const auto& other) { return other.first == one->first; });
-    if (again == all.end()) continue;
-    throw UsageError(
-        fmt::format("{} is given twice, as {} and {}", one->first, one->second, again->second));
-  }
+  require_once(all, {});
   return all;
 }
 

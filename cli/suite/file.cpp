@@ -84,9 +84,9 @@ class SuiteReader {
     std::vector<std::string_view> keys;
     for (const Subject* protocol : known_protocols()) {
       for (const Setting& setting : protocol->settings) {
-        const bool is_known = std::find(keys.begin(), keys.end(), setting.key) != keys.end();
-        if (!is_known && setting.key.find('.') == std::string_view::npos) {
-          keys.push_back(setting.key);
+        if (setting.key.find('.') != std::string_view::npos) continue;
+        for (const std::string_view key : {setting.key, setting.stored_key()}) {
+          if (std::ranges::count(keys, key) == 0) keys.push_back(key);
         }
       }
     }

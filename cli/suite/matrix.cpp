@@ -127,7 +127,7 @@ std::vector<Choice> setting_choices(SettingTable table, const std::string& path,
     apply_setting(probe, path, key, *element);
     choices.push_back({scalar_text(path, key, *element), [=, &path](SuiteCell& cell) {
                          apply_setting(cell.settings, path, key, *element);
-                         cell.places.lines.erase(key);
+                         cell.places.lines.erase(usual_key(table, key));
                        }});
   }
   return choices;
@@ -160,16 +160,27 @@ std::vector<Choice> each_guard(const Cells& cells) {
   return choices;
 }
 
+// The key or the alias by which the table has this setting; empty if it has neither. The names of
+// runs keep that spelling, since baselines know runs by their names.
+std::string key_in(const std::string& path, const toml::table& table, const std::string& prefix,
+                   const Setting& setting) {
+  const toml::node* const node = table.get(setting.key.substr(prefix.size()));
+  if (setting.alias.empty() || !table.contains(setting.alias)) {
+    return node == nullptr ? "" : std::string(setting.key);
+  }
+  if (node != nullptr) reject_node(path, *node, fmt::format("{} is given twice", setting.key));
+  return std::string(setting.alias);
+}
+
 // Where `over` has a key of its own, the one in `table` is a default that it takes the place of.
 Cells with_settings(Cells cells, const std::string& path, const std::string& prefix,
                     const toml::table& table, const toml::table* over = nullptr) {
   const SettingTable rows = table_of(cells);
   for (const Setting& setting : rows) {
     if (!setting.key.starts_with(prefix)) continue;
-    const toml::node* const node = table.get(setting.key.substr(prefix.size()));
-    const bool is_hidden = over != nullptr && over->contains(setting.key.substr(prefix.size()));
-    if (node == nullptr || is_hidden) continue;
-    const std::string key(setting.key);
+    const std::string key = key_in(path, table, prefix, setting);
+    if (key.empty() || (over != nullptr && !key_in(path, *over, prefix, setting).empty())) continue;
+    const toml::node* const node = table.get(key.substr(prefix.size()));
     cells =
         product(path, *node, cells, key, setting_choices(rows, path, key, *node), node->is_array());
   }

@@ -58,10 +58,11 @@ std::string budget_text(const std::string& name) {
 Setting event_setting(const EventBound& bound) {
   Setting row = optional(integer_setting(bound.key, 0, 7, 0, bound.sentence));
   row.is_off_at_0 = true;
+  row.alias = bound.alias;
   return row;
 }
 const Setting* event_row(SettingTable table, const EventBound& bound) {
-  const Setting* const row = find_setting(table, bound.key);
+  const Setting* const row = find_setting(table, bound.alias.empty() ? bound.key : bound.alias);
   return row != nullptr && row->is_off_at_0 ? row : nullptr;
 }
 bool Bounds::has_budget(std::string_view name) const {

@@ -79,7 +79,7 @@ inline constexpr std::size_t budgets_max = 8;
 using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// The row of an input's budget. `key` begins with the prefix, and must outlive the row.
 [[nodiscard]] Setting budget_setting(std::string_view key);
-/// The key of a budget's setting: "max_inputs.timeout", or "max_delays".
+/// The key of a budget's setting: "max_inputs.timeout", or "max_signals".
 [[nodiscard]] std::string budget_key(std::string_view name);
 /// The same, if the budget is not that of an input; else "".
 [[nodiscard]] std::string_view own_budget_key(std::string_view name);
@@ -98,11 +98,12 @@ struct EventBound {
 };
 inline constexpr EventBound preemption_bound = {
     .budget = detour_texts[Detour::delay].budget,
-    .key = "max_delays",
+    .key = "max_preemptions",
     .sentence = "steps in a run in which a node's threads go another way, at most",
     .need = "a race inside a node",
     .left_out = "the races inside a node",
-    .unseen = "no step has had choices"};
+    .unseen = "no step has had choices",
+    .alias = "max_delays"};
 inline constexpr EventBound signal_bound = {
     .budget = signal_budget,
     .key = "max_signals",

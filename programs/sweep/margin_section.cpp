@@ -21,7 +21,7 @@ void MarginSection::add_to(Json& result, const sweep::Invocation& invocation) co
   for (const Margin& one : margins) {
     const Json held = !one.held ? Json() : *one.held == no_bound ? Json("any") : Json(*one.held);
     result["margins"].push_back(
-        {{"setting", one.key},
+        {{"setting", stored_key(invocation.settings, one.key)},
          {"varied", invocation.json_of(varied)},
          {"holds", held},
          {"text", one.text},

@@ -45,7 +45,8 @@ TEST_CASE("go: a sweep finds a race, and says that it needs a delay") {
 TEST_CASE("go: with delays, all searches agree, for any number of threads") {
   if (!has_tool("go")) return;
   const auto check = [](const std::string& options) {
-    return run_with_go(fmt::format("check --go {} --set max_delays=1 {}", late_arguments, options));
+    return run_with_go(
+        fmt::format("check --go {} --set max_preemptions=1 {}", late_arguments, options));
   };
   for (const char* options : {"", "--no-reduction", "--search cover"}) {
     CAPTURE(options);
@@ -68,7 +69,7 @@ TEST_CASE("go: the undo of idle replies changes no verdict and no length") {
     questions += fmt::format(" --reaches '{}'", question);
   }
   const std::string three = " --set max_inputs.heartbeat=0 --set max_inputs.timeout=3";
-  const std::string delayed = " --servers 2 --set max_delays=1 --set max_inputs.heartbeat=1";
+  const std::string delayed = " --servers 2 --set max_preemptions=1 --set max_inputs.heartbeat=1";
   std::array<std::uint64_t, 2> locals{};
   for (const std::string& target :
        {"split-brain" + three, "write-up-fix" + three, "correct" + three, "correct" + delayed}) {
@@ -206,13 +207,14 @@ TEST_CASE("go: files name a package, and a written suite finds it from its own f
   if (!has_tool("go")) return;
   const TemporaryFolder folder;
   fs::copy(fs::path(SCRUTINEER_SOURCE_DIR) / late_arguments, folder.path() + "/code");
-  const std::string settings = folder.write("one.toml", "go = 'code'\nmax_delays = 1\n");
+  const std::string settings = folder.write("one.toml", "go = 'code'\nmax_preemptions = 1\n");
   CHECK(run_with_go("check " + settings).exit_status == 1);
   const std::string gate = folder.path() + "/gate.toml";
-  REQUIRE(run_with_go(fmt::format("sweep --go {}/code --servers 3 --max-term 2 --set max_delays=0 "
-                                  "--set max_crashes=0 --write-suite {}",
-                                  folder.path(), gate))
-              .exit_status == 0);
+  REQUIRE(
+      run_with_go(fmt::format("sweep --go {}/code --servers 3 --max-term 2 --set max_preemptions=0 "
+                              "--set max_crashes=0 --write-suite {}",
+                              folder.path(), gate))
+          .exit_status == 0);
   CHECK(has(read_file(gate), "go = \"code\"\n"));
   CHECK(run_with_go("suite " + gate).exit_status == 0);
   for (const auto& [text, error] : std::vector<std::pair<std::string, std::string>>{

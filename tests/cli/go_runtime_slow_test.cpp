@@ -23,8 +23,9 @@ TEST_CASE("go: each kind of race needs one delay, and its trace names the place"
     const auto& [name, note] = race;
     CAPTURE(race.first);
     const int servers = name.find(' ') == std::string::npos ? 1 : 2;
-    expect(check_odd(name, never_bad, servers), 0, {"max_delays 0 leaves out the races"});
-    expect(check_odd(name, never_bad + "--set max_delays=1", servers), 1, {note, "a delay (step "});
+    expect(check_odd(name, never_bad, servers), 0, {"max_preemptions 0 leaves out the races"});
+    expect(check_odd(name, never_bad + "--set max_preemptions=1", servers), 1,
+           {note, "a delay (step "});
   }
 }
 
@@ -132,7 +133,7 @@ TEST_CASE("go: what is not simulated is refused with its line, and never runs") 
 TEST_CASE("choices: any language has them, and each search spends one delay for each") {
   const auto check = [](int late, int delays, const std::string& options) {
     return check_node("chooses.py", fmt::format("--servers 2 --holds 'a.late < {}' "
-                                                "--set max_delays={} {}",
+                                                "--set max_preemptions={} {}",
                                                 late, delays, options));
   };
   for (const char* options : {"", "--no-reduction", "--search cover"}) {
@@ -146,9 +147,11 @@ TEST_CASE("choices: any language has them, and each search spends one delay for 
   // has no choices, so it spends nothing.
   CHECK(has(counts_line(check(4, 1, "--no-reduction")), " 7 distinct"));
   // The input's own budget counts whichever way it goes.
-  CHECK(check(1, 1, "--set max_inputs.go=0 --allow max_delays").exit_status == 0);
-  CHECK(check_node("chooses.py rare", "--holds 'a.late < 9' --set max_delays=1").exit_status == 1);
-  expect(check_node("raft.py", "--max-term 1 --set max_delays=1"), 3, {"max_delays tests nothing"});
+  CHECK(check(1, 1, "--set max_inputs.go=0 --allow max_preemptions").exit_status == 0);
+  CHECK(check_node("chooses.py rare", "--holds 'a.late < 9' --set max_preemptions=1").exit_status ==
+        1);
+  expect(check_node("raft.py", "--max-term 1 --set max_preemptions=1"), 3,
+         {"max_preemptions tests nothing"});
 }
 
 }  // namespace scrutineer::test

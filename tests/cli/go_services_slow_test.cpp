@@ -127,7 +127,7 @@ TEST_CASE("go: the undo keeps the crash points of a reply, and a call may fail a
          {"the crash comes right after n1 truncates a"});
   const Sights all = {"1 false", "1 true", "2 true"};
   CHECK(seen_by("one call fails", all, "--set undo=false", 2) == all);
-  CHECK(seen_by("one call fails", all, "--set max_delays=1", 2) == all);
+  CHECK(seen_by("one call fails", all, "--set max_preemptions=1", 2) == all);
 }
 
 TEST_CASE("go: a sweep with a loss of power tries crashes, though nothing is ever synced") {

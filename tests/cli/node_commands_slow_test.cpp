@@ -178,7 +178,8 @@ TEST_CASE("node commands: resume needs the program, and ends with the counts of 
 TEST_CASE("node commands: resume takes a budget, and a program that has gained a setting") {
   const TemporaryFolder folder;
   const std::string options =
-      "--servers 2 --no-reduction --holds 'a.late < 9' --set max_delays=1 --set max_inputs.go=1";
+      "--servers 2 --no-reduction --holds 'a.late < 9' --set max_preemptions=1 --set "
+      "max_inputs.go=1";
   const std::string checkpoint = folder.path() + "/checkpoint";
   REQUIRE(check_node("chooses.py", options + " --max-states 2 --checkpoint " + checkpoint)
               .exit_status == 2);

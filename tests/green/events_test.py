@@ -26,26 +26,26 @@ class Events(unittest.TestCase):
     def test_a_read_before_the_first_lock_is_a_race(self):
         for place in ("an atomic", "a sync.Map", "a variable", "a map", "a global", "a file"):
             with self.subTest(place):
-                expect(check("reads " + place, *sets(max_delays=1), servers=2), 1,
+                expect(check("reads " + place, *sets(max_preemptions=1), servers=2), 1,
                        "the handler of Early is delayed before the lock")
-        self.is_found("reads a field", sets(max_delays=1), "is delayed before the lock", servers=2)
-        expect(check("reads after a reply", *sets(max_delays=1), servers=2), 1, "before the lock")
+        self.is_found("reads a field", sets(max_preemptions=1), "is delayed before the lock", servers=2)
+        expect(check("reads after a reply", *sets(max_preemptions=1), servers=2), 1, "before the lock")
 
     def test_a_handler_that_reads_nothing_has_no_choice(self):
-        done = check("reads nothing", *sets(max_delays=1), servers=2, FIXED="1")
+        done = check("reads nothing", *sets(max_preemptions=1), servers=2, FIXED="1")
         expect(done, 0, "ReceivePlain")
         self.assertNotIn("DelayInReceive", done.stdout)
 
     def test_others_pass_an_outer_lock(self):
         delay = "the handler of Nested is delayed before the lock"
-        self.is_found("under a shared lock", sets(max_delays=1), delay, servers=2)
-        expect(check("under a peer's lock", *sets(max_delays=1), servers=2), 1, delay)
+        self.is_found("under a shared lock", sets(max_preemptions=1), delay, servers=2)
+        expect(check("under a peer's lock", *sets(max_preemptions=1), servers=2), 1, delay)
 
     def test_a_delay_under_a_lock_shows_no_change_half_done(self):
-        expect(check("half done", *sets(max_delays=1), "--reaches", 'a.seen == "done"'), 0)
+        expect(check("half done", *sets(max_preemptions=1), "--reaches", 'a.seen == "done"'), 0)
 
     def test_a_timer_fires_before_it_is_stopped(self):
-        self.is_found("stops too late", sets(max_delays=1), "too late to stop it")
+        self.is_found("stops too late", sets(max_preemptions=1), "too late to stop it")
 
     def test_a_write_fails(self):
         failing = sets(max_write_failures=1)
@@ -71,7 +71,7 @@ class Events(unittest.TestCase):
             expect(check(case, "--reaches", 'a.seen == "back"'), 0)
         expect(check("main leaves"), 1, "bad")
         expect(check("ends at once"), 65, "the process ends in its first start")
-        expect(check("works until the end", *sets(max_delays=1)), 1, "before the process ends")
+        expect(check("works until the end", *sets(max_preemptions=1)), 1, "before the process ends")
 
     def test_an_exit_after_a_failure_is_meant_but_a_bug_is_not(self):
         for way, status in ("fatal", 0), ("panic", 0), ("quote", 0), ("assertion", 1), ("nil", 1):

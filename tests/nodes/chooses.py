@@ -28,5 +28,5 @@ class Node:
                 "inputs": [] if self.has_sent or self.host.name != "n1" else ["go"]}
 
 
-serve(Program(name="chooses", start=Node,
-              settings={"new": {"default": False}} if "grown" in sys.argv else {}))
+SETTINGS = {"grown": {"new": {"default": False}}, "namesake": {"max_preemptions": {"default": 0}}}
+serve(Program(name="chooses", start=Node, settings=SETTINGS.get(sys.argv[-1], {})))

@@ -155,13 +155,13 @@ Json settings_json(const Settings& settings) {
       case SettingType::text:
       case SettingType::choice: value = value_text(setting, settings); break;
     }
-    const std::size_t dot = setting.key.find('.');
+    const std::size_t dot = setting.stored_key().find('.');
     if (dot == std::string_view::npos) {
-      json[std::string(setting.key)] = std::move(value);
+      json[std::string(setting.stored_key())] = std::move(value);
     } else {
-      Json& group = json[std::string(setting.key.substr(0, dot))];
+      Json& group = json[std::string(setting.stored_key().substr(0, dot))];
       if (group.is_null()) group = Json::object();
-      group[std::string(setting.key.substr(dot + 1))] = std::move(value);
+      group[std::string(setting.stored_key().substr(dot + 1))] = std::move(value);
     }
   }
   return json;
@@ -172,10 +172,11 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
   Names keys;
   std::map<std::string_view, Names> groups;  // "guards" and its members
   for (const Setting& setting : table) {
-    const std::size_t dot = setting.key.find('.');
-    const std::string_view first = setting.key.substr(0, dot);
+    const std::size_t dot = setting.stored_key().find('.');
+    const std::string_view first = setting.stored_key().substr(0, dot);
     if (dot == std::string_view::npos || groups.count(first) == 0) keys.push_back(first);
-    if (dot != std::string_view::npos) groups[first].push_back(setting.key.substr(dot + 1));
+    if (dot != std::string_view::npos)
+      groups[first].push_back(setting.stored_key().substr(dot + 1));
   }
   place.allow_members(keys);
   for (const auto& [name, members] : groups) {
@@ -185,12 +186,13 @@ Settings read_settings(const JsonPlace& place, SettingTable table) {
   }
   Settings settings(table);
   for (const Setting& setting : table) {
-    const std::size_t dot = setting.key.find('.');
-    if (setting.is_optional && place.member(setting.key.substr(0, dot)).is_missing()) continue;
-    const JsonPlace value =
-        dot == std::string_view::npos
-            ? place.member(setting.key)
-            : place.member(setting.key.substr(0, dot)).member(setting.key.substr(dot + 1));
+    const std::size_t dot = setting.stored_key().find('.');
+    if (setting.is_optional && place.member(setting.stored_key().substr(0, dot)).is_missing())
+      continue;
+    const JsonPlace value = dot == std::string_view::npos
+                                ? place.member(setting.stored_key())
+                                : place.member(setting.stored_key().substr(0, dot))
+                                      .member(setting.stored_key().substr(dot + 1));
     if (setting.is_optional && value.is_missing()) continue;
     switch (setting.type) {
       case SettingType::integer:
@@ -226,7 +228,7 @@ std::vector<NamedValue> setting_values(const Settings& settings) {
       case SettingType::text:
       case SettingType::choice: value = {value_text(setting, settings)}; break;
     }
-    values.emplace_back(setting.key, std::move(value));
+    values.emplace_back(setting.stored_key(), std::move(value));
   }
   return values;
 }

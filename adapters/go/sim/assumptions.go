@@ -23,15 +23,15 @@ func (p *program) assumptions() []string {
 		}
 	}
 	if hasTicks() {
-		all = append(all, "but for max_delays, a goroutine runs until it waits",
+		all = append(all, "but for max_preemptions, a goroutine runs until it waits",
 			"a step has one delay at most, at a goroutine's first two visits of a line",
 			"the code reads its clock only at whole ticks of "+tickText(),
 			"it decides nothing how the sum of a duration and a time stamp older than "+
 				sched.Memory.String()+" compares with a later stamp, once both are that old",
 			"the store takes each call in one step, never loses a write, and drops a key on time")
 	} else {
-		all = append(all, "but for max_delays, a goroutine runs until it waits, a handler's first "+
-			"sleep takes no time, and time passes until the node sends or its view changes",
+		all = append(all, "but for max_preemptions, a goroutine runs until it waits, a handler's "+
+			"first sleep takes no time, and time passes until the node sends or its view changes",
 			"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
 				"first four timers")
 	}
@@ -41,7 +41,7 @@ func (p *program) assumptions() []string {
 		chance += " but for jitter"
 	}
 	all = append(all, chance,
-		"but for max_delays, the open calls of a node fail together",
+		"but for max_preemptions, the open calls of a node fail together",
 		"no goroutine is delayed between two atomic accesses, or under a lock once it has changed "+
 			"the view there",
 		"it decides nothing which slices share an array, or what a pending defer has evaluated")

@@ -60,7 +60,7 @@ func (p *program) keepsHandler(r *request, handler *sched.Goroutine) bool {
 		}
 		handler = p.apply(r, r.Replay, p.explains && !r.Replay)
 	}
-	// Copies of a call would pile up without end. Those that are delayed have max_delays as a bound.
+	// Copies of a call would pile up without end. max_preemptions bounds the delayed ones.
 	if handler.IsHeld() {
 		return true
 	}

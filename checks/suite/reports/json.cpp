@@ -37,8 +37,9 @@ Json run_json(const SuiteReport& report, const SuiteRun& run, const RunResult& r
                                    {"status", status_name(one.status)}});
   }
   for (const Remark& remark : result.remarks) {
-    json["remarks"].push_back(
-        {{"subject", remark.subject}, {"text", remark.text}, {"allowed", remark.is_allowed}});
+    json["remarks"].push_back({{"subject", stored_key(run.settings.table(), remark.subject)},
+                               {"text", remark.text},
+                               {"allowed", remark.is_allowed}});
   }
   for (const Bug& bug : result.bugs) {
     json["bugs"].push_back({{"property", bug.property},
