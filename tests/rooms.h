@@ -14,24 +14,25 @@ namespace scrutineer::tidy {
 
 // A room is a top-level folder's own files, or one of its folders with all that lies below. A file
 // may include its own room and the rooms before it.
-inline constexpr std::array<std::string_view, 63> rooms = {
+inline constexpr auto rooms = std::to_array<std::string_view>({
     // clang-format off
     "model", "model/kit", "model/packed", "model/reduction", "model/raft", "model/bully",
-        "model/lua", "programs/wire", "programs/rows", "programs/spot_checks", "programs/rules",
+        "model/lua",
     "properties", "properties/raft", "properties/bully", "properties/lua",
-        "programs/properties", "programs",
     "explorer/base", "explorer/ranks", "explorer", "explorer/store", "explorer/checkpoint",
         "explorer/graph", "explorer/paths", "explorer/search", "explorer/walks", "explorer/hunt",
     "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/proofs",
-        "traces/formats", "traces/replay", "traces/kit", "traces/raft", "programs/traces",
+        "traces/formats", "traces/replay", "traces/kit", "traces/raft",
     "checks/subject", "checks/safety", "checks/cover", "checks/liveness", "checks/vacuity",
-        "checks/protocols", "checks/report", "checks", "checks/suite", "checks/forecast",
-        "checks/sweep",
+        "checks/report", "checks", "checks/suite", "checks/forecast", "checks/sweep",
+        "checks/protocols",
+    "programs/wire", "programs/rows", "programs/spot_checks", "programs/rules",
+        "programs/properties", "programs", "programs/traces", "programs/sweep", "programs/subject",
     "audit", "audit/reading", "audit/cluster", "audit/model", "audit/verdict", "audit/reports",
     "cli/system", "cli/files", "cli/terminal", "cli/options", "cli/launch", "cli/suite",
         "cli/commands", "cli",
     // clang-format on
-};
+});
 
 // Returns "checks/suite" for "checks/suite/reports/html.cpp", and "checks" for "checks/check.h".
 inline std::string room_of(const std::string& path) {
@@ -74,6 +75,30 @@ inline Findings check_includes(const SourceFile& file) {
     const std::string name = target.lexically_normal().generic_string();
     const std::string fault = include_fault(file.path, name);
     if (!fault.empty()) found.push_back({file.path, at + 1, name + ": " + fault});
+  }
+  return found;
+}
+
+// Code below programs/ knows no node program, not even in a comment. And nobody casts a subject or
+// a protocol down: general code asks for an ability.
+inline Findings check_kinds(const SourceFile& file) {
+  Findings found;
+  if (!is_cpp(file.path) || file.path == "tests/rooms.h") return found;
+  const bool is_below =
+      is_one_of(folder_of(file.path), {"model", "properties", "explorer", "traces", "checks"});
+  static const RE2 cast(R"(_cast<(const )?[\w:]*(Subject|Protocol|Rules)\b)");
+  static const RE2 program(R"([Nn]ode[ _]program|\bnode::|\bis_program|\badapter|[Ss]pot.check)");
+  // An error message and the help tell the user about them.
+  static const RE2 for_users("neither a node program nor max_inputs|scrutineer init node");
+  const std::vector<std::string> lines = split_lines(file.text);
+  for (std::size_t at = 0; at < lines.size(); ++at) {
+    if (RE2::PartialMatch(lines[at], cast)) {
+      found.push_back({file.path, at + 1, "a cast to a kind; ask for an ability"});
+    }
+    if (!is_below || RE2::PartialMatch(lines[at], for_users)) continue;
+    if (RE2::PartialMatch(lines[at], program)) {
+      found.push_back({file.path, at + 1, "a word of node programs, below programs/"});
+    }
   }
   return found;
 }

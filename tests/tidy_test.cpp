@@ -52,6 +52,7 @@ TEST_CASE("tidy: source files are short, narrow and free of stray white space") 
 }
 
 TEST_CASE("tidy: includes go only down the rooms") { expect_clean(check_includes); }
+TEST_CASE("tidy: only programs/ and cli/ know node programs") { expect_clean(check_kinds); }
 
 TEST_CASE("tidy: the file to read first stays short") {
   const auto first = std::ranges::find(real_tree(), "checks/check.cpp", &SourceFile::path);
@@ -154,6 +155,19 @@ TEST_CASE("tidy: the include rule allows each room itself and the rooms before i
   CHECK(include_fault("checks/suite/reports/a.h", "checks/suite/a.h") == "");
   CHECK(include_fault("checks/new/a.h", "model/a.h") ==
         "checks/new/ is not in the list of tests/rooms.h");
+}
+
+TEST_CASE("tidy: programs/ lies between audit/ and checks/, and no word of it leaks down") {
+  CHECK(include_fault("programs/wire/a.h", "checks/protocols/a.h") == "");
+  CHECK(include_fault("checks/protocols/a.h", "programs/wire/a.h") != "");
+  CHECK(include_fault("programs/subject/a.h", "audit/a.h") != "");
+  CHECK(include_fault("programs/a.h", "adapters/c/wire.h") != "");
+  for (const char* leak : {"if (is_program()) f();", "node::Run run;", "// Of a node program."}) {
+    CHECK_MESSAGE(found(check_kinds, "checks/a.h", leak) != "", leak);
+    CHECK_MESSAGE(found(check_kinds, "programs/a.h", leak) == "", leak);
+  }
+  const std::string cast = std::string("static_") + "cast<const served::KitSubject&>(one)";
+  CHECK(found(check_kinds, "cli/a.h", cast) == "cli/a.h:1: a cast to a kind; ask for an ability\n");
 }
 
 TEST_CASE("tidy: the include rule reads includes as the preprocessor does") {

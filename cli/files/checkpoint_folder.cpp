@@ -200,7 +200,7 @@ TablesOfToday tables_of_today(const SavedCheck& saved, const CheckOptions& optio
                                                                ? closure->digest()
                                                                : TablesDigest(*closure).value());
   });
-  return {stop ? "" : identity, !has_looked_beyond_last_term(*settings.rules)};
+  return {stop ? "" : identity, !settings.rules->has_looked_beyond_last_term()};
 }
 
 }  // namespace

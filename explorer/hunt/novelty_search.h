@@ -91,7 +91,7 @@ class NoveltySearch {
   NoveltySearch(const Model& model, std::span<const State> seeds, Lister list, Workers& workers)
       : model_(model), seeds_(seeds), list_(std::move(list)), workers_(workers) {}
 
-  /// For a model that learns from what it is asked, such as a node program.
+  /// For a model that learns from what it is asked.
   struct Courtesy {
     std::function<void(const std::deque<State>& frontier, std::size_t count)> announce;  // a batch
     std::function<void()> poll;  // workers call it before each state; it may throw

@@ -182,6 +182,8 @@ class Protocol {
   [[nodiscard]] virtual int terms_ahead() const { return 1; }
   /// Whether the same rules can be made for more than `terms_max` terms.
   [[nodiscard]] virtual bool takes_many_terms() const { return false; }
+  /// Whether some turn so far has looked at a term beyond `max_term`, and was not withheld.
+  [[nodiscard]] virtual bool has_looked_beyond_last_term() const { return false; }
   /// Where a turn assigns this member, or else where its handler begins: "line 12". Empty where
   /// rules have no text.
   [[nodiscard]] virtual std::string line_of(ServerId /*me*/, Value /*node*/, const Event& /*event*/,

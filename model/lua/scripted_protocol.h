@@ -36,9 +36,8 @@ class ScriptedProtocol final : public kit::Protocol {
 
   /// What the file says of its protocol under this configuration.
   [[nodiscard]] const Declarations& said() const { return said_; }
-  /// Whether some turn so far has looked at a term beyond `max_term`, and was not withheld.
-  [[nodiscard]] bool has_looked_beyond() const { return has_looked_beyond_; }
 
+  [[nodiscard]] bool has_looked_beyond_last_term() const override { return has_looked_beyond_; }
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 19U; }
   [[nodiscard]] std::size_t runaways() const override;
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }

@@ -289,7 +289,7 @@ function env.up_to(most)
   end, { most = most })
 end
 
--- ---- the view of a node program: any JSON, in which names are nodes and null is `none`
+-- ---- a datum: any JSON, in which names are nodes and null is `none`
 
 local plain  -- a value as JSON would have it, so that all of them can be compared
 local List = { __index = { has = function(list, wanted)

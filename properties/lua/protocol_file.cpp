@@ -238,9 +238,4 @@ ServedProtocol read_protocol(std::string file, std::string text) {
   return served;
 }
 
-bool has_looked_beyond_last_term(const kit::Protocol& rules) {
-  const auto* const file = dynamic_cast<const script::ScriptedProtocol*>(&rules);
-  return file != nullptr && file->has_looked_beyond();
-}
-
 }  // namespace scrutineer

@@ -11,8 +11,4 @@ namespace scrutineer {
 /// its views refer to. Throws kit::RuleFault.
 [[nodiscard]] ServedProtocol read_protocol(std::string file, std::string text);
 
-/// Whether these are the rules of a file, and a turn of theirs has looked at a term beyond the
-/// last.
-[[nodiscard]] bool has_looked_beyond_last_term(const kit::Protocol& rules);
-
 }  // namespace scrutineer
