@@ -9,7 +9,7 @@ set(first_tier
   properties/raft_properties
   explorer/checkpoint explorer/store
   traces/formats/golden traces/judge traces/trace_file
-  checks/counts oracle/specification_slow
+  checks/counts checks/sweep/scheduler oracle/specification_slow
   audit/formats audit/runs
   cli/audit cli/bad_input cli/completion cli/cover cli/explore cli/green cli/grow cli/hunt cli/init
   cli/json cli/leases cli/list cli/node_programs cli/protocol_file cli/protocol_progress cli/replay
@@ -30,7 +30,7 @@ set(with_threads "^explorer/|^cli/(threads|cover)$")
 set(long_with_threads "explorer/(ranks|sleep_sets|word_store)")
 
 # The address sanitizer runs the engine, all that reads a user's input, the sweep and leases.
-set(with_addresses "^(explorer|model|audit|cli|traces)/|^checks/subject$")
+set(with_addresses "^(explorer|model|audit|cli|traces)/|^checks/(subject$|sweep/)|^programs/")
 # These search much and read little. They would take a third of its time, so they are long there.
 string(JOIN "|" long_with_addresses explorer/sleep_sets
   "cli/(forecast|honesty|large_protocols|long_job|proportion|simulate|worth)"

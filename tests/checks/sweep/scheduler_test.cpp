@@ -1,0 +1,278 @@
+// The scheduler of a sweep and its climb of the ladder, on a fake clock with fake searches.
+#include <cmath>
+#include <random>
+
+#include <doctest/doctest.h>
+
+#include "checks/sweep/climbing.h"
+#include "checks/sweep/proved_runs.h"
+#include "tests/checks/sweep/fake_searches.h"
+
+namespace scrutineer::test {
+namespace {
+
+using Call = FakeSearches::Call;
+constexpr double endless = 1e6;
+
+bool may_earn(const Settings& values) { return values["servers"] >= 3 && values["max_term"] >= 2; }
+
+std::vector<Call> calls_where(const FakeSearches& fake,
+                              const std::function<bool(const Call&)>& is) {
+  std::vector<Call> some;
+  std::ranges::copy_if(fake.calls, std::back_inserter(some), is);
+  return some;
+}
+
+bool is_proof(const Call& one) { return one.method != Method::hunt; }
+
+// Notes when its one phase runs, and until when.
+struct Stopwatch final : sweep::Strategy {
+  explicit Stopwatch(double share) : end(share) {}
+  std::vector<sweep::Phase> phases() override {
+    return {{end, [this](sweep::Scheduler& scheduler, sweep::Climb&, const Deadline& deadline) {
+               begun = sweep::Seconds(scheduler.searches.now().time_since_epoch()).count();
+               granted = scheduler.left_until(deadline).count();
+             }}};
+  }
+  double end, begun = -1, granted = -1;
+};
+
+}  // namespace
+
+TEST_CASE("scheduler: quick proofs earn holds, and the sweep ends early") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  const sweep::SweepResult result = fake.sweep();
+  CHECK(result.verdict == Verdict::holds);
+  CHECK(result.reason.empty());
+  CHECK(fake.clock < 1);
+  for (const sweep::Row& row : result.climbs.at(0).rows) CHECK(row.status == sweep::Status::proved);
+  // One short hunt on each rung comes before any proof.
+  const auto first_proof = std::ranges::find_if(fake.calls, is_proof);
+  CHECK(first_proof - fake.calls.begin() == std::ssize(result.climbs[0].rows));
+}
+
+TEST_CASE("scheduler: if nothing ends, each phase takes its share, and the verdict is incomplete") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  fake.cost_of_proof = [](const Settings&) { return endless; };
+  fake.cost_of_short_hunt = endless;
+  const sweep::SweepResult result = fake.sweep();
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(result.reason == "no proof of 3 servers with two elections came to its end in time");
+  const std::vector<Call> proofs = calls_where(fake, is_proof);
+  REQUIRE(!proofs.empty());
+  CHECK(proofs.front().begin == doctest::Approx(15));
+  CHECK(proofs.back().end <= 80.001);
+  CHECK(fake.clock == doctest::Approx(99));
+}
+
+TEST_CASE("scheduler: the proof that the verdict needs gets most of the phase") {
+  const sweep::Target target = fake_target();
+  for (const double cost : {60.0, 70.0}) {
+    FakeSearches fake(target, 100);
+    fake.cost_of_proof = [&](const Settings& one) { return may_earn(one) ? cost : 0.01; };
+    // The phase has 80 s, and that proof gets four fifths of it.
+    CHECK(fake.sweep().verdict == (cost < 64 ? Verdict::holds : Verdict::incomplete));
+  }
+}
+
+TEST_CASE("scheduler: a proof that has outlasted its slice gets three times as much") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  const auto is_slow = [](const Settings& one) { return one["servers"] == 5; };
+  fake.cost_of_proof = [&](const Settings& one) { return is_slow(one) ? endless : 0.01; };
+  CHECK(fake.sweep().verdict == Verdict::holds);
+  const auto tries =
+      calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
+  REQUIRE(tries.size() >= 2);
+  CHECK(tries[0].limit == doctest::Approx(8).epsilon(0.01));
+  CHECK(tries[1].limit == doctest::Approx(3 * tries[0].limit));
+  // A larger rung would only take longer.
+  for (const Call& one : tries) CHECK(one.settings == tries[0].settings);
+}
+
+TEST_CASE("scheduler: a proof counts only if there is time to judge it") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  fake.cost_of_judging = 101;
+  const sweep::SweepResult result = fake.sweep();
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(sweep::proved_runs(result).empty());
+}
+
+TEST_CASE("scheduler: a finding ends the sweep; with continues, the other properties go on") {
+  const sweep::Target target = fake_target();
+  for (const bool continues : {false, true}) {
+    FakeSearches fake(target, 100);
+    fake.bug = [](const Settings& one, Method) {
+      return one["max_crashes"] > 0 ? "vote_once" : "";
+    };
+    int told = 0;
+    const sweep::SweepResult result =
+        fake.sweep({.continues = continues, .on_finding = [&](const auto&) { ++told; }});
+    CHECK(result.verdict == Verdict::violated);
+    CHECK(told == 1);
+    CHECK(result.findings.at(0).property().name == "vote_once");
+    const auto has_crash = [](const Call& one) { return one.settings["max_crashes"] > 0; };
+    const std::span later(std::ranges::find_if(fake.calls, has_crash) + 1, fake.calls.end());
+    CHECK(later.empty() == !continues);
+    for (const Call& one : later) CHECK(one.asked == std::vector<std::string>{"election_safety"});
+  }
+}
+
+TEST_CASE("scheduler: a violation after a restart without a disk waits for a plainer one") {
+  const sweep::Target target = fake_target();
+  for (const bool has_plainer : {false, true}) {
+    FakeSearches fake(target, 100);
+    fake.lacks_disk = true;
+    fake.cost_of_proof = [](const Settings&) { return endless; };
+    fake.bug = [&](const Settings& one, Method) {
+      return one["max_crashes"] > 0 || (has_plainer && one["servers"] == 4) ? "election_safety"
+                                                                            : "";
+    };
+    const sweep::SweepResult result = fake.sweep();
+    REQUIRE(result.findings.size() == 1);
+    CHECK(result.findings[0].attempt.check.settings["max_crashes"] == (has_plainer ? 0 : 1));
+    CHECK(calls_where(fake, [](auto& one) { return one.settings["max_crashes"] > 0; }).size() == 1);
+    if (!has_plainer) CHECK(fake.clock == doctest::Approx(84));  // the rest is for its refining
+  }
+}
+
+TEST_CASE("scheduler: after a signal no search begins, and nothing holds") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  fake.bug = [&](const Settings&, Method) {
+    fake.signal = fake.calls.size() == 2;
+    return "";
+  };
+  const sweep::SweepResult result = fake.sweep();
+  CHECK(fake.calls.size() == 3);
+  CHECK(result.is_interrupted);
+  CHECK(result.verdict == Verdict::incomplete);
+}
+
+TEST_CASE("scheduler: it begins again with the settings that are asked for, six times at most") {
+  const sweep::Target target = fake_target();
+  for (const int enough : {2, 100}) {
+    FakeSearches fake(target, 100);
+    fake.asks = [&](const Settings& one) -> sweep::Assignments {
+      if (one["max_losses"] >= enough) return {};
+      return {{"max_losses", std::to_string(one["max_losses"] + 1)}};
+    };
+    const sweep::SweepResult result = fake.sweep();
+    REQUIRE(result.climbs.size() == 1);
+    const sweep::Assignments raised = {{"max_losses", enough == 2 ? "2" : "7"}};
+    CHECK(result.climbs[0].ladder.raised == raised);
+    for (const sweep::ProvedRun& one : sweep::proved_runs(result)) {
+      CHECK(one.run.settings["max_losses"] == std::min(enough, 7));
+    }
+  }
+}
+
+TEST_CASE("scheduler: rules that fail for one size lose its rungs; for the usual size, the sweep") {
+  const sweep::Target target = fake_target();
+  const auto sweep_without = [&](int servers) {
+    FakeSearches fake(target, 100);
+    fake.bug = [&](const Settings& one, Method) {
+      return one["servers"] == servers ? throw kit::RuleFault("no such size") : "";
+    };
+    return fake.sweep();
+  };
+  const sweep::SweepResult result = sweep_without(4);
+  CHECK(result.verdict == Verdict::holds);
+  const sweep::Climb& climb = result.climbs.at(0);
+  for (const sweep::Row& row : climb.rows) {
+    CHECK((row.status == sweep::Status::refused) == (climb.ladder.servers_of(row.rung) == 4));
+  }
+  CHECK_THROWS_AS((void)sweep_without(3), kit::RuleFault);
+}
+
+TEST_CASE("scheduler: a doubt in all proofs, a flaw or a blind ladder is never green") {
+  const sweep::Target target = fake_target();
+  const auto verdict_with = [&](const std::function<void(FakeSearches&)>& change) {
+    FakeSearches fake(target, 100);
+    change(fake);
+    const sweep::SweepResult result = fake.sweep();
+    return std::pair(result.verdict, result.reason);
+  };
+  const auto doubts_below = [](int terms) {
+    return [terms](FakeSearches& fake) {
+      fake.remarks = [terms](const Settings& one) {
+        return std::vector<Remark>(one["max_term"] < terms ? 1 : 0, {"vote_once", "idle", true});
+      };
+    };
+  };
+  const auto unmet = [](std::string why) { return std::pair(Verdict::expectation_not_met, why); };
+  CHECK(verdict_with(doubts_below(3)).first == Verdict::holds);
+  CHECK(verdict_with(doubts_below(9)) == unmet("idle"));
+  CHECK(verdict_with([](FakeSearches& fake) {
+          fake.change_ladder = [](sweep::Ladder& one) { one.blindness = "blind"; };
+        }) == unmet("blind"));
+  CHECK(verdict_with([](FakeSearches& fake) {
+          fake.change_ladder = [](sweep::Ladder& one) { one.needs_trial = true; };
+          fake.remarks = [](const Settings&) {
+            return std::vector<Remark>{{.subject = "view", .text = "slip", .is_final = true}};
+          };
+        }) == unmet("slip"));
+}
+
+TEST_CASE("scheduler: variations share each phase evenly, and all of them have to hold") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  const auto is_slow = [](const Settings& one) { return one["pre_vote"] != 0; };
+  fake.cost_of_proof = [&](const Settings& one) { return is_slow(one) ? endless : 0.01; };
+  const sweep::SweepResult result =
+      fake.sweep({}, {{{"pre_vote", "true"}}, {{"pre_vote", "false"}}});
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(result.reason.starts_with("with pre_vote true, "));
+  CHECK(earned_verdict(result.climbs.at(1).evidence) == Verdict::holds);
+  const auto slow =
+      calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
+  CHECK(slow.back().end == doctest::Approx(40).epsilon(0.01));
+}
+
+TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, by its end") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  fake.cost_of_short_hunt = endless;
+  const auto other = std::make_shared<Stopwatch>(0.4);
+  CHECK(fake.sweep({}, {{}}, {sweep::climbing(), other}).verdict == Verdict::holds);
+  CHECK(other->begun == doctest::Approx(15));
+  CHECK(other->granted == doctest::Approx(25));
+  // A strategy that proves nothing earns nothing.
+  CHECK(FakeSearches(target, 100).sweep({}, {{}}, {other}).verdict == Verdict::incomplete);
+}
+
+TEST_CASE("scheduler: with random costs, it keeps its time, and holds only with a large proof") {
+  const sweep::Target target = fake_target();
+  std::set<Verdict> seen;
+  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+    CAPTURE(seed);
+    std::mt19937_64 random(seed);
+    const auto factor = [&] { return 1 + static_cast<double>(random() % 400) / 20; };
+    const double per_server = factor(), per_term = factor(), per_crash = factor();
+    FakeSearches fake(target, 100);
+    fake.cost_of_judging = factor() - 1;
+    fake.cost_of_proof = [&](const Settings& one) {
+      return 0.001 * std::pow(per_server, one["servers"]) * std::pow(per_term, one["max_term"]) *
+             std::pow(per_crash, one["max_crashes"]);
+    };
+    const sweep::SweepResult result = fake.sweep();
+    seen.insert(result.verdict);
+    CHECK(fake.clock <= 100.001);
+    const auto runs = sweep::proved_runs(result);
+    const auto is_large = [](const sweep::ProvedRun& one) { return may_earn(one.run.settings); };
+    CHECK((result.verdict == Verdict::holds) == std::ranges::any_of(runs, is_large));
+    for (auto one = fake.calls.begin(); one != fake.calls.end(); ++one) {
+      const auto has_proved_it = [&](const Call& earlier) {
+        return earlier.is_exhaustive && earlier.settings == one->settings;
+      };
+      CHECK(one->limit > 0);
+      CHECK(std::none_of(fake.calls.begin(), one, has_proved_it));
+    }
+  }
+  CHECK(seen == std::set{Verdict::holds, Verdict::incomplete});
+}
+
+}  // namespace scrutineer::test

@@ -1,0 +1,93 @@
+// The search for the margins of a lease, on a fake clock with fake searches.
+#include "programs/sweep/margins.h"
+
+#include <doctest/doctest.h>
+
+#include "programs/rules/calls.h"
+#include "tests/checks/sweep/fake_searches.h"
+
+namespace scrutineer::test {
+namespace {
+
+const node::Environment store = {"store", "1s"};
+
+// It survives as long as the ticks of a call and of the drift add up to `slack` at most.
+class FakeLease final : public FakeSearches {
+ public:
+  FakeLease(const sweep::Target& its_target, int slack) : FakeSearches(its_target, 100) {
+    bug = [slack](const Settings& one, Method) {
+      const bool is_late = one["max_delay"] == no_bound || one["max_drift"] == no_bound ||
+                           one["max_delay"] + one["max_drift"] > slack;
+      return is_late ? "election_safety" : "";
+    };
+  }
+
+  [[nodiscard]] sweep::Ladder ladder(const sweep::Assignments& varied,
+                                     const sweep::Assignments& raised) override {
+    sweep::LadderMaker maker(target, varied, raised);
+    const Check usual = maker.check_with({});
+    maker.add({{"servers"}, {2, 3}});
+    node::add_time_axes(maker, usual.settings);
+    return maker.finish(usual);
+  }
+
+  [[nodiscard]] sweep::SweepResult margins() { return sweep({}, {{}}, {node::margins(store)}); }
+};
+
+sweep::Target lease_within(const sweep::Assignments& users) {
+  sweep::Target target = fake_target(node::CallBounds::rows(store));
+  for (const auto& [key, value] : users) target.fixed.insert(key);
+  target.check_with = [users, plain = target.check_with](sweep::Assignments more) {
+    more.insert(more.begin(), users.begin(), users.end());
+    return plain(more);
+  };
+  return target;
+}
+
+}  // namespace
+
+TEST_CASE("margins: each bound rises alone, and only the ones that hold together pass") {
+  const sweep::Target target = lease_within({});
+  const sweep::SweepResult result = FakeLease(target, 2).margins();
+  CHECK(result.verdict == Verdict::violated);
+  CHECK(result.findings.at(0).needs == std::vector<std::string>{"a call that takes 3 s"});
+  CHECK(result.climbs.at(0).sections.at(0)->text() ==
+        "margin       holds while a call takes at most 2 s; at 3 s, election_safety is violated in "
+        "0 steps\n"
+        "margin       holds while a pause between calls lasts any time\n"
+        "margin       holds while a clock loses at most 2 s; at 3 s, election_safety is violated "
+        "in 0 steps\n"
+        "margin       holds with three servers\n"
+        "passes with  --set max_delay=2 --set max_pause=any --set max_drift=0\n");
+}
+
+TEST_CASE("margins: within the user's bounds it holds only with a proof of them, in time") {
+  const auto verdict_of = [](int delay, double cost) {
+    const sweep::Target target = lease_within({{"max_delay", std::to_string(delay)}});
+    FakeLease fake(target, 2);
+    fake.cost_of_proof = [&](const Settings&) { return cost; };
+    const Verdict verdict = fake.margins().verdict;
+    CHECK(fake.clock <= 99.001);
+    return verdict;
+  };
+  CHECK(verdict_of(2, 1) == Verdict::holds);
+  CHECK(verdict_of(3, 1) == Verdict::violated);
+  CHECK(verdict_of(2, 79) == Verdict::holds);  // the margins beyond them are undecided
+  CHECK(verdict_of(2, 80) == Verdict::incomplete);
+}
+
+TEST_CASE("margins: the kind of a remark makes it a doubt, and not its words") {
+  const sweep::Target target = lease_within({{"max_delay", "1"}});
+  FakeLease fake(target, 2);
+  fake.remarks = [](const Settings&) {
+    Remark unreached = never_reached("handover");
+    unreached.text = "nobody took over";
+    return std::vector<Remark>{
+        {"a", "idle", true}, {"b", "the store is always reached"}, unreached};
+  };
+  const sweep::SweepResult result = fake.margins();
+  CHECK(result.verdict == Verdict::expectation_not_met);
+  CHECK(result.reason == "idle; nobody took over");
+}
+
+}  // namespace scrutineer::test
