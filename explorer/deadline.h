@@ -1,7 +1,7 @@
 // When work has to end: at one moment on the clock, or at a signal.
 //
 // A user gives a time limit as a span (`Limits::time_max`). Whoever begins the work turns it into a
-// Deadline, and hands that on. So nobody has to subtract the time that has passed.
+// Deadline. A search within that work takes a span again, which `time_max` supplies.
 #pragma once
 
 #include <algorithm>

@@ -12,5 +12,5 @@ target_sources(scrutineer_nodes PRIVATE
 
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp
-  sweep/margin_section.cpp sweep/margins.cpp sweep/offers.cpp
+  sweep/margin_section.cpp sweep/margins.cpp sweep/program_offer.cpp
   traces/departure.cpp traces/phrases.cpp)

@@ -73,12 +73,12 @@ struct ServedProtocol {
   /// The members of a node, where no file tells them, and what is recorded of it.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> node_fields = {};
   std::string_view history = {};
-  /// The same of the one service that such a protocol may have.
+  /// The members of the protocol's one service, likewise.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> service_fields = {};
 
   // ---- where the rules come from outside; see also the same members of Catalogue
 
-  std::string_view reference = {};  // in the place of the file or the name
+  std::string_view reference = {};  // replaces the file or the name
   std::string_view ending_property = {};
   std::string_view recording_member = {};
   bool may_change_unseen = false;

@@ -29,7 +29,7 @@ class OwnRepresentatives {
   /// Throws SettingError.
   [[nodiscard]] virtual Values for_liveness(const Values& values, bool is_visited) const = 0;
 
-  // ---- only for values under which they exist
+  // ---- REQUIRES: exist(values)
 
   /// Throws SettingError. `may_lower_terms`: the search may use relative terms.
   virtual void require_supported(const Values& values, bool may_lower_terms) const = 0;

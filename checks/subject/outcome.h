@@ -93,7 +93,7 @@ template <class Told, class Model, class Tell>
 
 /// Something that makes a result worth less than it seems.
 struct Remark {
-  /// Code tells remarks apart by this, never by their words.
+  /// Code branches on this, never on the words of a remark.
   enum class Kind : std::uint8_t {
     of_bounds,      // larger bounds may take it away
     never_reached,  // the subject is a witness, and no state is one

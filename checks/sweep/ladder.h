@@ -65,7 +65,7 @@ struct Ladder {
   std::string blindness = {};           // why nobody could tell whether it elects; usually empty
   bool has_covers = true;               // else its proofs are plain checks
   bool needs_trial = false;             // a search of one state may show a slip in the rules
-  bool has_short_heads = false;         // in its table, which would be too wide
+  bool has_short_heads = false;         // shortens the heads of the columns in a report
 
   [[nodiscard]] const Axis& servers() const { return axes.at(0); }
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }

@@ -13,7 +13,8 @@
 
 namespace scrutineer::sweep {
 
-/// Immutable; any thread. Each `check` is one of the subject that makes this offer.
+/// Any thread. Its functions may run the rules. Each `check` is one of the subject that makes this
+/// offer.
 class Offer {
  public:
   virtual ~Offer() = default;
@@ -23,7 +24,7 @@ class Offer {
   /// By default servers, terms, entries, crashes and queues. Throws what the maker throws.
   [[nodiscard]] virtual Ladder ladder(LadderMaker& maker, const Check& usual) const;
 
-  /// In the order in which a report names them.
+  /// Returns the subject's faults, in the order of a report.
   [[nodiscard]] virtual std::span<const Fault* const> faults() const;
   /// Whether one of these could happen, as far as the searches so far have shown.
   [[nodiscard]] virtual bool can_happen(const Fault& fault, const Check& check) const {

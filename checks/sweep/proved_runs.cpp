@@ -17,8 +17,10 @@ SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) 
   SuiteRun run;
   run.protocol = check.protocol;
   run.name = "sweep";
-  for (const auto& [key, value] : proof.settings)
-    run.name += printable(fmt::format("/{}={}", key, value));
+  // Baselines and the histories of CI know a run by its name.
+  for (const auto& [key, value] : proof.settings) {
+    run.name += printable(fmt::format("/{}={}", stored_key(check.settings.table(), key), value));
+  }
   run.variant = check.variant;
   run.description = check.description;
   run.settings = check.settings;

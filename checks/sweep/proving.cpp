@@ -18,7 +18,7 @@ constexpr double urgent_slice = 0.8;  // the verdict is waiting for it
 // A proof that has outlasted its slice gets so many times as much; with less it is not tried again.
 constexpr double retry_factor = 3;
 constexpr double retry_factor_min = 1.5;
-// Of a slice, for the exact search where that may have fewer states than a cover.
+// The share of a slice that the exact search gets, if it may be smaller than the cover.
 constexpr double share_of_exact_search = 1.0 / 3;
 
 // A cover has no limit on messages, so it proves every length of the queues.

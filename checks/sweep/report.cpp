@@ -99,11 +99,11 @@ std::vector<std::string> notes_of(const Climb& climb) {
   }
   // Each proof has the same caveats, with counts and examples of its own at their ends.
   constexpr std::size_t beginning = 40;
-  std::set<std::string> told;
+  std::set<std::string> noted;
   for (const Row* one : climb.judged_rows()) {
     for (const Remark& remark : one->proof->attempt.outcome.remarks) {
       if (remark.kind != Remark::Kind::caveat) continue;
-      if (told.insert(remark.text.substr(0, beginning)).second) notes.push_back(remark.text);
+      if (noted.insert(remark.text.substr(0, beginning)).second) notes.push_back(remark.text);
     }
   }
   std::ranges::move(never_seen_in(climb.judged_rows()), std::back_inserter(notes));

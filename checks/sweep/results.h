@@ -45,7 +45,7 @@ struct Proof {
   bool has_two_elections;
 };
 
-/// A later one says more.
+/// In rising order: a row keeps the highest status.
 enum class Status : std::uint8_t { not_tried, hunted, proved, violated, refused };
 
 struct Row {

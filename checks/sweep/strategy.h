@@ -23,7 +23,7 @@ struct Phase {
   std::function<void(Scheduler&, Climb&, const Deadline&)> run;
 };
 
-/// It serves one sweep.
+/// Each sweep makes its own strategies.
 class Strategy {
  public:
   virtual ~Strategy() = default;

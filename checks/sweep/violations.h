@@ -10,7 +10,8 @@
 namespace scrutineer::sweep {
 
 /// Returns a search without a violation. A violation becomes a finding; if the sweep continues, the
-/// search runs again without that property. Returns nothing if no such search is left to return.
+/// search runs again without that property. Returns nothing if the row is refused, the violation is
+/// postponed, or the sweep ends.
 [[nodiscard]] std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row,
                                                 Method method, Seconds time_max,
                                                 std::optional<std::uint64_t> states_max = {});

@@ -167,9 +167,9 @@ class GrowCommand final : public Command {
   [[nodiscard]] Bounds first_bounds() const {
     Bounds first;
     for (const Setting* const row : rows_) {
-      const std::string typed = std::string(row->key) + "=";
-      const bool is_typed = std::any_of(target_.assignments.begin(), target_.assignments.end(),
-                                        [&](const auto& word) { return word.starts_with(typed); });
+      const bool is_typed = std::ranges::any_of(target_.assignments, [&](const std::string& word) {
+        return find_setting(check_.settings.table(), word.substr(0, word.find('='))) == row;
+      });
       first.push_back(is_typed ? check_.settings.get(*row) : least_of(*row));
     }
     return first;
@@ -257,7 +257,7 @@ class GrowCommand final : public Command {
     const auto bounds_json = [&](const Bounds& bounds) {
       Json object = Json::object();
       for (std::size_t a = 0; a < bounds.size(); ++a) {
-        object[std::string(rows_[a]->key)] = bounds[a];
+        object[std::string(rows_[a]->stored_key())] = bounds[a];
       }
       return object;
     };

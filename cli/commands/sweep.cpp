@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "checks/protocols/kit_subject.h"
 #include "checks/report/hunt.h"
 #include "checks/subject/exit_status.h"
 #include "checks/sweep/offer.h"

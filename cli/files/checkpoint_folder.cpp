@@ -16,7 +16,6 @@
 #include "explorer/base/durable_file.h"
 #include "model/packed/tables.h"
 #include "model/user_text.h"
-#include "properties/lua/protocol_file.h"
 #include "traces/kit/rulebook.h"
 #include "traces/text/amounts.h"
 

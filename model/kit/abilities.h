@@ -1,7 +1,7 @@
 // What only some protocols can do, or need. General code asks for one of these by its name, and
 // never asks what kind of protocol it has.
 //
-// Rules in C++ or Lua have none of them. Rules that another process answers have them all.
+// The defaults fit rules in C++ and in Lua. Rules that another process answers need the others.
 #pragma once
 
 #include <compare>

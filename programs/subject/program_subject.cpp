@@ -12,7 +12,7 @@
 #include "programs/subject/basis.h"
 #include "programs/subject/first_exchanges.h"
 #include "programs/subject/remarks.h"
-#include "programs/sweep/offers.h"
+#include "programs/sweep/program_offer.h"
 #include "programs/traces/phrases.h"
 #include "programs/traces/recording.h"
 

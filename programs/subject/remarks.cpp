@@ -122,7 +122,7 @@ void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outc
     const bool is_set = bounds.has_budget(one->budget);
     if (is_set == rules.program().has_event(one->budget)) continue;
     const Setting* const row = kit::event_row(check.settings.table(), *one);
-    const std::string key(row == nullptr ? one->key : row->key);
+    const std::string key(row == nullptr ? kit::event_setting(*one).stored_key() : row->key);
     outcome.remarks.push_back(
         is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, one->unseen), true}
                : notice(key, fmt::format("{} 0 leaves out {}", key, one->left_out)));

@@ -68,6 +68,18 @@ TEST_CASE("alias: a bound under both names is refused, and a sweep keeps it unde
   CHECK(raised.at("rungs").at(0).at("settings").contains("max_delays"));
 }
 
+TEST_CASE("alias: grow begins at its value, and JSON and JUnit keep the old name") {
+  const TemporaryFolder folder;
+  const std::string target = node_option("chooses.py") + " --set servers=2 --holds 'a.late < 9'";
+  const ProgramResult grown =
+      run_scrutineer("grow " + target + " --by max_preemptions --set max_delays=6 --json -");
+  CHECK(parse_json(grown.out).at("searched").at(0).at("bounds").at("max_delays") == 6);
+  const std::string junit = folder.path() + "/junit.xml";
+  (void)run_scrutineer("sweep " + target + " --max-term 1 --set max_crashes=0 --junit " + junit);
+  CHECK(has(read_file(junit), "sweep/max_delays=2"));
+  CHECK(has(read_file(junit), R"(name="max_delays" value="2")"));
+}
+
 TEST_CASE("alias: a program keeps its own setting of the new name") {
   const std::string own = has_race + "--set max_preemptions=5 ";
   CHECK(check_node("chooses.py namesake", own).exit_status == 0);

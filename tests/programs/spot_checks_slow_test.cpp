@@ -21,8 +21,8 @@ namespace {
 class Searched {
  public:
   // `settings`: "KEY=VALUE KEY=VALUE".
-  Searched(const std::string& program, const std::string& settings)
-      : program_(started(program, settings)), subject_(program_) {
+  Searched(const std::string& script, const std::string& settings)
+      : program_(started(script, settings)), subject_(program_) {
     check_.protocol = &subject_;
     check_.settings = subject_.variants.front().settings;
     search(settings);
@@ -48,9 +48,9 @@ class Searched {
   }
 
  private:
-  static std::shared_ptr<node::CheckedProgram> started(const std::string& program,
+  static std::shared_ptr<node::CheckedProgram> started(const std::string& script,
                                                        const std::string& settings) {
-    std::vector<std::string> words = words_of("python3 -B " + program);
+    std::vector<std::string> words = words_of("python3 -B " + script);
     words[2] = SCRUTINEER_SOURCE_DIR "/tests/nodes/" + words[2];
     std::set<std::string> keys;
     for (const std::string& word : words_of(settings)) keys.insert(word.substr(0, word.find('=')));

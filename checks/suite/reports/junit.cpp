@@ -108,7 +108,7 @@ JunitSuite suite_of(const SuiteReport& report, const SuiteRun& run, const RunRes
   auto& properties = suite.properties;
   properties.emplace_back("variant", run.variant);
   for (const Setting& setting : run.settings.table()) {
-    properties.emplace_back(setting.key, value_text(setting, run.settings));
+    properties.emplace_back(setting.stored_key(), value_text(setting, run.settings));
   }
   properties.emplace_back("found", found_line(result));
   if (result.outcome) {

@@ -1,4 +1,4 @@
-#include "programs/sweep/offers.h"
+#include "programs/sweep/program_offer.h"
 
 #include <algorithm>
 #include <array>
