@@ -57,6 +57,8 @@ class Builds(unittest.TestCase):
         suite.write_text(f'[[run]]\nname = "one"\ngo = "{PACKAGE}"\n')
         commands = [[name, "--go", PACKAGE, "--time-limit", "300ms"]
                     for name in ("check", "sweep", "hunt", "simulate", "grow")]
+        job = shutil.copytree(ROOT / "tests/released/0840cc01/job-go", self.folder / "job")
+        commands.append(["resume", job, "--go", PACKAGE, "--time-limit", "300ms"])
         for command in commands + [["suite", suite, "--deadline", "300ms"]]:
             with self.subTest(command[0]):
                 expect(run(*command, **self.variables), 2, "INCOMPLETE")

@@ -76,6 +76,15 @@ TEST_CASE("margins: within the user's bounds it holds only with a proof of them,
   CHECK(verdict_of(2, 80) == Verdict::incomplete);
 }
 
+TEST_CASE("margins: a program that is not ready in time leaves the sweep incomplete") {
+  const sweep::Target target = lease_within({});
+  FakeLease fake(target, 2);
+  fake.bug = [](const Settings&, Method) -> std::string {
+    throw WorkStopped{StopReason::time_limit};
+  };
+  CHECK(fake.margins().verdict == Verdict::incomplete);
+}
+
 TEST_CASE("margins: the kind of a remark makes it a doubt, and not its words") {
   const sweep::Target target = lease_within({{"max_delay", "1"}});
   FakeLease fake(target, 2);
