@@ -30,8 +30,8 @@ scratch=$(mktemp -d)
 unset $(git rev-parse --local-env-vars)
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
 mkdir "$scratch/origin"
-for entry in CMakeLists.txt LICENSE README.md examples \
-  model properties explorer traces checks audit cli; do
+for entry in CMakeLists.txt LICENSE README.md adapters examples \
+  model properties explorer traces checks programs audit cli; do
   cp -R "$source_dir/$entry" "$scratch/origin"
 done
 git -C "$scratch/origin" init --quiet --initial-branch=main

@@ -36,26 +36,26 @@ bool is_worth_a_row(const Climb& climb, const Row& row) {
 }
 
 // "max_write_failures" may shrink to "writes".
-std::string head_of(const Ladder& ladder, const Axis& axis) {
+std::string head_of(const Ladder& ladder, const Axis& axis, bool is_short) {
   std::string head = axis.keys.size() > 1 ? "max_inputs" : printable(axis.key());
-  if (!ladder.has_short_heads || &axis == &ladder.servers()) return head;
+  if (!is_short || &axis == &ladder.servers()) return head;
   head.erase(0, std::string_view("max_").size());
   if (head.ends_with("_failures")) head.replace(head.find('_'), head.npos, "s");
   return head;
 }
 
-std::string rows_text(const Climb& climb) {
+std::string rows_text(const Climb& climb, bool has_short_heads) {
+  const auto head = [&](const Axis& axis) { return head_of(climb.ladder, axis, has_short_heads); };
   const auto line = [&](std::string_view status, const auto& cell, std::string_view states,
                         std::string_view time) {
     std::string text = fmt::format("{:<11}", status);
     for (const Axis& axis : climb.ladder.axes) {
-      text += fmt::format("  {:>{}}", cell(axis), head_of(climb.ladder, axis).size());
+      text += fmt::format("  {:>{}}", cell(axis), head(axis).size());
     }
     text += fmt::format("  {:>11}  {:>7}", states, time);
     return text.erase(text.find_last_not_of(' ') + 1) + "\n";
   };
-  std::string text = line(
-      "", [&](const Axis& axis) { return head_of(climb.ladder, axis); }, "states", "time");
+  std::string text = line("", head, "states", "time");
   for (const Status status :
        {Status::violated, Status::proved, Status::hunted, Status::not_tried}) {
     std::vector<const Row*> rows;
@@ -71,6 +71,13 @@ std::string rows_text(const Climb& climb) {
     }
   }
   return text;
+}
+
+// A report breaks longer lines, and a broken table is hard to read.
+std::string rows_text(const Climb& climb) {
+  constexpr std::size_t columns_max = 100;
+  const std::string text = rows_text(climb, climb.ladder.has_short_heads);
+  return text.find('\n') <= columns_max ? text : rows_text(climb, true);
 }
 
 // The remarks that all judged proofs have: one proof that has seen the thing is enough.

@@ -28,8 +28,10 @@ class Events(unittest.TestCase):
             with self.subTest(place):
                 expect(check("reads " + place, *sets(max_preemptions=1), servers=2), 1,
                        "the handler of Early is delayed before the lock")
-        self.is_found("reads a field", sets(max_preemptions=1), "is delayed before the lock", servers=2)
-        expect(check("reads after a reply", *sets(max_preemptions=1), servers=2), 1, "before the lock")
+        self.is_found("reads a field", sets(max_preemptions=1), "is delayed before the lock",
+                      servers=2)
+        expect(check("reads after a reply", *sets(max_preemptions=1), servers=2), 1,
+               "before the lock")
 
     def test_a_handler_that_reads_nothing_has_no_choice(self):
         done = check("reads nothing", *sets(max_preemptions=1), servers=2, FIXED="1")

@@ -6,6 +6,7 @@
 
 #include "checks/sweep/climbing.h"
 #include "checks/sweep/proved_runs.h"
+#include "checks/sweep/report.h"
 #include "tests/checks/sweep/fake_searches.h"
 
 namespace scrutineer::test {
@@ -242,6 +243,19 @@ TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, b
   CHECK(other->granted == doctest::Approx(25));
   // A strategy that proves nothing earns nothing.
   CHECK(FakeSearches(target, 100).sweep({}, {{}}, {other}).verdict == Verdict::incomplete);
+}
+
+TEST_CASE("scheduler: its table gets short heads if it would be too wide") {
+  const sweep::Target target = fake_target();
+  sweep::SweepResult result = FakeSearches(target, 100).sweep();
+  const auto heads = [&] {
+    const std::string text = table_text(result, {});
+    return text.substr(0, text.find('\n'));
+  };
+  CHECK(heads().find("  max_term  ") != std::string::npos);
+  result.climbs.at(0).ladder.axes.back().keys = {"max_" + std::string(46, 'x')};
+  CHECK(heads().find("  term  ") != std::string::npos);
+  CHECK(heads().size() <= 100);
 }
 
 TEST_CASE("scheduler: with random costs, it keeps its time, and holds only with a large proof") {
