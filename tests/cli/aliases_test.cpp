@@ -22,7 +22,7 @@ TEST_CASE("alias: both names set one bound; people read the new one, and program
       CHECK(parse_json(text).at("settings").at("max_delays") == 1);
       CHECK(!parse_json(text).at("settings").contains("max_preemptions"));
     }
-    CHECK(run_scrutineer("replay " + trace).exit_status == 0);
+    CHECK(run_scrutineer("replay " + trace + " " + node_option("chooses.py")).exit_status == 0);
     const std::string file = folder.write("one.toml", key + " = 1\n");
     CHECK(check_node("chooses.py", has_race + file).exit_status == 1);
 
@@ -37,10 +37,10 @@ TEST_CASE("alias: both names set one bound; people read the new one, and program
 TEST_CASE("alias: a run of a suite is named as its file spells it, so baselines still fit") {
   const TemporaryFolder folder;
   const auto list = [&](const std::string& defaults, const std::string& run) {
-    const std::string text =
-        fmt::format("[defaults]\n{}\n[[run]]\nname = 'r'\n{}\n", defaults, run);
-    return run_scrutineer(fmt::format("suite {} --list {}", folder.write("suite.toml", text),
-                                      node_option("raft.py")));
+    const std::string text = fmt::format(
+        "[defaults]\nnode = ['python3', '{}/tests/nodes/raft.py']\n{}\n[[run]]\nname = 'r'\n{}\n",
+        SCRUTINEER_SOURCE_DIR, defaults, run);
+    return run_scrutineer("suite --list " + folder.write("suite.toml", text));
   };
   CHECK(has(list("max_preemptions = [2, 3]", "max_delays = [0, 1]").out, "r/max_delays=1"));
   const std::string listed = list("max_delays = [2, 3]", "max_preemptions = [0, 1]").out;
