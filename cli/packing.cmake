@@ -1,4 +1,5 @@
 # CPack runs this on the folder that it is about to pack; see packages.cmake.
+cmake_policy(VERSION 3.22)  # a search for files then follows no link
 
 # The program and the library of a build may be tuned for its machine. Their twins replace them.
 function(replace_by_twin name)
