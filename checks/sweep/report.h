@@ -23,7 +23,7 @@ struct Invocation {
 /// The words of the command that finds it again.
 [[nodiscard]] std::vector<std::string> command_for(const Finding& finding,
                                                    const Invocation& invocation);
-/// The same for a shell.
+/// Returns that command as one line for a shell.
 [[nodiscard]] std::string command_line_for(const Finding& finding, const Invocation& invocation);
 /// The line that says what the finding needs.
 [[nodiscard]] std::string needs_text(const Finding& finding);
