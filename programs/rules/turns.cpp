@@ -225,7 +225,7 @@ class Rules::Turn {
     request.taken =
         static_cast<std::uint8_t>(event_.amount) | tokens_of_node(rules_.tokens_in(node_), me_);
     const auto is_taken = [&](const DrawnToken& one) {
-      return (request.taken >> one.number & 1U) != 0;
+      return (unsigned{request.taken} >> one.number & 1U) != 0;
     };
     if (row != nullptr && std::ranges::none_of(row->answer->tokens, is_taken)) return row;
     return rules_.program_->row(from_, request);
