@@ -153,6 +153,7 @@ void read_events(const json& all, const Dialect& dialect, Answer& answer) {
   for (const json& one : list_in(all, "tokens")) answer.tokens.push_back(token_in(one));
   answer.exit = printable(beginning_of(text_in(all, "exit").value_or(""), 400));
   if (const json& renews = member_of(all, "renews"); renews.is_boolean()) answer.renews = renews;
+  answer.abandons = member_of(all, "abandons") == true;
   if (dialect.has_hashes) answer.recorded_tokens = all.value("holds", std::uint64_t{0});
 }
 

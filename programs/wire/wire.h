@@ -156,6 +156,7 @@ struct Answer {
   std::uint64_t recorded_tokens = 0;  // in a trace file: the ones that its state and disk hold
   // These are no part of the effect:
   std::optional<bool> renews = {};  // of a service that can tell a renewal
+  bool abandons = false;            // the step drops a call or a thread, which real code would not
   std::uint64_t ran = 0;            // a datum: see `coverage.h`
   std::uint64_t asks = 0;           // a datum: the least values of the program's own settings
   // The members of the view that have a meaning:
