@@ -338,8 +338,8 @@ func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
 	if isRand(t) {
 		return func(d *dumper, at unsafe.Pointer) { d.rand(t, at) }
 	}
-	if hasCompanion[t] {
-		return func(d *dumper, at unsafe.Pointer) { d.copied(reflect.ValueOf(Live.companions[at])) }
+	if settings, ok := accompanied[t]; ok {
+		return func(d *dumper, at unsafe.Pointer) { d.companion(reflect.NewAt(t, at).Elem(), settings) }
 	}
 	switch reflect.Zero(reflect.PointerTo(t)).Interface().(type) {
 	case *Mark:

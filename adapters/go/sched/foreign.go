@@ -90,10 +90,25 @@ func Fatal[F any](f F, name string) F {
 	})
 }
 
-var hasCompanion = map[reflect.Type]bool{}
+var accompanied = map[reflect.Type][]string{}
 
-// Accompany keeps the fields of a real type out of the state. The state has its companion instead.
-func Accompany[Real any]() { hasCompanion[reflect.TypeOf((*Real)(nil)).Elem()] = true }
+// Accompany keeps the fields of a real type out of the state. The state has its companion instead,
+// and the `settings` that are not zero: the fields that the stand-in reads again at each use.
+func Accompany[Real any](settings ...string) {
+	accompanied[reflect.TypeOf((*Real)(nil)).Elem()] = settings
+}
+
+func (d *dumper) companion(real reflect.Value, settings []string) {
+	for _, name := range settings {
+		if setting := real.FieldByName(name); !setting.IsZero() {
+			d.put("{")
+			d.member(name, setting)
+			d.key("(rest)")
+			defer d.put("}")
+		}
+	}
+	d.copied(reflect.ValueOf(Live.companions[addressOf(real)]))
+}
 
 // Companion returns what a stand-in knows of a real value, such as a server, in this life.
 func Companion[Known, Real any](of *Real) *Known {

@@ -18,7 +18,7 @@ import (
 )
 
 func init() {
-	sched.Accompany[http.Transport]()
+	sched.Accompany[http.Transport]("ResponseHeaderTimeout")
 	usual := Routed(&http.Transport{})
 	sched.AtStart(func() { http.DefaultClient, http.DefaultTransport = &http.Client{}, usual })
 }
