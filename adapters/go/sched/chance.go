@@ -8,6 +8,8 @@
 //   - A wide draw, a letter and random bytes make an id; see tokens.go. A generator with a fixed
 //     seed gives its real numbers for these; see generators.go.
 //   - Any other draw is the same at all nodes.
+//
+// In real time, all draws are real.
 
 package sched
 
@@ -32,8 +34,8 @@ func UseEdition(number int) {
 	}
 }
 
-// Dice is a source that always gives the same number. Its lowest bits differ from node to node,
-// unless it is shared.
+// Dice is a source that gives the same number until real time begins. Its lowest bits differ from
+// node to node, unless it is shared.
 type Dice struct{ IsShared bool }
 
 func (d Dice) lowest() int {
@@ -45,10 +47,20 @@ func (d Dice) lowest() int {
 
 // Int63 is near the middle of its range. Its upper half ends in 555, so a draw below 10, 100 or
 // 1,000 is near the middle too.
-func (d Dice) Int63() int64 { return 1073742555<<32 + int64(d.lowest()) }
+func (d Dice) Int63() int64 {
+	if chance := realChance(); chance != nil {
+		return chance.Int63()
+	}
+	return 1073742555<<32 + int64(d.lowest())
+}
 
 // Uint64 is for math/rand/v2, which scales a draw to its bound.
-func (d Dice) Uint64() uint64 { return uint64(d.Int63()) << 1 }
+func (d Dice) Uint64() uint64 {
+	if chance := realChance(); chance != nil {
+		return chance.Uint64()
+	}
+	return uint64(d.Int63()) << 1
+}
 
 // Seed changes nothing.
 func (Dice) Seed(int64) {}
@@ -104,7 +116,9 @@ type Draw struct {
 
 // Below returns a number below n. `real` runs the real function on a source.
 func (d Draw) Below(n uint64, real func(rand.Source64) uint64) uint64 {
-	if IsFirstEdition {
+	if source := d.From.inRealTime(1); source != nil {
+		return d.realBelow(n, source, real)
+	} else if IsFirstEdition {
 		return real(Dice{})
 	}
 	if d.Modulus >= 1 && d.Modulus < float64(n) {
@@ -135,10 +149,24 @@ func (d Draw) Below(n uint64, real func(rand.Source64) uint64) uint64 {
 	return value
 }
 
+// An id that happened to look like a time stamp would void the run.
+func (d Draw) realBelow(n uint64, source rand.Source64, real func(rand.Source64) uint64) uint64 {
+	if real == nil {
+		return source.Uint64() % n
+	}
+	value := real(source)
+	for !d.From.isForeseen() && !d.has(ForTime) && stampUnit(int64(value)) > 0 {
+		value = real(source)
+	}
+	return value
+}
+
 // Fraction returns a number from 0 to 1.
 func (d Draw) Fraction(middle float64, real func(rand.Source64) float64) float64 {
 	const parts = 1e15 // so its text has the digits of its token
-	switch {
+	switch source := d.From.inRealTime(1); {
+	case source != nil:
+		return real(source)
 	case IsFirstEdition:
 		return real(Dice{})
 	case mayJitter() && d.has(ForTime):
@@ -154,7 +182,10 @@ func (d Draw) Fraction(middle float64, real func(rand.Source64) float64) float64
 
 // Fill is the function Read.
 func (d Draw) Fill(bytes []byte) (int, error) {
-	switch {
+	const bytesOfDraw = 7
+	switch source := d.From.inRealTime((len(bytes) + bytesOfDraw - 1) / bytesOfDraw); {
+	case source != nil:
+		return rand.New(source).Read(bytes)
 	case IsFirstEdition:
 		return Dice{}.Read(bytes)
 	case d.has(ForTime) && !d.has(ForText):

@@ -207,7 +207,9 @@ func selectAmong(cases []*Case, hasDefault bool) int {
 	switch {
 	case len(ready) > 0:
 		chosen = ready[0]
-		if len(ready) > 1 {
+		if chance := realChance(); chance != nil {
+			chosen = ready[chance.Intn(len(ready))]
+		} else if len(ready) > 1 {
 			chosen = ready[choose(len(ready), g.site())]
 		}
 		if chosen != ready[0] {

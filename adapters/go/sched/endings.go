@@ -113,7 +113,7 @@ func textOfPanic(cause any) (text string) {
 
 // Survive notes a panic that a server has recovered. Call it from the deferred function.
 func Survive(cause any) {
-	Bound("a handler panics, and its server recovers: " + textOfPanic(cause) + " at " + Callers())
+	Remark("a handler panics, and its server recovers: " + textOfPanic(cause) + " at " + Callers())
 }
 
 // Recovered stands around each recover, so that no goroutine outlives its life, and no code

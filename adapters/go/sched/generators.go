@@ -28,6 +28,9 @@ type Generator struct {
 	drawn   int
 	steps   int // that have drawn ids
 	step    int // the last of these
+
+	passed int           // the numbers that real code would have taken before real time
+	goesOn rand.Source64 // after these, in real time
 }
 
 // Fix gives the generator a fixed seed.
@@ -43,7 +46,9 @@ func (g *Generator) Reseed(seed int64, use Use) {
 		return
 	}
 	if stampUnit(seed) == 1 { // two nodes may well start in the same second
-		seed -= int64(Live.Now / time.Second)
+		if seed -= int64(Live.Now / time.Second); IsTimeReal() { // the clocks then run together
+			seed += int64(Elapsed() / time.Second)
+		}
 	} else if IsUnforeseen(uint64(seed), use) {
 		*g = Generator{}
 		return
@@ -62,6 +67,27 @@ func IsUnforeseen(seed uint64, use Use) bool {
 }
 
 func (g *Generator) isForeseen() bool { return g != nil && (g.seed != "" || g.Own != nil) }
+
+// inRealTime returns the source for a draw that takes so many numbers; nil before real time.
+func (g *Generator) inRealTime(numbers int) rand.Source64 {
+	chance := realChance()
+	switch {
+	case chance == nil:
+		if g != nil && me != outside {
+			g.passed += numbers
+		}
+		return nil
+	case !g.isForeseen():
+		return chance
+	case g.Own != nil:
+		return g.real()
+	case g.goesOn == nil:
+		for g.goesOn = g.start(); g.passed > 0; g.passed-- {
+			g.goesOn.Int63()
+		}
+	}
+	return g.goesOn
+}
 
 // real returns the source for the next id.
 func (g *Generator) real() rand.Source64 {
@@ -106,7 +132,9 @@ func (c counted) Uint64() uint64 {
 // Int63 serves the calls that the rewriter does not see, such as those of a dependency. It cannot
 // tell an id from a timeout, so only its lowest bits differ by node or by seed.
 func (g *Generator) Int63() int64 {
-	if noteFixedDraw(); g.seed == "" || IsFirstEdition {
+	if source := g.inRealTime(1); source != nil {
+		return source.Int63()
+	} else if noteFixedDraw(); g.seed == "" || IsFirstEdition {
 		return Dice{}.Int63()
 	}
 	hash := fnv.New32a()
@@ -115,7 +143,12 @@ func (g *Generator) Int63() int64 {
 }
 
 // Uint64 does so for math/rand/v2.
-func (g *Generator) Uint64() uint64 { return uint64(g.Int63()) << 1 }
+func (g *Generator) Uint64() uint64 {
+	if source := g.inRealTime(0); source != nil {
+		return source.Uint64()
+	}
+	return uint64(g.Int63()) << 1
+}
 
 // Seed takes a seed of which the rewriter knows nothing.
 func (g *Generator) Seed(seed int64) { g.Reseed(seed, Use{}) }

@@ -35,6 +35,8 @@ type Life struct {
 	companions   map[unsafe.Pointer]any
 	replacements map[string]any
 	listeners    []listener
+	real         *realTime // nil before real time
+	tickets      int
 	isEnding     bool
 	hasSucceeded bool // the exit has the status 0
 }
@@ -61,7 +63,9 @@ type Goroutine struct {
 
 	// What it waits for.
 	isParked    bool
+	ticket      int // grows with the time at which it began to wait
 	on          *Mark
+	awaits      string // the mark in words
 	lock        *RWMutex
 	reads       bool // it wants `lock` for reading
 	isUntouched bool // it has come to `lock` fresh, and had touched nothing
@@ -138,7 +142,7 @@ func Spawn(site *Site, f func()) *Goroutine {
 	if Live.isEnding {
 		panic(killed{})
 	}
-	g := &Goroutine{f: f, born: site, IsFresh: true, birthStep: Live.number}
+	g := &Goroutine{f: f, born: site, IsFresh: true, birthStep: Live.number, ticket: Live.nextTicket()}
 	Live.births = append(Live.births, site)
 	if last := len(idle) - 1; last >= 0 {
 		g.thread, idle = idle[last], idle[:last]
@@ -194,6 +198,9 @@ func Park(on *Mark) {
 		panic(killed{})
 	}
 	g.isParked, g.on, g.turns, g.polls, g.IsFresh = true, on, 0, 0, false
+	if g.lock == nil { // it keeps its place in the queue of a lock
+		g.ticket = Live.nextTicket()
+	}
 	if g == loader {
 		runUntil(func() bool { return !g.isParked })
 		me = g
@@ -208,9 +215,12 @@ func Park(on *Mark) {
 
 // ParkUntil also ends when the channel is closed.
 func ParkUntil(done <-chan struct{}) {
-	me.cases = []*Case{In(done).Case}
+	me.WakeAt(done)
 	Park(nil)
 }
+
+// WakeAt lets the goroutine's wait also end when the channel is closed.
+func (g *Goroutine) WakeAt(done <-chan struct{}) { g.cases = []*Case{In(done).Case} }
 
 // Wake lets a waiting goroutine run again. Traces show the cause, if there is one.
 func (g *Goroutine) Wake(cause string) {
@@ -237,6 +247,9 @@ func WakeOne(on *Mark) {
 
 // Age is no part of the state. So among goroutines of one place, their variables decide.
 func first(isMeant func(*Goroutine) bool) (best *Goroutine) {
+	if IsTimeReal() {
+		return longestWaiting(isMeant)
+	}
 	least := ""
 	for _, g := range Live.all {
 		if best != nil && g.born != best.born {
@@ -287,7 +300,9 @@ func Settle() (hasRun bool) {
 			wakeResting()
 			continue
 		}
-		if turns == Live.turnsMax && turns > 0 {
+		if isTooBusy(g, turns) {
+			break
+		} else if turns == Live.turnsMax && turns > 0 {
 			Live.Unsupported = g.Where() + ": goroutines wake each other for ever; " +
 				"let one of them sleep, or wait for a message"
 			break

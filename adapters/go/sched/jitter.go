@@ -9,6 +9,7 @@ package sched
 import (
 	"fmt"
 	"math"
+	"math/rand"
 	"time"
 )
 
@@ -29,10 +30,13 @@ func (d Draw) RefuseJitter(why string) {
 }
 
 // NormFloat64 and ExpFloat64 give the mean, since the real ones draw until they like the number.
-func (d Draw) NormFloat64() float64 { return d.unbounded(0) }
-func (d Draw) ExpFloat64() float64  { return d.unbounded(1) }
+func (d Draw) NormFloat64() float64 { return d.unbounded(0, (*rand.Rand).NormFloat64) }
+func (d Draw) ExpFloat64() float64  { return d.unbounded(1, (*rand.Rand).ExpFloat64) }
 
-func (d Draw) unbounded(mean float64) float64 {
+func (d Draw) unbounded(mean float64, real func(*rand.Rand) float64) float64 {
+	if source := d.From.inRealTime(1); source != nil {
+		return real(rand.New(source))
+	}
 	d.RefuseJitter("has no bound")
 	return mean
 }

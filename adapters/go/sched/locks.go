@@ -39,11 +39,20 @@ func (m *RWMutex) Take(reads bool) {
 	}
 	isUntouched := g.IsFresh && !g.hasTouched
 	mayBeDelayed("lock")
-	for !m.Try(reads) {
+	for g.ticket = Live.nextTicket(); m.isPromised(g, reads) || !m.Try(reads); {
 		g.lock, g.reads, g.isUntouched = m, reads, isUntouched
 		Park(&m.mark)
 		g.lock = nil
 	}
+}
+
+// In real time, a lock goes to the goroutine that has waited longest. Go does so after 1 ms.
+func (m *RWMutex) isPromised(g *Goroutine, reads bool) bool {
+	if !IsTimeReal() {
+		return false
+	}
+	next := first(func(other *Goroutine) bool { return other.lock == m && !(reads && other.reads) })
+	return next != nil && next.ticket < g.ticket
 }
 
 // Try is TryLock or TryRLock.
@@ -82,6 +91,12 @@ func (m *RWMutex) Give(reads bool) {
 	m.isWritten, m.owners = false, Without(m.owners, owner)
 	if owner != nil {
 		owner.locks = Without(owner.locks, m)
+	}
+	if IsTimeReal() { // thousands may wait, and only the first writer would get the lock
+		if next := first(func(g *Goroutine) bool { return g.lock == m }); next != nil && !next.reads {
+			next.Wake("")
+			return
+		}
 	}
 	WakeAll(&m.mark)
 }

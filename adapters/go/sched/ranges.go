@@ -76,6 +76,9 @@ func entriesOf(m reflect.Value) []entry {
 func sortedEntries(m reflect.Value) []entry {
 	all := entriesOf(m)
 	new(dumper).sortEntries(m, all)
+	if chance := realChance(); chance != nil {
+		chance.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	}
 	return all
 }
 

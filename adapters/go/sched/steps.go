@@ -14,6 +14,7 @@ type Step struct {
 	Writes, Dials  int      // that could have failed
 	Failure        string   // the one that has
 	Bounds         []string // what was cut
+	Abandons       bool     // a call or a goroutine was dropped, where real code would go on
 	Trail          []string // what has happened, while Watching
 	Draws
 
@@ -22,6 +23,7 @@ type Step struct {
 	way       Way
 	seen      observation
 	number    int // 0 for the start
+	loopTurns int
 	turnsMax  int // 0: no limit
 }
 
@@ -47,7 +49,7 @@ func EndStep(twinsMax int) {
 	if !Live.IsOver() {
 		Live.Panic = deadlock()
 	}
-	if !Live.IsOver() && Live.number > 0 && mayHaveTwins() {
+	if !Live.IsOver() && Live.number > 0 && !IsTimeReal() && mayHaveTwins() {
 		freezeTwins(twinsMax)
 	}
 }
@@ -58,6 +60,19 @@ func Bound(text string) {
 	if place == len(Live.Bounds) || Live.Bounds[place] != text {
 		Live.Bounds = append(Live.Bounds, text)
 		sort.Strings(Live.Bounds)
+	}
+}
+
+// Abandon is Bound for a step that drops a call, or stops a goroutine for good.
+func Abandon(text string) {
+	Live.Abandons = true
+	Bound(text)
+}
+
+// Remark is Bound for what real code does too, though hardly on purpose. Real time goes on.
+func Remark(text string) {
+	if !IsTimeReal() {
+		Bound(text)
 	}
 }
 
@@ -81,6 +96,7 @@ func Poll() { me.polls++ }
 func Spins() bool {
 	g := me
 	g.turns++
+	Live.loopTurns++
 	const pollingTurnsMax, turnsMax = 20, 10000
 	isPolling := g.turns > pollingTurnsMax && g.polls > pollingTurnsMax && len(g.locks) == 0
 	return (isPolling || g.turns > turnsMax) && g != outside
@@ -167,7 +183,7 @@ func freezeTwins(twinsMax int) {
 			continue
 		}
 		if younger > 0 && (younger >= twinsMax || g.waitsForTimer()) {
-			Bound("equal goroutines pile up at " + g.Where() + ", so the oldest never runs again")
+			Abandon("equal goroutines pile up at " + g.Where() + ", so the oldest never runs again")
 			g.Freeze()
 		}
 	}

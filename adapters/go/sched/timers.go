@@ -24,6 +24,7 @@ type Timer struct {
 	Site         *Site // where it was made
 
 	isActive, repeats bool
+	spared            time.Duration // by which Spare has put it off
 	sleeper           *Goroutine
 	channel           *channel
 	f                 func()
@@ -45,7 +46,7 @@ func NewDeadline(length time.Duration, context Expiring) *Timer {
 
 // Deadline returns when a running timer fires. With the clock `jump` it has all its time left.
 func (t *Timer) Deadline() time.Time {
-	if IsClockExact {
+	if IsClockExact || IsTimeReal() {
 		return Now().Add(t.When - Live.Now)
 	}
 	return Now().Add(t.Length)
@@ -70,7 +71,7 @@ func AfterFunc(length time.Duration, f func()) *Timer {
 func Sleep(length time.Duration) {
 	// A handler that sleeps before all else mostly plays a slow network. But it may have read
 	// something without a lock, so it is a choice that the sleep lasts.
-	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0 && Tick == 0
+	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0 && Tick == 0 && !IsTimeReal()
 	if length <= 0 || isFirst && choose(2, me.site()) == 0 {
 		Poll()
 		return
@@ -102,6 +103,9 @@ func (t *Timer) Stop() bool {
 // Reset starts the timer anew, and returns whether it ran.
 func (t *Timer) Reset(length time.Duration) bool {
 	wasActive := t.Stop()
+	if IsTimeReal() && length < shortestTimer && (length > 0 || t.f != nil) {
+		length = shortestTimer
+	}
 	if length <= 0 {
 		t.FireAlone()
 		return wasActive
@@ -115,9 +119,15 @@ func (t *Timer) Reset(length time.Duration) bool {
 	} else if Tick > 0 {
 		Bound(t.NeverFires())
 	}
-	t.Length, t.When, t.isActive = length, Live.Now+length, true
+	t.Length, t.When, t.isActive, t.spared = length, Live.Now+length, true, 0
 	Live.timers = append(Live.timers, t)
 	return wasActive
+}
+
+// Spare keeps the timer from running out in the next jump of the clock.
+func (t *Timer) Spare() {
+	when := Live.Now + LongestTimer + t.Length
+	t.When, t.spared = when, t.spared+when-t.When
 }
 
 // NeverFires is the remark on a timer that is longer than LongestTimer.
@@ -146,7 +156,7 @@ func (t *Timer) IsLike(other *Timer) bool {
 // FireAlone fires this timer, due or not.
 func (t *Timer) FireAlone() {
 	next := Live.Now + t.Length
-	if Tick > 0 && t.repeats { // a late ticker keeps its beat
+	if t.repeats && (Tick > 0 || IsTimeReal() && t.IsDue()) { // a late ticker keeps its beat
 		next -= (Live.Now - t.When) % t.Length
 	}
 	if t.When = next; !t.repeats {

@@ -35,6 +35,7 @@ type sentMessage struct {
 }
 
 type openCall struct {
+	peer      int
 	key       string // method, peer and body
 	goroutine *sched.Goroutine
 	context   context.Context // nil if it cannot end
@@ -54,13 +55,18 @@ func messageOf(tree any) *message {
 	return m
 }
 
-var parsedBodies = map[string]*message{}
+// Bodies in real time may have random numbers, so each run has a cache of its own.
+var parsedBodies, realBodies = map[string]*message{}, map[string]*message{}
 
 func parseBody(body []byte) *message {
-	m := parsedBodies[string(body)]
+	cache := parsedBodies
+	if sched.IsTimeReal() {
+		cache = realBodies
+	}
+	m := cache[string(body)]
 	if m == nil {
 		m = messageOf(parse(body))
-		parsedBodies[string(body)] = m
+		cache[string(body)] = m
 	}
 	return m
 }
@@ -122,15 +128,15 @@ func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, e
 	}
 	body = withoutStamps(body)
 	m := parseBody(body)
-	c := &openCall{key: m.key(peer), goroutine: sched.Me()}
+	c := &openCall{peer: peer, key: m.key(peer), goroutine: sched.Me()}
 	if ctx.Done() != nil {
 		c.context = ctx
 		frame := sched.Enter()
 		defer frame.Leave()
 		frame.At(waitsForReply, &ctx)
 	}
-	if older := l.openCall(c.key); older != nil {
-		sched.Bound("an equal " + m.method + " is open, so the older call never returns")
+	if older := l.openCall(c.key); older != nil && !sched.IsTimeReal() {
+		sched.Abandon("an equal " + m.method + " is open, so the older call never returns")
 		l.calls = sched.Without(l.calls, older)
 		older.goroutine.Freeze()
 	}
@@ -143,10 +149,10 @@ func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, e
 	l.send(peer, body, what)
 	if c.isForcedToEnd() {
 		sched.ParkUntil(ctx.Done())
-		l.calls = sched.Without(l.calls, c)
 	} else {
 		sched.Park(nil)
 	}
+	l.calls = sched.Without(l.calls, c) // if its context has ended it
 	// A late reply is dropped if the context has ended, so it cannot stand for a delay after it.
 	if c.goroutine.Calls = ""; c.context == nil {
 		c.goroutine.Refresh()
@@ -172,10 +178,12 @@ func (l *life) openCall(key string) *openCall {
 	return nil
 }
 
-// awaitedCall returns the call that would take a reply with this key; else nil.
+// awaitedCall returns the oldest call that would take a reply with this key; else nil.
 func (l *life) awaitedCall(key string) *openCall {
-	if c := l.openCall(key); c != nil && c.ended() == nil {
-		return c
+	for _, c := range l.calls {
+		if c.key == key && c.ended() == nil {
+			return c
+		}
 	}
 	return nil
 }
@@ -219,7 +227,7 @@ func (l *life) deliver(src int, m *message) *sched.Goroutine {
 		return nil
 	}
 	if len(l.services) == 0 && m.route == nil {
-		sched.Bound("a call is lost, since its receiver has registered no service (sim.Register)")
+		sched.Abandon("a call is lost, since its receiver has registered no service (sim.Register)")
 		return nil
 	}
 	g := sched.Spawn(handlers, func() {

@@ -33,7 +33,9 @@ func (c *openCall) mayExpire() bool {
 	return !sched.IsClockExact && (c.ended() != nil || c.timers() != nil)
 }
 
-func (c *openCall) isForcedToEnd() bool { return sched.IsClockExact && c.context != nil }
+func (c *openCall) isForcedToEnd() bool {
+	return (sched.IsClockExact || sched.IsTimeReal()) && c.context != nil
+}
 
 // endedBy returns the calls that this input ends, in an order that follows from the state.
 func (l *life) endedBy(input string) (all []*openCall) {
@@ -83,7 +85,7 @@ func (l *life) spareDeadlines() {
 	for _, c := range l.endedBy("expire") {
 		for _, t := range c.timers() {
 			if !t.IsAwaited() {
-				t.When = sched.Live.Now + longestTimer + t.Length
+				t.Spare()
 			}
 		}
 	}

@@ -88,10 +88,14 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		handler = l.deliver(r.node, r.message)
 	case strings.HasPrefix(r.Name, "(SIG"):
 		sched.Raise(strings.Trim(r.Name, "()"))
+	case isRefusal(r.Name):
+		l.refuse(r.Name)
 	default:
 		l.take(r.Name)
 	}
-	sched.Settle()
+	if sched.Settle(); isRefusal(r.Name) {
+		sched.Live.Choices, sched.Live.FurtherChoices = 0, 0
+	}
 	l.endDiskStep()
 	sched.EndStep(len(l.addresses) - 1)
 	if sched.SetVerbose(false); watches {
@@ -156,10 +160,14 @@ func (p *program) inputs(v view) []string {
 	for i := 0; i < len(sched.Live.Held) && !hasTicks(); i++ { // with ticks, these are due
 		all = append(all, numbered("resume", i))
 	}
-	if live.Write != nil && v.leads() && live.writtenIn(v.term) < p.settings.MaxWrites {
+	if p.takesWrite(v) {
 		all = append(all, "write")
 	}
 	return all
+}
+
+func (p *program) takesWrite(v view) bool {
+	return live.Write != nil && v.leads() && live.writtenIn(v.term) < p.settings.MaxWrites
 }
 
 func numbered(input string, place int) string {

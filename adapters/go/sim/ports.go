@@ -203,7 +203,7 @@ func (l *life) answer(src int, m *message) {
 		return Packet{Name: m.method + "Reply", Shown: Object{"error": text}}.body(route)
 	}
 	if port == nil || !port.IsOpen() || port.server.Protocol() != m.route["protocol"] {
-		sched.Bound(fmt.Sprintf("a call is refused, since its receiver serves no %s on port %d",
+		sched.Remark(fmt.Sprintf("a call is refused, since its receiver serves no %s on port %d",
 			m.route["protocol"], number))
 		l.sendReply(src, m, failure(`"refused":true,`, "connection refused"))
 		return

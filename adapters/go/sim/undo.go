@@ -71,7 +71,7 @@ func (p *program) keepsHandler(r *request, handler *sched.Goroutine) bool {
 		}
 	}
 	if waiting > p.settings.MaxHandlers {
-		sched.Bound(fmt.Sprintf("a call that would wait at %s is lost, since max_handlers is %d",
+		sched.Abandon(fmt.Sprintf("a call that would wait at %s is lost, since max_handlers is %d",
 			handler.Where(), p.settings.MaxHandlers))
 	}
 	return waiting <= p.settings.MaxHandlers

@@ -32,6 +32,8 @@ type request struct {
 	Fail                        sched.Fault
 	Taken                       []int
 	Replay, Explain             bool
+	Seed                        int64
+	Now                         *int64 // microseconds of real time
 
 	node          int // that starts, or has sent
 	disk          any
@@ -93,8 +95,9 @@ func serve(p *program) {
 		}
 		r := parsed[string(line)]
 		if r == nil {
-			r = parseRequest(line)
-			parsed[string(line)] = r
+			if r = parseRequest(line); !r.isUnique() {
+				parsed[string(line)] = r
+			}
 		}
 		_, _ = out.Write(append(p.answer(r), '\n')) // Flush repeats the error
 		// Requests may come ahead, and then one write carries many answers. But after a long silence
@@ -161,7 +164,7 @@ func (p *program) hello(r *request) []byte {
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
 		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
-		"edition": edition, "coverage": "go", "events": true}
+		"edition": edition, "coverage": "go", "events": true, "waits": true}
 	if hasTicks() {
 		usual := Object{"servers": 2}
 		if storeOptions.hasFencing() {
@@ -169,7 +172,7 @@ func (p *program) hello(r *request) []byte {
 		}
 		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), usual
 	} else {
-		answer["reports_pauses"] = true
+		answer["reports_pauses"], answer["real_time"] = true, true
 	}
 	text, _ := json.Marshal(answer)
 	return text
@@ -180,6 +183,10 @@ func (p *program) answer(r *request) []byte {
 		return p.hello(r)
 	} else if r.Type == "blocks" {
 		return blocksAnswer()
+	} else if r.Type == "waits" {
+		return p.waitsAnswer()
+	} else if r.isForRealTime() {
+		return p.answerInRealTime(r)
 	}
 	if sched.Intrusion != "" {
 		return p.fullAnswer(r, effects{})
@@ -322,6 +329,9 @@ func (p *program) appendEffects(text []byte, done effects) []byte {
 	}
 	if step.Writes+step.Dials > 0 {
 		text = fmt.Appendf(text, `,"faults":{"write":%d,"dial":%d}`, step.Writes, step.Dials)
+	}
+	if step.Abandons {
+		text = append(text, `,"abandons":true`...)
 	}
 	if len(step.Bounds) > 0 {
 		text = appendMember(append(text, ','), "bound", strings.Join(step.Bounds, "; "))

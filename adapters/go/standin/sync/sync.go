@@ -40,7 +40,7 @@ func (c *Cond) Broadcast()        { sched.WakeAll(&c.mark) }
 
 func (c *Cond) Wait() {
 	c.L.Unlock()
-	sched.Park(&c.mark)
+	sched.Await(&c.mark, "a sync.Cond")
 	c.L.Lock()
 }
 
@@ -61,7 +61,7 @@ func (g *WaitGroup) Done() { g.Add(-1) }
 
 func (g *WaitGroup) Wait() {
 	if g.count > 0 {
-		sched.Park(&g.mark)
+		sched.Await(&g.mark, "a sync.WaitGroup")
 	}
 }
 

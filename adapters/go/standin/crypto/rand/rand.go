@@ -52,7 +52,7 @@ func (d draw) Int(_ io.Reader, bound *big.Int) (*big.Int, error) {
 		n = bound.Uint64()
 	}
 	return new(big.Int).SetUint64(d.Below(n, func(dice rand.Source64) uint64 {
-		if bound.BitLen() > 32 {
+		if bound.BitLen() > 32 || sched.IsTimeReal() {
 			return uint64(dice.Int63()) % n
 		}
 		return n / 2

@@ -6,6 +6,7 @@ package rand
 
 import (
 	"encoding"
+	"encoding/binary"
 	"fmt"
 	"hash/crc32"
 	"math"
@@ -62,6 +63,9 @@ func New(source rand.Source) *rand.Rand { return rand.New(generatorOf(source)) }
 func (d draw) NewPCG(high, low uint64) *rand.PCG {
 	if sched.IsUnforeseen(high, d.Use) || sched.IsUnforeseen(low, d.Use) {
 		d.Purpose, high, low = sched.Unforeseen, 0, uint64(sched.Node) // all clocks start alike
+		if sched.IsTimeReal() {
+			high = dice.Uint64()
+		}
 	}
 	source := rand.NewPCG(high, low)
 	*sched.Companion[sched.Use](source) = d.Use
@@ -71,6 +75,9 @@ func (d draw) NewPCG(high, low uint64) *rand.PCG {
 func (d draw) NewChaCha8(seed [32]byte) *rand.ChaCha8 {
 	if d.Purpose&(sched.Unforeseen|sched.MayBeUnforeseen) != 0 {
 		d.Purpose, seed[0] = sched.Unforeseen, seed[0]+byte(sched.Node)
+		if sched.IsTimeReal() {
+			binary.LittleEndian.PutUint64(seed[:], dice.Uint64())
+		}
 	}
 	source := rand.NewChaCha8(seed)
 	*sched.Companion[sched.Use](source) = d.Use
@@ -112,7 +119,7 @@ func N[T sched.Integer](n T) T { return NFor(plain.Use, n) }
 
 func (d draw) Float64() float64 {
 	return d.Fraction(0.5, func(s first.Source64) float64 {
-		if d.From == nil { // as in the first edition
+		if d.From == nil && sched.IsFirstEdition {
 			return 0.5
 		}
 		return rand.New(s).Float64()
