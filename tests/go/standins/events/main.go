@@ -1,4 +1,4 @@
-// Signals, writes and dials that fail, and a codec of net/rpc.
+// Signals, writes and dials that fail, addresses, and a codec of net/rpc.
 package main
 
 import (
@@ -98,4 +98,5 @@ func main() {
 	writes()
 	dials()
 	codecs()
+	addresses()
 }

@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// OwnHost returns a name of the machine that the program runs on.
+func OwnHost() string { return "localhost" }
+
 // Signal returns when the signal has arrived.
 func Signal(_ string, number syscall.Signal) {
 	_ = syscall.Kill(os.Getpid(), number)

@@ -9,6 +9,11 @@ import (
 	"scrutineer/sim"
 )
 
+func OwnHost() string {
+	sim.SetAddresses(func(int) string { return "alpha:7000" })
+	return "alpha"
+}
+
 func Signal(name string, _ syscall.Signal) {
 	sim.SendSignal(name)
 	time.Sleep(time.Millisecond)
