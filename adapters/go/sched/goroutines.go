@@ -142,7 +142,8 @@ func Spawn(site *Site, f func()) *Goroutine {
 	if Live.isEnding {
 		panic(killed{})
 	}
-	g := &Goroutine{f: f, born: site, IsFresh: true, birthStep: Live.number, ticket: Live.nextTicket()}
+	g := &Goroutine{f: f, born: site, IsFresh: true, birthStep: Live.number}
+	g.ticket = Live.nextTicket()
 	Live.births = append(Live.births, site)
 	if last := len(idle) - 1; last >= 0 {
 		g.thread, idle = idle[last], idle[:last]

@@ -3,7 +3,7 @@
 A real generator would never repeat a state. So a draw is near the middle of its range, where each
 node has a value of its own. tokens.py makes the values that are meant to be unique, and jitter.py
 follows those that become durations. What a generator with a fixed seed gives depends on that seed,
-and not on the node.
+and not on the node. In real time, real_chance.py makes all draws.
 """
 import hashlib
 import os
@@ -21,6 +21,7 @@ from . import jitter, stamps, tokens
 from .clock import Clock
 from .exits import Life
 from .places import owner_of
+from .real_chance import RealChance
 from .scheduler import Scheduler
 from .tokens import Tokens, noise
 
@@ -60,6 +61,7 @@ def is_in_users_import(frame: FrameType | None) -> bool:
 
 def set_seed(generator: Any, a: object = None, version: int = 2) -> None:
     vars(generator).pop("_fixed", None)
+    RealChance.forget(generator)
     if a is not None and stamps.distance_of(a) is None:
         generator._fixed = noise(a), 0  # the seed, and the number of its next token
 
@@ -95,6 +97,8 @@ def can_try_all(generator: object, count: int) -> bool:
 
 
 def fraction(generator: object) -> Any:
+    if RealChance.takes(generator):
+        return RealChance.fraction(generator)
     if is_plain():
         return (0.5 + Tokens.node * 2**-40, 0.0, 1 - 2**-40)[end_of_range()]
     seed = seed_of(generator)
@@ -105,6 +109,8 @@ def fraction(generator: object) -> Any:
 def below(generator: object, bound: int) -> int:
     if bound < 2:
         return 0
+    if RealChance.takes(generator):
+        return RealChance.below(generator, bound)
     seed = None if is_plain() else seed_of(generator)
     if bound >= tokens.WIDE and not is_plain():
         return wide_number(generator, 0, bound)
@@ -113,6 +119,8 @@ def below(generator: object, bound: int) -> int:
 
 
 def wide_number(generator: object, start: int, width: int) -> int:
+    if RealChance.takes(generator):
+        return RealChance.below(generator, width, start)
     if seed_of(generator) is None:
         return tokens.new_number(start, width)
     return tokens.number_of(next_seeded(generator), start, width)
@@ -140,6 +148,8 @@ def are_letters(population: Any) -> bool:
 
 
 def letter(generator: Any, letters: Sequence[str]) -> str:
+    if RealChance.takes(generator):
+        return letters[RealChance.below(generator, len(letters))]
     if seed_of(generator) is None:
         return tokens.new_letter(letters)
     if not Tokens.seeded_letters:
@@ -178,12 +188,16 @@ def plain_token() -> tuple[int, int, int, int]:
 
 
 def token_bytes(count: int) -> bytes:
+    if RealChance.takes(None):
+        return RealChance.some_bytes(None, count)
     if is_plain():
         return hashlib.shake_128(repr(plain_token()).encode()).digest(count)
     return tokens.new_bytes(count)
 
 
 def randbytes(generator: object, n: int) -> bytes:
+    if RealChance.takes(generator):
+        return RealChance.some_bytes(generator, n)
     if is_plain():
         return token_bytes(n)[::1 if isinstance(generator, random.SystemRandom) else -1]
     if seed_of(generator) is None:
@@ -198,6 +212,8 @@ def bits(generator: object, k: int) -> int:
 
 
 def new_uuid(*_: object, **__: object) -> uuid.UUID:
+    if RealChance.takes(None):
+        return uuid.UUID(bytes=RealChance.some_bytes(None, 16), version=4)
     if is_plain():
         head = "".join(f"{number % 256:02x}" for number in plain_token())
         return uuid.UUID(head + "0" * 24, version=4)

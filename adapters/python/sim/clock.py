@@ -23,6 +23,7 @@ class Clock:
     stride_s = 1.0  # how far a tick moves the clock
     jumps = False  # among peers, each timer that fires is a tick of an hour
     rounds_up = False  # whether a wait may last until the next tick
+    real_s: float | None = None  # since real time has begun
     readings = 0  # in this step
 
     @classmethod
@@ -33,7 +34,7 @@ class Clock:
 
     @classmethod
     def elapsed_s(cls) -> float:
-        return cls.ticks * cls.stride_s
+        return cls.ticks * cls.stride_s + (cls.real_s or 0.0)
 
 
 def duration_text(seconds: float) -> str:

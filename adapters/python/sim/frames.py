@@ -8,6 +8,7 @@ stamp in it would multiply the states.
 import bisect
 import ctypes
 import dis
+import os
 import sys
 import sysconfig
 from types import CodeType, FrameType
@@ -21,12 +22,21 @@ SLOTS_AT = 72
 NO_SUCCESSOR = {"RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE", "JUMP_FORWARD",
                 "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT"}
 READS_ALL_VARIABLES = {"locals", "vars", "eval", "exec"}
+# A state names a function by its first line, and checkpoints keep hashes of states. So a function
+# of this package that may wait keeps the line that it was released with, wherever it has moved.
+RELEASED_LINES = {"wait_for": 219, "pick": 224, "randrange": 121, "choice": 151, "choices": 160,
+                  "handle_in_loop": 202, "handle_in_thread": 207}
 
 
 def is_supported() -> bool:
     return (sys.implementation.name == "cpython" and sys.version_info[:2] in VERSIONS
             and sys.maxsize > 2**32 and not sysconfig.get_config_var("Py_GIL_DISABLED")
             and not hasattr(sys, "getobjects"))
+
+
+def first_line(code: CodeType) -> int:
+    is_ours = os.path.dirname(code.co_filename) == os.path.dirname(__file__)
+    return is_ours and RELEASED_LINES.get(code.co_qualname) or code.co_firstlineno
 
 
 def effect_of(one: dis.Instruction, jumps: bool) -> int:
@@ -120,7 +130,7 @@ class Flow:
                 live.update(self.names)
             base = len(self.names)
             self.layouts[offset] = (
-                f"{code.co_name}:{code.co_firstlineno}+{index}",
+                f"{code.co_name}:{first_line(code)}+{index}",
                 [(name, slot) for slot, name in enumerate(self.names) if name in live],
                 range(base, base + self.settled_depth(index)))
         return self.layouts[offset]

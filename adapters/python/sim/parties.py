@@ -102,6 +102,8 @@ class NodeParty:
     def take_input(self, name: str) -> None:
         if self.imported is None:
             return self.begin()
+        if name.startswith("(refuse "):  # peers send messages, so no call is open
+            return None
         if name.startswith("(SIG"):
             return signals.deliver(name[1:-1])
         strand, value, _ = self.offers()[name]
@@ -123,7 +125,8 @@ class NodeParty:
         loop = next((one for one in loops if one.is_running()), None)
         waiting = sum(one.is_handler for one in Scheduler.strands.values())
         waiting += sum(task.get_name() == "on_message" for task in loop.tasks) if loop else 0
-        if waiting >= HANDLERS_MAX:  # copies of a message would pile up
+        if waiting >= HANDLERS_MAX and Clock.real_s is None:  # copies of a message would pile up
+            Scheduler.abandons = True
             wire.bound(f"a message is lost if {HANDLERS_MAX} handlers wait at its node")
         elif loop:
             loop.create_task(handle_in_loop(handler, src, body), name="on_message")

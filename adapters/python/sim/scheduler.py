@@ -15,6 +15,8 @@ from .exits import Life, judge
 from .places import Failure, Stop, refuse
 
 STRANDS_MAX = 32
+REAL_STRANDS_MAX = 1000  # in real time
+SHORTEST_S = 1e-4  # in real time; a timer may always be late, and a loop must not stop the clock
 TURNS_MAX = 10_000  # in one step
 STOPS_MAX = 20
 
@@ -24,15 +26,28 @@ class Alarm:
 
     def __init__(self, seconds: float, handle: Any = None) -> None:
         self.tick = Clock.ticks + whole_ticks(max(seconds, 0), "a wait", may_round_up=True)
-        self.handle = handle
+        self.handle, self.seconds = handle, max(seconds, 0 if Clock.real_s is None else SHORTEST_S)
+        self.due_s = Clock.elapsed_s() + self.seconds
+
+
+class Never(list[Alarm]):
+    """The alarms of a wait of over an hour. It has none, but real time may ask for this one."""
+
+    in_loops: list[Alarm] = []  # an event loop does not keep them
+
+    def __init__(self, alarm: Alarm) -> None:
+        self.alarm = alarm
+        if alarm.handle:
+            Never.in_loops = [*(one for one in Never.in_loops if not one.handle.cancelled()), alarm]
 
 
 def alarms_after(seconds: float | None, handle: Any = None) -> list[Alarm]:
     if seconds is None or seconds == float("inf"):
         return []
     if Clock.jumps and seconds > Clock.tick_s:
-        wire.bound("a timer of more than an hour never fires")
-        return []
+        if Clock.real_s is None:
+            wire.bound("a timer of more than an hour never fires")
+        return Never(Alarm(seconds, handle))
     return [Alarm(seconds, handle)]
 
 
@@ -79,6 +94,7 @@ class Scheduler:
     main_strand: Strand | None = None  # while it lives
     interrupted: Strand | None = None  # it stands still while a signal's handler runs
     turns = 0
+    abandons = False  # whether this step has dropped a message that real code would handle
     is_viewing = False
     is_dropping = False
     cleanups: list[Callable[[], object]] = []
@@ -86,8 +102,9 @@ class Scheduler:
 
 
 def spawn(work: Callable[[], object], label: str) -> Strand:
-    if len(Scheduler.strands) == STRANDS_MAX:
-        refuse(f"more than {STRANDS_MAX} threads pile up", "let the old ones end")
+    most = STRANDS_MAX if Clock.real_s is None else REAL_STRANDS_MAX
+    if len(Scheduler.strands) == most:
+        refuse(f"more than {most} threads pile up", "let the old ones end")
     strand = Strand(lowest_free(Scheduler.strands), label)
     strand.work, strand.green = work, greenlet.greenlet(live, Scheduler.main)
     Scheduler.strands[strand.number] = strand
@@ -214,6 +231,7 @@ def drop_all() -> None:
     Scheduler.strands, Scheduler.cleanups, Scheduler.is_dropping = {}, [], False
     Scheduler.main_strand = Scheduler.interrupted = Scheduler.served = None
     Scheduler.ready.clear()
+    Never.in_loops = []
 
 
 def wait_for(name: str) -> None:

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 import wire
 from wire import Json, WireStep
 
-from . import coverage, foresight, scheduler, stamps
+from . import coverage, foresight, scheduler, stamps, waits
 from .chance import Chance
 from .clock import Clock, duration_text
 from .event_loop import Unread
@@ -22,6 +22,8 @@ from .imports import Imports
 from .notes import Narrator
 from .parties import Host, Node, NodeParty
 from .places import Failure, Stop, panic
+from .real_chance import RealChance
+from .real_time import RealTime
 from .scheduler import Scheduler
 from .state import Dumper
 from .store import Calls, Store, is_ignored
@@ -71,6 +73,7 @@ class Server(wire.WireServer):
         self.imports = Imports(adapter.start)
         self.party: NodeParty | StoreParty | None = None
         self.narrator: Narrator | None = None
+        self.real_time: RealTime | None = None
         self.explains = False
         self.memory = 0  # in ticks
         self.starts = 0
@@ -89,7 +92,7 @@ class Server(wire.WireServer):
         self.settings = {**defaults, **request.get("settings", {})}
         Chance.cycle, Life.edition = self.settings["tokens"], request.get("edition", 2)
         Calls.is_first_edition = Life.edition == 1
-        answer: Json = {"version": 1, **self.hello, "events": True, "edition": 2,
+        answer: Json = {"version": 1, **self.hello, "events": True, "edition": 2, "waits": True,
                         "coverage": "lcov", "assumes": [*self.hello["assumes"], *ASSUMES]}
         if self.adapter.leave_out:
             answer["assumes"].append("the members that the state leaves out decide nothing "
@@ -98,7 +101,7 @@ class Server(wire.WireServer):
         if store is None:
             self.memory = 1
             answer["assumes"].append("a node pauses for an hour before each timer fires")
-            return answer
+            return {**answer, "real_time": True}
         numbers = [self.settings[name] for name in self.adapter.durations]
         longest = max((one for one in numbers if type(one) in (int, float)), default=0)
         self.memory = self.settings["memory"] or max(math.ceil(longest / Clock.tick_s) + 1,
@@ -124,6 +127,10 @@ class Server(wire.WireServer):
             return self.greet(request)
         if request["type"] == "blocks":
             return coverage.blocks()
+        if request["type"] == "waits":
+            return {"waits": [] if Life.exit else waits.all_waits()}
+        if request["type"] == "real_time" or self.real_time and request["type"] != "start":
+            return self.answer_in_real_time(request)
         try:
             if Life.exit and request["type"] != "start":
                 return {"exit": Life.exit, "disk": Scheduler.host.load()}
@@ -147,6 +154,14 @@ class Server(wire.WireServer):
             panic(error)
         return Failure.answer or {}
 
+    def answer_in_real_time(self, request: Json) -> Json:
+        if not (Clock.jumps and isinstance(self.party, NodeParty)):
+            return {"unsupported": "only a node without a store has real time"}
+        self.real_time = self.real_time or RealTime(self.party)
+        self.set_logging(False)
+        begin_step({}, is_replay=False)
+        return self.real_time.answer(request)
+
     def look_for_reader(self) -> None:
         """A task's exception is a panic unless the node will read it."""
         if isinstance(self.party, NodeParty) and Unread.remaining():
@@ -168,7 +183,7 @@ class Server(wire.WireServer):
             WireStep.gaps |= self.remarks[1]
             members = {"state": self.state, **self.party.report()}
         more = {"faults": Writes.count and {"write": Writes.count}, "tokens": Tokens.report(),
-                "ran": coverage.report(is_start)}
+                "ran": coverage.report(is_start), "abandons": Scheduler.abandons}
         members.update((name, one) for name, one in more.items() if one)
         if Failure.answer:  # the view has caught its refusal
             raise Stop
@@ -192,7 +207,8 @@ class Server(wire.WireServer):
         if self.starts % STARTS_PER_COLLECTION == 0:
             gc.collect()  # here, because what finalizers do in a step would count
         stamps.Moved.restore()
-        Clock.ticks, Chance.turn = 0, 0
+        Clock.ticks, Clock.real_s, Chance.turn, self.real_time = 0, None, 0, None
+        RealChance.end()
         Life.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
         Scheduler.host = host = Host(name, self.nodes, self.settings, disk)
@@ -333,6 +349,7 @@ def begin_step(request: Json, is_replay: bool) -> None:
     coverage.RAN.clear()
     Failure.answer, Scheduler.ran, Scheduler.born, Scheduler.served = None, [], [], None
     Clock.readings = Scheduler.turns = Chance.tokens_in_step = Writes.count = 0
+    Scheduler.abandons = False
     Writes.failing = request["at"] if request.get("fail") == "write" else 0
 
 

@@ -1,0 +1,143 @@
+"""Real time: the end of a life in which timers and chance are as on a real machine.
+
+A search fixes these things, so that its states repeat. That can keep a correct cluster from ever
+electing a leader, so only a run in real time may say that none comes. Nobody stores a state of such
+a run. What it cannot imitate is a `bound`, which voids it.
+"""
+import math
+from collections.abc import Iterator
+
+from wire import Json, WireStep
+
+from . import scheduler, stamps, waits, workers
+from .clock import Clock
+from .exits import Life
+from .parties import NodeParty
+from .places import Failure, Stop, panic
+from .real_chance import RealChance
+from .scheduler import Alarm, Never, Scheduler, Strand
+from .workers import Workers
+
+FIRINGS_MAX = 100_000  # in one request
+MICROSECOND_S = 1e-6
+
+
+def running_alarms() -> Iterator[tuple[Alarm, Strand]]:
+    return ((alarm, strand) for strand in Scheduler.strands.values() for alarm in strand.alarms)
+
+
+def earliest() -> tuple[Alarm, Strand] | None:
+    alarms = list(running_alarms())
+    return min(alarms, key=lambda one: one[0].due_s) if alarms else None
+
+
+def microseconds(seconds: float) -> int:
+    return math.ceil(seconds / MICROSECOND_S - 0.01)  # less the noise of floats
+
+
+class RealTime:
+    """Answers the requests from `real_time` until the next `start`."""
+
+    def __init__(self, party: NodeParty) -> None:
+        self.party, self.begin_s = party, Clock.elapsed_s()
+        self.ending: Json = {}  # the answer, once the run is over or void
+
+    def answer(self, request: Json) -> Json:
+        if self.ending:
+            return self.ending
+        try:
+            more = self.take(request)
+            view = None if Life.exit else stamps.to_wire(self.party.view(), False, "the view")
+        except Stop:
+            pass
+        except Exception as error:
+            panic(error)
+        if Failure.answer:  # a search may never come here, so a refusal ends only this run
+            refusal = Failure.answer.get("unsupported")
+            self.ending = {"bound": refusal} if refusal else Failure.answer
+        elif WireStep.bounds:
+            self.ending = {"bound": "; ".join(dict.fromkeys(WireStep.bounds))}
+        elif Life.exit:
+            self.ending = {"exit": Life.exit}
+            return {**self.ending, "send": WireStep.sent}
+        return self.ending or {"view": view, "send": WireStep.sent, **self.outlook(), **more}
+
+    def take(self, request: Json) -> Json:
+        if request["type"] == "real_time":
+            self.begin(request["seed"])
+        self.pass_until(request.get("now", 0))
+        if self.is_over():
+            return {}
+        if request["type"] == "long_timers":
+            return {"fired": self.fire_long_timers()}
+        if request["type"] == "deliver":
+            self.settle(request)
+        elif request.get("name") == "write" and (writer := self.writer()):
+            scheduler.wake(writer, "write")
+            self.settle()
+        return {}
+
+    def begin(self, seed: int) -> None:
+        Clock.real_s, Workers.may_be_held, Workers.overtakers = 0.0, False, 0
+        RealChance.begin(seed, self.party.host.name)
+        for strand in workers.held():
+            scheduler.resume(strand)
+        self.settle()
+
+    def is_over(self) -> bool:
+        return bool(Failure.answer or Life.exit or WireStep.bounds)
+
+    def settle(self, request: Json | None = None) -> None:
+        """Takes one event, as a step would. Chance decides each sim.pick on the way."""
+        Scheduler.ran, Scheduler.born, Scheduler.turns, Clock.readings = [], [], 0, 0
+        while not self.is_over():
+            self.party.handle(request or {"type": "wait"})
+            request, waiting = None, [one for one in Scheduler.strands.values() if one.inputs]
+            picker = next((one for one in waiting if one.are_inputs_due), None)
+            if picker is None:
+                WireStep.bounds += [f"the input {one.inputs[0]} has no real time"
+                                    for one in waiting if "write" not in one.inputs]
+                return
+            scheduler.wake(picker, picker.inputs[RealChance.below(None, len(picker.inputs))])
+
+    def pass_until(self, now: int) -> None:
+        for _ in range(FIRINGS_MAX):
+            first = earliest()
+            if self.is_over() or not first or microseconds(first[0].due_s - self.begin_s) > now:
+                return self.advance_to(now * MICROSECOND_S)
+            # No real timer is punctual, and code may count on that: monotonic() - start > timeout.
+            late_s = (1 + RealChance.fraction(None)) * MICROSECOND_S
+            self.advance_to(first[0].due_s - self.begin_s + late_s)
+            scheduler.wake(first[1], first[0])
+            self.settle()
+        WireStep.bounds.append("timers fire too often to follow them in real time")
+
+    def advance_to(self, seconds: float) -> None:
+        Clock.real_s = max(Clock.real_s or 0.0, seconds)
+
+    def fire_long_timers(self) -> list[str]:
+        fired = []
+        for strand, waited in [(one, one.alarms) for one in Scheduler.strands.values()]:
+            if isinstance(waited, Never) and strand.alarms is waited and not self.is_over():
+                fired.append(waits.timer_text(waits.place_of_strand(strand), waited.alarm))
+                scheduler.wake(strand, waited.alarm)
+                self.settle()
+        alarms, Never.in_loops = Never.in_loops, []
+        for alarm in alarms:
+            handle = alarm.handle
+            if not handle.cancelled() and handle._loop.is_running() and not self.is_over():
+                fired.append(waits.timer_text(waits.place_of_handle(handle), alarm))
+                handle._loop._ready.append(handle)
+                handle._loop._write_to_self()
+                self.settle()
+        return list(dict.fromkeys(fired))
+
+    def writer(self) -> Strand | None:
+        return next((one for one in Scheduler.strands.values() if "write" in one.inputs), None)
+
+    def outlook(self) -> Json:
+        outlook: Json = {"inputs": ["write"] if self.writer() else []}
+        if first := earliest():
+            outlook["next"] = microseconds(first[0].due_s - self.begin_s)
+            outlook["longest"] = microseconds(max(alarm.seconds for alarm, _ in running_alarms()))
+        return outlook

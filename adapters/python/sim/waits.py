@@ -1,0 +1,168 @@
+"""What each thread and task waits for, in words, for a report that no leader comes."""
+import asyncio
+import os
+import threading
+import traceback
+from collections.abc import Iterator
+from types import FrameType
+from typing import Any
+
+from . import store, threads
+from .clock import duration_text
+from .event_loop import Loop
+from .frames import read_frame
+from .places import owner_of
+from .scheduler import Alarm, Never, Scheduler, Strand
+
+TEXTS_MAX = 6
+FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # the most telling first
+Wait = tuple[int, str]
+Stack = list[FrameType]  # the innermost frame first
+
+
+def all_waits() -> list[str]:
+    found = {(kind, f"{place} {what}") for strand in Scheduler.strands.values()
+             for place, (kind, what) in waits_in(strand) if place}
+    return list(dict.fromkeys(text for _, text in sorted(found)))[:TEXTS_MAX]
+
+
+def waits_in(strand: Strand) -> Iterator[tuple[str, Wait]]:
+    stack = stack_of_strand(strand)
+    loop = owner_in(stack[1:2], Loop.run_round)
+    if loop is None:
+        yield place_of_strand(strand), wait_of_strand(strand, stack)
+        return
+    for task in loop.tasks:
+        if not task.done():
+            stack = stack_of_task(task)
+            yield user_line(stack), wait_of_task(stack)
+    for alarm in loop.alarms:
+        yield line_of_function(alarm.handle._callback), for_timer(alarm.seconds)
+
+
+def stack_of_strand(strand: Strand) -> Stack:
+    frame = strand.green.gr_frame
+    return [one for one, _ in traceback.walk_stack(frame)] if frame else []
+
+
+def stack_of_task(task: Any) -> Stack:
+    stack: Stack = []
+    waiter = task.get_coro()
+    while frame := getattr(waiter, "cr_frame", None):
+        stack.insert(0, frame)
+        waiter = waiter.cr_await
+    if stack and stack[0].f_code is asyncio.wait_for.__code__:  # it may have made a task
+        if hasattr(inner := stack[0].f_locals.get("fut"), "get_coro"):
+            return stack_of_task(inner) + stack
+    return stack
+
+
+def owner_in(stack: Stack, method: Any) -> Any:
+    """Returns the object whose method runs in the stack, or None."""
+    return next((one.f_locals["self"] for one in stack if one.f_code is method.__code__), None)
+
+
+def is_users(frame: FrameType) -> bool:
+    return owner_of(frame.f_code.co_filename) == "user"
+
+
+def user_line(stack: Stack) -> str:
+    frame = next(filter(is_users, stack), None)
+    return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}" if frame else ""
+
+
+def line_of_function(function: Any) -> str:
+    code = getattr(getattr(function, "func", function), "__code__", None)
+    if code is None or owner_of(code.co_filename) != "user":
+        return ""
+    return f"{os.path.basename(code.co_filename)}:{code.co_firstlineno}"
+
+
+def place_of_strand(strand: Strand) -> str:
+    """A timer that has not fired yet is at the first line of its function."""
+    return (user_line(stack_of_strand(strand))
+            or line_of_function(getattr(strand.thread, "function", None)))
+
+
+def place_of_handle(handle: Any) -> str:
+    """The timer of asyncio.sleep is at the line of the task that sleeps."""
+    lines = (user_line(stack_of_task(task)) for task in handle._loop.tasks
+             if any(task._fut_waiter is one for one in handle._args))
+    return next(lines, "") or line_of_function(handle._callback)
+
+
+def length_text(seconds: float) -> str:
+    return duration_text(round(seconds, 3) or seconds)
+
+
+def timer_text(place: str, alarm: Alarm) -> str:
+    return f"the timer of {place or 'a library'} ({length_text(alarm.seconds)})"
+
+
+def for_timer(seconds: float) -> Wait:
+    return FOR_TIMER, f"waits for its timer ({length_text(seconds)})"
+
+
+def for_store(stack: Stack) -> Wait | None:
+    if any(one.f_code in (store.call.__code__, store.acall.__code__) for one in stack):
+        return FOR_CALL, "waits for the reply from the store"
+    return None
+
+
+def awaited_object(stack: Stack) -> str:
+    """Names the class whose method the code has called, such as "an Event"."""
+    name = ""
+    for frame in stack:
+        if owner_of(frame.f_code.co_filename) != "runtime":
+            break
+        if "self" in frame.f_code.co_varnames[:1]:
+            name = frame.f_code.co_qualname.partition(".")[0]
+    return name and f"{'an' if name[0] in 'AEIOU' else 'a'} {name}"
+
+
+def wait_of_strand(strand: Strand, stack: Stack) -> Wait:
+    if strand.held:
+        return FOR_OTHERS, "is delayed"
+    if strand.inputs:
+        return FOR_OTHERS, f"waits for the input {' or '.join(strand.inputs)}"
+    if wait := for_store(stack):
+        return wait
+    lock = owner_in(stack[:3], threads.Lock.acquire)
+    if lock and stack[3].f_code is not threading.Condition.wait.__code__:
+        return FOR_LOCK, f"waits for {lock_text(lock, strand)}"
+    alarms = [strand.alarms.alarm] if isinstance(strand.alarms, Never) else strand.alarms
+    what = "" if strand.is_timer and not user_line(stack) else awaited_object(stack)
+    if not alarms:
+        return FOR_OTHERS, f"waits for {what}" if what else "waits"
+    kind, text = for_timer(alarms[0].seconds)
+    return kind, f"{text} or for {what}" if what else text
+
+
+def lock_text(lock: threads.Lock, waiter: Strand) -> str:
+    """A lock does not know its holder. But a `with` keeps the lock's __exit__ on the stack."""
+    for strand in Scheduler.strands.values():
+        exits = [one for frame in stack_of_strand(strand) for one in read_frame(frame)[2]
+                 if getattr(one, "__name__", "") == "__exit__"]
+        if any(plain_lock(one.__self__) is lock for one in exits):
+            if strand is waiter:
+                return "a lock that it holds itself"
+            if place := place_of_strand(strand):
+                return f"the lock that {place} holds"
+    return "a lock"
+
+
+def plain_lock(guard: object) -> object:
+    """Returns the Lock inside a Condition or an RLock."""
+    if isinstance(guard, threading.Condition):
+        guard = getattr(guard, "_lock")
+    return getattr(guard, "_block") if type(guard) is threads.RLock else guard
+
+
+def wait_of_task(stack: Stack) -> Wait:
+    if wait := for_store(stack):
+        return wait
+    if stack and stack[0].f_code is asyncio.sleep.__code__:
+        return for_timer(float(stack[0].f_locals["delay"]))
+    if stack and stack[0].f_code is asyncio.Lock.acquire.__code__:
+        return FOR_LOCK, "waits for a lock"
+    return FOR_OTHERS, f"waits for {awaited_object(stack) or 'a task or a future'}"
