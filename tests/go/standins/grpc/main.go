@@ -74,6 +74,7 @@ func atClient(name string) grpc.UnaryClientInterceptor {
 func show(note *pb.Note, err error) { fmt.Println(note.GetText(), status.Code(err), err) }
 
 func main() {
+	marshalMaps()
 	encoding.RegisterCodec(codec{})
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

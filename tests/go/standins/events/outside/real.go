@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// MapsAreRandom says whether the order of a map is left to chance.
+const MapsAreRandom = true
+
 // OwnHost returns a name of the machine that the program runs on.
 func OwnHost() string { return "localhost" }
 

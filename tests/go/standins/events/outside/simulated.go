@@ -9,6 +9,8 @@ import (
 	"scrutineer/sim"
 )
 
+const MapsAreRandom = false
+
 func OwnHost() string {
 	sim.SetAddresses(func(int) string { return "alpha:7000" })
 	return "alpha"
