@@ -86,12 +86,14 @@ func Losses() []Loss {
 // Image returns what this loss leaves.
 func (l Loss) Image() Image {
 	image := Image{}
-	l.walk(Root, "", image)
+	l.walk(Root, "", image, map[*Inode]bool{})
 	delete(image, Temporary[1:]+"/")
 	return image
 }
 
-func (l Loss) walk(n *Inode, name string, image Image) {
+// If a folder and its parent have swapped places, the synced names may lead round in a circle. No
+// file system puts a folder inside itself, so the walk skips the folders that it is inside.
+func (l Loss) walk(n *Inode, name string, image Image, isInside map[*Inode]bool) {
 	entries, data := n.Entries, n.Data
 	if l.OfNames {
 		entries = n.syncedEntries
@@ -99,16 +101,21 @@ func (l Loss) walk(n *Inode, name string, image Image) {
 	if l.OfData {
 		data = n.syncedData
 	}
-	switch {
+	isEmpty := true
+	isInside[n] = true
+	for below, one := range entries {
+		if !isInside[one] {
+			isEmpty = false
+			l.walk(one, path.Join(name, below), image, isInside)
+		}
+	}
+	switch delete(isInside, n); {
 	case n.IsLog:
 		image[name] = true
 	case !n.IsFolder():
 		image[name] = data
-	case len(entries) == 0 && name != "":
+	case isEmpty && name != "":
 		image[name+"/"] = ""
-	}
-	for below, one := range entries {
-		l.walk(one, path.Join(name, below), image)
 	}
 }
 

@@ -36,6 +36,8 @@ func TestWhatALossOfPowerLeaves(t *testing.T) {
 		{"remove vote; sync /; write a 1; write b 2; sync a", "[a:1] [a:1 b:] [a:1 b:2]"},
 		{"remove vote; mkdir d; write d/a 1; sync d; remove d/a",
 			"[d/a: vote:old] [d/:] [d/:]"},
+		{"remove vote; mkdir a; mkdir a/b; sync a; rename a/b b; rename a b/a; sync b; sync /",
+			"[b/a/:] [b/a/:] [b/a/:]"},
 	} {
 		script, want := one[0], one[1]
 		boot(t, oldVote, sched.Way{}, func() { expect(t, run(script), nil) })
