@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"scrutineer/sched"
 )
@@ -26,6 +27,7 @@ type message struct {
 	route           map[string]any // the hidden part of a call to a port, or of its reply
 	call            string         // the body of the call, in one spelling
 	isReply         bool
+	isOneWay        bool
 }
 
 type sentMessage struct {
@@ -51,6 +53,7 @@ func messageOf(tree any) *message {
 	text, _ := json.Marshal(call) // it sorts the members
 	m.method, m.call = call["type"].(string), string(text)
 	m.service, _ = call["service"].(string)
+	m.service, _, m.isOneWay = strings.Cut(m.service, oneWay)
 	m.route, _ = m.members["service"].(map[string]any)
 	return m
 }
@@ -233,8 +236,8 @@ func (l *life) deliver(src int, m *message) *sched.Goroutine {
 	g := sched.Spawn(handlers, func() {
 		if m.route != nil {
 			l.answer(src, m)
-		} else {
-			l.sendReply(src, m, l.handle(m))
+		} else if body := l.handle(m); body != nil {
+			l.sendReply(src, m, body)
 		}
 	})
 	g.Serves = m.key(src)

@@ -88,12 +88,13 @@ func Field(of any, path string) any {
 }
 
 // Register lets other nodes call the service's methods as "Type.Method". Such a method takes the
-// arguments and a pointer to the reply, and may return an error. rpc.Register does the same.
+// arguments and a pointer to the reply, and may return an error. rpc.Register does the same. A
+// method that only Send reaches may lack the reply.
 func Register(service any) { RegisterName("", service) }
 
 // RegisterName does so under another name than the type's.
 func RegisterName(name string, service any) {
-	if err := TryRegister(name, service); err != nil {
+	if err := register(name, service, true); err != nil {
 		sched.Refuse(err.Error())
 	}
 }
@@ -102,6 +103,20 @@ func RegisterName(name string, service any) {
 // The error of a handler comes back with its text.
 func Call(peer int, method string, args, reply any) error {
 	return live.call(peer, method, args, reply, decoder{})
+}
+
+// Send is a call without a reply. It returns at once, and the message may be lost, late or repeated.
+// The handler has the usual form or takes only the arguments; its results go nowhere.
+func Send(peer int, method string, args any) {
+	if sched.IsOutside() {
+		sched.Refuse("View and Disk must not send")
+	}
+	body, what := withoutStamps(live.callBody(peer, method, args, oneWay)), ""
+	if sched.Watching {
+		what = fmt.Sprintf("sends %s to %s (%s)", parseBody(body).method, nameOf(peer), sched.Caller())
+		sched.Did(what)
+	}
+	live.send(peer, body, what)
 }
 
 // Replace lets `replacement` run in the place of a function, or of a method such as (*Peer).Send.
