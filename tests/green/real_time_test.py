@@ -155,6 +155,20 @@ class Go(unittest.TestCase):
     def test_a_panic_ends_the_run(self):
         self.assertIn("on purpose", go("panic", real_time(), wait(2))[1]["panic"])
 
+    def test_a_one_way_message_has_no_reply_and_no_open_call(self):
+        (sent,) = go("one way", event("heartbeat"))
+        self.assertEqual((seen(sent), sent["inputs"]), (["own"], ["heartbeat", "write"]))
+        tell, serve = ({"type": "deliver", "src": "n2", "body": one["body"]} for one in sent["send"])
+        call = {**tell, "body": {**tell["body"], "service": "Node"}}
+        told, served, called = go("one way", tell, serve, call)
+        self.assertEqual(seen(told), ["news"])
+        self.assertFalse({"send", "bound"} & {*told, *served})
+        self.assertIn("can't find method", called["send"][0]["body"]["error"])
+
+    def test_a_wait_group_does_not_count_frozen_goroutines(self):
+        *_, before, after = go("group", *[event("heartbeat")] * 4)
+        self.assertEqual(before["state"], after["state"])
+
     def test_a_leader_takes_a_write(self):
         _, written = go("timers", real_time(), event("write", now=5))
         self.assertEqual((seen(written), written["inputs"]), (["wa"], []))

@@ -55,7 +55,8 @@ type Goroutine struct {
 	born      *Site
 	birthStep int // 0 for the start
 	locks     []*RWMutex
-	cause     string // what has woken it, for the trail
+	shares    []share // see groups.go
+	cause     string  // what has woken it, for the trail
 
 	visits, furtherVisits []*Site // where it has had a choice in this step
 	step                  int     // of the visits
@@ -112,6 +113,9 @@ func Me() *Goroutine { return me }
 // IsLoading says whether Go still initialises the process, or the adapter has not called sim.Main.
 func IsLoading() bool { return me == loader }
 
+// IsOutside says whether the view or the disk is being read.
+func IsOutside() bool { return me == outside }
+
 // Outside runs f, which only reads the node, between two turns or in the middle of one.
 func Outside(f func()) {
 	defer func(g *Goroutine, isWatching bool) { me, Watching = g, isWatching }(me, Watching)
@@ -129,6 +133,7 @@ func Go(f func(), site *Site, variables ...any) {
 		f()
 	})
 	g.thread.enter().At(site, variables...)
+	me.handSharesTo(g)
 	if Watching {
 		Did("starts " + g.name())
 	}
@@ -160,6 +165,7 @@ func Spawn(site *Site, f func()) *Goroutine {
 }
 
 func (t *thread) serve() {
+	g := <-t.wake // until then another goroutine has the turn, and may use the map
 	ownGoroutines[realGoroutine()] = true
 	// Only runtime.Goexit leaves the loop.
 	defer func() {
@@ -168,8 +174,8 @@ func (t *thread) serve() {
 		t.wake = nil
 		yielded <- struct{}{}
 	}()
-	for {
-		(<-t.wake).run()
+	for ; ; g = <-t.wake {
+		g.run()
 		yielded <- struct{}{}
 	}
 }
@@ -199,7 +205,7 @@ func Park(on *Mark) {
 		panic(killed{})
 	}
 	g.isParked, g.on, g.turns, g.polls, g.IsFresh = true, on, 0, 0, false
-	if g.lock == nil { // it keeps its place in the queue of a lock
+	if g.keepShares(); g.lock == nil { // it keeps its place in the queue of a lock
 		g.ticket = Live.nextTicket()
 	}
 	if g == loader {
@@ -317,6 +323,7 @@ func Settle() (hasRun bool) {
 		}
 		if g.isDone {
 			Live.all = Without(Live.all, g)
+			g.endShares()
 			g.release()
 		}
 	}
@@ -328,6 +335,7 @@ func (g *Goroutine) Freeze() {
 	if g.sleep != nil {
 		g.sleep.Stop()
 	}
+	g.endShares()
 	Live.all, Live.frozen = Without(Live.all, g), append(Live.frozen, g)
 }
 

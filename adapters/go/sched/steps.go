@@ -52,6 +52,9 @@ func EndStep(twinsMax int) {
 	if !Live.IsOver() && Live.number > 0 && !IsTimeReal() && mayHaveTwins() {
 		freezeTwins(twinsMax)
 	}
+	if !Live.IsOver() && !IsTimeReal() {
+		dropSharesOfDead()
+	}
 }
 
 // Bound says that this step has cut behaviour.

@@ -44,26 +44,11 @@ func (c *Cond) Wait() {
 	c.L.Lock()
 }
 
-type WaitGroup struct {
-	count int
-	mark  sched.Mark
-}
+type WaitGroup sched.Group
 
-func (g *WaitGroup) Add(delta int) {
-	if g.count += delta; g.count < 0 {
-		panic("sync: negative WaitGroup counter")
-	} else if g.count == 0 {
-		sched.WakeAll(&g.mark)
-	}
-}
-
-func (g *WaitGroup) Done() { g.Add(-1) }
-
-func (g *WaitGroup) Wait() {
-	if g.count > 0 {
-		sched.Await(&g.mark, "a sync.WaitGroup")
-	}
-}
+func (g *WaitGroup) Add(delta int) { (*sched.Group)(g).Add(delta) }
+func (g *WaitGroup) Done()         { g.Add(-1) }
+func (g *WaitGroup) Wait()         { (*sched.Group)(g).Wait() }
 
 var ofGroup = &sched.Site{Where: "WaitGroup.Go", Names: []string{"group", "f"}}
 

@@ -17,6 +17,7 @@ const ms = time.Millisecond
 type Node struct {
 	mutex sync.Mutex
 	seen  []string
+	send  func(peer int, method string, args any)
 	call  func(peer int, value int64) error
 }
 
@@ -27,6 +28,8 @@ func (n *Node) Serve(_ int64, _ *bool) error {
 	defer n.mutex.Unlock()
 	return nil
 }
+
+func (n *Node) Tell(text string) { n.note(text) }
 
 func (n *Node) get(ctx context.Context) {
 	request, _ := http.NewRequestWithContext(ctx, "GET", "http://n2:7000/beat", nil)
@@ -99,6 +102,22 @@ var cases = map[string]func(*Node){
 		fixed := rand.New(rand.NewSource(42))
 		time.Sleep(time.Duration(fixed.Intn(100)) * ms)
 		n.note(time.Duration(fixed.Intn(100)) * ms)
+	},
+	"one way": func(n *Node) {
+		time.Sleep(ms)
+		n.send(1, "Node.Tell", "news")
+		n.send(1, "Node.Serve", 0)
+		n.send(0, "Node.Tell", "own")
+	},
+	"group": func(n *Node) {
+		var group sync.WaitGroup
+		for range time.Tick(10 * ms) {
+			group.Add(1)
+			go func() {
+				defer group.Done()
+				_ = n.call(1, 0)
+			}()
+		}
 	},
 	"panic": func(n *Node) {
 		time.Sleep(ms)

@@ -11,7 +11,7 @@ import (
 func scrutineer() {
 	sim.Assume("the program is " + os.Args[0]) // the tests talk to it themselves
 	sim.Main("timed", func(h sim.Host) sim.Node {
-		n := &Node{call: func(peer int, value int64) error {
+		n := &Node{send: sim.Send, call: func(peer int, value int64) error {
 			return sim.Call(peer, "Node.Serve", value, nil)
 		}}
 		sim.Register(n)
