@@ -208,3 +208,18 @@ func TestAnUnsafePointerIsNoted(t *testing.T) {
 	dump(t, unsafe.Pointer(new(int)))
 	expect(t, HasMetUnsafePointer, true)
 }
+
+func TestAPointerToNilIsNotNil(t *testing.T) {
+	Restart()
+	list := new([]int)
+	expect(t, dump(t, (*[]int)(nil)), `null`)
+	expect(t, dump(t, list), `{"(points to)":null}`)
+	texts := map[string]bool{dump(t, (**[]int)(nil)): true, dump(t, new(*[]int)): true,
+		dump(t, &list): true}
+	expect(t, len(texts), 3)
+	// A variable is no pointer of the code's, so it is never nil itself.
+	var variable []int
+	site := &Site{Where: "a.go:1", Names: []string{"&x"}}
+	expect(t, dump(t, Closure(func() { variable = nil }, site, &variable)),
+		`{"(at)":"a.go:1","x":null}`)
+}
