@@ -3,7 +3,6 @@
 package sched
 
 import (
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -16,9 +15,8 @@ import (
 )
 
 type dumper struct {
-	text      []byte
-	numbers   map[target]int
-	targets   []target // by number
+	text []byte
+	numbering
 	stamps    []time.Duration
 	marks     int     // what it writes into the marks that it reaches; 0: nothing
 	isShallow bool    // it follows no pointer
@@ -26,11 +24,9 @@ type dumper struct {
 	depthMax  int     // 0: none
 	survey    *Survey // nil unless it takes one
 	hidesBlur bool    // see StateAtLeastAges
-}
-
-type target struct {
-	address unsafe.Pointer
-	size    uintptr
+	isAlone   bool    // the text will be dropped
+	isQuick   bool    // nobody reads the texts of its parts
+	ties      ties
 }
 
 func (d *dumper) put(text string) { d.text = append(d.text, text...) }
@@ -52,35 +48,45 @@ func (d *dumper) member(name string, v reflect.Value) {
 
 // isKnown writes a reference if the walk has been at this target.
 func (d *dumper) isKnown(address unsafe.Pointer, size uintptr) bool {
-	if number, ok := d.numbers[target{address, size}]; ok {
-		d.text = append(strconv.AppendInt(append(d.text, `"same as `...), int64(number), 10), '"')
-		return true
+	number, isOld := d.number(target{address, size})
+	if isOld {
+		d.put(`"same as `)
+		d.text = append(strconv.AppendInt(d.text, int64(number), 10), '"')
 	}
-	if d.numbers == nil {
-		d.numbers = map[target]int{}
-	}
-	d.numbers[target{address, size}] = len(d.targets)
-	d.targets = append(d.targets, target{address, size})
-	return false
+	return isOld
 }
 
-func (d *dumper) forget(kept int) {
-	for _, one := range d.targets[kept:] {
-		delete(d.numbers, one)
-	}
-	d.targets = d.targets[:kept]
+// A position is how far a dump has come.
+type position struct {
+	reach
+	size, stamps int
+	survey       Survey
 }
 
-// alone returns what `write` would add, and leaves no trace of it but marks.
-func (d *dumper) alone(write func()) string {
-	size, targets, stamps := len(d.text), len(d.targets), len(d.stamps)
+func (d *dumper) position() position {
+	at := position{reach: d.reach(), size: len(d.text), stamps: len(d.stamps)}
 	if d.survey != nil {
-		defer func(before Survey) { *d.survey = before }(*d.survey)
+		at.survey = *d.survey
 	}
+	return at
+}
+
+// backTo leaves no trace of what came later, but marks.
+func (d *dumper) backTo(at position) {
+	d.text, d.stamps = d.text[:at.size], d.stamps[:at.stamps]
+	if d.forget(at.reach); d.survey != nil {
+		*d.survey = at.survey
+	}
+}
+
+// alone returns what `write` would add, and takes it back.
+func (d *dumper) alone(write func()) string {
+	before, wasAlone := d.position(), d.isAlone
+	d.isAlone = true
 	write()
-	text := string(d.text[size:])
-	d.text, d.stamps = d.text[:size], d.stamps[:stamps]
-	d.forget(targets)
+	text := string(d.text[before.size:])
+	d.backTo(before)
+	d.isAlone = wasAlone
 	return text
 }
 
@@ -99,90 +105,155 @@ func Addressable(v reflect.Value) reflect.Value {
 	if v.CanAddr() {
 		return v
 	}
+	return copyOf(v)
+}
+
+func copyOf(v reflect.Value) reflect.Value {
 	copied := reflect.New(v.Type()).Elem()
 	copied.Set(v)
 	return copied
 }
 
-// copied writes a value that may have no address.
+// copied also takes the value that a nil interface has.
 func (d *dumper) copied(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Invalid:
-		d.put("null")
-	case reflect.Struct, reflect.Array, reflect.Func:
-		d.value(Addressable(v))
-	default:
+	if v.IsValid() {
 		d.value(v)
+	} else {
+		d.put("null")
 	}
 }
 
-func (d *dumper) value(v reflect.Value) {
-	switch kind := v.Kind(); {
+func (d *dumper) value(v reflect.Value) { d.write(shapeOf(v.Type()), addressOf(Addressable(v))) }
+
+type sliceWords struct {
+	data   unsafe.Pointer
+	length int
+}
+
+func (d *dumper) write(s *shape, at unsafe.Pointer) {
+	switch kind := s.kind; {
 	case kind == reflect.Bool:
-		d.text = strconv.AppendBool(d.text, v.Bool())
+		d.text = strconv.AppendBool(d.text, *(*bool)(at))
 	case kind <= reflect.Uintptr:
-		d.integer(v)
-	case kind <= reflect.Complex128:
-		d.put(`"` + fmt.Sprint(v) + `"`) // JSON has no NaN
-	case kind == reflect.String:
-		d.words(v.String())
+		d.integer(s, at)
 	case kind == reflect.Struct:
-		d.fields(v)
-	case kind == reflect.Array || kind == reflect.Slice && v.Len() == 0 && !v.IsNil():
-		d.elements(v)
-	case v.IsNil():
+		d.fields(s, at)
+	case kind == reflect.String:
+		d.words(*(*string)(at))
+	case kind <= reflect.Complex128:
+		d.float(s.valueAt(at))
+	case kind == reflect.Array:
+		d.elements(s.elem(), at, s.t.Len())
+	case *(*unsafe.Pointer)(at) == nil:
 		d.put("null")
+	case kind == reflect.Slice && (*sliceWords)(at).length == 0:
+		d.elements(s.elem(), nil, 0)
+	case d.mayFollow(s):
+		d.depth++
+		d.reference(s, at)
+		d.depth--
+	}
+}
+
+// If not, it writes a text for what it leaves out.
+func (d *dumper) mayFollow(s *shape) bool {
+	switch {
 	case d.isShallow || d.depth == d.depthMax && d.depth > 0:
 		d.put(`"..."`)
 	case d.depth > 20 && Live.Unsupported != "": // slices that hold each other have endless ways
 		d.put("null")
 	case d.depth == 90: // Scrutineer reads 200 levels
-		Live.Unsupported = "the state is nested too deeply in a " + v.Type().String() +
+		Live.Unsupported = "the state is nested too deeply in a " + s.t.String() +
 			"; name a field on the way there in sim.Main, to leave it out"
 		d.put("null")
 	default:
-		d.depth++
-		d.reference(v)
-		d.depth--
+		return true
 	}
+	return false
 }
 
-func (d *dumper) reference(v reflect.Value) {
-	switch v.Kind() {
+func (d *dumper) reference(s *shape, at unsafe.Pointer) {
+	address := *(*unsafe.Pointer)(at)
+	switch s.kind {
 	case reflect.Pointer:
-		if size := v.Type().Elem().Size(); size == 0 {
-			d.put("{}")
-		} else if !d.isKnown(v.UnsafePointer(), size) {
-			d.pointee(v)
-		}
+		d.pointer(s.elem(), address)
 	case reflect.Interface:
-		inner := Exposed(v).Elem()
-		d.put("{")
-		d.key(inner.Type().String())
-		if t, isType := inner.Interface().(reflect.Type); isType {
-			inner = reflect.ValueOf(t.String())
-		}
-		d.contained(inner, v, reflect.Value{})
-		d.put("}")
+		d.boxed(s, at)
 	case reflect.Slice:
-		d.elements(v)
+		length := (*sliceWords)(at).length
+		d.notePlace(place{s.elem(), address, length, isList})
+		d.elements(s.elem(), address, length)
 	case reflect.Map:
-		if !d.isKnown(v.UnsafePointer(), 0) {
-			d.entries(Exposed(v))
+		if !d.isKnown(address, 0) {
+			d.entries(s, s.valueAt(at))
 		}
 	case reflect.Chan:
-		d.channel(channelOf(v))
+		c := Live.channels[address]
+		if c == nil {
+			c = channelOf(s.valueAt(at))
+		}
+		d.channel(c)
 	case reflect.Func:
-		address := *(*unsafe.Pointer)(addressOf(v))
 		if frame, ok := Live.closures[address]; !ok {
-			d.text = AppendText(d.text, runtime.FuncForPC(v.Pointer()).Name())
+			d.text = AppendText(d.text, runtime.FuncForPC(s.valueAt(at).Pointer()).Name())
 		} else if !d.isKnown(address, 0) {
-			d.frame(&frame)
+			d.frame(frame)
 		}
 	default:
 		HasMetUnsafePointer = true
 		d.put("true")
 	}
+}
+
+// Most pointers need no text of their own. But one that leads to nil must differ from nil.
+func (d *dumper) pointer(to *shape, address unsafe.Pointer) {
+	const wrap = `{"(points to)":`
+	begin := len(d.text)
+	d.pointee(to, address, isPointee)
+	if first := d.text[begin]; first != 'n' && (first != '{' || to.kind != reflect.Pointer) {
+		return
+	} else if text := string(d.text[begin:]); text == "null" || strings.HasPrefix(text, wrap) {
+		d.text = append(d.text[:begin], wrap+text+"}"...)
+	}
+}
+
+func (d *dumper) pointee(s *shape, address unsafe.Pointer, kind placeKind) {
+	if s.size == 0 {
+		d.put("{}")
+		return
+	} else if d.isKnown(address, s.size) {
+		return
+	}
+	d.notePlace(place{s, address, 1, kind})
+	if len(isPooled) == 0 || d.marks == 0 || !isPooled[address] {
+		d.write(s, address)
+		return
+	}
+	d.put(`{"(in a pool)":`)
+	d.write(s, address)
+	d.put("}")
+}
+
+// boxed writes what an interface has. A survey and the special writers may change a value, so they
+// get a copy.
+func (d *dumper) boxed(s *shape, at unsafe.Pointer) {
+	box := s.valueAt(at)
+	value := box.Interface()
+	inner, data := shapeIn(value), &(*interfaceWords)(at).data
+	mayBeTheWord := inner.size == unsafe.Sizeof(at) && inner.kind > reflect.Complex128
+	d.put("{")
+	d.put(inner.key)
+	switch kind := inner.kind; {
+	case inner.isType:
+		d.words(value.(reflect.Type).String())
+	case kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Chan:
+		d.write(inner, unsafe.Pointer(data))
+	case d.survey != nil || inner.hasSpecial || mayBeTheWord:
+		d.contained(box.Elem(), box, reflect.Value{})
+	default:
+		d.write(inner, *data)
+	}
+	d.put("}")
 }
 
 func appendInteger(text []byte, v reflect.Value) []byte {
@@ -194,29 +265,46 @@ func appendInteger(text []byte, v reflect.Value) []byte {
 
 var durationType = reflect.TypeOf(time.Second)
 
-func (d *dumper) integer(v reflect.Value) {
-	var n int64
-	if v.CanInt() {
-		n = v.Int()
-	} else {
-		n = int64(v.Uint())
+func (d *dumper) integer(s *shape, at unsafe.Pointer) {
+	n := s.integerAt(at)
+	if s.namesSeen != len(names) {
+		s.findNames()
 	}
-	if unit := stampUnit(n); unit > 0 && v.Type() != durationType {
+	if uint64(n) < 10 && s.names == nil {
+		d.text = append(d.text, '0'+byte(n))
+	} else if unit := stampUnit(n); unit > 0 && !s.isDuration {
 		if step := time.Second / time.Duration(unit); Tick > 0 {
-			d.agingNumber(v, n, step)
+			d.agingNumber(s.valueAt(at), n, step)
 		} else {
 			d.stamp(time.Duration(n-epoch*unit)*step + Live.Now%step)
 		}
-		return
-	}
-	if name := NameOf(v); name != "" {
-		d.text = AppendText(d.text, name)
-	} else if n >= 1e6 && v.Type() == durationType {
-		d.text = AppendText(d.text, time.Duration(n).String())
+	} else if name := s.names[n]; name != "" {
+		d.put(name)
+	} else if n >= 1e6 && s.isDuration {
+		d.text = append(appendDuration(append(d.text, '"'), time.Duration(n)), '"')
+	} else if s.isSigned {
+		d.text = strconv.AppendInt(d.text, n, 10)
 	} else {
-		d.text = appendInteger(d.text, v)
+		d.text = strconv.AppendUint(d.text, uint64(n), 10)
 	}
 }
+
+var recentDurations [32]struct {
+	length time.Duration
+	text   string
+}
+
+// A node has a few lengths of time, and each dump has them all.
+func appendDuration(text []byte, length time.Duration) []byte {
+	recent := &recentDurations[uint64(length)*0x9e3779b97f4a7c15>>59]
+	if recent.length != length || recent.text == "" {
+		recent.length, recent.text = length, length.String()
+	}
+	return append(text, recent.text...)
+}
+
+// JSON has no NaN.
+func (d *dumper) float(v reflect.Value) { d.put(`"` + fmt.Sprint(v) + `"`) }
 
 func (d *dumper) words(text string) {
 	if d.survey != nil && HasStamp(text) {
@@ -227,182 +315,79 @@ func (d *dumper) words(text string) {
 	d.text = AppendText(d.text, text)
 }
 
-func (d *dumper) elements(v reflect.Value) {
-	if v.Type().Elem().Kind() == reflect.Uint8 {
-		d.words(string(v.Slice(0, v.Len()).Bytes()))
+func (d *dumper) elements(s *shape, first unsafe.Pointer, count int) {
+	if s.kind == reflect.Uint8 {
+		bytes := sliceWords{first, count}
+		d.words(*(*string)(unsafe.Pointer(&bytes)))
 		return
 	}
 	d.put("[")
-	for i := 0; i < v.Len(); i++ {
-		d.value(v.Index(i))
+	for i := 0; i < count; i++ {
+		d.write(s, unsafe.Add(first, uintptr(i)*s.size))
 		d.put(",")
 	}
 	d.close("]")
 }
 
-func (d *dumper) entries(m reflect.Value) {
-	all := entriesOf(m)
-	d.sortEntries(m, all)
-	kind := m.Type().Key().Kind()
-	isObject := kind == reflect.String || kind == reflect.Int
-	for _, one := range all {
-		isObject = isObject && (kind == reflect.Int || utf8.ValidString(one.key.String()))
-	}
-	if !isObject {
-		d.put("[")
-		for _, one := range all {
-			d.entry(m, one)
-			d.put(",")
-		}
-		d.close("]")
+func (d *dumper) fields(s *shape, at unsafe.Pointer) {
+	if s.special != nil {
+		s.special(d, at)
 		return
 	}
 	d.put("{")
-	for _, one := range all {
-		if kind == reflect.Int {
-			d.key(strconv.FormatInt(one.key.Int(), 10))
-		} else {
-			d.key(one.key.String())
-		}
-		d.contained(one.value, m, one.key)
-		d.put(",")
-	}
-	d.close("}")
-}
-
-func (d *dumper) entry(m reflect.Value, one entry) {
-	d.put("[")
-	d.copied(one.key)
-	d.put(",")
-	d.contained(one.value, m, one.key)
-	d.put("]")
-}
-
-// A layout says how to write a struct.
-type layout struct {
-	fields  []field
-	special func(d *dumper, at unsafe.Pointer)
-}
-
-type field struct {
-	index     int
-	key       string
-	omitsZero bool // so a new field of a stand-in leaves the states of stored checkpoints as they are
-}
-
-var layouts = map[reflect.Type]*layout{}
-
-func (d *dumper) fields(v reflect.Value) {
-	l := layouts[v.Type()]
-	if l == nil {
-		l = layoutOf(v.Type())
-		layouts[v.Type()] = l
-	}
-	if l.special != nil {
-		l.special(d, addressOf(v))
-		return
-	}
-	d.put("{")
-	for _, f := range l.fields {
-		if f.omitsZero && v.Field(f.index).IsZero() {
+	for i := range s.fields {
+		f := &s.fields[i]
+		if f.omitsZero && f.valueAt(unsafe.Add(at, f.offset)).IsZero() {
 			continue
 		}
 		d.put(f.key)
-		d.value(v.Field(f.index))
+		d.write(f.shape, unsafe.Add(at, f.offset))
 		d.put(",")
 	}
 	d.close("}")
 }
 
-func layoutOf(t reflect.Type) *layout {
-	l := &layout{special: specialWriter(t)}
-	for i := 0; i < t.NumField() && !isOpaque(t.PkgPath()); i++ {
-		f := t.Field(i)
-		isLeftOut := LeftOut[f.Name] || LeftOut[t.Name()+"."+f.Name] || IsCache(t, f.Name)
-		if f.Name != "_" && f.Tag != `state:"-"` && !isLeftOut {
-			key := string(AppendText(nil, f.Name)) + ":"
-			l.fields = append(l.fields, field{i, key, f.Tag == `state:"omitzero"`})
-		}
+// isPlain has the bytes that stand for themselves in JSON.
+var isPlain = func() (is [256]bool) {
+	for c := ' '; c < utf8.RuneSelf; c++ {
+		is[c] = c != '"' && c != '\\'
 	}
-	return l
-}
-
-func specialWriter(t reflect.Type) func(*dumper, unsafe.Pointer) {
-	if t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer[") {
-		pointer, _ := t.FieldByName("v")
-		of := t.Field(0).Type.Elem() // that field has the type [0]*T
-		return func(d *dumper, at unsafe.Pointer) {
-			d.value(reflect.NewAt(of, unsafe.Add(at, pointer.Offset)).Elem())
-		}
-	}
-	if isRand(t) {
-		return func(d *dumper, at unsafe.Pointer) { d.rand(t, at) }
-	}
-	if settings, ok := accompanied[t]; ok {
-		return func(d *dumper, at unsafe.Pointer) { d.companion(reflect.NewAt(t, at).Elem(), settings) }
-	}
-	switch reflect.Zero(reflect.PointerTo(t)).Interface().(type) {
-	case *Mark:
-		return func(d *dumper, at unsafe.Pointer) {
-			d.mark((*Mark)(at))
-			d.put("0")
-		}
-	case *RWMutex:
-		return func(d *dumper, at unsafe.Pointer) {
-			if m := (*RWMutex)(at); m.isWritten {
-				d.put(`"locked"`)
-			} else {
-				d.put(strconv.Itoa(len(m.owners)))
-			}
-		}
-	case *Timer:
-		return func(d *dumper, at unsafe.Pointer) {
-			t := (*Timer)(at)
-			if t.channel != nil {
-				d.channel(t.channel)
-				return
-			}
-			d.put("[")
-			d.timer(t)
-			d.put(",")
-			d.value(reflect.ValueOf(&t.f).Elem())
-			d.put("]")
-		}
-	case *Generator:
-		return func(d *dumper, at unsafe.Pointer) { d.generator((*Generator)(at)) }
-	case *Slot:
-		return func(d *dumper, at unsafe.Pointer) { d.slot((*Slot)(at)) }
-	case *entry:
-		return func(d *dumper, at unsafe.Pointer) { d.copied((*entry)(at).key) }
-	case *time.Time:
-		return func(d *dumper, at unsafe.Pointer) {
-			t := (*time.Time)(at)
-			if Tick > 0 && t.IsZero() {
-				d.put(`"the zero time"`)
-			} else if isFixedDate(*t) {
-				d.put(strconv.FormatInt(t.UnixMilli(), 10))
-			} else if was := *t; Tick > 0 {
-				d.agingStamp(t.Sub(time.Unix(epoch, 0)), func(by time.Duration) { *t = was.Add(by) })
-			} else {
-				d.stamp(t.Sub(time.Unix(epoch, 0)))
-			}
-		}
-	}
-	return nil
-}
+	return is
+}()
 
 // AppendText writes a string as JSON. JSON would turn all bytes that are not UTF-8 into the same
 // character, so such a string becomes {"hex":"ff"}.
 func AppendText(text []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
-		if c := s[i]; c >= ' ' && c < utf8.RuneSelf && c != '"' && c != '\\' {
-			continue
+		if !isPlain[s[i]] {
+			return appendEscaped(text, s)
 		}
-		if !utf8.ValidString(s) {
-			return append(append(append(text, `{"hex":"`...), hex.EncodeToString([]byte(s))...), `"}`...)
+	}
+	return append(append(append(text, '"'), s...), '"')
+}
+
+// The usual case is a text of JSON, such as the body of a call. The library would take long for it.
+func appendEscaped(text []byte, s string) []byte {
+	quoted, copied := append(text, '"'), 0
+	for i := 0; i < len(s); i++ {
+		if c := s[i]; c == '"' || c == '\\' {
+			quoted, copied = append(append(quoted, s[copied:i]...), '\\'), i
+		} else if !isPlain[c] || c == '<' || c == '>' || c == '&' {
+			return appendRare(text, s)
 		}
+	}
+	return append(append(quoted, s[copied:]...), '"')
+}
+
+func appendRare(text []byte, s string) []byte {
+	if utf8.ValidString(s) {
 		quoted, _ := json.Marshal(s) // a string always has a text
 		return append(text, quoted...)
 	}
-	return append(append(append(text, '"'), s...), '"')
+	const digits = "0123456789abcdef"
+	text = append(text, `{"hex":"`...)
+	for i := 0; i < len(s); i++ {
+		text = append(text, digits[s[i]>>4], digits[s[i]&15])
+	}
+	return append(text, `"}`...)
 }

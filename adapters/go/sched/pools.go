@@ -82,13 +82,3 @@ func (d *dumper) slot(s *Slot) {
 		d.put("null")
 	}
 }
-
-func (d *dumper) pointee(v reflect.Value) {
-	if len(isPooled) == 0 || d.marks == 0 || !isPooled[v.UnsafePointer()] {
-		d.value(v.Elem())
-		return
-	}
-	d.put("{")
-	d.member("(in a pool)", v.Elem())
-	d.close("}")
-}

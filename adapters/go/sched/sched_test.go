@@ -99,11 +99,15 @@ func outcomes(program func() (result func() string)) []string {
 	return all
 }
 
-// set changes a global until the test ends. The layouts of structs depend on some globals.
+// set changes a global until the test ends. The shapes of structs depend on some globals.
 func set[T any](t *testing.T, global *T, value T) {
 	before := *global
-	*global, layouts = value, map[reflect.Type]*layout{}
-	t.Cleanup(func() { *global, layouts = before, map[reflect.Type]*layout{} })
+	*global = value
+	forgetShapes()
+	t.Cleanup(func() {
+		*global = before
+		forgetShapes()
+	})
 }
 
 // forSeeds stops at the first seed that fails.

@@ -20,7 +20,7 @@ var (
 	// HasMetUnsafePointer is set by a dump, which cannot follow such a pointer.
 	HasMetUnsafePointer bool
 
-	stateDumper dumper // keeps its buffers
+	stateDumper = dumper{isQuick: true} // keeps its buffers
 	dumps       int
 )
 
@@ -28,47 +28,32 @@ var (
 const ExactMemory = time.Minute
 
 // State returns the state as JSON, without some goroutines.
-func State(without ...*Goroutine) string {
+func State(without ...*Goroutine) string { return string(StateBytes(without...)) }
+
+// StateBytes returns the same text in a buffer that the next call overwrites.
+func StateBytes(without ...*Goroutine) []byte {
 	stateDumper.everything(without)
-	return string(stateDumper.text)
-}
-
-// A part is a goroutine or the timer of a function.
-type part struct {
-	goroutine *Goroutine
-	timer     *Timer
-	text      string   // of the part alone
-	targets   []target // that it reaches beyond the roots
-}
-
-func (p part) site() *Site {
-	if p.timer != nil {
-		return p.timer.Site
-	}
-	return p.goroutine.born
+	return stateDumper.text
 }
 
 func (d *dumper) everything(without []*Goroutine) []part {
 	dumps++
-	d.text, d.stamps, d.marks = d.text[:0], d.stamps[:0], dumps
-	d.forget(0)
+	d.marks, d.ties = dumps, ties{}
+	empty := position{survey: d.position().survey}
+	d.backTo(empty)
+	parts := d.walk(without)
+	if d.ties.hasAny {
+		return d.walkWithoutTies(without, empty)
+	}
+	return parts
+}
+
+func (d *dumper) walk(without []*Goroutine) []part {
 	d.put("{")
 	d.roots(Packages)
 	parts := d.liveParts(without)
-	// A report on growth can then name the place.
-	d.put(`"(goroutines)":{`)
-	for i, one := range parts {
-		if i == 0 || one.site() != parts[i-1].site() {
-			d.key(one.site().name())
-			d.put("[")
-		}
-		d.part(one)
-		if d.put(","); i+1 == len(parts) || one.site() != parts[i+1].site() {
-			d.close("],")
-		}
-	}
-	d.close("},")
 	d.ranks()
+	d.innerPointers(0)
 	d.close("}")
 	return parts
 }
@@ -86,16 +71,18 @@ func (d *dumper) roots(packages []Package) {
 	for _, root := range Roots {
 		v := reflect.ValueOf(root.Address).Elem()
 		if v.Kind() != reflect.Func {
-			d.member(root.Name, v)
+			d.key(root.Name)
+			d.root(root.Address)
 			continue
 		}
 		frame := Live.closures[*(*unsafe.Pointer)(addressOf(v))]
 		for i, address := range frame.variables {
 			if name := frame.site.Names[i]; written[name] == nil {
 				written[name] = address
-				d.variable(name, address)
+				d.variable(&textsOf(frame.site).variables[i], address)
 			} else if written[name] != address {
-				d.variable(name+" of "+root.Name, address)
+				other := variableNamed(name + " of " + root.Name)
+				d.variable(&other, address)
 			}
 		}
 	}
@@ -112,73 +99,23 @@ func (d *dumper) roots(packages []Package) {
 	if Live.HasHadTrouble {
 		d.put(`"(a failure or a signal has come)":true,`)
 	}
-	for _, p := range packages {
-		for _, global := range p.Globals {
-			if !LeftOut[global.Name] {
-				d.member("global "+p.ShortFolder+global.Name, reflect.ValueOf(global.Address).Elem())
+	for k := range packages {
+		p := &packages[k]
+		for i, key := range keysOfGlobals(p) {
+			if key != "" {
+				d.put(key)
+				d.root(p.Globals[i].Address)
 			}
 		}
 	}
 }
 
-// Each part is written alone, to sort them. Together they then show what they share. A goroutine
-// counts only if somebody else reaches what it waits for.
-func (d *dumper) liveParts(without []*Goroutine) (parts []part) {
-	add := func(one part) {
-		one.text = one.site().name() + " " + d.alone(func() {
-			known := len(d.targets)
-			d.part(one)
-			one.targets = append(one.targets, d.targets[known:]...)
-		})
-		parts = append(parts, one)
-	}
-	for _, t := range Live.timers {
-		if t.f != nil {
-			add(part{timer: t})
-		}
-	}
-	open := append([]*Goroutine(nil), Live.all...)
-	for _, g := range without {
-		open = Without(open, g)
-	}
-	for known := -1; known < len(parts); {
-		known = len(parts)
-		for i := 0; i < len(open); i++ {
-			if g := open[i]; g.mayWake() {
-				add(part{goroutine: g})
-				open = Without(open, g)
-				i--
-			}
-		}
-	}
-	for _, g := range open {
-		g.isDead = without == nil
-	}
-	sort.SliceStable(parts, func(i, j int) bool { return parts[i].text < parts[j].text })
-	return parts
-}
-
-func (g *Goroutine) mayWake() bool {
-	if g.Serves != "" || g.Calls != "" || g.lock != nil || g.waitsForTimer() {
-		return true
-	}
-	if g.on != nil {
-		return g.on.dump == dumps
-	}
-	for _, one := range g.cases {
-		if c := one.channel; c != nil && (c.dump == dumps || c.owner != nil) {
-			return true
-		}
-	}
-	return g.cases == nil
-}
-
-func (d *dumper) part(one part) {
-	if one.timer != nil {
-		d.value(reflect.ValueOf(one.timer))
-	} else {
-		d.goroutine(one.goroutine)
-	}
+func (d *dumper) root(address any) {
+	s, at := shapeIn(address).elem(), wordsOf(address).data
+	s.isPart = true
+	d.notePlace(place{s, at, 1, isGlobal})
+	d.write(s, at)
+	d.put(",")
 }
 
 // outline is a cheap dump, which follows no pointer.
@@ -190,10 +127,11 @@ func (g *Goroutine) outline() string {
 
 var outliner = dumper{isShallow: true}
 
-func (d *dumper) goroutine(g *Goroutine) {
+// head writes what comes before the frames.
+func (d *dumper) head(g *Goroutine) {
 	d.put("{")
-	d.note("calls", g.Calls)
-	d.note("serves", g.Serves)
+	d.call(`"calls":`, g.Calls)
+	d.call(`"serves":`, g.Serves)
 	for i, held := range Live.Held {
 		if held == g {
 			d.note("delay", strconv.Itoa(i+1))
@@ -211,8 +149,12 @@ func (d *dumper) goroutine(g *Goroutine) {
 		d.put(",")
 	}
 	d.put(`"frames":[`)
+}
+
+func (d *dumper) goroutine(g *Goroutine) {
+	d.head(g)
 	for _, frame := range g.thread.frames[:g.thread.depth] {
-		d.frame(frame)
+		d.frame(*frame)
 		d.put(",")
 	}
 	d.close("],")
@@ -237,28 +179,48 @@ func (d *dumper) note(name, text string) {
 	}
 }
 
-func (d *dumper) frame(frame *Frame) {
-	d.put("{")
-	d.note("(at)", frame.site.name())
+// A call has its whole body, which takes long to quote.
+func (d *dumper) call(key, text string) {
+	if text == "" {
+		return
+	}
+	quoted, isKnown := quotedCalls[text]
+	if !isKnown {
+		if len(quotedCalls) == 4096 {
+			quotedCalls = map[string][]byte{}
+		}
+		quoted = append(AppendText(nil, text), ',')
+		quotedCalls[text] = quoted
+	}
+	d.put(key)
+	d.text = append(d.text, quoted...)
+}
+
+var quotedCalls = map[string][]byte{}
+
+func (d *dumper) frame(frame Frame) {
+	texts := textsOf(frame.site)
+	d.put(texts.head)
 	for i, address := range frame.variables {
-		d.variable(frame.site.Names[i], address)
+		d.variable(&texts.variables[i], address)
 	}
 	d.close("}")
 }
 
 // It does not matter who shares a variable that never changes.
-func (d *dumper) variable(name string, address any) {
-	v := reflect.ValueOf(address)
-	mayChange := name[0] == '&'
-	if mayChange {
-		name = name[1:]
+func (d *dumper) variable(v *variable, address any) {
+	if v.key == "" {
+		return
 	}
-	if !mayChange || d.isShallow {
-		v = v.Elem()
+	d.put(v.key)
+	if s, at := shapeIn(address), wordsOf(address).data; !v.mayChange || d.isShallow {
+		d.write(s.elem(), at)
+	} else if d.mayFollow(s) {
+		d.depth++
+		d.pointee(s.elem(), at, isVariable)
+		d.depth--
 	}
-	if len(LeftOut) == 0 || !LeftOut[name] {
-		d.member(name, v)
-	}
+	d.put(",")
 }
 
 func (d *dumper) timer(t *Timer) {
@@ -266,13 +228,14 @@ func (d *dumper) timer(t *Timer) {
 		d.put(`"stopped"`)
 		return
 	}
-	text := t.Site.Where + " " + t.Length.String()
+	var room [96]byte
+	text := appendDuration(append(append(room[:0], t.Site.Where...), ' '), t.Length)
 	if Tick > 0 {
-		text += ", " + d.timeLeft(t)
+		text = append(append(text, ", "...), d.timeLeft(t)...)
 	} else if IsClockExact {
-		text += ", due in " + (t.When - Live.Now).String()
+		text = appendDuration(append(text, ", due in "...), t.When-Live.Now)
 	}
-	d.text = AppendText(d.text, text)
+	d.text = AppendText(d.text, string(text))
 }
 
 func (d *dumper) channel(c *channel) {
@@ -285,15 +248,17 @@ func (d *dumper) channel(c *channel) {
 	}
 	d.mark(&c.Mark)
 	if c.timer != nil {
-		d.put(`{"ticks":` + strconv.Itoa(len(c.queue)) + `,"timer":`)
+		d.text = strconv.AppendInt(append(d.text, `{"ticks":`...), int64(len(c.queue)), 10)
+		d.put(`,"timer":`)
 		d.timer(c.timer)
 		if Tick > 0 { // a tick that waits in the channel says when it was sent
 			d.put(`,"queue":`)
-			d.elements(reflect.ValueOf(c.queue))
+			d.queue(c)
 		}
 	} else {
-		d.put(`{"room":` + strconv.Itoa(c.room) + `,"queue":`)
-		d.elements(reflect.ValueOf(c.queue))
+		d.text = strconv.AppendInt(append(d.text, `{"room":`...), int64(c.room), 10)
+		d.put(`,"queue":`)
+		d.queue(c)
 	}
 	if c.isClosed {
 		d.put(`,"closed":true`)
@@ -302,6 +267,11 @@ func (d *dumper) channel(c *channel) {
 		d.copied(reflect.ValueOf(c.owner))
 	}
 	d.put("}")
+}
+
+func (d *dumper) queue(c *channel) {
+	d.elements(shapeIn(&c.queue).elem().elem(), (*sliceWords)(unsafe.Pointer(&c.queue)).data,
+		len(c.queue))
 }
 
 func (d *dumper) mark(m *Mark) {
