@@ -3,12 +3,14 @@
 target_sources(scrutineer_nodes PRIVATE
   checked_program.cpp
   properties/lease_properties.cpp properties/view_properties.cpp
-  rows/coverage.cpp rows/program.cpp rows/rows.cpp rows/tokens.cpp
+  rows/answers.cpp rows/chains.cpp rows/coverage.cpp rows/program.cpp rows/refusals.cpp
+  rows/rows.cpp rows/tokens.cpp rows/ways.cpp
   rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp rules/turns.cpp
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/row_graph.cpp spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp
   traces/lease_story.cpp traces/recording.cpp traces/story.cpp
-  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/plain_text.cpp wire/wire.cpp)
+  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/plain_text.cpp wire/sorted_text.cpp
+  wire/wire.cpp)
 
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <new>
-#include <tuple>
+#include <thread>
 #include <unordered_set>
 #include <utility>
 
@@ -11,7 +11,6 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "programs/wire/plain_text.h"
@@ -19,19 +18,23 @@
 namespace scrutineer::node {
 namespace {
 
-using std::chrono::milliseconds;
+// A shorter history is replayed. That costs little, and a forgotten member of `state` then shows in
+// the same way whichever process answers.
+constexpr std::uint32_t long_history = 6;
 
-constexpr std::string_view usual_causes =
-    "The usual causes are random numbers, clocks, the order of a map, threads, and what a start "
-    "does not reset";
-
-constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;  // of answers in one exchange
-
+std::atomic<std::uint64_t> programs_made{0};
 thread_local int first_calls = 0;  // counts this thread's Program::FirstCalls
 
 // The end of a process is a panic.
 std::string line_of_end(const Process::Heard& heard) {
   return text_of_json({{"panic", "the program " + heard.end}});
+}
+
+// With `leave_out`, one local state has many texts. We would have to keep them all for their
+// digests, and the program could not tell which steps change the local state.
+bool may_use(const char* ability, const Copies* copies, const Dialect& dialect) {
+  return copies != nullptr && !copies->first_greeting.empty() && dialect.left_out.empty() &&
+         object_in(copies->first_greeting).value(ability, nlohmann::json()) == true;
 }
 
 }  // namespace
@@ -71,7 +74,12 @@ std::string history_text(std::span<const Request> requests) {
 // ---- rows
 
 Program::Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect)
-    : hello(std::move(its_hello)), dialect(std::move(its_dialect)), copies_(std::move(copies)) {}
+    : hello(std::move(its_hello)),
+      dialect(std::move(its_dialect)),
+      copies_(std::move(copies)),
+      serial_(++programs_made),
+      has_digests_(may_use("digests", copies_.get(), dialect)),
+      has_stays_(may_use("stays", copies_.get(), dialect)) {}
 
 Program::Room::Room(Program& program, std::optional<std::uint64_t> bytes_max) : program_(program) {
   const std::lock_guard lock(program.room_mutex_);
@@ -100,6 +108,22 @@ void Program::require_room() const {
   if (bytes() > room_) throw std::bad_alloc();
 }
 
+std::unique_ptr<Process> Program::take(const Claim& claim, std::size_t replays) {
+  std::unique_ptr<Process> process = copies_->take(hello, claim, replays);
+  if (!has_digests_) return process;
+  if (process->reader != 0 && process->reader != serial_) {
+    (void)copies_->greet(*process, hello, copies_->last_moment());
+  }
+  process->reader = serial_;
+  return process;
+}
+
+void Program::add_line(const Request& request, bool is_replay, std::string& text) const {
+  text += answers_.line_of(request, is_replay);
+  if (has_digests_ && !is_replay) text.insert(text.size() - 1, R"(,"digest":true)");
+  text += '\n';
+}
+
 Process::Heard Program::converse(Process& process, std::string_view text, std::size_t count) {
   const bool is_timed = first_calls > 0 || has_used_up_time_;
   const Deadline last = is_timed ? copies_->last_moment() : Deadline();
@@ -109,36 +133,51 @@ Process::Heard Program::converse(Process& process, std::string_view text, std::s
   nanoseconds_of_request_ = (3 * nanoseconds_of_request_ + each.count()) / 4;
   if (heard.end.empty()) require_no_more(process, heard, count);
   is_fragile_ = is_fragile_ || !heard.end.empty();
+  // A process gives each text once, so even an answer that we drop may have one that we need.
+  if (has_digests_) {
+    for (std::string& line : heard.lines) answers_.learn_digest(line);
+  }
   return heard;
 }
 
 // If the process ends, the answers that it still owes are that end. `last_text` spells the datum of
-// the last request.
-void Program::exchange(const Requests& requests, std::size_t replayed, Listener hear,
-                       std::string_view last_text) {
+// the last request. Returns how the last piece has ended.
+Process::Heard Program::exchange(Process& process, const Requests& requests, std::size_t replayed,
+                                 Listener hear, std::string_view last_text) {
   const std::size_t piece = waiting_bytes_max / answers_.longest_line() + 2;
-  std::unique_ptr<Process> process = copies_->take(hello);
   Process::Heard heard;
   for (std::size_t first = 0; first < requests.size(); first += piece) {
     const std::size_t count = std::min(piece, requests.size() - first);
     std::string text;
     for (const Request& one : std::span(requests).subspan(first, count)) {
-      const bool is_respelled = &one == &requests.back() && !last_text.empty();
-      text += is_respelled ? one.line(false, last_text)
-                           : answers_.line_of(one, &one < &requests[replayed]);
-      text += '\n';
+      if (&one == &requests.back() && !last_text.empty()) {
+        text += one.line(false, last_text) + '\n';
+      } else {
+        add_line(one, &one < requests.data() + replayed, text);
+      }
     }
     heard.lines.clear();
-    if (heard.end.empty()) heard = converse(*process, text, count);
+    if (heard.end.empty()) heard = converse(process, text, count);
     for (std::size_t k = 0; k < std::max(count, heard.lines.size()); ++k) {
       const bool is_there = k < heard.lines.size();
       if (first + k >= replayed && k < count) {
         hear(first + k, is_there ? std::move(heard.lines[k]) : line_of_end(heard), !is_there);
       } else if (is_there && heard.lines[k] != "{}") {
-        (void)answers_.digest_of(std::move(heard.lines[k]));  // it has to be an answer all the same
+        (void)answers_.hashes_of(std::move(heard.lines[k]));  // it has to be an answer all the same
       }
     }
   }
+  return heard;
+}
+
+void Program::exchange(const Requests& requests, std::size_t replayed, Listener hear,
+                       std::string_view last_text) {
+  std::unique_ptr<Process> process = take();
+  const Process::Heard heard = exchange(*process, requests, replayed, hear, last_text);
+  end_exchange(std::move(process), heard);
+}
+
+void Program::end_exchange(std::unique_ptr<Process> process, const Process::Heard& heard) {
   if (heard.end.empty()) return copies_->give_back(std::move(process));
   ++(heard.has_hung ? hangs_ : deaths_);
 }
@@ -152,10 +191,10 @@ const Answer* Program::last_answer(const Requests& requests, std::string_view te
   return answer;
 }
 
-std::vector<Program::Digest> Program::digests(const Requests& requests, std::size_t replayed) {
-  std::vector<Digest> all;
+std::vector<AnswerStore::Hashes> Program::hashes(const Requests& requests, std::size_t replayed) {
+  std::vector<AnswerStore::Hashes> all;
   exchange(requests, replayed, [&](std::size_t, std::string line, bool) {
-    all.push_back(answers_.digest_of(std::move(line)));
+    all.push_back(answers_.hashes_of(std::move(line)));
   });
   return all;
 }
@@ -164,17 +203,74 @@ const History* Program::row(const History* from, const Request& request) {
   if (const History* known = rows_.find(from == nullptr ? 0 : from->local, request)) return known;
   require_room();
   if (!is_live()) return nullptr;
-  if (from == nullptr) return insert(row_after(from, request, last_answer({request})));
-  const Requests history = requests_of(from);
-  Requests all = history;
+  // A step that hangs would hang twice.
+  const bool may_go_on = from != nullptr && from->length >= long_history && hangs_ == 0;
+  const Claim claim{serial_, std::this_thread::get_id(),
+                    from == nullptr ? request.server : from->server};
+  std::unique_ptr<Process> process = take(claim, may_go_on ? from->length : 0);
+  if (const History* found = may_go_on ? row_on_way(process, *from, request) : nullptr) {
+    return found;
+  }
+  return row_after_replay(process != nullptr ? std::move(process) : take(claim), from, request);
+}
+
+// Returns null if the process stands too far away. If it ends, it becomes null too, and only the
+// plain replay can tell what has ended it.
+const History* Program::row_on_way(std::unique_ptr<Process>& process, const History& from,
+                                   const Request& request) {
+  if (!process->stand.has_value()) return nullptr;
+  const Itinerary* way = std::any_cast<const Itinerary*>(std::exchange(process->stand, {}));
+  const auto steps = steps_to(from, *way, rows_);
+  if (!steps) return nullptr;
+  Requests all;
+  for (const History* step : *steps) {
+    all.push_back(step->request);
+    way = ways_.after(way, *step);
+  }
   all.push_back(request);
-  std::array<const Answer*, 2> answers{};
-  exchange(all, history.size() - 1, [&](std::size_t k, std::string line, bool is_end) {
-    answers.at(k + 1 - history.size()) = answers_.keep(std::move(line), is_end);
-  });
+  const Answer* answer = nullptr;
+  const auto keep = [&](std::size_t, std::string line, bool is_end) {
+    if (!is_end) answer = answers_.keep(std::move(line));
+  };
+  if (!exchange(*process, all, steps->size(), keep).end.empty()) {
+    process = nullptr;
+    return nullptr;
+  }
+  const History* const found = insert_at(*process, way, row_after(&from, request, answer));
+  copies_->give_back(std::move(process));
+  return found;
+}
+
+const History* Program::row_after_replay(std::unique_ptr<Process> process, const History* from,
+                                         const Request& request) {
+  process->stand.reset();
+  Requests all = requests_of(from);
+  all.push_back(request);
+  const Answer *again = nullptr, *answer = nullptr;
+  const auto keep = [&](std::size_t k, std::string line, bool is_end) {
+    (k + 1 < all.size() ? again : answer) = answers_.keep(std::move(line), is_end);
+  };
+  const Process::Heard heard = exchange(*process, all, from == nullptr ? 0 : all.size() - 2, keep);
+  const History row = row_after(from, request, answer);
+  const bool is_as_before = from == nullptr || again->effect == from->answer->effect;
+  if (from != nullptr && is_as_before) rows_.note_tested(from->local);
+  if (heard.end.empty() && is_as_before) {
+    const History* const found = insert_at(*process, ways_.of_history(from), row);
+    copies_->give_back(std::move(process));
+    return found;
+  }
+  end_exchange(std::move(process), heard);
   // A program may hold its answers back until no request waits, and then they die with it.
-  require_same(history, *from->answer, answers[0]->is_end ? *last_answer(history) : *answers[0]);
-  return insert(row_after(from, request, answers[1]));
+  if (!is_as_before) require_same(*from, again->is_end ? *last_answer(requests_of(from)) : *again);
+  return insert(row);
+}
+
+// The process has given the row's answer at the end of this way.
+const History* Program::insert_at(Process& process, const Itinerary* way, History row) {
+  if (way != nullptr && !way->is_history(row.before)) row.asked_after = way;
+  const History* const kept = insert(row);
+  if (row.local != 0 && kept->local == row.local) process.stand = ways_.after(way, *kept);
+  return kept;
 }
 
 const History* Program::add(const History* from, const Request& request, std::string line) {
@@ -201,9 +297,9 @@ const History* Program::insert(const History& row) {
 
 std::size_t Program::repetitions(const History& from, const Request& input, std::size_t most,
                                  FunctionRef<bool(const Answer&)> is_within) {
-  std::unique_ptr<Process> process = copies_->take(hello);
+  std::unique_ptr<Process> process = take();
   std::string text;
-  for (const Request& one : requests_of(&from)) text += answers_.line_of(one, true) + '\n';
+  for (const Request& one : requests_of(&from)) add_line(one, true, text);
   std::unordered_set<std::uint64_t> seen = {from.local};
   Answer last = *from.answer;
   for (std::size_t count = from.length; seen.size() <= most && !is_late(); count = 0) {
@@ -224,217 +320,7 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
   return seen.size() - 1;
 }
 
-// ---- many calls at once
-
-// A copy of what the node has just taken in is idle, and so is what was idle a step ago.
-bool Program::seems_idle(const Call& call) const {
-  using Guess = kit::ComingTurn::Guess;
-  // After a wrong guess the node would get a reply that it no longer awaits.
-  if (call.request.choice > 0 || call.request.call != 0) return false;
-  if (call.guess != Guess::none) return call.guess == Guess::idle;
-  int steps_back = 4;
-  for (const History* way = call.from; way->before != nullptr && steps_back-- > 0;
-       way = way->before) {
-    if (way->request == call.request) return true;
-    if (const History* row = rows_.find(way->before->local, call.request)) return row->is_idle();
-  }
-  return false;
-}
-
-// Limits are heeded between two exchanges, so a slow program gets short ones.
-std::size_t Program::requests_at_once() const {
-  constexpr std::int64_t exchange_nanoseconds = 20'000'000;
-  const auto by_time =
-      static_cast<std::size_t>(exchange_nanoseconds / (nanoseconds_of_request_ + 1));
-  return std::min<std::size_t>(by_time, waiting_bytes_max / answers_.longest_line());
-}
-
-// After a wrong guess the node may no longer offer an input, so no input is part of a chain.
-std::vector<Program::Chain> Program::chains_in(std::vector<Call>& calls) const {
-  const std::size_t chain_max = std::min<std::size_t>(requests_at_once(), 24);
-  std::vector<Chain> chains;
-  for (auto first = calls.begin(); first != calls.end();) {
-    const auto end = std::find_if(
-        first, calls.end(), [&](const Call& one) { return one.from->local != first->from->local; });
-    std::ranges::sort(first, end, {}, &Call::request);
-    const auto idle_end = std::stable_partition(first, end, [&](const Call& one) {
-      return one.request.kind == Request::Kind::deliver && one.from->answer->state &&
-             seems_idle(one);
-    });
-    while (first != end) {
-      const std::ptrdiff_t size =
-          std::max<std::ptrdiff_t>(std::min(idle_end - first, std::ptrdiff_t(chain_max)), 1);
-      chains.emplace_back(first, first + size);
-      first += size;
-    }
-  }
-  return chains;
-}
-
-void Program::ask_chains(std::span<const Chain> chains, std::vector<Call>& again) {
-  std::string text;
-  std::size_t count = 0;
-  std::vector<bool> is_tested;
-  for (const Chain& chain : chains) {
-    const History* const from = chain[0].from;
-    const bool is_first = &chain == chains.data() || (&chain)[-1][0].from->local != from->local;
-    is_tested.push_back(is_first && !rows_.has_rows(from->local));
-    const Requests history = requests_of(from);
-    for (const Request& one : history) {
-      (text += answers_.line_of(one, &one != &history.back() || !is_tested.back())) += '\n';
-    }
-    for (const Call& call : chain) (text += answers_.line_of(call.request)) += '\n';
-    count += history.size() + chain.size();
-  }
-  std::unique_ptr<Process> process = copies_->take(hello);
-  Process::Heard heard = converse(*process, text, count);
-  if (!heard.end.empty()) return;  // only single calls tell which request has ended it
-  copies_->give_back(std::move(process));
-  auto line = heard.lines.begin();
-  for (std::size_t c = 0; c < chains.size(); ++c) {
-    const History* const from = chains[c][0].from;
-    line += from->length;
-    if (is_tested[c]) require_same(requests_of(from), *from->answer, *answers_.keep(line[-1]));
-    const History* last = nullptr;
-    bool has_moved = false;
-    for (Call call : chains[c]) {
-      std::string& answer = *line++;
-      if (!has_moved) {
-        History row = row_after(from, call.request, answers_.keep(std::move(answer)));
-        row.asked_after = last;
-        has_moved = !row.is_idle();
-        call.guess = kit::ComingTurn::Guess::changing;
-        if (!has_moved || last == nullptr) {
-          last = insert(row);
-          continue;
-        }
-      }
-      again.push_back(call);
-    }
-  }
-}
-
-void Program::ask(std::vector<Call> calls, FunctionRef<void()> poll) {
-  const auto is_same = [](const Call& one, const Call& other) {
-    return one.from->local == other.from->local && one.request == other.request;
-  };
-  const auto key_of = [](const Call& one) { return std::pair(one.from->local, one.request); };
-  std::erase_if(calls, [&](const Call& one) { return rows_.find(one.from->local, one.request); });
-  std::ranges::stable_sort(calls, {}, key_of);
-  calls.erase(std::unique(calls.begin(), calls.end(), is_same), calls.end());
-  while (!calls.empty() && is_live()) {
-    const std::vector<Chain> chains = chains_in(calls);
-    std::vector<Call> again;
-    for (std::size_t first = 0, end = 0; first < chains.size(); first = end) {
-      if (is_fragile_) return;
-      poll();
-      require_room();
-      const std::size_t most = requests_at_once();
-      for (std::size_t count = 0; end < chains.size() && (count < most || end == first); ++end) {
-        count += chains[end][0].from->length + chains[end].size();
-      }
-      ask_chains(std::span(chains).subspan(first, end - first), again);
-    }
-    calls = std::move(again);
-  }
-}
-
-// ---- tests of the program
-
-void Program::require_same_view(const History& first, const History& second) const {
-  const auto offered = [](const Answer& one) {
-    return std::tie(one.view, one.inputs, one.due, one.signals);
-  };
-  if (offered(*first.answer) == offered(*second.answer)) return;
-  const auto shown = [&](const Answer& one) {
-    nlohmann::json all = defined_part(one, dialect);
-    nlohmann::json part;
-    for (const char* name : {"view", "inputs", "due", "signals"}) part[name] = all[name];
-    return part;
-  };
-  throw kit::Refusal(fmt::format(
-      "the node program has one state and disk, but two views or two lists of inputs: {}. The "
-      "first history is: {}. The second is: {}. Put all that they depend on into state",
-      first_difference(shown(*first.answer), "after the first history", shown(*second.answer),
-                       "after the second"),
-      history_text(requests_of(&first)), history_text(requests_of(&second))));
-}
-
-void Program::require_same(const Requests& history, const Answer& first, const Answer& again) {
-  if (first.effect == again.effect) return;
-  const std::unique_ptr<Process> process = copies_->take(hello);
-  require_no_more(*process, {}, 0, milliseconds(100));  // then the answers are out of step
-  const std::string difference = first_difference(defined_part(first, dialect), "the first time",
-                                                  defined_part(again, dialect), "the second time");
-  throw kit::Refusal(fmt::format(
-      "the node program answers the same history in two ways: {}. The history is: {}. {}{}",
-      difference, history_text(history), usual_causes,
-      first.is_end || again.is_end ? "; for a slow step, raise --node-timeout" : ""));
-}
-
-// Returns a history that gets the row's answer. Of the idle rows that the code was asked before, it
-// has only the ones that matter.
-Program::Requests Program::history_behind(const History& row) {
-  Requests history = requests_of(&row);
-  const auto first_idle = std::ssize(history) - 1;
-  for (const History* idle = row.asked_after; idle != nullptr; idle = idle->asked_after) {
-    history.insert(history.begin() + first_idle, idle->request);
-  }
-  for (auto k = std::ssize(history) - 2; k >= first_idle; --k) {
-    Requests shorter = history;
-    shorter.erase(shorter.begin() + k);
-    if (last_answer(shorter)->effect == row.answer->effect) history = std::move(shorter);
-  }
-  return history;
-}
-
-// `other` ends with the request of the row, and has led to the same local state before.
-void Program::require_same_effect(const History& row, const Requests& other, const Answer& answer) {
-  if (row.answer->effect == answer.effect) return;
-  const Requests first = history_behind(row);
-  // Chance would explain the difference too, so both histories get more tries.
-  for (int tries = 0; tries < (answer.is_end || row.answer->is_end ? 1 : 8); ++tries) {
-    require_same(first, *row.answer, *last_answer(first));
-    require_same(other, answer, *last_answer(other));
-  }
-  const auto before_last = [](const Requests& all) { return std::span(all).first(all.size() - 1); };
-  throw kit::Refusal(fmt::format(
-      "the node program has one state for two histories that behave differently, so its state "
-      "lacks something. The first history is: {}. The second is: {}. This event tells them "
-      "apart: {}. Then {}",
-      history_text(before_last(first)), history_text(before_last(other)),
-      history_text({&row.request, 1}),
-      first_difference(defined_part(*row.answer, dialect), "after the first",
-                       defined_part(answer, dialect), "after the second")));
-}
-
-void Program::refuse_state(const History& row, const Requests& other, std::uint64_t effect) {
-  const Answer* answer = nullptr;
-  // The spot check had no replay marks, and chance may have to strike again.
-  for (int tries = 0; tries < 8 && (answer == nullptr || answer->effect != effect); ++tries) {
-    exchange(other, 0, [&](std::size_t k, std::string line, bool is_end) {
-      if (k + 1 == other.size()) answer = answers_.keep(std::move(line), is_end);
-    });
-    require_same_effect(row, other, *answer);
-  }
-  throw kit::Refusal(
-      fmt::format("the node program answers the same history in two ways, though seldom. The "
-                  "history is: {}. {}",
-                  history_text(other), usual_causes));
-}
-
-void Program::require_any_order(const History& row) {
-  SCRUTINEER_REQUIRES(has_two_orders(row));
-  std::vector<std::string> texts = answers_.spellings_of(row.request.what);
-  const Requests history = requests_of(&row);
-  if (last_answer(history, texts[1])->effect == row.answer->effect) return;
-  require_same_effect(row, history, *last_answer(history));
-  std::ranges::sort(texts);
-  throw kit::Refusal(fmt::format(
-      "the node program writes {} and {}, and acts differently on them, but the order of members "
-      "does not count; accepted: a list, where order matters",
-      quoted_line(texts[0]), quoted_line(texts[1])));
-}
+// ---- what is known
 
 std::shared_ptr<const SpotLedger> Program::spot_ledger() {
   const std::lock_guard lock(ledger_mutex_);
@@ -502,6 +388,7 @@ Evidence Program::evidence() const {
     all.replays += std::exchange(last, from) != from ? 1U : 0U;
     all.has_crash_points |= !row->answer->crash_points.empty();
   }
+  if (is_live()) all.replays -= std::min<std::uint64_t>(all.replays, rows_.untested().size());
   return all;
 }
 

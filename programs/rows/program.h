@@ -5,8 +5,13 @@
 // `ask` guesses which rows are idle, and writes the requests of many calls at once. After a wrong
 // guess it drops the later answers of that chain, and asks again.
 //
-// Only idle rows follow each other, so a history always has the answers of its plain replay. The
-// first replay of a local state compares its last answer: that tests for determinism.
+// A program with `stays` goes back by itself after a step that changes it, so no guess is wrong.
+// And a walk asks `row` for one step after the other, at the end of a long history. There a process
+// goes on from where it stands (`ways.h`).
+//
+// A history has the answers of its plain replay, or else the program is refused: the first replay
+// of a local state compares its last answer, which also tests for determinism. `test_histories`
+// makes up for the replays that walks have saved, and comes before any verdict.
 //
 // A local state is known by a hash of its node, `state` and `disk`; without `state`, by a hash of
 // its history. So it has the same number in every thread, rank and run.
@@ -26,9 +31,12 @@
 #include <vector>
 
 #include "model/function_ref.h"
+#include "model/kit/coming_turns.h"
 #include "model/kit/protocol.h"
+#include "programs/rows/answers.h"
 #include "programs/rows/rows.h"
 #include "programs/rows/tokens.h"
+#include "programs/rows/ways.h"
 #include "programs/wire/copies.h"
 #include "programs/wire/wire.h"
 
@@ -128,6 +136,8 @@ class Program {
   /// and while the answers are within the bounds. It keeps no row.
   [[nodiscard]] std::size_t repetitions(const History& from, const Request& input, std::size_t most,
                                         FunctionRef<bool(const Answer&)> is_within);
+  /// Replays each local state that has rows and was never replayed, and compares its answer.
+  void test_histories(kit::Share share);
   /// Takes in an answer that a trace file has recorded.
   const History* add(const History* from, const Request& request, std::string line);
   /// Counts hangs, and deaths by the dozen: both cost much time.
@@ -150,13 +160,15 @@ class Program {
   /// All rows, by local state and request; so their order is the same in every run.
   [[nodiscard]] std::vector<const History*> rows() const { return rows_.all(); }
   [[nodiscard]] kit::CallCounts counts() const { return {rows_.size(), rows_.local_count()}; }
-  [[nodiscard]] std::uint64_t bytes() const { return rows_.bytes() + answers_.bytes(); }
+  [[nodiscard]] std::uint64_t bytes() const {
+    return rows_.bytes() + answers_.bytes() + ways_.bytes();
+  }
 
   // ---- for `spot_checks.h`; these keep no answer unless they refuse the program
 
-  using Digest = AnswerStore::Digest;
   /// Returns the answers to all but the first `replayed` requests.
-  [[nodiscard]] std::vector<Digest> digests(const Requests& requests, std::size_t replayed);
+  [[nodiscard]] std::vector<AnswerStore::Hashes> hashes(const Requests& requests,
+                                                        std::size_t replayed);
   /// `other` ends with the request of the row in the row's local state, and got another answer.
   [[noreturn]] void refuse_state(const History& row, const Requests& other, std::uint64_t effect);
   /// Whether the program has written the members of the row's body or disk in two orders.
@@ -203,17 +215,33 @@ class Program {
   const Dialect dialect;
 
  private:
+  // Of answers in one exchange.
+  static constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;
+
   // Hears the answer to a request; `is_end`: it is a panic in the name of a process that has ended.
   using Listener = FunctionRef<void(std::size_t request, std::string line, bool is_end)>;
-  using Chain = std::span<const Call>;  // of one local state; all but the last seem idle
+  using Chain = std::span<const Call>;  // of one local state
 
+  [[nodiscard]] std::unique_ptr<Process> take(const Claim& claim = {}, std::size_t replays = 0);
+  void add_line(const Request& request, bool is_replay, std::string& text) const;
   [[nodiscard]] Process::Heard converse(Process& process, std::string_view text, std::size_t count);
+  [[nodiscard]] Process::Heard exchange(Process& process, const Requests& requests,
+                                        std::size_t replayed, Listener hear,
+                                        std::string_view last_text = {});
   void exchange(const Requests& requests, std::size_t replayed, Listener hear,
                 std::string_view last_text = {});
+  void end_exchange(std::unique_ptr<Process> process, const Process::Heard& heard);
+  [[nodiscard]] const History* row_on_way(std::unique_ptr<Process>& process, const History& from,
+                                          const Request& request);
+  [[nodiscard]] const History* row_after_replay(std::unique_ptr<Process> process,
+                                                const History* from, const Request& request);
+  const History* insert_at(Process& process, const Itinerary* way, History row);
   [[nodiscard]] const Answer* last_answer(const Requests& requests, std::string_view text = {});
   [[nodiscard]] bool seems_idle(const Call& call) const;
+  [[nodiscard]] bool may_stay(const History& from) const;
   [[nodiscard]] std::size_t requests_at_once() const;
   [[nodiscard]] std::vector<Chain> chains_in(std::vector<Call>& calls) const;
+  void keep_chain(Chain chain, std::span<std::string> lines, std::vector<Call>& again);
   void ask_chains(std::span<const Chain> chains, std::vector<Call>& again);
   [[nodiscard]] History row_after(const History* from, const Request& request,
                                   const Answer* answer) const;
@@ -221,12 +249,16 @@ class Program {
   void require_room() const;
   void require_same_view(const History& first, const History& second) const;
   void require_same(const Requests& history, const Answer& first, const Answer& again);
+  void require_same(const History& row, const Answer& again);
   [[nodiscard]] Requests history_behind(const History& row);
   void require_same_effect(const History& row, const Requests& other, const Answer& answer);
 
   std::shared_ptr<Copies> copies_;
-  AnswerStore answers_{dialect};
+  const std::uint64_t serial_;  // among all programs; processes outlive them
+  const bool has_digests_, has_stays_;
+  AnswerStore answers_{dialect, has_digests_};
   RowStore rows_;
+  Itineraries ways_;
   TokenFinder tokens_{dialect};
   std::atomic<std::size_t> hangs_{0}, deaths_{0};
   std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait

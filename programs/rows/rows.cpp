@@ -3,112 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "programs/wire/json_text.h"
-
 namespace scrutineer::node {
 namespace {
-
-// No file has these hashes, so the library's quick one will do.
-std::uint64_t key_of_text(std::string_view text) { return std::hash<std::string_view>()(text); }
-
-// With the nodes of its maps.
-std::uint64_t bytes_of(const Answer& answer) {
-  return sizeof(Answer) + answer.text.capacity() +
-         96 * (answer.view.size() + answer.inputs.size()) + sizeof(Sent) * answer.sent.capacity();
-}
 
 auto place_among(const std::vector<const History*>& rows, const Request& request) {
   return std::ranges::lower_bound(rows, request, {}, &History::request);
 }
 
 }  // namespace
-
-// ---- answers
-
-Answer AnswerStore::read(std::string line, bool keeps_state) {
-  const std::string_view state = dialect_.has_hashes ? "" : state_in(line);
-  if (state.empty()) return read_answer(std::move(line), dialect_);
-  const std::uint64_t key = key_of_text(state);
-  const auto place = static_cast<std::size_t>(state.data() - line.data());
-  std::string rest = line.substr(0, place) + '0' + line.substr(place + state.size());
-  const StateText* known = states_.find(key);
-  Answer answer = read_answer(known != nullptr ? rest : line, dialect_, known);
-  if (known == nullptr && keeps_state && answer.state) {
-    known = states_.with(key, [&](Shards<StateText>::Map& map) {
-      const auto [kept, is_new] =
-          map.try_emplace(key, StateText{std::string(state), *answer.state, answer.whole_state});
-      if (is_new) bytes_ += sizeof(StateText) + state.size();
-      return &kept->second;
-    });
-  }
-  if (known == nullptr) return answer;
-  answer.text = std::move(rest);
-  answer.text.shrink_to_fit();
-  answer.state_text = known;
-  answer.state_place = place;
-  return answer;
-}
-
-const Answer* AnswerStore::keep(std::string line, bool is_end) {
-  const std::uint64_t key = is_end ? ~key_of_text(line) : key_of_text(line);
-  if (const Answer* const known = answers_.find(key)) return known;
-  if (line.size() > longest_line_) longest_line_ = line.size();
-  Answer answer = read(std::move(line), true);
-  answer.is_end = is_end;
-  if (answer.goes_on()) note_spellings(answer.text);
-  if (answer.state) has_state_ = true;
-  return answers_.with(key, [&](Shards<Answer>::Map& map) {
-    const auto [kept, is_new] = map.try_emplace(key, std::move(answer));
-    if (is_new) bytes_ += bytes_of(kept->second);
-    return &kept->second;
-  });
-}
-
-AnswerStore::Digest AnswerStore::digest_of(std::string line) {
-  if (const Answer* const known = answers_.find(key_of_text(line))) {
-    return {known->effect, known->whole_state};
-  }
-  const Answer answer = read(std::move(line), false);
-  if (answer.goes_on()) note_spellings(answer.text);
-  return {answer.effect, answer.whole_state};
-}
-
-// A text counts as looked at only once it is kept, since another thread may need it at once.
-void AnswerStore::note_spellings(const std::string& line) {
-  for (const std::string& text : bodies_and_disks_in(line)) {
-    const std::uint64_t key = key_of_text(text);
-    if (spelled_.find(key) != nullptr) continue;
-    const std::uint64_t datum = number_of_text(text);
-    spellings_.with(datum, [&](auto& map) {
-      std::vector<std::string>& known = map[datum];
-      if (known.size() < 2 && std::ranges::count(known, text) == 0) known.push_back(text);
-    });
-    if (!spelled_.with(key, [&](auto& map) { return map.emplace(key, true).second; })) continue;
-    bytes_ += 3 * text.size() + 256;  // the datum has it too
-  }
-}
-
-std::vector<std::string> AnswerStore::spellings_of(std::uint64_t datum) const {
-  return spellings_.with(datum, [&](const auto& map) {
-    const auto found = map.find(datum);
-    return found == map.end() ? std::vector<std::string>() : found->second;
-  });
-}
-
-std::string AnswerStore::line_of(const Request& request, bool is_replay) const {
-  return spellings_.with(request.what, [&](const auto& map) {
-    const auto found = map.find(request.what);
-    return request.line(is_replay, found == map.end() ? std::string_view() : found->second[0]);
-  });
-}
-
-bool AnswerStore::any_of(FunctionRef<bool(const Answer&)> is_so) const {
-  bool is_any = false;
-  answers_.for_each([&](std::uint64_t, const Answer& one) { is_any = is_any || is_so(one); });
-  return is_any;
-}
-
-// ---- rows
 
 const History* RowStore::history_of(std::uint64_t local) const {
   return locals_.with(local, [&](const Shards<Local>::Map& map) {
@@ -126,11 +28,30 @@ const History* RowStore::find(std::uint64_t local, const Request& request) const
   });
 }
 
-bool RowStore::has_rows(std::uint64_t local) const {
-  return locals_.with(local, [&](const Shards<Local>::Map& map) {
-    const auto found = map.find(local);
-    return found != map.end() && !found->second.rows.empty();
+std::vector<const History*> RowStore::ways_out(std::uint64_t local) const {
+  std::vector<const History*> rows;
+  locals_.with(local, [&](const Shards<Local>::Map& map) {
+    for (const History* row : map.at(local).rows) {
+      if (row->local != 0 && row->local != local) rows.push_back(row);
+    }
   });
+  return rows;
+}
+
+bool RowStore::is_tested(std::uint64_t local) const {
+  return locals_.with(local, [&](Shards<Local>::Map& map) { return map[local].is_tested; });
+}
+
+void RowStore::note_tested(std::uint64_t local) {
+  locals_.with(local, [&](Shards<Local>::Map& map) { map[local].is_tested = true; });
+}
+
+std::vector<const History*> RowStore::untested() const {
+  std::vector<const History*> all;
+  locals_.for_each([&](std::uint64_t key, const Local& one) {
+    if (key != 0 && !one.is_tested && !one.rows.empty()) all.push_back(one.shortest);
+  });
+  return all;
 }
 
 // The local state comes first, so that whoever finds the row finds that too.

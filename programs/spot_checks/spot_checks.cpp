@@ -91,7 +91,7 @@ class SpotChecks {
   };
   Mismatch try_one(const Trial& trial, std::vector<std::uint64_t>& whole_states) const {
     std::size_t place = trial.replayed;
-    for (const auto [effect, whole] : program_.digests(requests_in(trial.edges), trial.replayed)) {
+    for (const auto [effect, whole] : program_.hashes(requests_in(trial.edges), trial.replayed)) {
       if (effect != trial.edges[place]->row->answer->effect) return {place, effect};
       if (!program_.dialect.left_out.empty()) whole_states.push_back(whole);
       ++place;
@@ -167,6 +167,7 @@ unsigned spot_check_factor(const Settings& values) {
 // It works on a copy of the ledger, so runs of a suite need not wait for each other.
 SpotCheckCounts spot_check(Program& program, const kit::Bounds& bounds, kit::Share share,
                            std::uint64_t seed, unsigned factor) {
+  program.test_histories(share);
   const std::shared_ptr<const SpotLedger> known = program.spot_ledger();
   const auto ledger = std::make_shared<SpotLedger>(known != nullptr ? *known : SpotLedger());
   SpotChecks(program, share, *ledger).run(bounds, seed, factor);

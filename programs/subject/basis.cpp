@@ -70,6 +70,21 @@ class ProgramBasis final : public Basis {
   bool has_service_;
 };
 
+// Returns the limit that has ended the work, if any.
+std::optional<StopReason> in_time_left(const CheckOptions& options, const CheckOutcome& outcome,
+                                       FunctionRef<void(kit::Share)> task) {
+  const Deadline::Seconds spent(outcome.seconds - outcome.seconds_before);
+  const auto begin =
+      Deadline::Clock::now() - std::chrono::duration_cast<std::chrono::milliseconds>(spent);
+  SearchOptions left = options.left_since(begin).search;
+  left.ranks = &Ranks::alone();  // only the first rank judges
+  LimitedWork work(left);
+  const auto share = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
+    work.share(count, true, body);
+  };
+  return work.limited([&] { task(share); });
+}
+
 }  // namespace
 
 bool needs_spot_checks(const Check& check, const CheckOutcome& outcome) {
@@ -84,17 +99,8 @@ bool needs_spot_checks(const Check& check, const CheckOutcome& outcome) {
 SpotCheckCounts make_spot_checks(const Rules& rules, const Check& check,
                                  const CheckOptions& options, CheckOutcome& outcome) {
   const auto begin = Deadline::Clock::now();
-  const Deadline::Seconds spent(outcome.seconds - outcome.seconds_before);
-  SearchOptions left =
-      options.left_since(begin - std::chrono::duration_cast<std::chrono::milliseconds>(spent))
-          .search;
-  left.ranks = &Ranks::alone();  // only the first rank judges
-  LimitedWork work(left);
-  const auto share = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
-    work.share(count, true, body);
-  };
   SpotCheckCounts tests;
-  const auto stop = work.limited([&] {
+  const auto stop = in_time_left(options, outcome, [&](kit::Share share) {
     tests = spot_check(rules.program(), kit::bounds_of(check.settings), share, 1,
                        spot_check_factor(check.settings));
   });
@@ -107,6 +113,11 @@ SpotCheckCounts make_spot_checks(const Rules& rules, const Check& check,
   }
   outcome.verdict = earned_verdict(outcome);
   return tests;
+}
+
+void test_histories(const Rules& rules, const CheckOptions& options, const CheckOutcome& outcome) {
+  (void)in_time_left(options, outcome,
+                     [&](kit::Share share) { rules.program().test_histories(share); });
 }
 
 std::shared_ptr<const Basis> basis_of(const Rules& rules, SpotCheckCounts tests) {

@@ -15,6 +15,10 @@ namespace scrutineer::node {
 [[nodiscard]] SpotCheckCounts make_spot_checks(const Rules& rules, const Check& check,
                                                const CheckOptions& options, CheckOutcome& outcome);
 
+/// Makes up for the tests of determinism that walks have saved, as far as the limits allow. The
+/// spot checks do so too. Throws kit::Refusal.
+void test_histories(const Rules& rules, const CheckOptions& options, const CheckOutcome& outcome);
+
 /// With all that the program has been asked so far.
 [[nodiscard]] std::shared_ptr<const Basis> basis_of(const Rules& rules, SpotCheckCounts tests);
 

@@ -254,7 +254,11 @@ void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& optio
                                    CheckOutcome& outcome) const {
   const auto rules = program_->rules(check.settings);
   SpotCheckCounts tests;
-  if (needs_spot_checks(check, outcome)) tests = make_spot_checks(*rules, check, options, outcome);
+  if (needs_spot_checks(check, outcome)) {
+    tests = make_spot_checks(*rules, check, options, outcome);
+  } else {
+    test_histories(*rules, options, outcome);
+  }
   outcome.basis = basis_of(*rules, tests);
   outcome.coverage = coverage_if_any(rules->program());
   KitSubject::check_vacuity(check, options, outcome);

@@ -8,10 +8,13 @@
 // fork alone, which would hold a copy of all our memory.
 #pragma once
 
+#include <any>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include <sys/types.h>
@@ -28,6 +31,15 @@ struct Command {
   std::string go_package = {};              // the folder that it was built from, if we built it
 
   auto operator<=>(const Command&) const = default;
+};
+
+/// Who would like to have a process again: one thread of one user, for one node.
+struct Claim {
+  std::uint64_t user = 0;  // 0: nobody
+  std::thread::id thread = {};
+  int node = 0;
+
+  bool operator==(const Claim&) const = default;
 };
 
 /// One thread at a time.
@@ -56,6 +68,9 @@ class Process {
   int exit_status = -1;      // once it has ended by itself
   std::string greeting;      // the last `hello` that it has answered
   bool was_doubted = false;  // we have waited whether a line of its was an answer
+  std::uint64_t reader = 0;  // the user that knows the digests which it has given since `hello`
+  Claim claim;
+  std::any stand;  // where its node stands, in the words of the claim's user; empty: nowhere
 
  private:
   void spawn(const Command& command);

@@ -25,7 +25,7 @@ std::string log_note(std::string log) {
 
 // A line of a log in JSON has members, but none that the wire knows.
 bool is_foreign(const std::string& line) {
-  constexpr std::array<std::string_view, 8> known = {R"("state")",  R"("view")",   R"("send")",
+  constexpr std::array<std::string_view, 8> known = {R"("view")",   R"("state")",  R"("send")",
                                                      R"("inputs")", R"("disk")",   R"("panic")",
                                                      R"("bound")",  R"("version")"};
   const auto is_there = [&](std::string_view text) { return line.find(text) != line.npos; };
@@ -82,19 +82,48 @@ std::string Copies::greet(Process& process, const std::string& hello, const Dead
   }
   require_no_more(process, heard, 1);
   process.greeting = hello;
+  process.reader = 0;
+  process.stand.reset();
   (void)process.take_log();  // what it printed so far belongs to no step
   const std::lock_guard lock(mutex_);
   assumptions_[hello] = texts_in(answer, "assumes");
   return heard.lines[0];
 }
 
-std::unique_ptr<Process> Copies::take(const std::string& hello) {
-  std::unique_ptr<Process> process;
-  if (const std::lock_guard lock(mutex_); !idle_.empty()) {
-    process = std::move(idle_.back());
-    idle_.pop_back();
+// Null if a new copy should be started.
+std::unique_ptr<Process> Copies::idle_one(const Claim& claim, std::size_t replays) {
+  constexpr std::size_t spares_max = 12;
+  constexpr std::size_t replays_of_start = 2000;
+  const std::lock_guard lock(mutex_);
+  if (idle_.empty()) return nullptr;
+  const auto last_with = [&](const auto& is_so) {
+    return std::find_if(idle_.rbegin(), idle_.rend(), [&](const auto& one) { return is_so(*one); });
+  };
+  auto best = last_with([&](const Process& one) { return one.claim == claim; });
+  if (best == idle_.rend()) {
+    best = last_with([&](const Process& one) { return !one.stand.has_value(); });
   }
+  if (best == idle_.rend()) {
+    --best;
+    replays_lost_ += replays;
+    if (replays_lost_ >= replays_of_start && spares_ < spares_max) {
+      replays_lost_ = 0;
+      ++spares_;
+      return nullptr;
+    }
+  }
+  std::unique_ptr<Process> process = std::move(*best);
+  idle_.erase(std::next(best).base());
+  return process;
+}
+
+std::unique_ptr<Process> Copies::take(const std::string& hello) { return take(hello, {}, 0); }
+
+std::unique_ptr<Process> Copies::take(const std::string& hello, const Claim& claim,
+                                      std::size_t replays) {
+  std::unique_ptr<Process> process = idle_one(claim, replays);
   if (process == nullptr) process = std::make_unique<Process>(command);
+  if (std::exchange(process->claim, claim) != claim) process->stand.reset();
   if (process->greeting != hello) (void)greet(*process, hello, last_moment());
   return process;
 }
@@ -107,6 +136,7 @@ void Copies::give_back(std::unique_ptr<Process> process) {
 void Copies::end_all() {
   const std::lock_guard lock(mutex_);
   idle_.clear();
+  spares_ = 0;
 }
 
 }  // namespace scrutineer::node

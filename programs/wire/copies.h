@@ -1,4 +1,8 @@
 // The running copies of a node program, which the threads of a command share.
+//
+// A thread that walks along a run asks one node after the other. If it has a copy for each node,
+// each copy can go on from where it stands. But a copy may take long to start, so further ones are
+// started only after many replays that they would have saved.
 #pragma once
 
 #include <algorithm>
@@ -23,8 +27,13 @@ class Copies {
 
   /// Sends `hello`, and returns the answer. Throws kit::Refusal and WorkStopped.
   std::string greet(Process& process, const std::string& hello, const Deadline& last);
-  /// Returns a copy that has answered this `hello`. Throws as `greet`.
+  /// Returns a copy that has answered this `hello`, and counts as standing nowhere. Throws as
+  /// `greet`.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
+  /// The same, but a copy that was given back with this claim keeps its `stand`. That would save
+  /// so many `replays`.
+  [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello, const Claim& claim,
+                                              std::size_t replays);
   /// The `assumes` of its answer to this `hello`; none before a copy has answered it.
   [[nodiscard]] std::vector<std::string> assumptions(const std::string& hello);
   /// How long a request may take that is no step. At its `hello` a program may compile itself.
@@ -46,8 +55,12 @@ class Copies {
   std::optional<std::uint64_t> memory_bytes_max;
 
  private:
+  [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
+
   std::mutex mutex_;
-  std::vector<std::unique_ptr<Process>> idle_;
+  std::vector<std::unique_ptr<Process>> idle_;  // the oldest first
+  std::size_t spares_ = 0;                      // were started although others were idle
+  std::size_t replays_lost_ = 0;                // for want of a spare, since the last one
   std::map<std::string, std::vector<std::string>> assumptions_;
 };
 

@@ -30,30 +30,28 @@ std::string_view take_token(std::string_view& text) {
   return token;
 }
 
-// The elements of a list; or the names and the values of an object, in turn.
-std::vector<std::string_view> parts_of(std::string_view text) {
-  std::vector<std::string_view> parts;
-  const char* begin = nullptr;
-  int depth = 0;
-  for (std::string_view token; !(token = take_token(text)).empty();) {
-    if (depth == 1) begin = token.data();
-    if (token[0] == '}' || token[0] == ']') --depth;
-    if (token[0] == '{' || token[0] == '[') {
-      ++depth;
-    } else if (depth == 1 && token[0] != ',' && token[0] != ':') {
-      parts.emplace_back(begin, token.data() + token.size());
-    }
+bool is_separator(char c) { return c == ',' || c == ':' || c == ' ' || c == '\t' || c == '\r'; }
+
+// These two take the place of the first character, and return the place after the last.
+std::size_t end_of_string(std::string_view text, std::size_t k) {
+  for (++k; k < text.size() && text[k] != '"'; ++k) {
+    if (text[k] == '\\') ++k;
   }
-  return parts;
+  return std::min(k + 1, text.size());
 }
 
-// `name` has its quotes. Empty if the object has no such member.
-std::string_view member_in(const std::vector<std::string_view>& object, std::string_view name) {
-  std::string_view found;
-  for (std::size_t k = 0; k + 1 < object.size(); k += 2) {
-    if (object[k] == name) found = object[k + 1];
+std::size_t end_of_value(std::string_view text, std::size_t k) {
+  if (text[k] == '"') return end_of_string(text, k);
+  if (!is_structured(text.substr(k))) {
+    return std::min(text.find_first_of("{}[]:,\" \t\r", k + 1), text.size());
   }
-  return found;
+  for (int depth = 0; k < text.size();) {
+    const char c = text[k];
+    k = c == '"' ? end_of_string(text, k) : k + 1;
+    if (c == '{' || c == '[') ++depth;
+    if ((c == '}' || c == ']') && --depth == 0) break;
+  }
+  return k;
 }
 
 bool is_wide_number(std::string_view token) {
@@ -90,26 +88,23 @@ std::string with_wide_numbers_quoted(std::string_view line) {
   return text.empty() ? text : text.append(copied, line.data() + line.size());
 }
 
-// Most of an answer is its state, so this loop looks at each character once, and makes no tokens.
-std::string_view state_in(std::string_view line) {
-  constexpr std::string_view name = R"("state")";
+std::vector<std::string_view> parts_of(std::string_view text) {
+  std::vector<std::string_view> parts;
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
+  if (!is_structured(text)) return parts;
+  parts.reserve(24);
+  for (std::size_t k = 1; k < text.size() && text[k] != '}' && text[k] != ']';) {
+    const std::size_t end = is_separator(text[k]) ? k + 1 : end_of_value(text, k);
+    if (!is_separator(text[k])) parts.push_back(text.substr(k, end - k));
+    k = end;
+  }
+  return parts;
+}
+
+std::string_view member_in(const std::vector<std::string_view>& object, std::string_view name) {
   std::string_view found;
-  std::size_t begin = 0;  // of the state's object or list, while it is open
-  bool is_named = false;  // the last text at the top was the name
-  int depth = 0;
-  for (std::size_t k = 0; k < line.size(); ++k) {
-    const char c = line[k];
-    if (c == '"') {
-      const std::size_t first = k++;
-      while (k < line.size() && line[k] != '"') k += line[k] == '\\' ? 2U : 1U;
-      if (depth == 1) is_named = line.substr(first, k + 1 - first) == name;
-      if (depth == 1 && is_named && !found.empty()) return {};
-    } else if (c == '{' || c == '[') {
-      if (depth++ == 1 && is_named) begin = k;
-    } else if ((c == '}' || c == ']') && --depth == 1 && begin > 0) {
-      found = line.substr(begin, k + 1 - begin);
-      begin = 0;
-    }
+  for (std::size_t k = 0; k + 1 < object.size(); k += 2) {
+    if (object[k] == name) found = object[k + 1];
   }
   return found;
 }

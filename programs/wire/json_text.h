@@ -20,7 +20,14 @@ inline constexpr std::string_view wide_prefix = "number:";
 /// Returns the bodies and disks of an answer, as the program has written them but without blanks.
 [[nodiscard]] std::vector<std::string> bodies_and_disks_in(std::string_view line);
 
-/// Returns the text of an answer's `state`, if that is one object or list; else an empty text.
-[[nodiscard]] std::string_view state_in(std::string_view line);
+/// Whether the text begins as an object or a list does.
+[[nodiscard]] inline bool is_structured(std::string_view value) {
+  return !value.empty() && (value[0] == '{' || value[0] == '[');
+}
+/// The elements of a list; or the names and the values of an object, in turn. It checks nothing.
+[[nodiscard]] std::vector<std::string_view> parts_of(std::string_view text);
+/// The value of a member among these parts; empty if there is none. `name` has its quotes.
+[[nodiscard]] std::string_view member_in(const std::vector<std::string_view>& object,
+                                         std::string_view name);
 
 }  // namespace scrutineer::node

@@ -230,7 +230,9 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
          fmt::format("at most {}", crash_points_max));
 }
 
-std::uint64_t hash_of(const Answer& answer) {
+}  // namespace
+
+std::uint64_t effect_of(const Answer& answer) {
   std::string text =
       fmt::format("{} {} {} {} {} {}", answer.panic.has_value(), answer.fault,
                   answer.state.value_or(0), answer.disk, answer.inputs, answer.bound);
@@ -242,8 +244,6 @@ std::uint64_t hash_of(const Answer& answer) {
     text += fmt::format(" {}!{}", one.sent, one.disk);
   return kit::hash_of_text(text);
 }
-
-}  // namespace
 
 std::string text_of_json(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
@@ -474,7 +474,7 @@ Answer read_answer(std::string line, const Dialect& dialect, const StateText* kn
     answer.whole_state = known->whole_state;
   }
   answer.text = std::move(line);
-  answer.effect = hash_of(answer);
+  answer.effect = effect_of(answer);
   return answer;
 }
 

@@ -128,6 +128,7 @@ struct StateText {
   std::string text;
   std::uint64_t state = 0;
   std::uint64_t whole_state = 0;
+  std::uint64_t key = 0;  // a hash of the text as it is
 };
 
 struct Answer {
@@ -201,6 +202,8 @@ struct Dialect {
 /// Throws as `object_in`. If the state is `known`, the line may have any value in its place.
 [[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect,
                                  const StateText* known = nullptr);
+/// Returns what Answer::effect has to be, by the other members.
+[[nodiscard]] std::uint64_t effect_of(const Answer& answer);
 /// The answer's `note` or `pause`, as lines that are safe to print. Only traces read these, so they
 /// are no part of the effect.
 [[nodiscard]] std::string note_in(const Answer& answer, const char* name);

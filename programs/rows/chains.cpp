@@ -1,0 +1,147 @@
+// Many calls of a node program in one exchange. A chain is one replay and some calls after it.
+#include "programs/rows/program.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace scrutineer::node {
+
+// A copy of what the node has just taken in is idle, and so is what was idle a step ago.
+bool Program::seems_idle(const Call& call) const {
+  using Guess = kit::ComingTurn::Guess;
+  // After a wrong guess the node would get a reply that it no longer awaits.
+  if (call.request.choice > 0 || call.request.call != 0) return false;
+  if (call.guess != Guess::none) return call.guess == Guess::idle;
+  int steps_back = 4;
+  for (const History* way = call.from; way->before != nullptr && steps_back-- > 0;
+       way = way->before) {
+    if (way->request == call.request) return true;
+    if (const History* row = rows_.find(way->before->local, call.request)) return row->is_idle();
+  }
+  return false;
+}
+
+// Limits are heeded between two exchanges, so a slow program gets short ones.
+std::size_t Program::requests_at_once() const {
+  constexpr std::int64_t exchange_nanoseconds = 20'000'000;
+  const auto by_time =
+      static_cast<std::size_t>(exchange_nanoseconds / (nanoseconds_of_request_ + 1));
+  return std::min<std::size_t>(by_time, waiting_bytes_max / answers_.longest_line());
+}
+
+bool Program::may_stay(const History& from) const {
+  return has_stays_ && from.answer->state && from.server != no_server;
+}
+
+// After a wrong guess the node may no longer offer an input, so no input is part of a chain, unless
+// the node stays. Then the calls that change it should come last, since the last needs no replay.
+std::vector<Program::Chain> Program::chains_in(std::vector<Call>& calls) const {
+  const std::size_t chain_max = std::min<std::size_t>(requests_at_once(), 24);
+  std::vector<Chain> chains;
+  for (auto first = calls.begin(); first != calls.end();) {
+    const auto end = std::find_if(
+        first, calls.end(), [&](const Call& one) { return one.from->local != first->from->local; });
+    std::ranges::sort(first, end, {}, &Call::request);
+    auto idle_end = std::stable_partition(first, end, [&](const Call& one) {
+      return one.request.kind == Request::Kind::deliver && one.from->answer->state &&
+             seems_idle(one);
+    });
+    if (may_stay(*first->from)) {
+      idle_end = std::stable_partition(idle_end, end, [&](auto& one) { return seems_idle(one); });
+      std::stable_partition(idle_end, end, [&](const Call& one) {
+        return one.request.kind == Request::Kind::deliver;
+      });
+      idle_end = end;
+    }
+    while (first != end) {
+      const std::ptrdiff_t size =
+          std::max<std::ptrdiff_t>(std::min(idle_end - first, std::ptrdiff_t(chain_max)), 1);
+      chains.emplace_back(first, first + size);
+      first += size;
+    }
+  }
+  return chains;
+}
+
+void Program::keep_chain(Chain chain, std::span<std::string> lines, std::vector<Call>& again) {
+  const History* const from = chain[0].from;
+  const bool stays = may_stay(*from);
+  const Itinerary* way = nullptr;
+  const History* last = nullptr;  // an idle row that the way lacks
+  for (std::size_t k = 0; k < chain.size(); ++k) {
+    History row = row_after(from, chain[k].request, answers_.keep(std::move(lines[k])));
+    if (last != nullptr) way = ways_.after(way == nullptr ? ways_.of_history(from) : way, *last);
+    row.asked_after = way;
+    if (row.is_idle()) {
+      last = insert(row);
+      continue;
+    }
+    const bool is_kept = stays || way == nullptr;
+    if (is_kept) (void)insert(row);
+    way = nullptr;
+    last = nullptr;
+    if (stays) continue;
+    if (!is_kept) again.push_back({from, chain[k].request, kit::ComingTurn::Guess::changing});
+    for (const Call& later : chain.subspan(k + 1)) again.push_back(later);
+    return;
+  }
+}
+
+void Program::ask_chains(std::span<const Chain> chains, std::vector<Call>& again) {
+  std::string text;
+  std::size_t count = 0;
+  std::vector<bool> is_tested;
+  for (const Chain& chain : chains) {
+    const History* const from = chain[0].from;
+    const bool is_first = &chain == chains.data() || (&chain)[-1][0].from->local != from->local;
+    is_tested.push_back(is_first && !rows_.is_tested(from->local));
+    const Requests history = requests_of(from);
+    for (const Request& one : history) {
+      add_line(one, &one != &history.back() || !is_tested.back(), text);
+    }
+    for (const Call& call : chain) {
+      add_line(call.request, false, text);
+      if (chain.size() > 1 && may_stay(*from)) text.insert(text.size() - 2, R"(,"stay":true)");
+    }
+    count += history.size() + chain.size();
+  }
+  std::unique_ptr<Process> process = take();
+  Process::Heard heard = converse(*process, text, count);
+  if (!heard.end.empty()) return;  // only single calls tell which request has ended it
+  copies_->give_back(std::move(process));
+  auto line = heard.lines.begin();
+  for (std::size_t c = 0; c < chains.size(); ++c) {
+    const History* const from = chains[c][0].from;
+    line += from->length;
+    if (is_tested[c]) require_same(*from, *answers_.keep(std::move(line[-1])));
+    keep_chain(chains[c], {line, chains[c].size()}, again);
+    line += std::ssize(chains[c]);
+  }
+}
+
+void Program::ask(std::vector<Call> calls, FunctionRef<void()> poll) {
+  const auto is_same = [](const Call& one, const Call& other) {
+    return one.from->local == other.from->local && one.request == other.request;
+  };
+  const auto key_of = [](const Call& one) { return std::pair(one.from->local, one.request); };
+  std::erase_if(calls, [&](const Call& one) { return rows_.find(one.from->local, one.request); });
+  std::ranges::stable_sort(calls, {}, key_of);
+  calls.erase(std::unique(calls.begin(), calls.end(), is_same), calls.end());
+  while (!calls.empty() && is_live()) {
+    const std::vector<Chain> chains = chains_in(calls);
+    std::vector<Call> again;
+    for (std::size_t first = 0, end = 0; first < chains.size(); first = end) {
+      if (is_fragile_) return;
+      poll();
+      require_room();
+      const std::size_t most = requests_at_once();
+      for (std::size_t count = 0; end < chains.size() && (count < most || end == first); ++end) {
+        count += chains[end][0].from->length + chains[end].size();
+      }
+      ask_chains(std::span(chains).subspan(first, end - first), again);
+    }
+    calls = std::move(again);
+  }
+}
+
+}  // namespace scrutineer::node

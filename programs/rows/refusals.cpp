@@ -1,0 +1,164 @@
+// The tests of a node program: one history has one answer, and one local state has one behaviour.
+#include "programs/rows/program.h"
+
+#include <algorithm>
+#include <functional>
+#include <tuple>
+#include <unordered_set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/contract.h"
+#include "model/kit/condition.h"
+
+namespace scrutineer::node {
+namespace {
+
+constexpr std::string_view usual_causes =
+    "The usual causes are random numbers, clocks, the order of a map, threads, and what a start "
+    "does not reset";
+
+}  // namespace
+
+void Program::require_same_view(const History& first, const History& second) const {
+  const auto offered = [](const Answer& one) {
+    return std::tie(one.view, one.inputs, one.due, one.signals);
+  };
+  if (offered(*first.answer) == offered(*second.answer)) return;
+  const auto shown = [&](const Answer& one) {
+    nlohmann::json all = defined_part(one, dialect);
+    nlohmann::json part;
+    for (const char* name : {"view", "inputs", "due", "signals"}) part[name] = all[name];
+    return part;
+  };
+  throw kit::Refusal(fmt::format(
+      "the node program has one state and disk, but two views or two lists of inputs: {}. The "
+      "first history is: {}. The second is: {}. Put all that they depend on into state",
+      first_difference(shown(*first.answer), "after the first history", shown(*second.answer),
+                       "after the second"),
+      history_text(requests_of(&first)), history_text(requests_of(&second))));
+}
+
+void Program::require_same(const Requests& history, const Answer& first, const Answer& again) {
+  if (first.effect == again.effect) return;
+  const std::unique_ptr<Process> process = copies_->take(hello);
+  require_no_more(*process, {}, 0,
+                  std::chrono::milliseconds(100));  // then the answers are out of step
+  const std::string difference = first_difference(defined_part(first, dialect), "the first time",
+                                                  defined_part(again, dialect), "the second time");
+  throw kit::Refusal(fmt::format(
+      "the node program answers the same history in two ways: {}. The history is: {}. {}{}",
+      difference, history_text(history), usual_causes,
+      first.is_end || again.is_end ? "; for a slow step, raise --node-timeout" : ""));
+}
+
+// `again` is the last answer to the plain replay of the row's history. If that differs, the cause
+// may be an earlier row, which was asked after another history.
+void Program::require_same(const History& row, const Answer& again) {
+  if (row.answer->effect == again.effect) return rows_.note_tested(row.local);
+  for (const History* step : steps_of(row)) {
+    if (step->asked_after == nullptr) continue;
+    const Requests plain = requests_of(step);
+    require_same_effect(*step, plain, *last_answer(plain));
+  }
+  require_same(requests_of(&row), *row.answer, again);
+}
+
+// One replay tests all local states on its way, so the longest histories come first.
+void Program::test_histories(kit::Share share) {
+  if (!is_live()) return;
+  std::vector<const History*> ends = rows_.untested();
+  std::ranges::sort(ends, std::greater(),
+                    [](const History* one) { return std::pair(one->length, one->local); });
+  std::unordered_set<const History*> open(ends.begin(), ends.end());
+  std::vector<std::pair<const History*, std::size_t>> replays;  // with their unanswered requests
+  for (const History* end : ends) {
+    if (!open.contains(end)) continue;
+    replays.emplace_back(end, 0);
+    for (const History* step = end; step != nullptr; step = step->before) {
+      if (open.erase(step) > 0) replays.back().second = step->length - 1;
+    }
+  }
+  share(replays.size(), [&](std::size_t k) {
+    const auto [end, replayed] = replays[k];
+    const std::vector<const History*> steps = steps_of(*end);
+    std::vector<const Answer*> answers;
+    exchange(requests_of(end), replayed, [&](std::size_t, std::string line, bool is_end) {
+      answers.push_back(answers_.keep(std::move(line), is_end));
+    });
+    for (std::size_t n = 0; n < answers.size(); ++n)
+      require_same(*steps[replayed + n], *answers[n]);
+  });
+}
+
+// Returns a history that gets the row's answer. Of the idle rows that the code was asked before, it
+// has only the ones that matter.
+Program::Requests Program::history_behind(const History& row) {
+  std::vector<const History*> further;  // the last one first
+  const Itinerary* way = row.asked_after;
+  for (; way != nullptr && way->before != nullptr; way = way->before) further.push_back(way->row);
+  Requests history = requests_of(way == nullptr ? row.before : way->row);
+  for (auto k = further.size(); k-- > 0;) history.push_back(further[k]->request);
+  history.push_back(row.request);
+  auto place = std::ssize(history) - 1;
+  for (const History* step : further) {
+    --place;
+    if (!step->is_idle()) continue;
+    Requests shorter = history;
+    shorter.erase(shorter.begin() + place);
+    if (last_answer(shorter)->effect == row.answer->effect) history = std::move(shorter);
+  }
+  return history;
+}
+
+// `other` ends with the request of the row, and has led to the same local state before.
+void Program::require_same_effect(const History& row, const Requests& other, const Answer& answer) {
+  if (row.answer->effect == answer.effect) return;
+  const Requests first = history_behind(row);
+  // Chance would explain the difference too, so both histories get more tries.
+  for (int tries = 0; tries < (answer.is_end || row.answer->is_end ? 1 : 8); ++tries) {
+    require_same(first, *row.answer, *last_answer(first));
+    require_same(other, answer, *last_answer(other));
+  }
+  const auto before_last = [](const Requests& all) { return std::span(all).first(all.size() - 1); };
+  throw kit::Refusal(fmt::format(
+      "the node program has one state for two histories that behave differently, so its state "
+      "lacks something. The first history is: {}. The second is: {}. This event tells them "
+      "apart: {}. Then {}",
+      history_text(before_last(first)), history_text(before_last(other)),
+      history_text({&row.request, 1}),
+      first_difference(defined_part(*row.answer, dialect), "after the first",
+                       defined_part(answer, dialect), "after the second")));
+}
+
+void Program::refuse_state(const History& row, const Requests& other, std::uint64_t effect) {
+  const Answer* answer = nullptr;
+  // The spot check had no replay marks, and chance may have to strike again.
+  for (int tries = 0; tries < 8 && (answer == nullptr || answer->effect != effect); ++tries) {
+    exchange(other, 0, [&](std::size_t k, std::string line, bool is_end) {
+      if (k + 1 == other.size()) answer = answers_.keep(std::move(line), is_end);
+    });
+    require_same_effect(row, other, *answer);
+  }
+  throw kit::Refusal(
+      fmt::format("the node program answers the same history in two ways, though seldom. The "
+                  "history is: {}. {}",
+                  history_text(other), usual_causes));
+}
+
+void Program::require_any_order(const History& row) {
+  SCRUTINEER_REQUIRES(has_two_orders(row));
+  std::vector<std::string> texts = answers_.spellings_of(row.request.what);
+  const Requests history = requests_of(&row);
+  if (last_answer(history, texts[1])->effect == row.answer->effect) return;
+  require_same_effect(row, history, *last_answer(history));
+  std::ranges::sort(texts);
+  throw kit::Refusal(fmt::format(
+      "the node program writes {} and {}, and acts differently on them, but the order of members "
+      "does not count; accepted: a list, where order matters",
+      quoted_line(texts[0]), quoted_line(texts[1])));
+}
+
+}  // namespace scrutineer::node
