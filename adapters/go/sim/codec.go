@@ -25,7 +25,9 @@ var timeType, addressType = reflect.TypeOf(time.Time{}), reflect.TypeOf(netip.Ad
 type field struct {
 	index    int
 	name     string
+	key      string // the name as JSON, and a colon
 	isPublic bool
+	isTerm   bool
 }
 
 var fieldLists = map[reflect.Type][]field{}
@@ -52,7 +54,8 @@ func fieldsOf(t reflect.Type) []field {
 		isRuntime := strings.HasPrefix(f.Type.PkgPath(), "scrutineer/standin/")
 		isData := kind != reflect.Chan && kind != reflect.Func && !sched.IsCache(t, f.Name)
 		if f.Name != "_" && isData && !isRuntime {
-			all = append(all, field{i, f.Name, f.IsExported() || isWhole})
+			all = append(all, field{i, f.Name, string(appendKey(nil, f.Name)),
+				f.IsExported() || isWhole, strings.EqualFold(f.Name, "term")})
 		}
 	}
 	fieldLists[t] = all
@@ -60,7 +63,10 @@ func fieldsOf(t reflect.Type) []field {
 }
 
 func closed(text []byte, bracket byte) []byte {
-	return append(bytes.TrimSuffix(text, []byte(",")), bracket)
+	if last := len(text) - 1; last >= 0 && text[last] == ',' {
+		text = text[:last]
+	}
+	return append(text, bracket)
 }
 
 func appendKey(text []byte, name string) []byte { return append(sched.AppendText(text, name), ':') }
@@ -111,14 +117,20 @@ func (s *stage) namesSince(first *stage) string {
 	return strings.Join(names, " and ")
 }
 
+// A text that grows from nothing is copied many times.
+var scratch []byte
+
 // encode appends the value.
 func encode(text []byte, v reflect.Value, isDisk bool) []byte {
-	return encoder{isDisk: isDisk}.value(text, v)
+	scratch = encoder{isDisk: isDisk}.value(scratch[:0], v)
+	return append(text, scratch...)
 }
 
 // encodeFields writes the members without their brackets. The field Term becomes `termKey`.
 func encodeFields(text []byte, v reflect.Value, isDisk bool, termKey string) []byte {
-	return encoder{isDisk: isDisk}.fields(text, v, termKey)
+	scratch = encoder{isDisk: isDisk}.fields(scratch[:0], v, termKey)
+	// The caller will add a few members.
+	return append(append(make([]byte, 0, len(text)+len(scratch)+32), text...), scratch...)
 }
 
 func (e encoder) value(text []byte, v reflect.Value) []byte {
@@ -135,15 +147,17 @@ func (e encoder) value(text []byte, v reflect.Value) []byte {
 		return sched.AppendText(text, strconv.FormatFloat(v.Float(), 'g', -1, 64))
 	case kind == reflect.String:
 		return sched.AppendText(text, v.String())
-	case v.Type() == timeType:
+	case kind == reflect.Struct && v.Type() == timeType:
 		return sched.AppendText(text, v.Interface().(time.Time).Format(time.RFC3339Nano))
-	case v.Type() == addressType:
+	case kind == reflect.Struct && v.Type() == addressType:
 		address, _ := v.Interface().(netip.Addr).MarshalText() // it never fails
 		return sched.AppendText(text, string(address))
 	case kind == reflect.Struct:
 		return closed(e.fields(append(text, '{'), v, ""), '}')
-	case kind == reflect.Array || kind == reflect.Slice:
+	case kind == reflect.Array:
 		return e.list(text, sched.Addressable(v))
+	case kind == reflect.Slice:
+		return e.list(text, v)
 	case kind == reflect.Map && v.IsNil() && !e.isDisk && !sched.IsFirstEdition:
 		return append(text, "null"...)
 	case kind == reflect.Map:
@@ -165,7 +179,11 @@ func (e encoder) fields(text []byte, v reflect.Value, termKey string) []byte {
 	v, e.owner = sched.Addressable(v), v.Type()
 	for _, f := range fieldsOf(v.Type()) {
 		if e.field = f.name; f.isPublic || e.isDisk {
-			text = appendKey(text, keyOfField(f, termKey))
+			if f.isTerm && termKey != "" {
+				text = appendKey(text, termKey)
+			} else {
+				text = append(text, f.key...)
+			}
 			text = append(e.value(text, sched.Exposed(v.Field(f.index))), ',')
 		}
 	}
@@ -173,7 +191,7 @@ func (e encoder) fields(text []byte, v reflect.Value, termKey string) []byte {
 }
 
 func keyOfField(f field, termKey string) string {
-	if termKey != "" && strings.EqualFold(f.name, "term") {
+	if f.isTerm && termKey != "" {
 		return termKey
 	}
 	return f.name
@@ -181,7 +199,8 @@ func keyOfField(f field, termKey string) string {
 
 func (e encoder) list(text []byte, v reflect.Value) []byte {
 	if v.Type().Elem().Kind() == reflect.Uint8 {
-		return sched.AppendText(text, string(v.Slice(0, v.Len()).Bytes()))
+		raw := v.Bytes()
+		return sched.AppendText(text, *(*string)(unsafe.Pointer(&raw)))
 	} else if v.Kind() == reflect.Slice && v.Len() > 0 {
 		e = e.through(v)
 	}
@@ -194,18 +213,34 @@ func (e encoder) list(text []byte, v reflect.Value) []byte {
 
 // A map is an object whose names are the JSON of its keys, unless these are plain strings.
 func (e encoder) entries(text []byte, v reflect.Value) []byte {
-	var members []string
-	for next := v.MapRange(); next.Next(); {
-		key := e.value(nil, next.Key())
-		if v.Type().Key().Kind() != reflect.String {
-			key = sched.AppendText(nil, string(key))
-		} else if key[0] != '"' {
+	begin := len(text) + 1
+	text = append(text, '{')
+	ends := make([]int, 0, 8)
+	key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+	for next := v.MapRange(); next.Next(); ends = append(ends, len(text)-begin) {
+		key.SetIterKey(next)
+		value.SetIterValue(next)
+		first := len(text)
+		if text = e.value(text, key); key.Kind() != reflect.String {
+			text = sched.AppendText(text[:first], string(text[first:]))
+		} else if text[first] != '"' {
 			sched.Refuse("a message or a disk cannot hold a map whose keys are not UTF-8")
 		}
-		members = append(members, string(e.value(append(key, ':'), next.Value())))
+		text = e.value(append(text, ':'), value)
+	}
+	if len(ends) < 2 {
+		return append(text, '}')
+	}
+	unsorted, members, first := string(text[begin:]), make([]string, len(ends)), 0
+	for i, end := range ends {
+		members[i], first = unsorted[first:end], end
 	}
 	sort.Strings(members)
-	return append(append(append(text, '{'), strings.Join(members, ",")...), '}')
+	text = text[:begin]
+	for _, one := range members {
+		text = append(append(text, one...), ',')
+	}
+	return closed(text, '}')
 }
 
 var typesByName = map[string]reflect.Type{}

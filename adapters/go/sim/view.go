@@ -48,7 +48,7 @@ func viewOf(members Object) (v view) {
 		names = append(names, name)
 	}
 	sort.Strings(names)
-	text := []byte("{")
+	text := append(make([]byte, 0, 256), '{')
 	for _, name := range names {
 		value := members[name]
 		switch name {
@@ -118,6 +118,8 @@ func appendLog(text []byte, log reflect.Value) []byte {
 	}
 	text = append(text, '[')
 	e := encoder{isDisk: true}
+	var term, values []byte
+	var count int
 	for i := 0; i < log.Len(); i++ {
 		entry := log.Index(i)
 		for entry.Kind() == reflect.Pointer || entry.Kind() == reflect.Interface {
@@ -127,22 +129,23 @@ func appendLog(text []byte, log reflect.Value) []byte {
 			sched.Refuse("the view's log must be a slice of structs that have a field Term")
 		}
 		entry = sched.Addressable(entry)
-		term := []byte("null")
-		var values []string
+		term, values, count = append(term[:0], "null"...), values[:0], 0
 		for _, f := range fieldsOf(entry.Type()) {
 			e.owner, e.field = entry.Type(), f.name
-			value := e.value(nil, sched.Exposed(entry.Field(f.index)))
-			if strings.HasSuffix(strings.ToLower(f.name), "term") {
-				term = value
+			value := sched.Exposed(entry.Field(f.index))
+			if len(f.name) >= 4 && strings.EqualFold(f.name[len(f.name)-4:], "term") {
+				term = e.value(term[:0], value)
 			} else {
-				values = append(values, string(value))
+				values, count = append(e.value(values, value), ','), count+1
 			}
 		}
-		value := strings.Join(values, ",")
-		if len(values) != 1 {
-			value = "[" + value + "]"
+		text = append(append(append(text, `{"term":`...), term...), `,"value":`...)
+		if count == 1 {
+			text = closed(append(text, values...), '}')
+		} else {
+			text = append(closed(append(append(text, '['), values...), ']'), '}')
 		}
-		text = fmt.Appendf(text, `{"term":%s,"value":%s},`, term, value)
+		text = append(text, ',')
 	}
 	return closed(text, ']')
 }

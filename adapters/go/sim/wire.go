@@ -31,7 +31,8 @@ type request struct {
 	Choice, At, Edition         int
 	Fail                        sched.Fault
 	Taken                       []int
-	Replay, Explain             bool
+	Replay, Explain, Digest     bool
+	Stay                        bool
 	Seed                        int64
 	Now                         *int64 // microseconds of real time
 
@@ -42,6 +43,7 @@ type request struct {
 	hash          uint64 // of all but Replay
 	usualHash     uint64 // of all but Replay and Choice
 	furtherChoice int    // see withOwnChoice
+	wasTakenBack  bool   // the last time
 }
 
 // after returns a hash of a history that ends with this request.
@@ -60,6 +62,13 @@ type settings struct {
 	Memory      int
 }
 
+// A description is what an answer says of the node itself.
+type description struct {
+	report       []byte // the members of the answer but `state`; nil if all this is unknown
+	state, disk  []byte
+	reportBounds []string // what the report has cut
+}
+
 type program struct {
 	name     string
 	start    func(Host) Node
@@ -70,15 +79,16 @@ type program struct {
 	explains bool
 	store    *keyStore // nil while the program plays a node
 
-	history      []*request // since the start, without the steps that were taken back
-	way          uint64     // its hash
-	isAhead      bool       // the live node has taken a step that the history lacks
-	report       []byte     // the members of an answer that describe the node; nil if unknown
-	disk         []byte
-	reportBounds []string // what the report has cut
+	history []*request // since the start, without the steps that were taken back
+	way     uint64     // its hash
+	isAhead bool       // the live node has taken a step that the history lacks
+	description
+	home         home            // see stays.go
+	given        map[uint64]bool // the digests whose texts Scrutineer has got since its hello
 	keptWays     map[uint64]bool
 	firstChoices map[uint64]int // how many come before the further ones, by usualWay
 	exactHistory []*request     // see pauseIn; nil after a pause
+	text         []byte         // the buffer of answers
 }
 
 func serve(p *program) {
@@ -89,7 +99,7 @@ func serve(p *program) {
 	parsed := map[string]*request{} // the same few requests come again and again
 	flushed := time.Now()
 	for {
-		line, err := in.ReadBytes('\n')
+		line, err := readLine(in)
 		if err != nil {
 			return
 		}
@@ -99,7 +109,8 @@ func serve(p *program) {
 				parsed[string(line)] = r
 			}
 		}
-		_, _ = out.Write(append(p.answer(r), '\n')) // Flush repeats the error
+		_, _ = out.Write(p.answer(r)) // Flush repeats the error
+		_ = out.WriteByte('\n')
 		// Requests may come ahead, and then one write carries many answers. But after a long silence
 		// Scrutineer takes the node for hung.
 		if in.Buffered() == 0 || time.Since(flushed) > 50*time.Millisecond {
@@ -108,6 +119,17 @@ func serve(p *program) {
 			}
 		}
 	}
+}
+
+// The next read overwrites the line.
+func readLine(in *bufio.Reader) ([]byte, error) {
+	line, err := in.ReadSlice('\n')
+	if err != bufio.ErrBufferFull {
+		return line, err
+	}
+	line = append([]byte(nil), line...)
+	rest, err := in.ReadBytes('\n')
+	return append(line, rest...), err
 }
 
 func parseRequest(line []byte) *request {
@@ -159,12 +181,12 @@ func (p *program) hello(r *request) []byte {
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
-	p.firstChoices = map[uint64]int{}
+	p.firstChoices, p.given = map[uint64]int{}, nil
 	p.takeTimeAndChance(r)
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
 		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
-		"edition": edition, "coverage": "go", "events": true, "waits": true}
+		"edition": edition, "coverage": "go", "events": true, "waits": true, "digests": true}
 	if hasTicks() {
 		usual := Object{"servers": 2}
 		if storeOptions.hasFencing() {
@@ -172,7 +194,7 @@ func (p *program) hello(r *request) []byte {
 		}
 		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), usual
 	} else {
-		answer["reports_pauses"], answer["real_time"] = true, true
+		answer["reports_pauses"], answer["real_time"], answer["stays"] = true, true, true
 	}
 	text, _ := json.Marshal(answer)
 	return text
@@ -200,7 +222,21 @@ func (p *program) answer(r *request) []byte {
 	if p.store != nil {
 		return p.store.answer(r)
 	}
+	if r.Stay {
+		return p.answerAndStay(r)
+	}
+	p.home.isKnown = false
+	return p.answerStep(r)
+}
+
+func (p *program) answerStep(r *request) []byte {
 	p.goBack()
+	// The answer to a step that is taken back describes the node as it is now. Later that would
+	// take a replay.
+	asked := r
+	if r.wasTakenBack && !r.Replay && p.report == nil && !sched.Live.IsOver() {
+		p.describe()
+	}
 	r = p.withOwnChoice(r)
 	forgetBlocks()
 	var done effects
@@ -210,6 +246,7 @@ func (p *program) answer(r *request) []byte {
 		done.Step, p.isAhead = sched.Live.Step, !done.isKept
 		if !r.Replay {
 			p.rememberChoices(r, done.Step)
+			asked.wasTakenBack = !done.isKept
 		}
 		// A step that is taken back may have written a file twice, and a crash may come in between.
 		for _, point := range live.crashPoints {
@@ -223,7 +260,7 @@ func (p *program) answer(r *request) []byte {
 		done.sent = live.sent
 	}
 	if r.Replay {
-		return []byte("{}")
+		return append(p.text[:0], "{}"...)
 	}
 	return p.fullAnswer(r, done)
 }
@@ -247,7 +284,7 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 	if p.report == nil && !sched.Live.IsOver() {
 		p.describe()
 	}
-	text := []byte("{")
+	text := append(p.text[:0], '{')
 	switch {
 	case sched.Intrusion != "":
 		return append(appendMember(text, "unsupported", sched.Intrusion), '}')
@@ -258,7 +295,8 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 	case sched.Live.Exit != "":
 		text = appendRan(p.appendExit(text, done))
 	default:
-		text = appendRan(appendTokens(p.appendEffects(append(text, p.report...), done), done))
+		text = p.appendState(append(text, p.report...), r.Digest)
+		text = appendRan(appendTokens(p.appendEffects(text, done), done))
 	}
 	if len(done.Trail) > 0 {
 		text = appendMember(append(text, ','), "note", done.Trail)
@@ -268,7 +306,8 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 			text = appendMember(append(text, ','), "pause", why)
 		}
 	}
-	return append(text, '}')
+	p.text = append(text, '}')
+	return p.text
 }
 
 func appendMember(text []byte, name string, value any) []byte {
@@ -280,20 +319,21 @@ func (p *program) describe() {
 	p.goBack()
 	if p.reportBounds = nil; !live.hasBegun {
 		p.disk = live.diskText(disk.Losses()[0])
-		p.report = fmt.Appendf(nil, `"view":{"role":"waiting"},"disk":%s,"inputs":["begin"],`+
-			`"state":{"(disk)":%[1]s}`, p.disk)
+		p.report = fmt.Appendf(nil, `"view":{"role":"waiting"},"disk":%s,"inputs":["begin"]`, p.disk)
+		p.state = fmt.Appendf(nil, `{"(disk)":%s}`, p.disk)
 		return
 	}
 	sched.Live.BoundOfView = ""
 	v, survey := live.surveyedView()
 	p.disk = live.diskText(disk.Losses()[0])
 	sched.HasMetUnsafePointer = false
-	p.report = fmt.Appendf(nil, `"view":%s,"disk":%s,`, v.text, p.disk)
+	p.report = append(make([]byte, 0, len(v.text)+len(p.disk)+96), `"view":`...)
+	p.report = append(append(append(append(p.report, v.text...), `,"disk":`...), p.disk...), ',')
 	p.report = appendMember(p.report, "inputs", p.inputs(v))
 	if signals := sched.AwaitedSignals(); signals != nil {
 		p.report = appendMember(append(p.report, ','), "signals", signals)
 	}
-	p.report = append(append(p.report, `,"state":`...), sched.State()...)
+	p.state = append(p.state[:0], sched.StateBytes()...)
 	if sched.HasMetUnsafePointer {
 		p.reportBounds = append(p.reportBounds, "the state lacks what an unsafe pointer leads to")
 	}
