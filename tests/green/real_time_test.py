@@ -158,7 +158,7 @@ class Go(unittest.TestCase):
     def test_a_one_way_message_has_no_reply_and_no_open_call(self):
         (sent,) = go("one way", event("heartbeat"))
         self.assertEqual((seen(sent), sent["inputs"]), (["own"], ["heartbeat", "write"]))
-        tell, serve = ({"type": "deliver", "src": "n2", "body": one["body"]} for one in sent["send"])
+        tell, serve = ({**self.REPLY, "body": one["body"]} for one in sent["send"])
         call = {**tell, "body": {**tell["body"], "service": "Node"}}
         told, served, called = go("one way", tell, serve, call)
         self.assertEqual(seen(told), ["news"])
@@ -166,8 +166,17 @@ class Go(unittest.TestCase):
         self.assertIn("can't find method", called["send"][0]["body"]["error"])
 
     def test_a_wait_group_does_not_count_frozen_goroutines(self):
-        *_, before, after = go("group", *[event("heartbeat")] * 4)
+        first, second = go("unawaited", *[event("heartbeat")] * 2)
+        self.assertEqual(first["state"], second["state"])
+        *_, before, after = go("awaited", *[event("heartbeat")] * 4)
         self.assertEqual(before["state"], after["state"])
+
+    def test_a_wait_for_a_frozen_goroutine_still_blocks(self):
+        drain = {"type": "deliver", "src": "n2",
+                 "body": {"type": "Drain", "value": True, "service": "Node (one way)"}}
+        for beats, outcome in ((1, ["drained"]), (4, [])):
+            *_, last = go("awaited", *[event("heartbeat")] * beats, self.REPLY, drain)
+            self.assertEqual(seen(last), outcome)
 
     def test_a_leader_takes_a_write(self):
         _, written = go("timers", real_time(), event("write", now=5))

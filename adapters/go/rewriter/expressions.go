@@ -21,6 +21,7 @@ type rewriter struct {
 	writesFiles   bool
 	adapter       *ast.FuncDecl
 	hiddenMethods map[string][]*types.Func // see refusedMethods
+	isUnawaited   map[ast.Expr]bool        // see unawaitedGroups
 	chance        *chance                  // see random
 	siteCount     int
 	twins         map[string]int // how many sites each line has
@@ -273,6 +274,8 @@ func (r *rewriter) identifier(name *ast.Ident) string {
 func (r *rewriter) selector(n *ast.SelectorExpr) string {
 	if wrapped := r.wrappedReceiver(n); wrapped != "" {
 		return wrapped + r.raw(n.X.End(), n.End())
+	} else if group := r.groupReceiver(n); group != "" {
+		return group + r.raw(n.X.End(), n.End())
 	}
 	return r.reference(r.info.Uses[n.Sel], func() string {
 		if imported, ok := r.named(n.X).(*types.PkgName); ok {

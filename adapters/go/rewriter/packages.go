@@ -79,6 +79,7 @@ func rewrite(p *project, isProgram bool) {
 		r.adapter = r.findAdapter()
 		entry = r.functionName(r.adapter, nil) + "()"
 	}
+	r.isUnawaited = r.unawaitedGroups()
 	for _, one := range p.packages {
 		r.source, r.sites = one, nil
 		steps := &initialisation{values: map[ast.Expr]string{}}

@@ -4,6 +4,8 @@
 // zero, and a count that grew at each heartbeat would give a search no end. So the state says only
 // that such a group is stuck. Wait and Done always go by the real count.
 //
+// Of a group for which nothing waits, the state has only what a negative count would follow from.
+//
 // To know which groups a goroutine would have served, it has shares of them. Add gives them to its
 // caller, and each `go` before the caller's next wait hands one on.
 
@@ -12,15 +14,18 @@ package sched
 // One share may well be with the wrong goroutine, and cannot make a count grow without end.
 const lostMin = 2
 
-// A Group is a sync.WaitGroup. The state has only its first three fields.
+// A Group is a sync.WaitGroup. The state has only its first four fields.
 type Group struct {
-	count   int // if it is stuck, without the shares
+	count   int // if it is stuck or unawaited, without the shares
 	mark    Mark
 	isStuck bool `state:"omitzero"`
+	// A Done has taken the share of another goroutine, so a later one may find the count at zero.
+	isIrregular bool `state:"omitzero"`
 
-	all  int `state:"-"` // the real count
-	held int `state:"-"` // the shares of goroutines that may still run
-	lost int `state:"-"` // the shares of the others
+	isUnawaited bool `state:"-"`
+	all         int  `state:"-"` // the real count
+	held        int  `state:"-"` // the shares of goroutines that may still run
+	lost        int  `state:"-"` // the shares of the others
 }
 
 type share struct {
@@ -45,25 +50,35 @@ func (w *Group) Add(delta int) {
 
 // Wait is that of sync.WaitGroup.
 func (w *Group) Wait() {
+	if w.isUnawaited {
+		Refuse("nothing seemed to call this Wait, so the state lacks the count of its group; " +
+			"name this function in the adapter, as in _ = (*Node).Close")
+	}
 	if w.all > 0 {
 		Await(&w.mark, "a sync.WaitGroup")
 	}
 }
 
+// SetUnawaited says that no Wait will come.
+func (w *Group) SetUnawaited() { w.isUnawaited = true }
+
 func (w *Group) show() {
-	if w.count, w.isStuck = w.all, w.lost >= lostMin; w.isStuck {
+	hidesShares := w.isUnawaited && !w.isIrregular
+	if w.count, w.isStuck = w.all, w.lost >= lostMin && !hidesShares; w.isStuck || hidesShares {
 		w.count -= w.held + w.lost
 	}
 }
 
 // takeBack prefers the caller's own shares, and then those that nobody has.
 func (w *Group) takeBack(count int) {
-	me.giveUp(w, count)
+	if me.giveUp(w, count); w.isUnawaited && w.held+w.lost > w.all {
+		w.isIrregular = true
+	}
 	for i := 0; i < len(Live.all) && w.held+w.lost > w.all; i++ {
 		Live.all[i].giveUp(w, w.held+w.lost-w.all)
 	}
 	if w.lost > w.all && w.all >= 0 {
-		if w.isStuck && !Live.isEnding {
+		if (w.isStuck || w.isUnawaited) && !Live.isEnding {
 			Bound("the state lacks the count of a sync.WaitGroup, since its Done at " + Caller() +
 				" seemed to belong to a goroutine that never runs again")
 		}

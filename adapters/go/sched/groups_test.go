@@ -79,3 +79,26 @@ func TestADoneOnBehalfOfFrozenGoroutinesCountsAndGetsARemark(t *testing.T) {
 		expect(t, passesWait(group), true)
 	}
 }
+
+func TestAnUnawaitedGroupHasOneStateButStillPanicsAndRefusesAWait(t *testing.T) {
+	group := new(Group)
+	group.SetUnawaited()
+	startWith(group)
+	first := State()
+	for k := 0; k < 3; k++ {
+		beat(group, waitForReply).Freeze()
+		expect(t, State(), first)
+	}
+	expect(t, passesWait(group), false)
+	expect(t, Live.Unsupported != "", true)
+
+	group = new(Group)
+	group.SetUnawaited()
+	startWith(group)
+	g := beat(group, waitForReply)
+	before := State()
+	step(Way{}, func() { group.Add(-1) })
+	expect(t, State() == before, false)
+	step(Way{}, func() { g.Wake("") })
+	expect(t, Live.Panic != "", true)
+}

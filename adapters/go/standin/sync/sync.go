@@ -50,6 +50,12 @@ func (g *WaitGroup) Add(delta int) { (*sched.Group)(g).Add(delta) }
 func (g *WaitGroup) Done()         { g.Add(-1) }
 func (g *WaitGroup) Wait()         { (*sched.Group)(g).Wait() }
 
+// Unawaited is for the rewriter, which has found no Wait of this group that may run.
+func (g *WaitGroup) Unawaited() *WaitGroup {
+	(*sched.Group)(g).SetUnawaited()
+	return g
+}
+
 var ofGroup = &sched.Site{Where: "WaitGroup.Go", Names: []string{"group", "f"}}
 
 func (g *WaitGroup) Go(f func()) {

@@ -15,10 +15,11 @@ import (
 const ms = time.Millisecond
 
 type Node struct {
-	mutex sync.Mutex
-	seen  []string
-	send  func(peer int, method string, args any)
-	call  func(peer int, value int64) error
+	mutex              sync.Mutex
+	seen               []string
+	unawaited, awaited sync.WaitGroup
+	send               func(peer int, method string, args any)
+	call               func(peer int, value int64) error
 }
 
 func (n *Node) note(what ...any) { n.seen = append(n.seen, fmt.Sprint(what...)) }
@@ -30,6 +31,13 @@ func (n *Node) Serve(_ int64, _ *bool) error {
 }
 
 func (n *Node) Tell(text string) { n.note(text) }
+
+func (n *Node) Stop() { n.unawaited.Wait() }
+
+func (n *Node) Drain(bool) {
+	n.awaited.Wait()
+	n.note("drained")
+}
 
 func (n *Node) get(ctx context.Context) {
 	request, _ := http.NewRequestWithContext(ctx, "GET", "http://n2:7000/beat", nil)
@@ -109,12 +117,20 @@ var cases = map[string]func(*Node){
 		n.send(1, "Node.Serve", 0)
 		n.send(0, "Node.Tell", "own")
 	},
-	"group": func(n *Node) {
-		var group sync.WaitGroup
+	"unawaited": func(n *Node) {
 		for range time.Tick(10 * ms) {
-			group.Add(1)
+			n.unawaited.Add(1)
 			go func() {
-				defer group.Done()
+				defer n.unawaited.Done()
+				_ = n.call(1, 0)
+			}()
+		}
+	},
+	"awaited": func(n *Node) {
+		for range time.Tick(10 * ms) {
+			n.awaited.Add(1)
+			go func() {
+				defer n.awaited.Done()
 				_ = n.call(1, 0)
 			}()
 		}
