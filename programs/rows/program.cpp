@@ -19,7 +19,7 @@ namespace scrutineer::node {
 namespace {
 
 // A shorter history is replayed. That costs little, and a forgotten member of `state` then shows in
-// the same way whichever process answers.
+// the same way whichever process answers. With `stays` that is given up anyway.
 constexpr std::uint32_t long_history = 6;
 
 std::atomic<std::uint64_t> programs_made{0};
@@ -204,7 +204,8 @@ const History* Program::row(const History* from, const Request& request) {
   require_room();
   if (!is_live()) return nullptr;
   // A step that hangs would hang twice.
-  const bool may_go_on = from != nullptr && from->length >= long_history && hangs_ == 0;
+  const bool may_go_on =
+      from != nullptr && (from->length >= long_history || may_stay(*from)) && hangs_ == 0;
   const Claim claim{serial_, std::this_thread::get_id(),
                     from == nullptr ? request.server : from->server};
   std::unique_ptr<Process> process = take(claim, may_go_on ? from->length : 0);

@@ -93,7 +93,8 @@ std::string Copies::greet(Process& process, const std::string& hello, const Dead
 // Null if a new copy should be started.
 std::unique_ptr<Process> Copies::idle_one(const Claim& claim, std::size_t replays) {
   constexpr std::size_t spares_max = 12;
-  constexpr std::size_t replays_of_start = 2000;
+  // What we have built ourselves starts in milliseconds; an interpreter may take a second.
+  const std::size_t replays_of_start = command.go_package.empty() ? 2000 : 100;
   const std::lock_guard lock(mutex_);
   if (idle_.empty()) return nullptr;
   const auto last_with = [&](const auto& is_so) {

@@ -33,9 +33,11 @@ std::string_view take_token(std::string_view& text) {
 bool is_separator(char c) { return c == ',' || c == ':' || c == ' ' || c == '\t' || c == '\r'; }
 
 // These two take the place of the first character, and return the place after the last.
-std::size_t end_of_string(std::string_view text, std::size_t k) {
-  for (++k; k < text.size() && text[k] != '"'; ++k) {
-    if (text[k] == '\\') ++k;
+inline std::size_t end_of_string(std::string_view text, std::size_t k) {
+  const char* const begin = text.data();
+  for (++k; k < text.size(); k += text[k] == '\\' ? 2U : 1U) {
+    k = static_cast<std::size_t>(end_of_plain(begin + k, begin + text.size()) - begin);
+    if (k == text.size() || text[k] == '"') break;
   }
   return std::min(k + 1, text.size());
 }

@@ -4,6 +4,9 @@
 // as it wrote it. So we compare parsed values, and keep the text beside them.
 #pragma once
 
+#include <bit>
+#include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +22,23 @@ inline constexpr std::string_view wide_prefix = "number:";
 
 /// Returns the bodies and disks of an answer, as the program has written them but without blanks.
 [[nodiscard]] std::vector<std::string> bodies_and_disks_in(std::string_view line);
+
+/// Returns the first character that is a quote, a backslash or no printable ASCII; else `end`. Most
+/// of an answer is inside strings, so it looks at eight characters at once.
+[[nodiscard]] inline const char* end_of_plain(const char* at, const char* end) {
+  constexpr std::uint64_t ones = 0x0101010101010101;
+  for (; std::endian::native == std::endian::little && end - at >= 8; at += 8) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, at, sizeof word);
+    // Each difference sets the top bit of the first such character.
+    const std::uint64_t found = (((word ^ (ones * '"')) - ones) | ((word ^ (ones * '\\')) - ones) |
+                                 (word - ones * ' ') | word) &
+                                (ones * 0x80);
+    if (found != 0) return at + std::countr_zero(found) / 8;
+  }
+  while (at != end && *at != '"' && *at != '\\' && static_cast<signed char>(*at) >= ' ') ++at;
+  return at;
+}
 
 /// Whether the text begins as an object or a list does.
 [[nodiscard]] inline bool is_structured(std::string_view value) {

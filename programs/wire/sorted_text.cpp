@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/kit/condition.h"
+#include "programs/wire/json_text.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::node {
@@ -65,16 +66,14 @@ class Sorter {
   // Returns whether it is plain: the library would write it in the same way.
   bool skip_string(bool may_escape) {
     bool is_plain = true;
-    const char *at = at_ + 1, *const end = end_;
-    for (; at < end && *at != '"'; ++at) {
-      if (*at == '\\' && at + 1 < end) {
-        ++at;
-        is_plain &= may_escape && (*at == '"' || *at == '\\' || *at == 'n');
-      }
-      is_plain &= static_cast<signed char>(*at) >= ' ';
+    const char* at = end_of_plain(at_ + 1, end_);
+    for (; at != end_ && *at != '"'; at = end_of_plain(at + 1, end_)) {
+      const bool is_escape = *at == '\\' && at + 1 != end_;
+      if (is_escape) ++at;
+      is_plain &= is_escape && may_escape && (*at == '"' || *at == '\\' || *at == 'n');
     }
-    at_ = at < end_ ? at + 1 : end_;
-    return is_plain && at < end_;
+    at_ = at == end_ ? end_ : at + 1;
+    return is_plain && at != end_;
   }
 
   bool skip_word() {
