@@ -2,10 +2,14 @@
 """Counts the calls and the transitions in checks of real libraries, and times a call.
 
     bench/compare_calls.py SCRUTINEER [LIBRARY...]
+    bench/compare_calls.py SCRUTINEER --hunt OLDER_SCRUTINEER [OPTION OF THE HUNT...]
 
+The second form compares the calls a second of two builds, in a hunt on examples/go/hashicorp.
 bench/README.md has the method. hashicorp needs a newer Go, so it runs only if it is named.
 """
 import json
+import os
+import resource
 import subprocess
 import sys
 import tempfile
@@ -13,6 +17,9 @@ import time
 from pathlib import Path
 
 NODES = Path(__file__).resolve().parent.parent / "examples" / "nodes"
+HASHICORP = NODES.parent / "go" / "hashicorp"
+HUNT = ["--max-term", "3", "--max-states", "10000", "--threads", "1"]
+HUNT_ROUNDS = 3
 THREADS = 2
 PLAIN_LIMIT = "25s"
 TIMED_CALLS = 10_000  # enough to drown the noise of a start
@@ -83,10 +90,105 @@ def row_of(program: str, library: str) -> str:
             f"{seconds:.1f} | {more}{plain:,} | {cost * 1e6:,.0f} |")
 
 
+def hunt(program: str, cache: Path, *options: str) -> tuple[float, float]:
+    """Returns the seconds on the clock, and those of the processor with all node programs."""
+    def worked() -> float:
+        usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return usage.ru_utime + usage.ru_stime
+
+    go_cache = subprocess.check_output(["go", "env", "GOCACHE"], text=True).strip()
+    begin, before = time.monotonic(), worked()
+    run = subprocess.run([program, "hunt", "--quiet", *options], text=True, capture_output=True,
+                         env={**os.environ, "XDG_CACHE_HOME": str(cache), "GOCACHE": go_cache},
+                         check=False)
+    if run.returncode != 2:
+        sys.exit(f"the hunt of {program} ended with status {run.returncode}\n{run.stderr}")
+    return time.monotonic() - begin, worked() - before
+
+
+def calls_in(folder: Path) -> int:
+    """Counts the different pairs of a local state and a request in the recorded processes."""
+    states: dict[str, int] = {}  # by digest
+    rows: dict[tuple[object, str], object] = {}
+    # A replay may lead through rows that only a later file has.
+    waiting: list[list[tuple[str, object, bool]]] = []
+    for requests in folder.glob("requests.*"):
+        answers = requests.with_stem("answers").read_text().splitlines()
+        for line, text in zip(requests.read_text().splitlines(), answers):
+            request, answer = json.loads(line), json.loads(text)
+            if request["type"] == "hello" and request.get("explain"):
+                break  # this process only confirms a trace
+            if request["type"] == "start":
+                waiting.append([])
+            if request["type"] not in ("start", "input", "deliver"):
+                continue
+            state = hash(json.dumps(answer.get("state")))
+            if "digest" in answer:
+                state = states.setdefault(answer["digest"], state)
+            is_replay, stays, _ = (request.pop(key, False) for key in ("replay", "stay", "digest"))
+            local = None if is_replay else (state, hash(json.dumps(answer.get("disk"))))
+            waiting[-1].append((json.dumps(request), local, stays))
+
+    def is_followed(life: list[tuple[str, object, bool]]) -> bool:
+        node, here = life[0][0], None
+        for request, local, stays in life:
+            if local is not None:
+                rows[here, request] = (json.loads(node)["node"], local)
+            if (here, request) not in rows:
+                return False
+            here = here if stays else rows[here, request]
+        return True
+
+    while waiting:
+        later = [life for life in waiting if not is_followed(life)]
+        if len(later) == len(waiting):
+            sys.exit("a replay has a request that was never answered")
+        waiting = later
+    return len(rows)
+
+
+def built_node(program: str, cache: Path) -> Path:
+    """Returns the node program that this build makes. To make it is no part of the hunt."""
+    hunt(program, cache, "--go", str(HASHICORP), "--max-states", "1")
+    return next(cache.glob("scrutineer/go/*/packages/*/programs/*"))
+
+
+def calls_of_hunt(program: str, cache: Path, node: Path, options: list[str]) -> int:
+    """Hunts once through a recorder."""
+    with tempfile.TemporaryDirectory() as folder:
+        recorder = f"sh -c 'tee {folder}/requests.$$ | \"$0\" | tee {folder}/answers.$$' '{node}'"
+        hunt(program, cache, "--node", recorder, *options)
+        return calls_in(Path(folder))
+
+
+def compare_hunts(programs: list[str], options: list[str]) -> None:
+    """Both builds hunt as far. They take turns, and the quickest round of each counts."""
+    with tempfile.TemporaryDirectory() as folder:
+        caches = [Path(folder) / str(k) for k in range(len(programs))]
+        builds = list(zip(programs, caches, map(built_node, programs, caches)))
+        calls = [calls_of_hunt(*build, options) for build in builds]
+        rounds = [[hunt(program, cache, "--node", f"'{node}'", *options)
+                   for program, cache, node in builds] for _ in range(HUNT_ROUNDS)]
+    print(f"`hunt --go examples/go/hashicorp {' '.join(options)}`\n")
+    print("| build | calls | seconds | calls a second | calls a second of the processor |")
+    print("|---" * 5 + "|")
+    rates = []
+    for program, count, own in zip(programs, calls, zip(*rounds)):
+        seconds, worked = map(min, zip(*own))
+        rates.append((count / seconds, count / worked))
+        print(f"| {program} | {count:,} | {seconds:.1f} | {rates[-1][0]:,.0f} | "
+              f"{rates[-1][1]:,.0f} |")
+    print(f"| ratio | | | {rates[1][0] / rates[0][0]:.2f} | {rates[1][1] / rates[0][1]:.2f} |")
+
+
 def main() -> None:
+    if sys.argv[2:3] == ["--hunt"] and len(sys.argv) > 3:
+        compare_hunts([sys.argv[3], sys.argv[1]], sys.argv[4:] or HUNT)
+        return
     libraries = sys.argv[2:] or [name for name in SETTINGS if name != "hashicorp"]
     if len(sys.argv) < 2 or not set(libraries) <= set(SETTINGS):
-        sys.exit(f"usage: {sys.argv[0]} SCRUTINEER [{'|'.join(SETTINGS)}]...")
+        sys.exit(f"usage: {sys.argv[0]} SCRUTINEER [{'|'.join(SETTINGS)}]...\n"
+                 f"       {sys.argv[0]} SCRUTINEER --hunt OLDER_SCRUTINEER [OPTION...]")
     print("| library | calls | transitions | seconds | plain transitions | µs a call |")
     print("|---" * 6 + "|")
     for library in libraries:
