@@ -14,6 +14,8 @@ type channel struct {
 	isClosed bool
 	owner    any    // the stand-in that closes it, so a goroutine that waits for it is never dead
 	timer    *Timer // that sends on it
+
+	hadSender bool `state:"-"` // most channels never have one that waits
 }
 
 func channelOf(v reflect.Value) *channel {
@@ -135,6 +137,9 @@ func (g *Goroutine) caseOn(c *channel, isSend bool) int {
 }
 
 func (c *channel) waiter(isSend bool) *Goroutine {
+	if isSend && !c.hadSender {
+		return nil
+	}
 	return first(func(g *Goroutine) bool { return g.caseOn(c, isSend) >= 0 })
 }
 
@@ -221,6 +226,11 @@ func selectAmong(cases []*Case, hasDefault bool) int {
 		return -1
 	default:
 		g.cases = append([]*Case{}, cases...) // not nil, even in an empty select
+		for _, one := range cases {
+			if one.isSend && one.channel != nil {
+				one.channel.hadSender = true
+			}
+		}
 		Park(nil)
 		chosen = g.chosen
 	}

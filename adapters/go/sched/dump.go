@@ -3,12 +3,12 @@
 package sched
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"reflect"
 	"runtime"
 	"strconv"
-	"strings"
 	"time"
 	"unicode/utf8"
 	"unsafe"
@@ -26,6 +26,7 @@ type dumper struct {
 	hidesBlur bool    // see StateAtLeastAges
 	isAlone   bool    // the text will be dropped
 	isQuick   bool    // nobody reads the texts of its parts
+	rootsSize int     // of the text
 	ties      ties
 }
 
@@ -49,7 +50,9 @@ func (d *dumper) member(name string, v reflect.Value) {
 // isKnown writes a reference if the walk has been at this target.
 func (d *dumper) isKnown(address unsafe.Pointer, size uintptr) bool {
 	number, isOld := d.number(target{address, size})
-	if isOld {
+	if isOld && number < len(references) {
+		d.label(&references[number])
+	} else if isOld {
 		d.put(`"same as `)
 		d.text = append(strconv.AppendInt(d.text, int64(number), 10), '"')
 	}
@@ -133,7 +136,7 @@ type sliceWords struct {
 func (d *dumper) write(s *shape, at unsafe.Pointer) {
 	switch kind := s.kind; {
 	case kind == reflect.Bool:
-		d.text = strconv.AppendBool(d.text, *(*bool)(at))
+		d.truth(*(*bool)(at))
 	case kind <= reflect.Uintptr:
 		d.integer(s, at)
 	case kind == reflect.Struct:
@@ -152,6 +155,14 @@ func (d *dumper) write(s *shape, at unsafe.Pointer) {
 		d.depth++
 		d.reference(s, at)
 		d.depth--
+	}
+}
+
+func (d *dumper) truth(is bool) {
+	if is {
+		d.put("true")
+	} else {
+		d.put("false")
 	}
 }
 
@@ -210,10 +221,10 @@ func (d *dumper) pointer(to *shape, address unsafe.Pointer) {
 	const wrap = `{"(points to)":`
 	begin := len(d.text)
 	d.pointee(to, address, isPointee)
-	if first := d.text[begin]; first != 'n' && (first != '{' || to.kind != reflect.Pointer) {
-		return
-	} else if text := string(d.text[begin:]); text == "null" || strings.HasPrefix(text, wrap) {
-		d.text = append(d.text[:begin], wrap+text+"}"...)
+	if to.kind == reflect.Struct || d.text[begin] != 'n' && to.kind != reflect.Pointer {
+		return // a special writer gives null for a struct that holds nothing
+	} else if text := d.text[begin:]; string(text) == "null" || bytes.HasPrefix(text, []byte(wrap)) {
+		d.text = append(d.text[:begin], wrap+string(text)+"}"...)
 	}
 }
 
@@ -307,6 +318,10 @@ func appendDuration(text []byte, length time.Duration) []byte {
 func (d *dumper) float(v reflect.Value) { d.put(`"` + fmt.Sprint(v) + `"`) }
 
 func (d *dumper) words(text string) {
+	if text == "" {
+		d.put(`""`)
+		return
+	}
 	if d.survey != nil && HasStamp(text) {
 		d.survey.Refusal = "the text in " + d.lastKey() + " has a time stamp, which cannot age " +
 			"there; keep a time.Time, or name the field in sim.Main to leave it out"
@@ -317,8 +332,8 @@ func (d *dumper) words(text string) {
 
 func (d *dumper) elements(s *shape, first unsafe.Pointer, count int) {
 	if s.kind == reflect.Uint8 {
-		bytes := sliceWords{first, count}
-		d.words(*(*string)(unsafe.Pointer(&bytes)))
+		text := sliceWords{first, count}
+		d.words(*(*string)(unsafe.Pointer(&text)))
 		return
 	}
 	d.put("[")
@@ -340,7 +355,7 @@ func (d *dumper) fields(s *shape, at unsafe.Pointer) {
 		if f.omitsZero && f.valueAt(unsafe.Add(at, f.offset)).IsZero() {
 			continue
 		}
-		d.put(f.key)
+		d.label(&f.key)
 		d.write(f.shape, unsafe.Add(at, f.offset))
 		d.put(",")
 	}

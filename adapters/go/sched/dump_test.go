@@ -217,6 +217,7 @@ func TestAPointerToNilIsNotNil(t *testing.T) {
 	texts := map[string]bool{dump(t, (**[]int)(nil)): true, dump(t, new(*[]int)): true,
 		dump(t, &list): true}
 	expect(t, len(texts), 3)
+	expect(t, dump(t, new(Slot)), `null`)
 	// A variable is no pointer of the code's, so it is never nil itself.
 	var variable []int
 	site := &Site{Where: "a.go:1", Names: []string{"&x"}}

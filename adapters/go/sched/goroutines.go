@@ -107,6 +107,18 @@ func newLife() *Life {
 		companions: map[unsafe.Pointer]any{}, replacements: map[string]any{}}
 }
 
+// The next life will need as much room, and a map that grows takes long.
+func (l *Life) next() *Life {
+	for key := range l.channels {
+		delete(l.channels, key)
+	}
+	for key := range l.closures {
+		delete(l.closures, key)
+	}
+	return &Life{channels: l.channels, closures: l.closures, all: make([]*Goroutine, 0, cap(l.all)),
+		companions: map[unsafe.Pointer]any{}, replacements: map[string]any{}}
+}
+
 // Me returns the running goroutine.
 func Me() *Goroutine { return me }
 
@@ -348,7 +360,7 @@ func Restart() {
 			g.release()
 		}
 	}
-	me, Live = outside, newLife()
+	me, Live = outside, Live.next()
 }
 
 // Goroutines returns all that have not ended. The caller must not change the list.

@@ -20,7 +20,10 @@ type table struct {
 	key          *shape
 	keys, values reflect.Value // slices
 	order        []int
+	next         reflect.MapIter
 }
+
+var noEntries table
 
 func (t *table) keyAt(i int) unsafe.Pointer {
 	return unsafe.Add(t.keys.UnsafePointer(), uintptr(t.order[i])*t.key.size)
@@ -48,9 +51,10 @@ func (s *shape) takeTable(m reflect.Value) *table {
 			values: reflect.MakeSlice(reflect.SliceOf(s.t.Elem()), room, room)}
 	}
 	t.order = t.order[:0]
-	for next := m.MapRange(); next.Next(); t.order = append(t.order, len(t.order)) {
-		t.keys.Index(len(t.order)).SetIterKey(next)
-		t.values.Index(len(t.order)).SetIterValue(next)
+	for t.next.Reset(m); len(t.order) < m.Len() && t.next.Next(); {
+		t.keys.Index(len(t.order)).SetIterKey(&t.next)
+		t.values.Index(len(t.order)).SetIterValue(&t.next)
+		t.order = append(t.order, len(t.order))
 	}
 	sort.Sort(t)
 	return t
@@ -62,8 +66,12 @@ func (d *dumper) entries(s *shape, m reflect.Value) {
 		d.otherEntries(m)
 		return
 	}
-	t := s.takeTable(m)
 	isObject := kind == reflect.String || kind == reflect.Int
+	t := &noEntries
+	if m.Len() > 0 {
+		t = s.takeTable(m)
+		defer func() { s.table = t }()
+	}
 	for i := 0; i < t.Len() && kind == reflect.String; i++ {
 		isObject = isObject && utf8.ValidString(*(*string)(t.keyAt(i)))
 	}
@@ -93,7 +101,6 @@ func (d *dumper) entries(s *shape, m reflect.Value) {
 		d.put(",")
 	}
 	d.close(closing)
-	s.table = t
 }
 
 func (d *dumper) copiedKey(t *table, i int) {

@@ -30,7 +30,7 @@ func (p *part) site() *Site {
 func (d *dumper) liveParts(without []*Goroutine) []part {
 	parts := make([]part, 0, len(Live.all)+2)
 	add := func(one part) {
-		one.text = textsOf(one.site()).label
+		one.text = textsOf(one.site()).sortKey
 		parts = append(parts, one)
 	}
 	for _, t := range Live.timers {
@@ -98,6 +98,10 @@ func (d *dumper) sortedParts(parts []part) {
 }
 
 func (d *dumper) isBefore(a, b *part) bool {
+	if g, other := a.goroutine, b.goroutine; g != nil && other != nil && g.born == other.born &&
+		g.Calls != other.Calls && g.Calls != "" && other.Calls != "" {
+		return quotedCall(g.Calls) < quotedCall(other.Calls) // both texts begin so
+	}
 	for {
 		if !a.isWhole && strings.HasPrefix(b.text, a.text) {
 			d.lengthen(a)
@@ -111,13 +115,13 @@ func (d *dumper) isBefore(a, b *part) bool {
 
 // lengthen first tries the call of a goroutine, or else its first frame.
 func (d *dumper) lengthen(one *part) {
-	g, label := one.goroutine, textsOf(one.site()).label
-	if g == nil || one.text != label {
+	g, key := one.goroutine, textsOf(one.site()).sortKey
+	if g == nil || one.text != key {
 		d.complete(one)
 		return
 	}
 	one.text = d.alone(func() {
-		d.put(label)
+		d.put(key)
 		if d.head(g); g.Calls == "" && g.Serves == "" && g.thread.depth > 0 {
 			d.frame(*g.thread.frames[0])
 		}
@@ -127,7 +131,7 @@ func (d *dumper) lengthen(one *part) {
 func (d *dumper) complete(one *part) {
 	one.text, one.isWhole = d.alone(func() {
 		known := d.reach()
-		d.put(textsOf(one.site()).label)
+		d.put(textsOf(one.site()).sortKey)
 		d.part(one)
 		d.innerPointers(known.places)
 		one.targets = append(one.targets, d.targets[known.targets:]...)

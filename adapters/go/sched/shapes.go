@@ -36,7 +36,8 @@ type shape struct {
 type field struct {
 	*shape
 	offset    uintptr
-	name, key string
+	name      string
+	key       label
 	omitsZero bool // so a new field of a stand-in leaves the states of stored checkpoints as they are
 }
 
@@ -128,8 +129,8 @@ func (s *shape) addFields() {
 		part := shapeOf(f.Type)
 		part.isPart, s.hasSpecial = true, s.hasSpecial || part.hasSpecial
 		s.partBits |= part.partBits
-		s.fields = append(s.fields, field{part, f.Offset, f.Name,
-			string(AppendText(nil, f.Name)) + ":", f.Tag == `state:"omitzero"`})
+		s.fields = append(s.fields, field{part, f.Offset, f.Name, keyLabel(f.Name),
+			f.Tag == `state:"omitzero"`})
 	}
 }
 

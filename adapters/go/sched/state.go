@@ -32,9 +32,22 @@ func State(without ...*Goroutine) string { return string(StateBytes(without...))
 
 // StateBytes returns the same text in a buffer that the next call overwrites.
 func StateBytes(without ...*Goroutine) []byte {
-	stateDumper.everything(without)
+	if LastDump.Parts = len(stateDumper.everything(without)); stateDumper.ties.hasAny {
+		LastDump.Roots = 0
+	} else {
+		LastDump.Roots = stateDumper.rootsSize
+	}
 	return stateDumper.text
 }
+
+// An Outline says how the text of a state is made up.
+type Outline struct {
+	Roots int // the length of its beginning that no goroutine has a say in
+	Parts int // how many goroutines and timers follow
+}
+
+// LastDump describes the last result of StateBytes.
+var LastDump Outline
 
 func (d *dumper) everything(without []*Goroutine) []part {
 	dumps++
@@ -51,6 +64,7 @@ func (d *dumper) everything(without []*Goroutine) []part {
 func (d *dumper) walk(without []*Goroutine) []part {
 	d.put("{")
 	d.roots(Packages)
+	d.rootsSize = len(d.text)
 	parts := d.liveParts(without)
 	d.ranks()
 	d.innerPointers(0)
@@ -179,28 +193,17 @@ func (d *dumper) note(name, text string) {
 	}
 }
 
-// A call has its whole body, which takes long to quote.
 func (d *dumper) call(key, text string) {
-	if text == "" {
-		return
+	if text != "" {
+		d.put(key)
+		d.put(quotedCall(text))
+		d.put(",")
 	}
-	quoted, isKnown := quotedCalls[text]
-	if !isKnown {
-		if len(quotedCalls) == 4096 {
-			quotedCalls = map[string][]byte{}
-		}
-		quoted = append(AppendText(nil, text), ',')
-		quotedCalls[text] = quoted
-	}
-	d.put(key)
-	d.text = append(d.text, quoted...)
 }
-
-var quotedCalls = map[string][]byte{}
 
 func (d *dumper) frame(frame Frame) {
 	texts := textsOf(frame.site)
-	d.put(texts.head)
+	d.label(&texts.head)
 	for i, address := range frame.variables {
 		d.variable(&texts.variables[i], address)
 	}
@@ -209,10 +212,10 @@ func (d *dumper) frame(frame Frame) {
 
 // It does not matter who shares a variable that never changes.
 func (d *dumper) variable(v *variable, address any) {
-	if v.key == "" {
+	if v.key.text == "" {
 		return
 	}
-	d.put(v.key)
+	d.label(&v.key)
 	if s, at := shapeIn(address), wordsOf(address).data; !v.mayChange || d.isShallow {
 		d.write(s.elem(), at)
 	} else if d.mayFollow(s) {

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"unsafe"
 
 	"scrutineer/sched"
 )
@@ -26,6 +27,7 @@ type message struct {
 	members         map[string]any
 	route           map[string]any // the hidden part of a call to a port, or of its reply
 	call            string         // the body of the call, in one spelling
+	keys            map[int]string // of that call, by peer
 	isReply         bool
 	isOneWay        bool
 }
@@ -74,14 +76,22 @@ func parseBody(body []byte) *message {
 	return m
 }
 
-func (m *message) key(peer int) string { return m.method + " " + nameOf(peer) + " " + m.call }
+func (m *message) key(peer int) string {
+	if m.keys == nil {
+		m.keys = map[int]string{}
+	}
+	if m.keys[peer] == "" {
+		m.keys[peer] = m.method + " " + nameOf(peer) + " " + m.call
+	}
+	return m.keys[peer]
+}
 
 func withoutStamps(body []byte) []byte {
 	if hasTicks() && sched.HasStamp(string(body)) {
 		sched.Refuse("a time stamp goes to another node, but each node has a clock of its own; " +
 			"send a duration, or let the adapter leave the stamp out")
 	}
-	text, hasAny := sched.WithoutStamps(string(body))
+	text, hasAny := sched.WithoutStamps(*(*string)(unsafe.Pointer(&body)))
 	if !hasAny {
 		return body
 	}

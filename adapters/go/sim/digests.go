@@ -15,7 +15,10 @@ var digestSeed = maphash.MakeSeed()
 func (p *program) appendState(answer []byte, wantsDigest bool) []byte {
 	const givenMax = 1 << 20
 	if wantsDigest {
-		digest := maphash.Bytes(digestSeed, p.state)
+		if p.digest == 0 {
+			p.digest = maphash.Bytes(digestSeed, p.state)
+		}
+		digest := p.digest
 		answer = append(strconv.AppendUint(append(answer, `,"digest":"`...), digest, 36), '"')
 		if p.given[digest] {
 			return answer

@@ -11,6 +11,7 @@
 package sim
 
 import (
+	"bytes"
 	"fmt"
 
 	"scrutineer/sched"
@@ -33,16 +34,19 @@ func (p *program) step(r *request) (isKept bool) {
 	// A replay leads through the same few replies again and again, and two dumps each would take
 	// most of its time. It asks for no answer, so remembering its way hides nothing.
 	way := r.after(p.way)
-	rest := ""
+	var rest []byte
 	if woken != nil && mayStayOpen && p.settings.Undo && !(r.Replay && p.keptWays[way]) {
-		rest = sched.State(woken...)
+		if r.Stay && r.timesKept >= 2 {
+			return p.stepThatSeemsKept(r, len(woken))
+		}
+		rest = p.restWithout(r, woken)
 	}
 	handler := p.apply(r, r.Replay, p.explains && !r.Replay)
 	if sched.Live.IsOver() {
 		return true
 	}
-	if rest != "" {
-		if len(live.sent) == 0 && sched.State() == rest {
+	if rest != nil {
+		if len(live.sent) == 0 && bytes.Equal(p.dump(), rest) {
 			return false
 		}
 		p.keptWays[way] = true

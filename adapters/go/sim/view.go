@@ -5,7 +5,6 @@ package sim
 import (
 	"fmt"
 	"reflect"
-	"sort"
 	"strings"
 
 	"scrutineer/sched"
@@ -43,11 +42,13 @@ func (l *life) view() (v view) {
 }
 
 func viewOf(members Object) (v view) {
-	names := make([]string, 0, len(members))
-	for name := range members {
+	names := make([]string, 0, 8)
+	for name := range members { // the library's sort would take longer for so few
 		names = append(names, name)
+		for k := len(names) - 1; k > 0 && name < names[k-1]; k-- {
+			names[k], names[k-1] = names[k-1], name
+		}
 	}
-	sort.Strings(names)
 	text := append(make([]byte, 0, 256), '{')
 	for _, name := range names {
 		value := members[name]

@@ -44,6 +44,7 @@ type request struct {
 	usualHash     uint64 // of all but Replay and Choice
 	furtherChoice int    // see withOwnChoice
 	wasTakenBack  bool   // the last time
+	timesKept     int    // see stepThatSeemsKept; -1 if it has ever needed the undo
 }
 
 // after returns a hash of a history that ends with this request.
@@ -66,7 +67,9 @@ type settings struct {
 type description struct {
 	report       []byte // the members of the answer but `state`; nil if all this is unknown
 	state, disk  []byte
-	reportBounds []string // what the report has cut
+	digest       uint64        // of the state; 0 if unknown
+	outline      sched.Outline // of the state
+	reportBounds []string      // what the report has cut
 }
 
 type program struct {
@@ -89,12 +92,14 @@ type program struct {
 	firstChoices map[uint64]int // how many come before the further ones, by usualWay
 	exactHistory []*request     // see pauseIn; nil after a pause
 	text         []byte         // the buffer of answers
+	rest         []byte         // the buffer of restWithout
+	lastDump     []byte         // of the live node, if the undo has just made one
 }
 
 func serve(p *program) {
 	// The heap is tiny, and nearly all of it is garbage.
 	debug.SetGCPercent(200)
-	defer runtime.KeepAlive(make([]byte, 8<<20))
+	defer runtime.KeepAlive(make([]byte, 16<<20))
 	in, out := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(sched.Output, 1<<16)
 	parsed := map[string]*request{} // the same few requests come again and again
 	flushed := time.Now()
@@ -246,7 +251,7 @@ func (p *program) answerStep(r *request) []byte {
 		done.Step, p.isAhead = sched.Live.Step, !done.isKept
 		if !r.Replay {
 			p.rememberChoices(r, done.Step)
-			asked.wasTakenBack = !done.isKept
+			asked.noteOutcome(done.isKept)
 		}
 		// A step that is taken back may have written a file twice, and a crash may come in between.
 		for _, point := range live.crashPoints {
@@ -258,6 +263,9 @@ func (p *program) answerStep(r *request) []byte {
 	if done.isKept {
 		p.history, p.way, p.report = append(p.history, r), r.after(p.way), nil
 		done.sent = live.sent
+	}
+	if r.Replay || !done.isKept {
+		p.lastDump = nil
 	}
 	if r.Replay {
 		return append(p.text[:0], "{}"...)
@@ -315,25 +323,39 @@ func appendMember(text []byte, name string, value any) []byte {
 	return append(appendKey(text, name), quoted...)
 }
 
+// dump returns a text that the next dump overwrites.
+func (p *program) dump() []byte {
+	sched.HasMetUnsafePointer = false
+	p.lastDump = sched.StateBytes()
+	return p.lastDump
+}
+
 func (p *program) describe() {
 	p.goBack()
 	if p.reportBounds = nil; !live.hasBegun {
 		p.disk = live.diskText(disk.Losses()[0])
 		p.report = fmt.Appendf(nil, `"view":{"role":"waiting"},"disk":%s,"inputs":["begin"]`, p.disk)
-		p.state = fmt.Appendf(nil, `{"(disk)":%s}`, p.disk)
+		p.state, p.digest = fmt.Appendf(nil, `{"(disk)":%s}`, p.disk), 0
 		return
 	}
 	sched.Live.BoundOfView = ""
 	v, survey := live.surveyedView()
 	p.disk = live.diskText(disk.Losses()[0])
-	sched.HasMetUnsafePointer = false
 	p.report = append(make([]byte, 0, len(v.text)+len(p.disk)+96), `"view":`...)
 	p.report = append(append(append(append(p.report, v.text...), `,"disk":`...), p.disk...), ',')
-	p.report = appendMember(p.report, "inputs", p.inputs(v))
+	p.report = append(p.report, `"inputs":[`...)
+	for _, name := range p.inputs(v) {
+		p.report = append(sched.AppendText(p.report, name), ',')
+	}
+	p.report = closed(p.report, ']')
 	if signals := sched.AwaitedSignals(); signals != nil {
 		p.report = appendMember(append(p.report, ','), "signals", signals)
 	}
-	p.state = append(p.state[:0], sched.StateBytes()...)
+	if p.lastDump == nil {
+		p.dump()
+	}
+	p.state, p.lastDump, p.digest = append(p.state[:0], p.lastDump...), nil, 0
+	p.outline = sched.LastDump
 	if sched.HasMetUnsafePointer {
 		p.reportBounds = append(p.reportBounds, "the state lacks what an unsafe pointer leads to")
 	}
