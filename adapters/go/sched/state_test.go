@@ -119,3 +119,25 @@ func TestOfThePastOnlyTheOrderShows(t *testing.T) {
 			`{"time.Time":"now + 1s"}],"(goroutines)":{},"(order of the past)":[1,0]}`)
 	})
 }
+
+// If age decided who runs first, two histories would have one state, and behave differently.
+func TestTheAgeOfAGoroutineDecidesNothing(t *testing.T) {
+	var orders [][]int
+	for _, births := range [][]int{{1, 2}, {2, 1}} {
+		var order []int
+		gate := make(chan int)
+		start(func() { Roots = []Global{{"gate", &gate}} })
+		for _, number := range births {
+			peer := &pair{a: number}
+			step(Way{}, func() {
+				spawn(1, func() {
+					receive(gate)
+					order = append(order, peer.a)
+				}, &peer)
+			})
+		}
+		step(Way{}, func() { Close(gate) })
+		orders = append(orders, order)
+	}
+	expect(t, orders[0], orders[1])
+}
