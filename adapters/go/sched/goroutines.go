@@ -284,7 +284,7 @@ func first(isMeant func(*Goroutine) bool) (best *Goroutine) {
 		if least == "" {
 			least = best.outline()
 		}
-		if outline := g.outline(); outline < least {
+		if outline := g.outline(); outline < least || outline == least && g.winsTie(best) {
 			best, least = g, outline
 		}
 	}

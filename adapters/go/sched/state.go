@@ -139,6 +139,18 @@ func (g *Goroutine) outline() string {
 	return string(outliner.text)
 }
 
+// winsTie compares what two goroutines with one outline point to. Their age may decide only where
+// it follows from the state: if the start or this step has begun both.
+func (g *Goroutine) winsTie(older *Goroutine) bool {
+	if g.birthStep == 0 || older.birthStep == Live.number {
+		return false
+	}
+	var own, other dumper
+	own.goroutine(g)
+	other.goroutine(older)
+	return string(own.text) < string(other.text)
+}
+
 var outliner = dumper{isShallow: true}
 
 // head writes what comes before the frames.
