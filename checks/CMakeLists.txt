@@ -15,14 +15,17 @@ target_sources(scrutineer_analyses PRIVATE
   liveness/later_terms.cpp liveness/loop_judge.cpp liveness/possible.cpp liveness/sequel_story.cpp
   liveness/settle.cpp liveness/situations.cpp liveness/term_classes.cpp liveness/trap_judge.cpp
   protocols/raft/search.cpp
+  recovery/calm.cpp recovery/calm_runs.cpp recovery/examiner.cpp recovery/finding.cpp
+  recovery/nodes.cpp recovery/real_runs.cpp recovery/sampling.cpp recovery/standing.cpp
+  recovery/tick_runs.cpp recovery/walks.cpp
   safety/kit_check.cpp safety/learner.cpp safety/limited_work.cpp safety/outlook.cpp
   safety/tidiest_trace.cpp)
 
 target_sources(scrutineer_words PRIVATE
   check.cpp
   forecast/growth.cpp
-  protocols/kit_cover.cpp protocols/kit_subject.cpp protocols/kit_trace_model.cpp
-  protocols/own_subject.cpp
+  protocols/kit_cover.cpp protocols/kit_recovery.cpp protocols/kit_subject.cpp
+  protocols/kit_trace_model.cpp protocols/own_subject.cpp
   protocols/raft/examples.cpp protocols/raft/subject.cpp
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
   report/coverage.cpp report/text.cpp
@@ -33,7 +36,8 @@ target_sources(scrutineer_words PRIVATE
   suite/reports/markdown.cpp suite/reports/sarif.cpp suite/reports/source_place.cpp
   suite/reports/suite_report.cpp suite/reports/text.cpp
   sweep/climbing.cpp sweep/ladder.cpp sweep/ladder_maker.cpp sweep/offer.cpp sweep/proofs_worth.cpp
-  sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/refining.cpp
+  sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/recovering.cpp
+  sweep/refining.cpp
   sweep/report.cpp sweep/results.cpp sweep/scheduler.cpp sweep/target.cpp sweep/violations.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

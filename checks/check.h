@@ -19,6 +19,9 @@ void choose_properties(Check& check, std::span<const std::string> names);
 /// Throws UnavailableProperty if the check's method cannot decide what it asks.
 void require_method(const Check& check);
 
+/// Throws UnavailableProperty if the check asks `recovers`, and cannot.
+void require_recovery(const Check& check);
+
 /// 2. Plan. Keeps the asked reductions that are sound here; by default all are asked.
 void plan_reductions(Check& check, const std::optional<ReductionNames>& asked = {});
 
@@ -28,6 +31,11 @@ void add_premises(Check& check);
 /// 3. Search. Afterwards `check.reductions` says what was in force. Throws what the subject throws,
 /// and TellsServersApart only with a checkpoint, which belongs to the search as it was planned.
 [[nodiscard]] CheckOutcome run_searches(Check& check, const CheckOptions& options);
+
+/// The search of a hunt: by novelty, or by the walks of recovery if it asks `recovers`. These go on
+/// from the tally, if there is one.
+[[nodiscard]] HuntOutcome run_hunt(const Check& check, const SearchOptions& options,
+                                   recovery::Tally* tally = nullptr);
 
 /// 4. Judge. Adds the remarks, and sets the verdict that the evidence earns.
 void judge_outcome(const Check& check, const CheckOptions& options, CheckOutcome& outcome);

@@ -41,6 +41,8 @@ struct Progress {
   std::optional<std::uint64_t> table_rows;
   /// Of a covering search; only `distinct`, `expanded`, `frontier` and the memory have a meaning.
   bool is_of_cover = false;
+  /// Of a sample of recovery; only the memory has a meaning beside it.
+  std::optional<std::uint64_t> situations;
   std::uint64_t calls = 0, local_states = 0;  // where each call of the rules is costly
   bool is_requested = false;                  // by `progress_requested`
   std::uint64_t restored = 0;  // states of the checkpoint that the search goes on from

@@ -12,16 +12,19 @@ namespace scrutineer {
 ///   incomplete            a limit or an interruption ended the search; no violation so far
 ///   expectation_not_met   the search completed, no violation, but a witness was never reached, or
 ///                         what was asked cannot be answered within the bounds
-enum class Verdict : std::uint8_t { holds, violated, incomplete, expectation_not_met };
+///   sampled               all that was asked is a sample, which has found no violation
+enum class Verdict : std::uint8_t { holds, violated, incomplete, expectation_not_met, sampled };
 
 /// Of one property. `undecided`: the search ended before it could be decided. `vacuous`: it holds
-/// of every reachable state, and what it speaks of never happened in any.
+/// of every reachable state, and what it speaks of never happened in any. `sampled`: it is true of
+/// the cases that were tried, and nothing is known of the others.
 enum class PropertyVerdict : std::uint8_t {
   holds,
   violated,
   undecided,
   expectation_not_met,
-  vacuous
+  vacuous,
+  sampled
 };
 
 /// Why the search ended.
@@ -44,6 +47,7 @@ enum class StopReason : std::uint8_t {
     case Verdict::holds: return "holds";
     case Verdict::violated: return "violated";
     case Verdict::incomplete: return "incomplete";
+    case Verdict::sampled: return "sampled";
     case Verdict::expectation_not_met: break;
   }
   return "expectation not met";
@@ -55,6 +59,7 @@ enum class StopReason : std::uint8_t {
     case PropertyVerdict::violated: return "violated";
     case PropertyVerdict::undecided: return "undecided";
     case PropertyVerdict::vacuous: return "vacuous";
+    case PropertyVerdict::sampled: return "sampled";
     case PropertyVerdict::expectation_not_met: break;
   }
   return "expectation not met";

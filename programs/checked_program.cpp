@@ -68,6 +68,8 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   environment_ = Environment::of(hello);
   reports_pauses_ = hello.value("reports_pauses", json()) == true;
   has_events_ = hello.value("events", json()) == true;
+  has_real_time_ = has_events_ && hello.value("real_time", json()) == true;
+  tells_waits_ = has_events_ && hello.value("waits", json()) == true;
   for (const char* format : {"go", "lcov"}) {
     if (hello.value("coverage", json()) == format) coverage_ = format;
   }
@@ -315,6 +317,11 @@ std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, 
 std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool keeps_leaders) {
   const std::lock_guard lock(mutex_);
   Family& family = families_[family_key(values)];
+  if (family.cut_at && *family.cut_at != copies_->walks_end.end()) {
+    family.cut_at.reset();
+    family.growth.clear();
+    family.rules.clear();
+  }
   const int terms = values["max_term"];
   const std::pair key(terms, keeps_leaders);
   // Only the first of a family walks: later ones must keep its words, or states would not fit both.
@@ -331,18 +338,20 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool 
 // The search tells of a fault or a limit, so that only its own run of a suite fails. It may not
 // meet the program's chance again, so a refusal is kept for it.
 Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
-                            Family& family) {
+                            Family& family) const {
+  const Deadline end = is_live() ? copies_->walks_end : Deadline();
   const Program::FirstCalls limited(rules->program());
   Growth growth;
   try {
     (void)kit::fault_in([&] {
-      growth = walk_around(rules, kit::bounds_of(values), values["max_entries"] != no_bound);
+      growth = walk_around(rules, kit::bounds_of(values), values["max_entries"] != no_bound, end);
     });
   } catch (const kit::Refusal& fault) {
     if (family.refusal.empty()) family.refusal = fault.what();
   } catch (const WorkStopped&) {
   } catch (const std::bad_alloc&) {
   }
+  if (end.is_reached()) family.cut_at = end.end();
   return growth;
 }
 

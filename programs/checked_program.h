@@ -40,16 +40,20 @@ class CheckedProgram {
       const std::shared_ptr<Copies>& copies, const std::set<std::string>& keys);
 
   [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
-  [[nodiscard]] const Command& command() const {
+  [[nodiscard]] Copies& copies() const {
     SCRUTINEER_REQUIRES(is_live());
-    return copies_->command;
+    return *copies_;
   }
+  [[nodiscard]] const Command& command() const { return copies().command; }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   [[nodiscard]] const Environment& environment() const { return environment_; }
   /// The members of bodies that traces do not show.
   [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
   /// Whether a step without `pause` is known to need none.
   [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
+  /// Whether it speaks the requests of real time; and the request `waits`.
+  [[nodiscard]] bool has_real_time() const { return has_real_time_; }
+  [[nodiscard]] bool tells_waits() const { return tells_waits_; }
   /// Whether its answers say which blocks of the user's code have run.
   [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
   /// How its answers are read, if no member is left out.
@@ -110,6 +114,8 @@ class CheckedProgram {
         {};  // by max_term, and leaders
     std::map<int, Growth> growth = {};
     std::string refusal = {};
+    /// The `walks_end` that has cut its walks short. With another one they begin again.
+    std::optional<Deadline::Clock::time_point> cut_at = {};
   };
 
   void read_settings(const nlohmann::json& hello);
@@ -119,8 +125,8 @@ class CheckedProgram {
   }
   [[nodiscard]] std::shared_ptr<const Rules> make_rules(const Settings& values, Family& family,
                                                         bool keeps_leaders);
-  [[nodiscard]] static Growth walk(const std::shared_ptr<const Rules>& rules,
-                                   const Settings& values, Family& family);
+  [[nodiscard]] Growth walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
+                            Family& family) const;
   void require_sensible(const Settings& values);
 
   std::shared_ptr<Copies> copies_;
@@ -129,6 +135,8 @@ class CheckedProgram {
   std::set<std::string> hidden_;
   bool reports_pauses_ = false;
   bool has_events_ = false;
+  bool has_real_time_ = false;
+  bool tells_waits_ = false;
   std::string coverage_;
   int edition_ = 1;
   bool is_of_other_edition_ = false;              // than the program's own

@@ -63,6 +63,7 @@ std::string LivenessQuestion::name() const {
 }
 
 std::string LivenessQuestion::spelled_out() const {
+  if (is_sampled()) return std::string(recovers_name);
   return std::string(words_of(kind).name) + bound_text() + (goal.empty() ? "" : ": " + goal);
 }
 
@@ -76,6 +77,8 @@ std::string LivenessQuestion::sentence() const {
              " while a majority is connected";
     case LivenessKind::settles:
       return "once nothing fails any more, elections come to an end with " + goal;
+    case LivenessKind::recovers:
+      return "once the faults stop, a steady leader comes, also while a minority stays down";
     case LivenessKind::recurs: break;
   }
   return "once nothing fails any more, " + goal + " comes about again and again";

@@ -8,6 +8,8 @@
 // The first two may have a bound: "always possible within 5 steps: leader_followed". The last two
 // say what they assume, unless it is chance: "settles if delivery and quiet: leader_followed".
 //
+//   recovers                                    a sample: after faults, a steady leader comes
+//
 // The goal is a reachable property; without one, that which the protocol has for it. Such a text is
 // the name of its question, so whatever takes names of properties takes these too. A protocol may
 // have shorter names for some of them.
@@ -90,7 +92,12 @@ class Fairness {
   unsigned bits_ = 0;
 };
 
-enum class LivenessKind : std::uint8_t { possible, unrepaired, settles, recurs };
+enum class LivenessKind : std::uint8_t { possible, unrepaired, settles, recurs, recovers };
+
+/// It has no goal, and no bound in its name. A protocol may have its own use for this name.
+inline constexpr std::string_view recovers_name = "recovers";
+inline constexpr std::uint64_t usual_seed = 1;
+inline constexpr std::uint64_t usual_situations = 500;
 
 struct LivenessQuestion {
   LivenessKind kind = LivenessKind::possible;
@@ -100,7 +107,11 @@ struct LivenessQuestion {
   std::string_view called = {};   // where the protocol has a name for it
   std::string_view meaning = {};  // and a sentence
   std::string usual_bound = {};   // that the name stands for
+  // Of `recovers`:
+  std::uint64_t seed = usual_seed;
+  std::uint64_t situations = usual_situations;
 
+  [[nodiscard]] bool is_sampled() const { return kind == LivenessKind::recovers; }
   /// Whether it is about what a cluster ends up with, once nothing fails any more.
   [[nodiscard]] bool is_of_end() const {
     return kind == LivenessKind::settles || kind == LivenessKind::recurs;

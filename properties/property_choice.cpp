@@ -18,6 +18,7 @@ void require_known(std::span<const PropertyText> known, Questions questions,
   for (const PropertyText& text : known) names.push_back(text.name);
   if (std::find(names.begin(), names.end(), name) != names.end()) return;
   for (const NamedQuestion& one : questions) names.push_back(one.name);
+  names.push_back(recovers_name);
   throw UnknownProperty(fmt::format("unknown property '{}'{}; accepted: {}, none", name,
                                     did_you_mean(name, names), fmt::join(names, ", ")));
 }
@@ -67,6 +68,8 @@ std::optional<LivenessQuestion> question_of(std::span<const PropertyText> known,
     (void)read_bound_of(name, LivenessQuestion{LivenessKind::settles, ""},
                         name.substr(0, name.find(": ")).substr(name.find(" if ")));
   }
+  const bool is_free = !named && std::ranges::count(known, name, &PropertyText::name) == 0;
+  if (name == recovers_name && is_free) return LivenessQuestion{LivenessKind::recovers, ""};
   if (!typed) return named;
   if (!named) return with_goal(known, questions, *typed);
   const LivenessKind usual = named->is_of_end() ? LivenessKind::settles : LivenessKind::possible;

@@ -52,6 +52,18 @@ struct PropertyChoice {
 
   /// Whether there is the ordinary search, which is for all else.
   [[nodiscard]] bool has_search() const { return liveness.empty() || !names.empty(); }
+  /// The question `recovers`; null if it is not asked.
+  [[nodiscard]] const LivenessQuestion* recovery() const {
+    const auto found = std::ranges::find_if(liveness, &LivenessQuestion::is_sampled);
+    return found == liveness.end() ? nullptr : &*found;
+  }
+  /// Sets what is given, if `recovers` is asked.
+  void set_sample(std::optional<std::uint64_t> seed, std::optional<std::uint64_t> situations) {
+    for (LivenessQuestion& one : liveness) {
+      one.seed = seed.value_or(one.seed);
+      one.situations = situations.value_or(one.situations);
+    }
+  }
   /// What the ordinary search looks at, in the order of its outcomes.
   [[nodiscard]] std::vector<std::string_view> names_and_witnesses() const {
     std::vector<std::string_view> all = names;

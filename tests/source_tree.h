@@ -141,9 +141,9 @@ inline Findings check_shape(const SourceFile& file) {
 // Whether the file serves every protocol: the search, the kit, suites and reports, the commands.
 // (An audit reads the logs of clusters that run Raft, and speaks of their elections.)
 inline bool serves_every_protocol(const std::string& path) {
-  // The last gives a proof about votes and logs to each protocol that has Raft's members.
-  for (const char* own :
-       {"cli/files/protocols.", "traces/raft/", "checks/protocols/raft/", "traces/proofs/"}) {
+  // The last two read the roles, terms and logs of each protocol that has Raft's members.
+  for (const char* own : {"cli/files/protocols.", "traces/raft/", "checks/protocols/raft/",
+                          "traces/proofs/", "checks/recovery/"}) {
     if (path.starts_with(own)) return false;
   }
   return is_one_of(folder_of(path), {"explorer", "traces", "checks", "cli"}) ||
@@ -236,11 +236,10 @@ inline Findings check_top_level(const std::vector<std::string>& entries) {
   Findings found;
   for (const std::string& entry : entries) {
     const bool folder = ends_with(entry, "/");
-    const bool known = folder
-                           ? is_ours(entry) || entry == "docs/" || entry.rfind("build", 0) == 0
-                           : is_one_of(entry, {"CMakeLists.txt", "CMakePresets.json", "README.md",
-                                               "LICENSE", "CHANGELOG.md", "bootstrap",
-                                               "Dockerfile"});
+    const bool known =
+        folder ? is_ours(entry) || entry == "docs/" || entry.rfind("build", 0) == 0
+               : is_one_of(entry, {"CMakeLists.txt", "CMakePresets.json", "README.md", "LICENSE",
+                                   "CHANGELOG.md", "bootstrap", "Dockerfile"});
     if (!known && entry[0] != '.') found.push_back({entry, 0, "has no place at the top level"});
   }
   return found;

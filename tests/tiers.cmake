@@ -12,8 +12,8 @@ set(first_tier
   checks/counts checks/sweep/scheduler oracle/specification_slow
   audit/formats audit/runs
   cli/audit cli/bad_input cli/completion cli/cover cli/explore cli/green cli/grow cli/hunt cli/init
-  cli/json cli/leases cli/list cli/node_programs cli/protocol_file cli/protocol_progress cli/replay
-  cli/show cli/simulate cli/suite cli/threads cli/verdicts cli/why_not
+  cli/json cli/leases cli/list cli/node_programs cli/protocol_file cli/protocol_progress cli/recovery
+  cli/replay cli/show cli/simulate cli/suite cli/threads cli/verdicts cli/why_not
   released/checkpoints released/files
   setup/bootstrap setup/skipping setup/version tidy
   go/first go/unit nodes/peers nodes/sql)
@@ -25,7 +25,7 @@ list(APPEND only_with_all nodes/hashicorp)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
-set(with_threads "^explorer/|^cli/(threads|cover)$")
+set(with_threads "^explorer/|^cli/(threads|cover|recovery)$")
 # These compare many searches, whose threads the other tests have too. So they are long there.
 set(long_with_threads "explorer/(ranks|sleep_sets|word_store)")
 

@@ -167,8 +167,11 @@ OwnRepresentatives::Questions KitSubject::questions_in(const PropertyChoice& cho
 
 ReductionPlan KitSubject::derived_plan(const Values& values, const PropertyChoice& choice,
                                        const ReductionNames& asked) const {
+  if (choice.asked().size() == 1 && choice.recovery() != nullptr) return {};
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
-  if (!choice.has_search()) return plan_liveness(here, choice.liveness.front(), asked);
+  if (!choice.has_search())
+    return plan_liveness(
+        here, *std::ranges::find_if_not(choice.liveness, &LivenessQuestion::is_sampled), asked);
   PropertyChoice all = choice;
   if (all.witnesses.empty()) all.witnesses = witnesses_for(choice);  // they may read messages
   std::vector<Property<kit::Cluster>> read = rulebook_.chosen(all, here);
@@ -284,7 +287,7 @@ Subject::WalkRemarks KitSubject::remark_on_walks(const Values& values, const Wal
 }
 
 std::vector<std::string> KitSubject::remark_subjects() const {
-  std::vector<std::string> all;
+  std::vector<std::string> all = {std::string(recovers_name)};
   for (const Setting& one : settings) {
     if (one.key.starts_with(guard_prefix)) all.emplace_back(one.key.substr(guard_prefix.size()));
   }
@@ -307,7 +310,7 @@ std::vector<std::string> KitSubject::remark_subjects() const {
 
 std::shared_ptr<const TraceModel> KitSubject::model(const Values& values,
                                                     std::string_view property) const {
-  return trace_model(rulebook_.for_traces(values, property), property);
+  return trace_model(*this, rulebook_.for_traces(values, property), property);
 }
 
 std::vector<Lane> KitSubject::lanes(const Values& values) const {

@@ -13,6 +13,10 @@
 #include "checks/subject/subject.h"
 #include "traces/kit/rulebook.h"
 
+namespace scrutineer::recovery {
+class Nodes;
+}  // namespace scrutineer::recovery
+
 namespace scrutineer::served {
 
 /// A protocol's own reductions, with the search that uses them. Immutable; any thread.
@@ -73,6 +77,14 @@ class KitSubject : public Subject {
                                               const LivenessQuestion& question,
                                               const CheckOptions& options,
                                               const ReductionNames& in_force) const override;
+  [[nodiscard]] std::string obstacle_to_recovery(const Values& values) const override;
+  [[nodiscard]] CheckOutcome sample_recovery(const Values& values, const PropertyChoice& choice,
+                                             const SearchOptions& options,
+                                             recovery::Tally& tally) const override;
+  /// Says why the cluster does recover after these actions; nothing if it does not. Throws
+  /// TraceRejected if they are not possible.
+  [[nodiscard]] virtual std::optional<std::string> objection_to_setback(
+      const Values& values, const std::vector<std::string>& actions, const Setback& setback) const;
   [[nodiscard]] WalkOutcome simulate(const Values& values, const PropertyChoice& choice,
                                      const SimulationOptions& options) const override;
   [[nodiscard]] HuntOutcome hunt(const Values& values, const PropertyChoice& choice,
@@ -99,6 +111,8 @@ class KitSubject : public Subject {
   [[nodiscard]] virtual std::string obstacle_in_rules(const Values& /*values*/) const { return ""; }
   /// Whether a rule may have failed only because the rules have to be made anew.
   [[nodiscard]] virtual bool has_stale_rules(const Values& /*values*/) const { return false; }
+  [[nodiscard]] virtual std::unique_ptr<const recovery::Nodes> nodes_in(
+      const served::Settings& here) const;
   /// Hears each counterexample before anybody else does, and may throw to reject it.
   virtual void confirm(const served::Settings& /*settings*/, const Trace& /*trace*/) const {}
 
@@ -120,8 +134,9 @@ class KitSubject : public Subject {
   std::size_t own_properties_;  // the user's questions follow them in the catalogue
 };
 
-/// Returns the model of this configuration for traces of `property`.
-[[nodiscard]] std::shared_ptr<const TraceModel> trace_model(const Settings& settings,
+/// Returns the model of one of the subject's configurations for traces of `property`.
+[[nodiscard]] std::shared_ptr<const TraceModel> trace_model(const KitSubject& subject,
+                                                            const Settings& settings,
                                                             std::string_view property);
 
 }  // namespace scrutineer::served

@@ -18,8 +18,9 @@ namespace {
 
 class KitTraceModel final : public TraceModel {
  public:
-  KitTraceModel(served::Settings here, std::string_view property)
+  KitTraceModel(const KitSubject& subject, served::Settings here, std::string_view property)
       : TraceModel(here.rulebook->catalogue, here.values),
+        subject_(subject),
         here_(std::move(here)),
         property_(property) {}
 
@@ -110,7 +111,12 @@ class KitTraceModel final : public TraceModel {
   [[nodiscard]] Story story(const TraceFile& trace) const override {
     const KitTrace own = kit_trace(trace);
     Story story = here_.rulebook->phrases.story(own);
-    if (trace.sequel && has_all_rules()) explain_sequel(story, own);
+    if (trace.sequel && trace.sequel->setback) {
+      story.explanation = {};
+      story.explanation.proof = trace.sequel->setback->why;
+    } else if (trace.sequel && has_all_rules()) {
+      explain_sequel(story, own);
+    }
     story.document = [trace] { return trace_file_text(trace); };
     return story;
   }
@@ -140,16 +146,20 @@ class KitTraceModel final : public TraceModel {
   }
 
   void require_question(const TraceFile& trace, const JsonPlace& place) const override {
-    if (is_answerable(kit_trace(trace))) return;
+    if (trace.sequel->setback || is_answerable(kit_trace(trace))) return;
     place.member("question")
         .reject("the question with this name, which must be about a reachable property");
   }
 
   [[nodiscard]] std::optional<std::string> fault_of_sequel(const TraceFile& trace) const override {
     if (!has_all_rules()) return std::nullopt;
-    const std::optional<Objection> objection = objection_to(kit_trace(trace));
-    if (!objection) return std::nullopt;
-    return fmt::format("it does not violate {}: {}", trace.sequel->name, objection->text);
+    std::optional<std::string> why;
+    if (const std::optional<Setback>& setback = trace.sequel->setback) {
+      why = subject_.objection_to_setback(settings, actions_of(trace.path), *setback);
+    } else if (const std::optional<Objection> objection = objection_to(kit_trace(trace))) {
+      why = objection->text;
+    }
+    return why ? std::optional(denial_text(*trace.sequel, *why)) : why;
   }
 
  private:
@@ -169,14 +179,16 @@ class KitTraceModel final : public TraceModel {
                           [](const State& state) -> const kit::Cluster& { return state.world; });
   }
 
+  const KitSubject& subject_;
   served::Settings here_;
   std::string property_;
 };
 
 }  // namespace
 
-std::shared_ptr<const TraceModel> trace_model(const Settings& settings, std::string_view property) {
-  return std::make_shared<const KitTraceModel>(settings, property);
+std::shared_ptr<const TraceModel> trace_model(const KitSubject& subject, const Settings& settings,
+                                              std::string_view property) {
+  return std::make_shared<const KitTraceModel>(subject, settings, property);
 }
 
 }  // namespace scrutineer::served

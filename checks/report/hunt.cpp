@@ -15,14 +15,20 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
     const CheckedProperty& one = outcome.properties[p];
     const bool is_witness = one.kind == PropertyKind::reachable;
+    if (one.liveness) {
+      results.emplace_back(one.name, sample_text(one));
+      continue;
+    }
     const std::string result =
-        one.trace ? fmt::format("{} {}; found at width {}",
-                                is_witness ? "witnessed after" : "violated in",
-                                steps_text(one.length()), outcome.found_at[p])
+        one.trace ? fmt::format("{} {}; found {}", is_witness ? "witnessed after" : "violated in",
+                                steps_text(one.length()),
+                                outcome.found_at.empty()
+                                    ? "by a walk"
+                                    : fmt::format("at width {}", outcome.found_at[p]))
                   : fmt::format("undecided: no {} was found", is_witness ? "witness" : "violation");
     results.emplace_back(one.name, result);
   }
-  std::string text = properties_text(results);
+  std::string text = properties_text(results) + remarks_text(outcome.remarks);
   for (std::size_t k = 0; k < outcome.widths.size(); ++k) {
     const auto [states, is_over] = outcome.widths[k];
     if (states == 0) continue;
@@ -43,6 +49,8 @@ std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
   }
   std::string end = stop_text(outcome, check.limits);
   if (outcome.stop == StopReason::exhausted) end = "the last width ended, so try check";
+  if (outcome.stop == StopReason::exhausted && check.properties.recovery() != nullptr)
+    end = "its walks have ended";
   if (outcome.stop == StopReason::witnessed) end = "every witness was found";
   const std::string head =
       violated.empty()
@@ -60,6 +68,10 @@ std::string calls_text(std::uint64_t calls, std::uint64_t local_states) {
 }
 
 std::string hunt_progress_text(const Progress& progress) {
+  if (progress.situations) {
+    return fmt::format("{:.1f} s  recovery from {} situations", progress.elapsed.count(),
+                       count_text(*progress.situations));
+  }
   return fmt::format(
       "{:.1f} s  width {}  {} states  {}{}", progress.elapsed.count(), progress.level,
       count_text(progress.distinct), size_text(progress.memory_bytes),

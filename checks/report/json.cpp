@@ -65,7 +65,7 @@ Json explanation_json(const CheckedProperty& one, const Check& check,
 // What follows its trace.
 Json future_json(const LivenessResult& future) {
   const LivenessQuestion& question = future.question;
-  return {
+  Json json = {
       {"settings", settings_json(future.settings)},
       {"fairness", question.is_of_end() ? Json(question.fairness.names()) : Json()},
       {"situations", future.situations},
@@ -78,6 +78,8 @@ Json future_json(const LivenessResult& future) {
       {"without_majority", future.without_majority},
       {"cut", future.is_cut},
       {"sequel", future.trace ? sequel_json(future.sequel, future.trace->steps.size()) : Json()}};
+  if (question.is_sampled()) json["seed"] = question.seed;
+  return json;
 }
 
 Json properties_json(const CheckOutcome& outcome, const Check& check,

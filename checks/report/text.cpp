@@ -33,6 +33,7 @@ std::string future_text(const One& one) {
   const LivenessResult& future = *one.liveness;
   if (future.stop == StopReason::violation)
     return "undecided; the check ended before it came to this question";
+  if (future.question.is_sampled()) return sample_text(one);
   const std::string all = fmt::format("{} situation{}", count_text(future.situations),
                                       future.situations == 1 ? "" : "s");
   const std::uint64_t answered = future.situations - future.at_bound - future.without_majority;
@@ -83,7 +84,7 @@ std::string others_text(const One& one, std::size_t asked) {
 }
 
 std::string result_text(const One& one, const CheckOutcome& outcome, std::size_t others_max) {
-  if (one.liveness) return "\n    " + future_text(one);
+  if (one.liveness) return (one.liveness->question.is_sampled() ? "" : "\n    ") + future_text(one);
   std::string text;
   switch (one.verdict) {
     case PropertyVerdict::holds:
@@ -105,6 +106,7 @@ std::string result_text(const One& one, const CheckOutcome& outcome, std::size_t
     case PropertyVerdict::expectation_not_met:
       text = "expectation not met: no reachable state is a witness";
       break;
+    case PropertyVerdict::sampled: break;
     case PropertyVerdict::vacuous:
       text = "vacuous: the situation that it describes never happens";
       break;
@@ -210,8 +212,11 @@ std::string holds_text(const CheckOutcome& outcome) {
   const std::string seen = finding_text(outcome, PropertyVerdict::holds, true);
   if (!seen.empty()) claims.push_back("witnessed: " + seen);
   for (const One& one : outcome.properties) {
-    if (one.liveness) claims.push_back(one.liveness->question.claim());
+    if (one.liveness && one.verdict != PropertyVerdict::sampled)
+      claims.push_back(one.liveness->question.claim());
   }
+  const std::string sampled = finding_text(outcome, PropertyVerdict::sampled);
+  if (!sampled.empty()) claims.push_back("only sampled: " + sampled);
   std::erase(claims, "");
   if (!claims.empty()) return fmt::format("HOLDS: {}", fmt::join(claims, "; "));
   return fmt::format("HOLDS, though it says nothing here: {}",
@@ -237,6 +242,10 @@ std::string reductions_text(const ReductionPlan& plan) {
 
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
 std::string future_bounds(const Check& check, const LivenessResult& future) {
+  if (future.question.is_sampled()) {
+    return fmt::format("walks with seed {} within {}\n", future.question.seed,
+                       check.protocol->bounds_text(future.settings));
+  }
   const int terms = future.span > 0 ? future.span : kit::max_term_of(check.settings);
   const Settings settings = kit::with_last_term(future.settings, terms);
   const auto max_lag = future.span > 0 ? std::optional(future.span - 1) : std::nullopt;
@@ -274,6 +283,20 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
 }
 
 }  // namespace
+
+std::string recovered_text(std::uint64_t situations) {
+  return fmt::format("the cluster recovered from {} situation{}", count_text(situations),
+                     situations == 1 ? "" : "s");
+}
+
+std::string sample_text(const One& one) {
+  const std::string recovered = recovered_text(one.liveness->recovered());
+  if (is_violated(one))
+    return fmt::format("violated in {}; before that, {}", length_text(one), recovered);
+  if (one.verdict == PropertyVerdict::vacuous)
+    return "vacuous: its goal is not reached even without faults";
+  return fmt::format("{}: {}", verdict_name(one.verdict), recovered);
+}
 
 std::string stop_text(const CheckOutcome& outcome, const Limits& limits, bool is_budget) {
   const auto spent = [&](std::string_view what, const std::string& amount) {
@@ -316,6 +339,10 @@ std::string verdict_line(const Check& check, const CheckOutcome& outcome) {
       if (outcome.stop == StopReason::exhausted && check.protocol->leaves_states_out) {
         head += " (no state was outside of the constraint)";
       }
+      break;
+    case Verdict::sampled:
+      head = fmt::format("SAMPLED: {}; that proves nothing",
+                         recovered_text(outcome.properties.back().liveness->recovered()));
       break;
     case Verdict::violated:
       head = fmt::format("VIOLATED: {}", finding_text(outcome, PropertyVerdict::violated));

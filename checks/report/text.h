@@ -72,4 +72,9 @@ void add_shown_values(Story& story, const TraceFile& trace,
 /// Says in a line what the search of a dry run has tried; empty for a model without tables.
 [[nodiscard]] std::string tried_text(const CheckOutcome& outcome);
 
+/// "the cluster recovered from 500 situations".
+[[nodiscard]] std::string recovered_text(std::uint64_t situations);
+/// What became of the property `recovers`.
+[[nodiscard]] std::string sample_text(const CheckedProperty& one);
+
 }  // namespace scrutineer

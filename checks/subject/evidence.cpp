@@ -31,11 +31,19 @@ Verdict earned_verdict(const CheckOutcome& outcome) {
            (one.verdict == PropertyVerdict::vacuous && one.liveness != nullptr);
   };
   const bool was_asked = !any_property(is_unmet) && !any_remark(&Remark::is_decisive);
-  return was_asked ? Verdict::holds : Verdict::expectation_not_met;
+  if (!was_asked) return Verdict::expectation_not_met;
+  const auto is_sampled = [](One one) { return one.verdict == PropertyVerdict::sampled; };
+  const bool is_only_sample = any_property(is_sampled) && outcome.properties.size() == 1;
+  return is_only_sample ? Verdict::sampled : Verdict::holds;
 }
 
 PropertyVerdict earned_verdict(const LivenessResult& answer) {
   if (answer.verdict == Verdict::violated) return PropertyVerdict::violated;
+  if (answer.question.is_sampled()) {
+    if (answer.is_vacuous) return PropertyVerdict::vacuous;
+    const bool has_ended = answer.stop == StopReason::exhausted && answer.situations > 0;
+    return has_ended ? PropertyVerdict::sampled : PropertyVerdict::undecided;
+  }
   const bool is_decided = answer.verdict != Verdict::incomplete && !is_limit(answer.stop) &&
                           answer.failing == 0 && answer.at_bound == 0;
   if (!is_decided) return PropertyVerdict::undecided;

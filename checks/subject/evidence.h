@@ -17,6 +17,7 @@ namespace scrutineer {
 [[nodiscard]] Verdict earned_verdict(const CheckOutcome& outcome);
 
 /// Returns *holds* for a question about progress only if its search has decided every situation.
+/// A sample earns *sampled* at best.
 [[nodiscard]] PropertyVerdict earned_verdict(const LivenessResult& answer);
 
 /// What a sweep has in hand for one choice of its varied settings. At first it has nothing.

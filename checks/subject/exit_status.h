@@ -22,7 +22,8 @@ enum ExitStatus : int {
 
 [[nodiscard]] constexpr int exit_status_of(Verdict verdict) {
   switch (verdict) {
-    case Verdict::holds: return exit_holds;
+    case Verdict::holds:
+    case Verdict::sampled: return exit_holds;
     case Verdict::violated: return exit_violated;
     case Verdict::incomplete: return exit_incomplete;
     case Verdict::expectation_not_met: break;

@@ -11,7 +11,10 @@ Ignored why_ignored(std::string_view key, const Settings& values, const Property
                     bool is_exhaustive) {
   const std::vector<LivenessQuestion>& questions = asked.liveness;
   const int value = values[key];
-  if (key == "max_losses" && std::ranges::all_of(questions, &LivenessQuestion::is_of_end)) {
+  const auto is_of_traps = [](const LivenessQuestion& one) {
+    return !one.is_of_end() && !one.is_sampled();
+  };
+  if (key == "max_losses" && std::ranges::none_of(questions, is_of_traps)) {
     return {"only a question about traps counts losses; accepted: possible, or max_cuts",
             !questions.empty() && value > 0};
   }

@@ -54,6 +54,9 @@ struct LivenessResult {
   /// Of what has to come about again and again: it is true in every state, so nothing is proved.
   bool is_vacuous = false;
 
+  /// Of a sample. Its `at_bound` counts the situations that it could not decide.
+  std::vector<Remark> remarks = {};
+
   // ---- of an answer that is open
   std::string open_reason = {};              // and what may decide it
   std::vector<std::string> first_open = {};  // the steps to the nearest situation at a bound
@@ -61,6 +64,9 @@ struct LivenessResult {
   /// A shortest way into a trap; or into what never settles, and once around there. Empty for none.
   std::optional<Trace> trace;
   Sequel sequel = {};  // of that trace
+
+  /// Of a sample.
+  [[nodiscard]] std::uint64_t recovered() const { return situations - at_bound - failing; }
 };
 
 /// Adds it as the last property. The verdict of the outcome follows.

@@ -45,6 +45,9 @@ struct PropertySummary {
   std::optional<ShortestCount> shortest;
   /// The answer to a question about liveness, whose trace has settings of its own; else null.
   std::shared_ptr<const LivenessResult> liveness = nullptr;
+
+  /// The property that the last state of its trace decides.
+  [[nodiscard]] std::string_view of_trace() const { return liveness ? no_property : name; }
 };
 
 /// What is known of a property before its check.

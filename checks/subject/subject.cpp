@@ -37,6 +37,11 @@ CheckOutcome Subject::rehearse(Check trial, CheckOptions options,
   return check(values, {}, options, plan(values, {}, all_reductions()).in_force);
 }
 
+CheckOutcome Subject::sample_recovery(const Settings& values, const PropertyChoice&,
+                                      const SearchOptions&, recovery::Tally&) const {
+  throw kit::RuleFault(obstacle_to_recovery(values));
+}
+
 TraceFile Subject::first_trace(std::string variant, std::string description,
                                const Settings& values) const {
   TraceFile trace{
@@ -65,7 +70,8 @@ std::string open_text(const CheckOutcome& outcome) {
     if (one.verdict == PropertyVerdict::undecided) undecided.push_back(one.name);
     if (!one.liveness || one.liveness->open_reason.empty()) continue;
     const LivenessResult& future = *one.liveness;
-    if (future.failing > 0 || future.at_bound == 0) return future.open_reason;
+    if (future.failing > 0 || future.at_bound == 0 || future.question.is_sampled())
+      return future.open_reason;
     return fmt::format("no {} was found, {} situation{} undecided: {}",
                        future.question.is_of_end() ? "loop" : "trap", count_text(future.at_bound),
                        future.at_bound == 1 ? "" : "s", future.open_reason);

@@ -37,6 +37,9 @@ class Subject;
 namespace served {
 class Rulebook;
 }
+namespace recovery {
+struct Tally;
+}
 namespace sweep {
 class Offer;
 }
@@ -170,6 +173,16 @@ class Subject : public Catalogue {
                                                       const LivenessQuestion& question,
                                                       const CheckOptions& options,
                                                       const ReductionNames& in_force) const = 0;
+  /// Says why `recovers` cannot be asked; empty if it can.
+  [[nodiscard]] virtual std::string obstacle_to_recovery(const Settings& /*values*/) const {
+    return "this model is not made of nodes and messages";
+  }
+  /// Goes on with the sample of `tally` (`checks/recovery/sampling.h`), if there is no obstacle and
+  /// the choice has `recovers`. Its walks also test the chosen invariants. The answer comes last.
+  [[nodiscard]] virtual CheckOutcome sample_recovery(const Settings& values,
+                                                     const PropertyChoice& choice,
+                                                     const SearchOptions& options,
+                                                     recovery::Tally& tally) const;
   [[nodiscard]] virtual WalkOutcome simulate(const Settings& values, const PropertyChoice& choice,
                                              const SimulationOptions& options) const = 0;
   /// Searches by novelty (`checks/safety/novelty.h`). The `level` of its progress is the width.

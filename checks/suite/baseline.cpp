@@ -83,7 +83,11 @@ std::vector<BaselineEntry> Baseline::fixed(const Suite& suite,
   std::vector<BaselineEntry> gone;
   for (const BaselineEntry& entry : entries_) {
     const CheckedProperty* const property = named.property_of(entry);
-    if (property != nullptr && property->verdict == PropertyVerdict::holds) gone.push_back(entry);
+    if (property == nullptr) continue;
+    // The same seed has found the bug, so the same sample shows that it is gone.
+    if (property->verdict == PropertyVerdict::holds ||
+        property->verdict == PropertyVerdict::sampled)
+      gone.push_back(entry);
   }
   return gone;
 }

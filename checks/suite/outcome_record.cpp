@@ -147,7 +147,12 @@ CheckOutcome outcome_of(const Json& json, const SuiteRun& run) {
 
 }  // namespace
 
-bool is_lasting(const CheckOutcome& outcome) { return !is_limit(outcome.stop); }
+// A sample is quick, and a record has neither its seed nor its remarks.
+bool is_lasting(const CheckOutcome& outcome) {
+  return !is_limit(outcome.stop) && std::ranges::none_of(outcome.properties, [](const auto& one) {
+    return one.liveness != nullptr && one.liveness->question.is_sampled();
+  });
+}
 
 std::string record_key(std::string_view program, const SuiteRun& run,
                        const ReductionNames& in_force) {

@@ -44,6 +44,15 @@ Verdict expected_verdict(const Expectation& expectation) {
   return Verdict::holds;
 }
 
+void expect_sample(SuiteRun& run) {
+  const bool is_only_sample =
+      run.properties.recovery() != nullptr && run.properties.asked().size() == 1;
+  if (is_only_sample && !run.expectation.verdict &&
+      expected_verdict(run.expectation) == Verdict::holds) {
+    run.expectation.verdict = Verdict::sampled;
+  }
+}
+
 Suite only(const Suite& suite, const std::string& pattern) {
   Suite chosen{suite.file, {}, suite.title, suite.about};
   std::copy_if(suite.runs.begin(), suite.runs.end(), std::back_inserter(chosen.runs),

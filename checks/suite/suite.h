@@ -81,6 +81,9 @@ struct SuiteRun {
   [[nodiscard]] bool is_hunt() const { return method == Method::hunt; }
 };
 
+/// A run that asks only `recovers` can never hold. Unless it expects more, it expects `sampled`.
+void expect_sample(SuiteRun& run);
+
 struct Suite {
   std::string file;  // as it was named
   std::vector<SuiteRun> runs;

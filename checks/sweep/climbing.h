@@ -1,6 +1,6 @@
-// The strategy that climbs the ladder, in three phases: short hunts on all rungs, then proofs
-// (`proving.h`), then longer hunts. The proofs get most of the time, since a cover that does not
-// finish still finds deep bugs sooner than a hunt.
+// The strategy that climbs the ladder: short hunts on all rungs, deeper hunts on the likely ones,
+// then proofs (`proving.h`), then long hunts. The proofs get most of the time, since a cover that
+// does not finish still finds deep bugs sooner than a hunt.
 #pragma once
 
 #include <memory>

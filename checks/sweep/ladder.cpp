@@ -45,6 +45,7 @@ Assignments Ladder::settings_of(const Rung& rung, const Target& target) const {
     }
   }
   all.insert(all.end(), raised.begin(), raised.end());
+  all.insert(all.end(), guessed.begin(), guessed.end());
   return all;
 }
 

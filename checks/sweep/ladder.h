@@ -6,6 +6,7 @@
 
 #include <compare>
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -58,14 +59,24 @@ class Rung {
 struct Ladder {
   Assignments varied;
   Assignments raised = {};              // the subject's own settings, as it has asked for them
+  Assignments guessed = {};             // they end a growth; a refusal takes them back
   std::vector<Axis> axes = {};          // the first is of servers, and may have one value
   std::vector<Rung> rungs = {};         // the cheapest first; a strategy may try others too
+  std::vector<Rung> likely = {};        // the few of them on which most real bugs show
+  Assignments elections_only = {};      // they take away all that a node does while it leads
   Assignments fixed = {};               // the other settings around the nodes that matter
   std::vector<std::string> notes = {};  // what it has decided for the user
   std::string blindness = {};           // why nobody could tell whether it elects; usually empty
   bool has_covers = true;               // else its proofs are plain checks
   bool needs_trial = false;             // a search of one state may show a slip in the rules
   bool has_short_heads = false;         // shortens the heads of the columns in a report
+
+  struct Recovery {
+    Rung rung;  // the bounds of its walks
+    bool tests_invariants = true;
+    std::string obstacle = {};
+  };
+  std::optional<Recovery> recovery = {};  // the maker sets it
 
   [[nodiscard]] const Axis& servers() const { return axes.at(0); }
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }

@@ -16,14 +16,16 @@ namespace {
 // A row with a preemption, a signal, a failed write or a failed dial follows its twin without one,
 // so a subject that has none loses only these rows. A failed write comes with a crash, since only a
 // restart reads the disk. Two terms with a crash come early: that one proof saves the judging of
-// the two rows before it.
+// the two rows before it. Few bugs need more than 3 servers, and each size of cluster costs real
+// code all its calls again. So 4 and 5 servers come after the faults.
 constexpr auto table_of_rungs = std::to_array<Bounds>({
     {.servers = 3, .terms = 1, .inputs = 2},
     {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2},
-    {.servers = 3, .terms = 2, .inputs = 3},
-    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3},
+    {.servers = 3, .terms = 2, .inputs = 3, .is_likely = true},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .is_likely = true},
     {.servers = 3, .terms = 1, .inputs = 2, .preemptions = 1},
+    {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 1, .is_likely = true},
     {.servers = 3, .terms = 1, .inputs = 2, .signals = 1},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .failed_writes = 1},
     {.servers = 3, .terms = 1, .inputs = 2, .failed_dials = 1},
@@ -33,7 +35,6 @@ constexpr auto table_of_rungs = std::to_array<Bounds>({
     {.servers = 2, .terms = 3, .entries = 2, .crashes = 1, .inputs = 8},
     {.servers = 3, .terms = 2, .entries = 2, .inputs = 4},
     {.servers = 3, .terms = 3, .inputs = 4},
-    {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .signals = 1},
     {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .failed_writes = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .failed_dials = 1},
@@ -66,6 +67,17 @@ constexpr auto table_of_rungs = std::to_array<Bounds>({
     {.servers = 3, .terms = 4, .entries = 3, .crashes = 2, .inputs = 48, .queue = 2},
 });
 
+// A walk is as cheap in wide bounds as in narrow ones. Correct code may stop for good after a
+// signal or a failed write, so recovery has neither.
+constexpr Bounds bounds_of_recovery = {.servers = 3,
+                                       .terms = 4,
+                                       .entries = 3,
+                                       .crashes = 2,
+                                       .inputs = 48,
+                                       .queue = 2,
+                                       .preemptions = 2,
+                                       .failed_dials = 1};
+
 }  // namespace
 
 LadderMaker::LadderMaker(const Target& its_target, Assignments varied, Assignments raised)
@@ -79,6 +91,7 @@ Check LadderMaker::check_with(Assignments more) const {
   std::erase_if(more, [&](const auto& one) { return is_fixed(one.first); });
   more.insert(more.begin(), ladder.varied.begin(), ladder.varied.end());
   more.insert(more.end(), ladder.raised.begin(), ladder.raised.end());
+  more.insert(more.end(), ladder.guessed.begin(), ladder.guessed.end());
   return target.check_with(more);
 }
 
@@ -123,6 +136,23 @@ void LadderMaker::keep_servers(const Check& usual) {
   if (ladder.axes.empty()) push({{"servers"}, {usual.settings["servers"]}}, {});
 }
 
+// That saves far more than a budget. The spot checks then aim at each value that a member has had.
+void LadderMaker::leave_out_counters(const Assignments& probe) {
+  constexpr std::size_t counters_max = 4;
+  while (ladder.guessed.size() < counters_max) {
+    const Check check = check_with(probe);
+    const Offer::Growth found = offer_of(check).growth(check);
+    const std::string& key = found.key_to_leave_out;
+    if (key.empty() || is_fixed(key) || has_key(ladder.raised, key) || has_key(ladder.guessed, key))
+      return;
+    ladder.guessed.emplace_back(key, "true");
+    ladder.notes.push_back(
+        printable(fmt::format("a member of the state only grows, so the sweep sets {0}; if it "
+                              "decides anything, say --set {0}=false",
+                              key)));
+  }
+}
+
 // Once an input has a budget, another one may show that it has no end either.
 void LadderMaker::add_budgets(Assignments probe) {
   constexpr const char* probing_budget = "8";
@@ -131,7 +161,6 @@ void LadderMaker::add_budgets(Assignments probe) {
   for (std::size_t known = SIZE_MAX; std::exchange(known, keys.size()) != keys.size();) {
     const Check check = check_with(probe);
     const Offer::Growth found = offer_of(check).growth(check);
-    // A counter that is left out saves far more than a budget.
     if (known == 0 && !found.inputs.empty()) ladder.notes.push_back("what grows is " + found.text);
     growth = found.text;
     for (const std::string& input : found.inputs) {
@@ -158,6 +187,8 @@ Ladder LadderMaker::finish(const Check& usual) {
   SCRUTINEER_REQUIRES(!ladder.axes.empty());
   list_fixed(usual.settings);
   list_rungs();
+  ladder.recovery = {.rung = rung_of(bounds_of_recovery),
+                     .obstacle = usual.protocol->obstacle_to_recovery(usual.settings)};
   return std::move(ladder);
 }
 
@@ -174,18 +205,25 @@ void LadderMaker::list_fixed(const Settings& usual) {
   }
 }
 
+Rung LadderMaker::rung_of(const Bounds& bounds) const {
+  Rung rung(ladder.axes.size());
+  for (const Axis& axis : ladder.axes) {
+    const Column& column = columns_[axis.index];
+    if (column.member == nullptr) continue;
+    const auto place = std::ranges::lower_bound(axis.values, column.first + bounds.*column.member);
+    rung = rung.with(
+        axis, std::min(static_cast<std::size_t>(place - axis.values.begin()), axis.last_place()));
+  }
+  return rung;
+}
+
 void LadderMaker::list_rungs() {
+  const auto add_once = [](std::vector<Rung>& all, const Rung& rung) {
+    if (std::ranges::count(all, rung) == 0) all.push_back(rung);
+  };
   for (const Bounds& bounds : table_of_rungs) {
-    Rung rung(ladder.axes.size());
-    for (const Axis& axis : ladder.axes) {
-      const Column& column = columns_[axis.index];
-      if (column.member == nullptr) continue;
-      const auto place =
-          std::ranges::lower_bound(axis.values, column.first + bounds.*column.member);
-      rung = rung.with(
-          axis, std::min(static_cast<std::size_t>(place - axis.values.begin()), axis.last_place()));
-    }
-    if (std::ranges::count(ladder.rungs, rung) == 0) ladder.rungs.push_back(std::move(rung));
+    add_once(ladder.rungs, rung_of(bounds));
+    if (bounds.is_likely) add_once(ladder.likely, rung_of(bounds));
   }
 }
 

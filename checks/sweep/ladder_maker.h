@@ -26,6 +26,7 @@ struct Bounds {
   int signals = 0;
   int failed_writes = 0;
   int failed_dials = 0;
+  bool is_likely = false;  // see Ladder::likely
 };
 
 /// Its functions throw what Target::check_with throws.
@@ -49,6 +50,8 @@ class LadderMaker {
   /// Where the user has fixed the servers, their axis has one value.
   void keep_servers(const Check& usual);
 
+  /// Leaves the members out of the states that only grow under these settings.
+  void leave_out_counters(const Assignments& probe);
   /// Lets the report name this bound among the fixed ones.
   void show_as_fixed(const std::string& key) { fixed_.insert(key); }
   /// Lists the fixed settings and the rungs.
@@ -67,6 +70,7 @@ class LadderMaker {
   void push(Axis axis, Column column);
   void add_column(Axis axis, const Setting& row, Column column);
   void list_fixed(const Settings& usual);
+  [[nodiscard]] Rung rung_of(const Bounds& bounds) const;
   void list_rungs();
 
   std::set<std::string> fixed_;

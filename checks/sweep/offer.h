@@ -34,8 +34,13 @@ class Offer {
   struct Growth {
     std::string text = {};                 // what has no end in the local states; usually empty
     std::vector<std::string> inputs = {};  // that bring much of it
+    std::string key_to_leave_out = {};     // the setting that takes it out of the states, if any
   };
   [[nodiscard]] virtual Growth growth(const Check& /*check*/) const { return {}; }
+  /// How often costly rules have been asked so far; 0 for other rules.
+  [[nodiscard]] virtual std::uint64_t calls(const Check& /*check*/) const { return 0; }
+  /// Whatever prepares the rules for new bounds has to end by then.
+  virtual void limit_preparation(const Deadline& /*end*/) const {}
   /// The greater values of its own settings that the searches so far have needed.
   [[nodiscard]] virtual Assignments asked_settings(const Check& /*check*/) const { return {}; }
   /// The settings that the rules have declared themselves, and what the rules assume.

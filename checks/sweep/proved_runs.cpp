@@ -7,6 +7,7 @@
 #include "checks/subject/evidence.h"
 #include "checks/suite/suite_search.h"
 #include "model/user_text.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::sweep {
 namespace {
@@ -69,10 +70,31 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
   return all;
 }
 
+std::vector<ProvedRun> gate_runs(const SweepResult& result) {
+  std::vector<ProvedRun> all = proved_runs(result);
+  for (const Climb& climb : result.climbs) {
+    if (!climb.sample) continue;
+    SuiteRun run = run_of(*climb.sample);
+    run.name += fmt::format("/{}", recovers_name);
+    run.method = Method::check;
+    run.properties.names.clear();
+    run.properties.set_sample({}, std::min(climb.sample->outcome.distinct, usual_situations));
+    all.push_back({std::move(run), &*climb.sample});
+  }
+  return all;
+}
+
 std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file) {
   std::string text = printable(fmt::format("gate         {} checks these bounds, and no others:",
                                            file == "-" ? "the suite" : file));
-  for (const ProvedRun& one : runs) text += "\n               " + bounds_text(*one.proof);
+  for (const ProvedRun& one : runs) {
+    const LivenessQuestion* const sample = one.run.properties.recovery();
+    text += "\n               " +
+            (sample == nullptr
+                 ? bounds_text(*one.proof)
+                 : fmt::format("recovers, sampled in {}",
+                               count_text(sample->situations, "situation", "situations")));
+  }
   return text + '\n';
 }
 

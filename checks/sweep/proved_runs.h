@@ -18,6 +18,8 @@ struct ProvedRun {
 };
 /// The judged proofs that no larger one includes.
 [[nodiscard]] std::vector<ProvedRun> proved_runs(const SweepResult& result);
+/// The same, and a run that repeats the first situations of each sample of recovery.
+[[nodiscard]] std::vector<ProvedRun> gate_runs(const SweepResult& result);
 /// The lines that say which bounds a gate with these runs has.
 [[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file);
 /// The proofs and the findings as runs. A sweep that has earned no verdict has one more run.

@@ -11,11 +11,21 @@
 namespace scrutineer::sweep {
 namespace {
 
-CheckOutcome outcome_of(Check& check, const CheckOptions& options, bool needs_premises) {
+constexpr double share_of_ladder = 0.2;  // of the time that is left, to find out its axes
+
+// A proof needs to know whether the states have an end. A hunt learns what it lacks on its way.
+double share_of_preparation(const SearchRequest& request) {
+  if (request.sampling) return 0;
+  return request.method == Method::hunt ? 0.25 : 1;
+}
+
+CheckOutcome outcome_of(Check& check, const CheckOptions& options, const SearchRequest& request) {
   if (check.method == Method::hunt) {
-    HuntOutcome found = check.protocol->hunt(check.settings, check.properties, options.search);
+    HuntOutcome found =
+        run_hunt(check, options.search, request.sampling ? request.sampling->tally : nullptr);
     return static_cast<CheckOutcome&&>(found);
   }
+  const bool needs_premises = request.only.empty();
   plan_reductions(check);
   if (needs_premises) add_premises(check);
   if (needs_premises && shows_elections(check))
@@ -33,9 +43,15 @@ RealSearches::RealSearches(const Target& its_target, CheckOptions options, Clock
 
 Ladder RealSearches::ladder(const Assignments& varied, const Assignments& raised) {
   for (const auto& [key, value] : varied) kept_.insert(key);
+  limit_preparation(time_left() * share_of_ladder);
   LadderMaker maker(target, varied, raised);
   const Check usual = maker.check_with({});
-  return offer_of(usual).ladder(maker, usual);
+  offer_ = &offer_of(usual);
+  return offer_->ladder(maker, usual);
+}
+
+void RealSearches::limit_preparation(Seconds time_max) const {
+  if (offer_ != nullptr) offer_->limit_preparation(Deadline(now()).later_by(time_max));
 }
 
 CheckOptions RealSearches::options_for(Seconds time_max) const {
@@ -52,11 +68,9 @@ Assignments RealSearches::asked_by(const Check& check) const {
   return asked;
 }
 
-Attempt RealSearches::run(const SearchRequest& request) {
-  const Clock::time_point begin = now();
+Check RealSearches::check_for(const SearchRequest& request) const {
   const std::string& only = request.only;
-  Attempt attempt{request.settings, target.check_with(request.settings)};
-  Check& check = attempt.check;
+  Check check = target.check_with(request.settings);
   std::erase_if(check.properties.names, [&](std::string_view name) {
     if (name == only) return false;
     return closed.contains(std::string(name)) ||
@@ -66,6 +80,20 @@ Attempt RealSearches::run(const SearchRequest& request) {
   check.properties.companions_stop |= !only.empty() || !closed.empty();
   const bool lacks_cover = request.method == Method::cover && !is_for_cover(check);
   check.method = lacks_cover ? Method::check : request.method;
+  if (!request.sampling) return check;
+  check.properties.liveness = {{LivenessKind::recovers, ""}};
+  check.properties.set_sample(request.sampling->seed, request.sampling->situations);
+  if (!request.sampling->tests_invariants) check.properties.names.clear();
+  check.protocol->fit_to_progress(check.settings);
+  return check;
+}
+
+Attempt RealSearches::run(const SearchRequest& request) {
+  const Clock::time_point begin = now();
+  limit_preparation(request.time_max * share_of_preparation(request));
+  Attempt attempt{request.settings, check_for(request)};
+  Check& check = attempt.check;
+  const std::uint64_t calls = offer_of(check).calls(check);
   CheckOptions options = options_for(request.time_max).left_since(begin);
   options.search.limits.states_max = request.states_max;
   options.search.on_progress = [&](const Progress& progress) {
@@ -73,12 +101,13 @@ Attempt RealSearches::run(const SearchRequest& request) {
   };
   check.limits = options.search.limits;
   try {
-    attempt.outcome = outcome_of(check, options, only.empty());
+    attempt.outcome = outcome_of(check, options, request);
     if (request.may_ask && attempt.violated() == nullptr) attempt.asked = asked_by(check);
   } catch (const kit::RuleFault&) {
     if (request.may_ask) attempt.asked = asked_by(check);
     if (attempt.asked.empty()) throw;
   }
+  attempt.has_new_calls = offer_of(check).calls(check) > calls;
   attempt.outcome.seconds = Seconds(now() - begin).count();
   return attempt;
 }
@@ -86,6 +115,7 @@ Attempt RealSearches::run(const SearchRequest& request) {
 // The judging would count the seconds of the search against the time that is left now.
 void RealSearches::judge(Attempt& attempt) {
   const double seconds = std::exchange(attempt.outcome.seconds, 0);
+  limit_preparation(time_left());
   judge_outcome(attempt.check, options_for(time_left()), attempt.outcome);
   attempt.outcome.seconds += seconds;
 }
@@ -96,15 +126,21 @@ const Fault* RealSearches::fault_that_erases(const Attempt& violation) const {
 
 Finding RealSearches::refined(Attempt violation, const Ladder& ladder, const Rung& rung,
                               Seconds patience) {
-  return sweep::refined(std::move(violation), ladder, rung, *this, patience);
+  limit_preparation(patience);
+  Finding finding = sweep::refined(std::move(violation), ladder, rung, *this, patience);
+  renew_traces(finding.attempt);
+  return finding;
 }
 
 void RealSearches::renew_traces(Attempt& attempt) const {
   if (!offer_of(attempt.check).renumbers_states()) return;
+  limit_preparation({});
   for (CheckedProperty& one : attempt.outcome.properties) {
     if (!one.trace) continue;
-    const auto model = attempt.check.protocol->model(attempt.check.settings, one.name);
-    one.trace = replayed(*model, one.name, actions_of(*one.trace));
+    const served::Model model(
+        attempt.check.protocol->rulebook()->for_traces(attempt.check.settings, one.of_trace()));
+    one.trace =
+        served::trace_of(model.settings(), served::path_after(model, actions_of(*one.trace)));
   }
 }
 

@@ -9,6 +9,8 @@
 
 namespace scrutineer::sweep {
 
+class Offer;
+
 class RealSearches final : public Searches {
  public:
   /// Hears the progress of a search, with a name for it.
@@ -27,11 +29,14 @@ class RealSearches final : public Searches {
   void renew_traces(Attempt& attempt) const override;
 
  private:
+  void limit_preparation(Seconds time_max) const;
+  [[nodiscard]] Check check_for(const SearchRequest& request) const;
   [[nodiscard]] CheckOptions options_for(Seconds time_max) const;
   [[nodiscard]] Assignments asked_by(const Check& check) const;
 
   CheckOptions options_;
   Show show_;
+  const Offer* offer_ = nullptr;               // of the last ladder
   std::set<std::string> kept_ = target.fixed;  // the settings that must not be raised
 };
 

@@ -38,7 +38,8 @@ const CheckedProperty& violation_in(const Attempt& attempt) {
 Uses uses_of(const Attempt& attempt) {
   const Check& check = attempt.check;
   const CheckedProperty& one = violation_in(attempt);
-  const served::Settings here = check.protocol->rulebook()->for_traces(check.settings, one.name);
+  const served::Settings here =
+      check.protocol->rulebook()->for_traces(check.settings, one.of_trace());
   const auto path = served::path_after(served::Model(here), actions_of(*one.trace));
   return {served::uses_of(here, path), offer_of(check).needs_pause(here, path)};
 }
@@ -52,25 +53,25 @@ class Refiner {
         ladder_(ladder),
         rung_(std::move(rung)),
         searches_(searches),
-        patience_(patience) {}
+        patience_(patience),
+        changes_(best_.settings) {
+    const Assignments usual = ladder.settings_of(rung_, searches.target);
+    std::erase_if(changes_, [&](const auto& one) { return std::ranges::count(usual, one) > 0; });
+  }
 
   Finding run() {
-    bool is_shortest = false;
-    try {
-      lower_bounds();
-      drop_servers();
-      drop_needs();
-      is_shortest =
-          seek(rung_, Method::check, patiences_of_shortest * patience_) == Result::found &&
-          best_.outcome.stop == StopReason::violation;
-    } catch (const WorkStopped&) {
-      // The finding stays as it is.
-    }
+    // A sample has shrunk its own trace, and other bounds would give it other walks.
+    const std::shared_ptr<const LivenessResult> sample = violation_in(best_).liveness;
+    const bool is_shortest = sample == nullptr && seeks_shortest();
     const Uses uses = uses_of(best_);
     const std::string panic(best_.check.protocol->ending_property);
     Finding finding = Finding::of(std::move(best_), is_shortest);
-    finding.follows_panic = name_ != panic && searches_.closed.contains(panic);
+    finding.follows_panic = sample == nullptr && name_ != panic && searches_.closed.contains(panic);
     list_needs(uses, finding);
+    if (sample != nullptr && !sample->sequel.setback->down.is_empty()) {
+      finding.add_need(
+          sample->sequel.setback->is_silent ? "a silent node" : "a node that stays down", true);
+    }
     if (const Fault* const fault = fault_that_erases(finding.attempt)) {
       finding.advice = fmt::format(
           "a node without a disk forgets everything in a restart. Give it a disk for what it must "
@@ -81,6 +82,17 @@ class Refiner {
   }
 
  private:
+  // Returns whether it has found one.
+  bool seeks_shortest() try {
+    lower_bounds();
+    drop_servers();
+    drop_needs();
+    return seek(rung_, Method::check, patiences_of_shortest * patience_) == Result::found &&
+           best_.outcome.stop == StopReason::violation;
+  } catch (const WorkStopped&) {
+    return false;
+  }
+
   void list_needs(const Uses& uses, Finding& finding) const {
     const auto add = [&](const Fault& fault, std::string_view need) {
       if (uses.has(fault)) finding.add_need(std::string(need), needed_.contains(&fault));
@@ -100,7 +112,7 @@ class Refiner {
   }
 
   [[nodiscard]] Assignments settings_of(const Rung& rung) const {
-    Assignments all = ladder_.settings_of(rung, searches_.target);
+    Assignments all = with_changes(ladder_.settings_of(rung, searches_.target), changes_);
     if (!network_.empty()) all.emplace_back("network", network_);
     return all;
   }
@@ -194,6 +206,7 @@ class Refiner {
   Rung rung_;
   Searches& searches_;
   const Seconds patience_;
+  Assignments changes_;  // with which it was found, beside its rung
   // Without each of these, a search has come to its end.
   std::set<const Fault*> needed_;
   bool is_duplicate_needed_ = false;

@@ -123,12 +123,21 @@ std::vector<std::string> faults_left_out(const SweepResult& result) {
   return sweep::faults_left_out(checks);
 }
 
+std::string fall_text(const Finding& finding) {
+  const CheckedProperty& one = finding.property();
+  return fmt::format("{} in {}", one.name, steps_text(one.length(), one.liveness ? 1 : 0));
+}
+
 // The lines below the verdict.
 std::string worth_text(const SweepResult& result) {
   std::string text;
   for (const Finding& one : result.findings) {
     if (!one.advice.empty() && text.empty()) text = fmt::format("  {}\n", one.advice);
   }
+  std::vector<std::string> others;
+  for (const Finding& one : result.others) others.push_back(fall_text(one));
+  if (!others.empty())
+    text += printable(fmt::format("  also violated: {}", fmt::join(others, ", "))) + '\n';
   if (!result.findings.empty()) return text;
   for (const ProvedRun& one : proved_runs(result)) {
     text += fmt::format("  proved with {}\n", bounds_text(*one.proof));
@@ -165,8 +174,9 @@ Json Invocation::json_of(const Assignments& values) const {
 
 std::vector<std::string> command_for(const Finding& finding, const Invocation& invocation) {
   const Check& check = finding.attempt.check;
+  const std::shared_ptr<const LivenessResult>& sample = finding.property().liveness;
   std::vector<std::string> words = {invocation.program,
-                                    check.method == Method::hunt ? "hunt" : "check"};
+                                    check.method == Method::hunt && !sample ? "hunt" : "check"};
   words.insert(words.end(), invocation.target.begin(), invocation.target.end());
   for (const auto& [key, value] : finding.attempt.settings) {
     // A margin lies beyond the user's own bound.
@@ -178,6 +188,13 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
   }
   words.insert(words.end(),
                {"--property", asked_as(check.protocol->properties, finding.property().name)});
+  if (const LivenessQuestion* const walks = check.properties.recovery()) {
+    if (!sample) words.insert(words.end(), {"--property", walks->name()});
+    if (walks->seed != usual_seed)
+      words.insert(words.end(), {"--seed", std::to_string(walks->seed)});
+    if (sample && sample->situations > usual_situations)
+      words.insert(words.end(), {"--situations", std::to_string(sample->situations)});
+  }
   if (check.method == Method::cover) words.insert(words.end(), {"--search", "cover"});
   if (finding.follows_panic) words.emplace_back("--continue");
   return words;
@@ -214,6 +231,9 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   if (!result.closed.empty() && std::ranges::any_of(result.climbs, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
   }
+  for (const Finding& one : result.others) {
+    text += fmt::format("also falls   {}\n", printable(command_line_for(one, invocation)));
+  }
   text += "not tried    any larger bounds\n";
   if (!invocation.not_varied.empty()) {
     text +=
@@ -237,9 +257,7 @@ SharedCoverage coverage_of(const SweepResult& result) {
 std::string verdict_text(const SweepResult& result) {
   std::vector<std::string> parts;
   for (const Finding& one : result.findings) {
-    parts.push_back(fmt::format("{} in {}{}", one.property().name,
-                                steps_text(one.property().length()),
-                                one.is_shortest ? "" : " (not proved shortest)"));
+    parts.push_back(fall_text(one) + (one.is_shortest ? "" : " (not proved shortest)"));
   }
   std::string text = fmt::format("VIOLATED: {}", fmt::join(parts, ", "));
   if (result.verdict == Verdict::incomplete) {
@@ -285,6 +303,12 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
          {"advice", one.advice.empty() ? Json() : Json(one.advice)},
          {"command", command_line_for(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
+  }
+  json["also_violated"] = Json::array();
+  for (const Finding& one : result.others) {
+    json["also_violated"].push_back({{"property", one.property().name},
+                                     {"length", one.property().length()},
+                                     {"command", command_line_for(one, invocation)}});
   }
   json["not_varied"] = invocation.json_of(invocation.not_varied);
   json["assumes"] = invocation.assumptions;

@@ -25,6 +25,7 @@ struct Attempt {
   CheckOutcome outcome = {};
   /// The subject needs these greater values of its own settings, so the outcome is void.
   Assignments asked = {};
+  bool has_new_calls = false;  // it has asked costly rules something that no search had asked
 
   /// The violated property that a report shows; null if there is none.
   [[nodiscard]] const CheckedProperty* violated() const;
@@ -60,6 +61,7 @@ struct Row {
   double seconds = 0;                 // of all its searches
   std::optional<Proof> proof = {};
   Refusal refusal = {};
+  bool has_new_calls = false;  // in its last search
 
   [[nodiscard]] bool is_judged() const { return proof && proof->stage == Proof::Stage::judged; }
   /// Forgets its searches.
@@ -113,6 +115,7 @@ struct Climb {
   std::deque<Row> rows;
   std::vector<Postponed> postponed;
   std::vector<std::shared_ptr<const Section>> sections;
+  std::optional<Attempt> sample;  // of recovery, if the cluster has recovered; a gate repeats it
 
   std::string flaw;  // of the rules; it makes every search worthless
   SweepEvidence evidence;
@@ -123,6 +126,7 @@ struct Climb {
 struct SweepResult {
   std::vector<Climb> climbs;  // one for each choice of the varied settings
   std::vector<Finding> findings;
+  std::vector<Finding> others;   // of the moment after a finding; they are not refined
   std::set<std::string> closed;  // the properties that later searches have left out
   Verdict verdict = Verdict::incomplete;
   std::string reason;  // why it neither holds nor is violated

@@ -13,6 +13,9 @@ namespace {
 
 constexpr double share_of_postponed = 0.15;  // kept back to refine a finding that is waiting
 constexpr int restarts_max = 6;  // a clock that the code never resets asks for more each time
+// After a finding. Small searches end long before that.
+constexpr double share_of_further_look = 0.1;
+constexpr Seconds further_look_max{12};
 
 // The remarks that no larger search could take away; empty if there are none.
 std::string final_remarks_text(const CheckOutcome& outcome) {
@@ -33,8 +36,13 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations,
   std::ranges::stable_sort(phases, {}, &Phase::end);
   try {
     do {
-      run_phases(variations, phases);
+      try {
+        run_phases(variations, phases);
+      } catch (const kit::Refusal&) {
+        if (!takes_guesses_back()) throw;
+      }
     } while (state_ == State::restarting);
+    if (state_ == State::stopped && has_finding()) look_further(strategies);
   } catch (const WorkStopped&) {
     if (result_.climbs.empty() && !has_finding()) throw;
   }
@@ -68,15 +76,45 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
     for (Climb& climb : result_.climbs) {
       if (state_ != State::running) return;
       const Clock::time_point now = searches.now();
+      last_climb_ = &climb;
       if (climb.flaw.empty()) phase.run(*this, climb, Deadline(now + (end - now) / waiting));
       --waiting;
     }
   }
 }
 
+// The rules have shown that a member matters which a ladder has left out. Returns whether any has.
+bool Scheduler::takes_guesses_back() {
+  const std::size_t known = raised_.size();
+  for (const auto& [key, value] : guessed_) {
+    if (!has_key(raised_, key)) raised_.emplace_back(key, "false");
+  }
+  state_ = State::restarting;
+  return raised_.size() > known;
+}
+
+// The finding stands, whatever goes wrong here.
+void Scheduler::look_further(const Strategies& strategies) try {
+  const Deadline end =
+      within_share(Deadline(searches.now()).later_by(further_look_max), share_of_further_look);
+  looks_further_ = true;
+  state_ = State::running;
+  auto waiting = std::ssize(strategies);
+  for (const auto& one : strategies) {
+    const Seconds share = left_until(end) / waiting--;
+    one->look_further(*this, *last_climb_, Deadline(searches.now()).later_by(share));
+  }
+  stop();
+} catch (const kit::RuleFault&) {
+  stop();
+} catch (const kit::Refusal&) {
+  stop();
+}
+
 // A slip in a view makes every proof worthless, and a search of one state shows it.
 void Scheduler::add_climb(const Assignments& varied) {
   Climb climb(searches.ladder(varied, raised_));
+  guessed_.insert(guessed_.end(), climb.ladder.guessed.begin(), climb.ladder.guessed.end());
   try {
     const Assignments first = climb.ladder.settings_of(climb.rows.front().rung, searches.target);
     std::optional<Attempt> trial;
@@ -101,24 +139,23 @@ Seconds Scheduler::left_until(const Deadline& end) const {
 
 std::optional<Attempt> Scheduler::attempt(SearchRequest request) {
   if (state_ != State::running) return std::nullopt;
-  request.may_ask = restarts_ < restarts_max && searches.closed.empty();
+  request.may_ask = restarts_ < restarts_max && searches.closed.empty() && !request.sampling;
   Attempt done = searches.run(request);
   if (done.asked.empty()) return done;
-  std::erase_if(raised_, [&](const auto& one) { return has_key(done.asked, one.first); });
-  raised_.insert(raised_.end(), done.asked.begin(), done.asked.end());
+  raised_ = with_changes(std::move(raised_), done.asked);
   ++restarts_;
   state_ = State::restarting;
   return std::nullopt;
 }
 
-std::optional<Attempt> Scheduler::search(const Climb& climb, Row& row, Method method,
-                                         Seconds time_max,
-                                         std::optional<std::uint64_t> states_max) {
+std::optional<Attempt> Scheduler::search(const Climb& climb, Row& row, SearchRequest request) {
   SCRUTINEER_REQUIRES(row.status != Status::refused);
-  std::optional<Attempt> done =
-      attempt({climb.ladder.settings_of(row.rung, searches.target), method, time_max, states_max});
+  request.settings =
+      with_changes(climb.ladder.settings_of(row.rung, searches.target), request.settings);
+  std::optional<Attempt> done = attempt(std::move(request));
   if (!done) return done;
   row.seconds += done->outcome.seconds;
+  row.has_new_calls = done->has_new_calls;
   row.states = std::max(row.states, done->outcome.distinct);
   row.status = std::max(row.status, Status::hunted);
   return done;
@@ -139,6 +176,7 @@ bool Scheduler::judge(Row& row) {
 
 void Scheduler::add_finding(Finding finding) {
   SCRUTINEER_REQUIRES(keeps_results());
+  if (looks_further_) return result_.others.push_back(std::move(finding));
   options.on_finding(result_.findings.emplace_back(std::move(finding)));
 }
 

@@ -39,6 +39,10 @@ class Scheduler {
 
   /// This share of the whole time.
   [[nodiscard]] Seconds share_of_whole(double share) const { return whole_ * share; }
+  /// The deadline, or this share of the whole time from now, whichever comes first.
+  [[nodiscard]] Deadline within_share(const Deadline& end, double share) const {
+    return Deadline(searches.now()).later_by(share_of_whole(share)).not_after(end.end());
+  }
   /// Nothing is left after `stop`, or when the sweep has to begin again.
   [[nodiscard]] Seconds left_until(const Deadline& end) const;
   [[nodiscard]] Seconds time_left() const { return left_until({}); }
@@ -50,17 +54,24 @@ class Scheduler {
   /// void. The caller decides what a violation or a kit::RuleFault means for the row.
   [[nodiscard]] std::optional<Attempt> search(const Climb& climb, Row& row, Method method,
                                               Seconds time_max,
-                                              std::optional<std::uint64_t> states_max = {});
+                                              std::optional<std::uint64_t> states_max = {}) {
+    return search(climb, row, {{}, method, time_max, states_max});
+  }
+  /// The same. The settings of the request take the place of the rung's.
+  [[nodiscard]] std::optional<Attempt> search(const Climb& climb, Row& row, SearchRequest request);
   /// Judges the row's proof, unless it is judged. Returns false, and drops the proof, if the time
   /// is not enough.
   bool judge(Row& row);
 
   void add_finding(Finding finding);
+  /// Whether the phases are over, and the strategies look for other properties that fall.
+  [[nodiscard]] bool looks_further() const { return looks_further_; }
   [[nodiscard]] bool has_finding() const { return !result_.findings.empty(); }
   /// No later search asks this property, and the settings stay as they are.
   void close(const std::string& property);
   /// Ends all phases.
   void stop() { state_ = State::stopped; }
+  bool has_open_invariant = true;
 
   Searches& searches;
   const SweepOptions& options;
@@ -69,6 +80,8 @@ class Scheduler {
   enum class State : std::uint8_t { running, restarting, stopped };
 
   void run_phases(const std::vector<Assignments>& variations, const std::vector<Phase>& phases);
+  [[nodiscard]] bool takes_guesses_back();
+  void look_further(const Strategies& strategies);
   void add_climb(const Assignments& varied);
   [[nodiscard]] std::optional<Attempt> attempt(SearchRequest request);
   void conclude(std::size_t planned);
@@ -76,7 +89,9 @@ class Scheduler {
   const Clock::time_point begin_ = searches.now();
   const Seconds whole_ = searches.deadline.end() - begin_;
   State state_ = State::running;
-  Assignments raised_;
+  Climb* last_climb_ = nullptr;  // on which a phase has worked
+  bool looks_further_ = false;
+  Assignments raised_, guessed_;
   int restarts_ = 0;
   SweepResult result_;
 };

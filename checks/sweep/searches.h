@@ -15,6 +15,14 @@ namespace scrutineer::sweep {
 using Clock = Deadline::Clock;
 using Seconds = Deadline::Seconds;
 
+/// Makes a hunt take the walks of recovery.
+struct Sampling {
+  std::uint64_t seed;
+  std::uint64_t situations;
+  recovery::Tally* tally;  // from which it goes on
+  bool tests_invariants;
+};
+
 struct SearchRequest {
   Assignments settings;
   Method method;  // a cover becomes a check where it cannot decide, or would gain nothing
@@ -23,6 +31,7 @@ struct SearchRequest {
   /// The one property to ask, beside the ending one (`Catalogue`); empty for all that are open.
   std::string only = {};
   bool may_ask = false;  // see Attempt::asked
+  std::optional<Sampling> sampling = {};
 };
 
 /// No search outlasts the deadline. The functions throw kit::RuleFault, kit::Refusal and

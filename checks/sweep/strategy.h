@@ -29,6 +29,8 @@ class Strategy {
   virtual ~Strategy() = default;
 
   [[nodiscard]] virtual std::vector<Phase> phases() = 0;
+  /// A finding has ended the phases. This has a moment to see which other properties fall.
+  virtual void look_further(Scheduler& /*scheduler*/, Climb& /*climb*/, const Deadline& /*end*/) {}
   /// Follows the last phase, however the sweep has ended. By then a strategy that proves anything
   /// has to have set the climb's `evidence`, `reason` and `doubts`.
   virtual void finish(Scheduler& /*scheduler*/, Climb& /*climb*/) {}

@@ -34,6 +34,12 @@ bool has_key(const Assignments& settings, std::string_view key) {
   return std::ranges::count(settings, key, &Assignments::value_type::first) > 0;
 }
 
+Assignments with_changes(Assignments settings, const Assignments& changes) {
+  std::erase_if(settings, [&](const auto& one) { return has_key(changes, one.first); });
+  settings.insert(settings.end(), changes.begin(), changes.end());
+  return settings;
+}
+
 std::vector<Assignments> variations(const Settings& settings,
                                     const std::vector<std::string>& keys) {
   constexpr std::size_t variations_max = 64;

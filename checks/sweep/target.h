@@ -18,6 +18,8 @@ using Assignments = std::vector<std::pair<std::string, std::string>>;
 /// Returns "servers 3, max_term 2".
 [[nodiscard]] std::string text_of(const Assignments& settings);
 [[nodiscard]] bool has_key(const Assignments& settings, std::string_view key);
+/// Each change comes last, and takes the place of an earlier value of its key.
+[[nodiscard]] Assignments with_changes(Assignments settings, const Assignments& changes);
 
 /// The target does not take these settings, or does not start under them.
 class Unfit : public kit::RuleFault {

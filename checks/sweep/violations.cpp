@@ -30,12 +30,12 @@ void refuse_servers(Climb& climb, int servers, const std::string& why) {
 }
 
 // Returns nothing if the rules are unfit for the row.
-std::optional<Attempt> search_if_fit(Scheduler& scheduler, Climb& climb, Row& row, Method method,
-                                     Seconds time_max, std::optional<std::uint64_t> states_max) {
+std::optional<Attempt> search_if_fit(Scheduler& scheduler, Climb& climb, Row& row,
+                                     const SearchRequest& request) {
   const int servers = climb.ladder.servers_of(row.rung);
   const bool is_usual_size = servers == climb.ladder.servers_of(climb.rows.front().rung);
   try {
-    std::optional<Attempt> attempt = scheduler.search(climb, row, method, time_max, states_max);
+    std::optional<Attempt> attempt = scheduler.search(climb, row, request);
     if (is_usual_size || !attempt || !panics_at_start(*attempt)) return attempt;
     refuse_servers(climb, servers, "a node panics as it starts");
   } catch (const Unfit& fault) {
@@ -72,32 +72,46 @@ void take_finding(Scheduler& scheduler, const Climb& climb, const Rung& rung, At
   Searches& searches = scheduler.searches;
   scheduler.close(attempt.violated()->name);
   const auto is_open = [&](const CheckedProperty& one) {
-    return one.kind != PropertyKind::reachable && !searches.closed.contains(one.name);
+    return one.kind != PropertyKind::reachable && !one.liveness &&
+           !searches.closed.contains(one.name);
   };
-  const bool is_any_open = std::ranges::any_of(attempt.outcome.properties, is_open);
+  if (!attempt.violated()->liveness) {
+    scheduler.has_open_invariant = std::ranges::any_of(attempt.outcome.properties, is_open);
+  }
+  if (scheduler.looks_further())
+    return scheduler.add_finding(Finding::of(std::move(attempt), false));
   scheduler.add_finding(searches.refined(std::move(attempt), climb.ladder, rung,
                                          scheduler.share_of_whole(share_of_refining)));
-  if (!scheduler.options.continues || !is_any_open) scheduler.stop();
+  if (!scheduler.options.continues || !scheduler.has_open_invariant) scheduler.stop();
 }
 
 }  // namespace
 
+bool take_violation(Scheduler& scheduler, Climb& climb, const Rung& rung, Attempt attempt) {
+  const bool is_first = !scheduler.looks_further();
+  Attempt violation = is_first ? with_harm(scheduler, std::move(attempt)) : std::move(attempt);
+  const Fault* const fault = scheduler.searches.fault_that_erases(violation);
+  if (fault != nullptr && climb.ladder.axis_of(*fault) != nullptr) {
+    if (climb.postponed.empty() && is_first) scheduler.options.on_postponed();
+    climb.postponed.push_back({std::move(violation), rung, fault});
+    return false;
+  }
+  if (is_first) scheduler.options.on_violation(violation);
+  take_finding(scheduler, climb, rung, std::move(violation));
+  return true;
+}
+
 std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row, Method method,
-                                  Seconds time_max, std::optional<std::uint64_t> states_max) {
+                                  Seconds time_max, std::optional<std::uint64_t> states_max,
+                                  const Assignments& changes) {
+  const Deadline end = Deadline(scheduler.searches.now()).later_by(time_max);
   do {
-    auto attempt = search_if_fit(scheduler, climb, row, method, time_max, states_max);
+    if (scheduler.looks_further()) time_max = scheduler.left_until(end);
+    auto attempt = search_if_fit(scheduler, climb, row, {changes, method, time_max, states_max});
     if (!attempt || attempt->violated() == nullptr) return attempt;
     row.status = Status::violated;
-    Attempt violation = with_harm(scheduler, *std::move(attempt));
-    const Fault* const fault = scheduler.searches.fault_that_erases(violation);
-    if (fault != nullptr && climb.ladder.axis_of(*fault) != nullptr) {
-      if (climb.postponed.empty()) scheduler.options.on_postponed();
-      climb.postponed.push_back({std::move(violation), row.rung, fault});
-      return std::nullopt;
-    }
-    scheduler.options.on_violation(violation);
-    take_finding(scheduler, climb, row.rung, std::move(violation));
-  } while (scheduler.time_left() > Seconds());
+    if (!take_violation(scheduler, climb, row.rung, *std::move(attempt))) return std::nullopt;
+  } while (scheduler.time_left() > Seconds() && scheduler.has_open_invariant);
   return std::nullopt;
 }
 

@@ -14,7 +14,11 @@ namespace scrutineer::sweep {
 /// postponed, or the sweep ends.
 [[nodiscard]] std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row,
                                                 Method method, Seconds time_max,
-                                                std::optional<std::uint64_t> states_max = {});
+                                                std::optional<std::uint64_t> states_max = {},
+                                                const Assignments& changes = {});
+
+/// Makes a finding of the violation, or postpones it. Returns whether it is a finding.
+bool take_violation(Scheduler& scheduler, Climb& climb, const Rung& rung, Attempt attempt);
 
 /// False if the rules are unfit for the row, or if it has the fault of a postponed violation.
 [[nodiscard]] bool is_open_to_search(const Climb& climb, const Row& row);

@@ -344,14 +344,23 @@ void check_vacuity(const Rulebook& rulebook, const Check& check, const CheckOpti
   }
   const auto answers = take_answers(outcome);
   if (check.properties.has_search()) SearchRemarks(rulebook, check, options, outcome).add_all();
-  const std::vector<Remark> remarks =
-      std::exchange(outcome.remarks, {});  // the user may allow them
-  for (const auto& one : answers) add_answer(outcome, one);
+  std::vector<Remark> remarks = std::exchange(outcome.remarks, {});  // the user may allow them
+  for (const auto& one : answers) {
+    add_answer(outcome, one);
+    remarks.insert(remarks.end(), one->remarks.begin(), one->remarks.end());
+  }
 
+  // A sample claims nothing that an idle guard could make hollow.
+  PropertyChoice claimed = check.properties;
+  if (std::erase_if(claimed.liveness, [](const auto& one) { return one.is_sampled(); }) > 0 &&
+      claimed.asked().empty()) {
+    outcome.remarks = std::move(remarks);
+    return;
+  }
   GuardQuestion of_guards{*check.protocol,
                           rulebook,
                           check.settings,
-                          check.properties,
+                          claimed,
                           options.search.stop_requested,
                           outcome.stop == StopReason::exhausted};
   for (const CheckedProperty& one : outcome.properties) {

@@ -58,6 +58,7 @@ class SafetyCommand final : public CheckCommand {
  public:
   SafetyCommand() : CheckCommand(check_help) {
     add_property_options(*this, arguments.properties);
+    add_sample_options(*this, arguments.properties);
     add_start_options(*this, arguments.target);
     add(option::search, &arguments.search);
     add(option::dry_run, &arguments.is_dry_run);
@@ -343,7 +344,10 @@ CheckOptions options_of(const CheckArguments& arguments, const SignalWatch& sign
 void require_places(const CheckArguments& arguments, const Check& check, const Streams& streams) {
   for (const LivenessQuestion& one : check.properties.liveness) {
     const std::string name = fmt::format("'{}'", one.name());
-    if (one.is_of_end()) require_one_rank(*streams.ranks, name);
+    if (one.is_of_end() || one.is_sampled()) require_one_rank(*streams.ranks, name);
+    if (one.is_sampled() && !arguments.checkpoint.empty()) {
+      throw UsageError(name + " is a sample, which keeps no checkpoint; accepted: one of the two");
+    }
     if (!arguments.graph.empty()) throw UsageError(name + " does not go with --graph");
     if (!arguments.checkpoint.empty() && check.properties.asked().size() > 1) {
       throw UsageError(name +

@@ -113,7 +113,7 @@ Words next_after_search(const CheckArguments& arguments, const Check& check, Ver
     std::ranges::copy(node_options().words(), std::back_inserter(resume));
     return next_after_violation(can_repeat ? typed : resume, arguments.trace);
   }
-  if (!can_repeat) return {};
+  if (!can_repeat || check.properties.recovery() != nullptr) return {};
   Target target = arguments.target;
   if (verdict == Verdict::incomplete) {
     const bool is_exhaustive = typed[1] != "hunt" && typed[1] != "simulate";

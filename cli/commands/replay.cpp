@@ -10,6 +10,7 @@
 #include "cli/system/errors.h"
 #include "model/user_text.h"
 #include "programs/traces/departure.h"
+#include "traces/judge.h"
 #include "traces/replay/replay.h"
 
 namespace scrutineer::cli {
@@ -56,11 +57,14 @@ class ReplayCommand : public Command {
   }
 
  private:
-  // The file agrees with its own recording. What follows its last step is not asked again.
+  // The file agrees with its own recording. Whether a trap or a loop follows is not asked again.
   static void ask_the_code(const node::ProgramSubject& live, const OpenTrace& trace,
                            Replay& replay) {
-    const auto departure = node::departure_from(
-        recorded_run(trace), *live.program().program_for(settings_for(live, trace)));
+    const Settings values = settings_for(live, trace);
+    const auto departure =
+        node::departure_from(recorded_run(trace), *live.program().program_for(values));
+    if (!departure && trace.sequel && trace.sequel->setback)
+      return ask_for_recovery(live, values, trace, replay);
     replay.sequel.reset();
     if (!departure) return;
     const std::size_t step = departure->step;
@@ -68,6 +72,23 @@ class ReplayCommand : public Command {
     replay.fault = {ReplayFaultKind::other_state,
                     step,
                     fmt::format("step {}: at {}, {}", step, action, departure->text),
+                    {},
+                    {}};
+  }
+
+  // A fix often leaves the steps as they were, and changes only what follows them.
+  static void ask_for_recovery(const node::ProgramSubject& live, const Settings& values,
+                               const OpenTrace& trace, Replay& replay) {
+    std::optional<std::string> why;
+    try {
+      why = live.objection_to_setback(values, actions_of(trace.path), *trace.sequel->setback);
+    } catch (const TraceRejected& error) {
+      why = error.what();
+    }
+    if (!why) return;
+    replay.fault = {ReplayFaultKind::claim,
+                    std::nullopt,
+                    "every step is legal, but " + denial_text(*trace.sequel, *why),
                     {},
                     {}};
   }

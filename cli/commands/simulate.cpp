@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "checks/check.h"
 #include "checks/report/hunt.h"
 #include "checks/report/json.h"
 #include "checks/report/simulation.h"
@@ -32,7 +33,8 @@ constexpr CommandHelp hunt_help = {
     .name = "hunt",
     .summary = "Hunt for deep bugs in a model that is too large to check",
     .notes = R"(
-The hunt keeps a state only if it shows something new, and widens until a limit ends it.)",
+The hunt keeps a state only if it shows something new, and widens until a limit ends it.
+With --property recovers it takes the random walks of recovery instead.)",
     .examples = R"(
   {0} hunt --time-limit 10s --trace found.json)",
     .ending = R"(
@@ -83,10 +85,12 @@ class PartialSearchCommand : public Command {
     Check check = check_of_target(target_, streams);
     begun_ += unlimited_build_time();
     take_properties(properties_, check);
+    if (!properties_.situations) check.properties.set_sample({}, UINT64_MAX);
     const PropertyChoice& properties = check.properties;
-    if (!properties.liveness.empty()) {
+    for (const LivenessQuestion& one : properties.liveness) {
+      if (one.is_sampled() && may_sample_) continue;
       throw UsageError(fmt::format("{} cannot decide '{}'; accepted: check, or another --property",
-                                   called_, properties.liveness.front().name()));
+                                   called_, one.name()));
     }
     require_heeded(target_, check, false);
     check.shown = shown_expressions(view_.shown, check);
@@ -120,6 +124,11 @@ class PartialSearchCommand : public Command {
   [[nodiscard]] virtual Limits limits() const = 0;
   [[nodiscard]] Deadline deadline() const { return Deadline::after(limits().time_max, begun_); }
 
+  void add_recovery() {
+    add_sample_options(*this, properties_,
+                       "how many situations the property recovers samples; default: until a limit");
+    may_sample_ = true;
+  }
   void add_json_option() { add(option::json, &json_); }
   void add_output_options() {
     add(option::trace, &trace_);
@@ -182,6 +191,7 @@ class PartialSearchCommand : public Command {
   PropertyWords properties_;
   std::string json_;
   std::string trace_;
+  bool may_sample_ = false;
   bool keeps_going_ = false;
   bool is_quiet_ = false;
   ViewOptions view_;
@@ -190,6 +200,7 @@ class PartialSearchCommand : public Command {
 class HuntCommand final : public PartialSearchCommand {
  public:
   HuntCommand() : PartialSearchCommand(hunt_help, "a hunt", "") {
+    add_recovery();
     add(option::threads, &options_.threads);
     add(option::max_states, &options_.limits.states_max);
     add(option::max_memory, &options_.limits.memory_bytes_max,
@@ -220,7 +231,7 @@ class HuntCommand final : public PartialSearchCommand {
     };
     SearchOptions left = options_;
     left.limits.time_max = deadline().time_max();
-    const HuntOutcome outcome = check.protocol->hunt(check.settings, check.properties, left);
+    const HuntOutcome outcome = run_hunt(check, left);
     check.peak_memory_bytes = peak_memory_bytes();
     const std::string verdict = hunt_verdict(check, outcome);
     const auto report = [&check, end = hunt_details(check, outcome) + verdict](

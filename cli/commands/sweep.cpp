@@ -10,6 +10,7 @@
 #include "checks/sweep/offer.h"
 #include "checks/sweep/proved_runs.h"
 #include "checks/sweep/real_searches.h"
+#include "checks/sweep/recovering.h"
 #include "checks/sweep/report.h"
 #include "checks/sweep/scheduler.h"
 #include "cli/commands/commands.h"
@@ -34,8 +35,9 @@ constexpr CommandHelp sweep_help = {
     .summary = "Find a bug without knowing its bounds, and prove what time allows",
     .notes = R"(
 The sweep goes through rungs of servers, terms, entries and crashes: short hunts on all, then
-proofs, then longer hunts. A bound that you set stays fixed. For a node program with a service,
-it finds how much delay, pause and drift the lease survives.)",
+proofs, then longer hunts. It also samples whether the cluster recovers once faults stop. A bound
+that you set stays fixed. For a node program with a service, it finds how much delay, pause and
+drift the lease survives.)",
     .examples = R"(
   {0} sweep --time-limit 10s --trace found.json
   {0} sweep --time-limit 10s --write-suite proved.toml)",
@@ -54,6 +56,8 @@ class SweepCommand final : public Command {
     add(option::property, &properties_.named);
     add(option::holds, &properties_.holds);
     add(option::reaches, &properties_.reaches);
+    add(option::recovery_seed, &seed_);
+    add(option::no_recovery, &lacks_recovery_);
     add(option::keep_going, &options_.continues,
         "continue after a finding, to collect one for each property");
     add(option::threads, &check_options_.search.threads);
@@ -131,6 +135,10 @@ class SweepCommand final : public Command {
   // Refuses what would fail after the searches.
   [[nodiscard]] Check first_check(const Streams& streams) {
     Check check = usual_check({}, streams);
+    if (check.properties.recovery() != nullptr) {
+      throw UsageError(
+          "every sweep samples recovers by itself; accepted: a sweep without that name, or check");
+    }
     if (!check.properties.liveness.empty() || check.protocol->leaves_states_out) {
       throw UsageError(fmt::format("a sweep cannot decide {}; accepted: check",
                                    check.properties.liveness.empty()
@@ -248,12 +256,13 @@ class SweepCommand final : public Command {
     search.progress_interval = progress.interval();
     const auto show = [&](const std::string& name, Method method, const Progress& one) {
       if (is_quiet_) return;
+      if (one.situations) return progress.show_text(hunt_progress_text(one));
       if (method == Method::hunt) return progress.show_text(name + "  " + hunt_progress_text(one));
       progress.show(one, name);
     };
     options_.on_violation = [&](const sweep::Attempt& one) {
       progress.clear();
-      if (is_quiet_) return;
+      if (is_quiet_ || one.violated()->liveness) return;  // a sample's trace is final
       tell(printable(fmt::format("found        {} is violated in {}; looking for a simpler run",
                                  one.violated()->name, steps_text(one.violated()->length()))) +
                "\n",
@@ -277,8 +286,9 @@ class SweepCommand final : public Command {
       tell(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n", check, streams);
     }
     sweep::RealSearches searches(target, check_options_, begun_ + *limits_.time_max, show);
-    return sweep::Scheduler(searches, options_)
-        .run(variations, sweep::offer_of(check).strategies());
+    sweep::Strategies strategies = sweep::offer_of(check).strategies();
+    if (!lacks_recovery_) strategies.push_back(sweep::recovering(seed_));
+    return sweep::Scheduler(searches, options_).run(variations, strategies);
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
   } catch (const kit::RuleFault& fault) {
@@ -290,7 +300,7 @@ class SweepCommand final : public Command {
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
     std::string text = is_quiet_ ? "" : table_text(result, invocation_);
     if (!is_quiet_ && !suite_file_.empty() && obstacle_to_gate(result).empty()) {
-      text += gate_text(proved_runs(result), suite_file_);
+      text += gate_text(gate_runs(result), suite_file_);
     }
     tell(text + verdict_text(result), check, streams);
     if (!is_quiet_) {
@@ -326,7 +336,7 @@ class SweepCommand final : public Command {
                                  why);
       return;
     }
-    write_text(suite_file_, suite_text(proved_runs(result), properties_.names(), suite_file_),
+    write_text(suite_file_, suite_text(gate_runs(result), properties_.names(), suite_file_),
                streams);
     if (!was_typed(option::node_timeout)) return;
     streams.err
@@ -341,6 +351,8 @@ class SweepCommand final : public Command {
   std::string json_, trace_, suite_file_, coverage_;
   SuiteOutputs outputs_;
   ViewOptions view_;
+  std::uint64_t seed_ = usual_seed;
+  bool lacks_recovery_ = false;
   bool is_quiet_ = false;
   CheckOptions check_options_;
   sweep::SweepOptions options_;

@@ -223,6 +223,14 @@ inline constexpr Count seed{
       return parse_integer(name, text, 0, UINT64_MAX); },
     {"--seed", "N", effort,
     "the same seed gives the same walks; default: a random seed, which the report names"}};
+inline constexpr Count recovery_seed{
+    [](const std::string& name, const std::string& text) {
+      return parse_integer(name, text, 0, INT64_MAX); },
+    {"--seed", "N", checked, "the same seed gives recovers the same situations; default: 1"}};
+inline constexpr Count situations{parse_count, {"--situations", "N", checked,
+    "how many situations the property recovers samples; default: 500"}};
+inline constexpr Option no_recovery{"--no-recovery", "", checked,
+    "do not sample whether the cluster recovers from faults", nullptr, {.excludes = "--seed"}};
 inline constexpr Count walks{parse_count, {"--walks", "N", effort,
     "the maximum number of walks; default: 10000"}};
 // A path of a million steps still fits into memory.

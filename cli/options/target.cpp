@@ -261,6 +261,12 @@ void add_property_options(Command& command, PropertyWords& words) {
   command.add(option::within, &words.within);
 }
 
+void add_sample_options(Command& command, PropertyWords& words,
+                        const std::string& situations_help) {
+  command.add(option::recovery_seed, &words.seed);
+  command.add(option::situations, &words.situations, situations_help);
+}
+
 void take_properties(const PropertyWords& typed, Check& check) {
   std::vector<std::string> names = with_questions(typed.names(), check.questions);
   const bool are_named = !std::all_of(names.begin(), names.end(), is_constraint);
@@ -282,6 +288,12 @@ void take_properties(const PropertyWords& typed, Check& check) {
     throw ConfigurationError(error.what());
   } catch (const UnknownProperty& error) {
     throw UsageError(error.what());
+  }
+  check.properties.set_sample(typed.seed, typed.situations);
+  if ((typed.seed || typed.situations) && check.properties.recovery() == nullptr) {
+    throw UsageError(
+        fmt::format("{} is about recovers, which is not asked; accepted: with --property recovers",
+                    typed.seed ? "--seed" : "--situations"));
   }
 }
 

@@ -65,6 +65,7 @@ struct PropertyWords {
   std::vector<std::string> holds;
   std::vector<std::string> reaches;
   std::vector<std::string> within;
+  std::optional<std::uint64_t> seed, situations;  // of `recovers`
 
   /// Returns them all in the form that `choose_properties` takes.
   [[nodiscard]] std::vector<std::string> names() const;
@@ -72,6 +73,10 @@ struct PropertyWords {
 
 /// Adds --property, --holds, --reaches and --within.
 void add_property_options(Command& command, PropertyWords& words);
+
+/// Adds --seed and --situations.
+void add_sample_options(Command& command, PropertyWords& words,
+                        const std::string& situations_help = {});
 
 /// Chooses the properties that the user typed, or else those in the settings file. Throws
 /// UsageError for an unknown property, and ConfigurationError for one that cannot be asked.

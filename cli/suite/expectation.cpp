@@ -13,10 +13,11 @@ namespace scrutineer::cli {
 namespace {
 
 constexpr std::array all_verdicts = {Verdict::holds, Verdict::violated, Verdict::incomplete,
-                                     Verdict::expectation_not_met};
+                                     Verdict::expectation_not_met, Verdict::sampled};
 constexpr std::array all_property_verdicts = {
-    PropertyVerdict::holds, PropertyVerdict::violated, PropertyVerdict::undecided,
-    PropertyVerdict::expectation_not_met, PropertyVerdict::vacuous};
+    PropertyVerdict::holds,     PropertyVerdict::violated,
+    PropertyVerdict::undecided, PropertyVerdict::expectation_not_met,
+    PropertyVerdict::vacuous,   PropertyVerdict::sampled};
 
 template <class Verdicts>
 auto verdict_of(const std::string& path, const std::string& key, const toml::node& node,
@@ -97,7 +98,13 @@ void take_property(SuiteRun& run, const std::string& path, const std::string& na
                             name, did_you_mean(name, accepted), fmt::join(accepted, ", ")));
   }
   PropertyExpectation expectation = property_expectation(*run.protocol, path, name, node);
-  expectation.is_length_bound = run.method != Method::check;
+  const bool is_sampled = run.properties.recovery() != nullptr && name == recovers_name;
+  if (expectation.verdict == (is_sampled ? PropertyVerdict::holds : PropertyVerdict::sampled)) {
+    reject_node(path, node,
+                fmt::format("{} can never be '{}'; accepted: {}", name,
+                            verdict_name(expectation.verdict), is_sampled ? "sampled" : "holds"));
+  }
+  expectation.is_length_bound = run.method != Method::check || is_sampled;
   auto& all = run.expectation.properties;
   const auto earlier =
       std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.property == name; });

@@ -23,9 +23,9 @@ namespace scrutineer::cli {
 namespace {
 
 const std::vector<std::string_view> keys_of_any = {
-    "protocol", "properties", "continue",    "reductions", "budget",
-    "allow",    "guards",     "mitigations", "within",     "show",
-    "search",   "node",       "max_inputs",  "leave_out",  "go"};
+    "protocol",   "properties",  "continue", "reductions", "budget",    "allow",
+    "guards",     "mitigations", "within",   "show",       "search",    "node",
+    "max_inputs", "leave_out",   "go",       "seed",       "situations"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
 
 // What every run has a copy of, or is compared with, must not be as long as the file may be.
@@ -151,6 +151,7 @@ class SuiteReader {
     try {
       run.protocol->require_available(run.properties, run.settings);
       require_method(run.check());
+      require_recovery(run.check());
     } catch (const kit::RuleFault& error) {
       reject_question(table, error, cell);
     } catch (const UnavailableProperty& error) {
@@ -210,6 +211,7 @@ class SuiteReader {
       require_available(table, run, cell);
       require_heeded(table, run);
       if (expect != nullptr) take_expectation(run, path_, *expect, cell);
+      expect_sample(run);
       if (!names_.insert(run.name).second) {
         reject_node(path_, table,
                     fmt::format("two runs are called '{}'; accepted: another name", run.name));
@@ -303,16 +305,38 @@ class SuiteReader {
       run.protocol = &asked;
       (void)asked.add_needed_bound(run.settings);
       run.properties = run.protocol->choose(run.settings, property_names_in(names));
+      if (!run.properties.liveness.empty()) asked.fit_to_progress(run.settings);
     } catch (const UnknownProperty& error) {
       reject_node(path_, node != nullptr ? *node : table, error.what());
     } catch (const kit::RuleFault& error) {
       reject_question(table, error, cell);
     }
+    run.properties.set_sample(sample_number(run, table, "seed", 0),
+                              sample_number(run, table, "situations", 1));
     if (!run.is_hunt()) run.properties.witnesses = run.protocol->witnesses_for(run.properties);
     if (!run.is_hunt() || run.properties.liveness.empty()) return;
     reject_node(path_, node != nullptr ? *node : table,
                 fmt::format("a hunt cannot decide '{}'; accepted: search = \"check\"",
                             run.properties.liveness.front().name()));
+  }
+
+  // A protocol may have a setting of its own by that name.
+  [[nodiscard]] std::optional<std::uint64_t> sample_number(const SuiteRun& run,
+                                                           const toml::table& table,
+                                                           std::string_view key,
+                                                           std::int64_t least) const {
+    const toml::node* const node = value(table, key);
+    if (node == nullptr || find_setting(run.settings.table(), key) != nullptr) return std::nullopt;
+    if (!node->is_integer() || node->as_integer()->get() < least) {
+      reject_type(*node, key, fmt::format("an integer of at least {}", least));
+    }
+    if (table.contains(key) && run.properties.recovery() == nullptr) {
+      reject_node(path_, *node,
+                  fmt::format("{} is about recovers, which the run does not ask; accepted: "
+                              "properties = [\"recovers\"]",
+                              key));
+    }
+    return static_cast<std::uint64_t>(node->as_integer()->get());
   }
 
   void take_shown(SuiteRun& run, const toml::table& table, const SuiteCell& cell) const {

@@ -76,6 +76,15 @@ std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
   constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
   std::string text = fmt::format("\n[[run]]\nname = {}\nsearch = {}\n", toml_text(run.name),
                                  toml_text(name_of(run.method)));
+  if (const LivenessQuestion* const sample = run.properties.recovery()) {
+    text += fmt::format("properties = [{}]\n", toml_text(sample->name()));
+    // A protocol may have settings of its own by these names.
+    for (const auto& [key, value] :
+         {std::pair("seed", sample->seed), {"situations", sample->situations}}) {
+      if (find_setting(run.settings.table(), key) == nullptr)
+        text += fmt::format("{} = {}\n", key, value);
+    }
+  }
   const Settings& usual = run.protocol->variants.front().settings;
   for (const Setting& row : run.settings.table()) {
     const auto is_it = [&](const auto& one) { return one.first == row.key; };

@@ -58,7 +58,7 @@ Terminal describe_terminal(int descriptor) {
 namespace {
 
 Ink ink_of(std::string_view line) {
-  if (line.starts_with("HOLDS")) return Ink::strong;
+  if (line.starts_with("HOLDS") || line.starts_with("SAMPLED")) return Ink::strong;
   if (line.starts_with("VIOLATED")) return Ink::alarm;
   const bool is_open = line.starts_with("INCOMPLETE") || line.starts_with("EXPECTATION NOT MET");
   return is_open ? Ink::rising : Ink::plain;

@@ -37,6 +37,10 @@ std::string progress_json(const Progress& progress, const Outlook& outlook) {
   if (progress.calls > 0) {
     json.update({{"calls", progress.calls}, {"local_states", progress.local_states}});
   }
+  if (progress.situations) {
+    json.update({{"phase", "recovery"}, {"situations", *progress.situations}});
+    return json.dump();
+  }
   if (progress.is_of_cover) {
     json.update({{"phase", "cover"},
                  {"expanded", progress.expanded},
@@ -76,7 +80,8 @@ std::string checkpoint_json(const CheckpointNote& note) {
 }
 
 void ProgressReport::show(const Progress& progress) {
-  const Outlook outlook = progress.is_of_cover ? Outlook() : forecast_.look(progress);
+  const Outlook outlook =
+      progress.is_of_cover || progress.situations ? Outlook() : forecast_.look(progress);
   // JSON lines come every second; the clock of the search is a little late at times.
   const auto interval =
       form_ == ProgressForm::json ? std::chrono::milliseconds(0) : line_.interval() * 19 / 20;
@@ -144,6 +149,11 @@ std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
     parts.push_back({fmt::format("{} of {} states of the checkpoint are read",
                                  count_text(progress.distinct), count_text(progress.restored)),
                      0});
+    return parts;
+  }
+  if (progress.situations) {
+    parts.push_back(
+        {fmt::format("recovery from {} situations", count_text(*progress.situations)), 0});
     return parts;
   }
   if (progress.table_rows) {

@@ -15,11 +15,12 @@ namespace {
 
 // Goes down into the member that has the most values, as long as there are objects, or lists of
 // them.
-std::string fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect,
-                           bool has_advice = true) {
+Growth fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect,
+                      bool has_advice = true) {
   if (!answers.back()->state) {
-    return "its history, since the program has no state; each delivery of a copy adds to it, so "
-           "choose another network, and give each input a budget (max_inputs.NAME)";
+    return {
+        "its history, since the program has no state; each delivery of a copy adds to it, so "
+        "choose another network, and give each input a budget (max_inputs.NAME)"};
   }
   std::vector<nlohmann::json> values;
   for (const Answer* one : answers) {
@@ -48,7 +49,6 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
     for (nlohmann::json& one : values) one = part_of(one, name);
   }
   if (path.empty()) path = "state";
-  if (!has_advice) return printable("the member " + path);
   const std::size_t dot = path.rfind('.');
   // What the view shows, under whatever name, is part of the state that properties judge.
   std::set<std::map<std::string, std::uint64_t>> views;
@@ -60,9 +60,12 @@ std::string fastest_member(const std::vector<const Answer*>& answers, const Dial
   const bool is_place = last.find_first_not_of("0123456789") == std::string::npos ||
                         last.find_first_of(":(") != std::string::npos;
   const bool may_go = path.starts_with("state.") && !is_shown && !is_place;
-  return printable(fmt::format(
-      "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}", path,
-      may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", last) : ""));
+  if (!has_advice) return {.text = printable("the member " + path), .member = may_go ? last : ""};
+  return {
+      .text = printable(fmt::format(
+          "the member {}; bound what makes it grow (max_inputs.NAME, max_entries){}", path,
+          may_go ? fmt::format(", or if it does not matter, set leave_out.{}=true", last) : "")),
+      .member = may_go ? last : ""};
 }
 
 // Without a term in the view, max_term bounds nothing. The walks would notice that only after
@@ -122,10 +125,11 @@ std::optional<unsigned> own_input(const kit::Machine& machine, const Rules& rule
 // `seen` has its full number of local states, and the program has time or a service.
 Growth growth_in_time(const Seen& seen, ServerId party, const Rules& rules) {
   if (seen.goes_round()) return {};
-  return {fmt::format("{}, at {}; keep times and versions relative, or bound the run with {}",
-                      fastest_member(seen.answers, rules.program().dialect, false),
-                      rules.environment().name_of(party),
-                      rules.environment().has_time() ? "max_ticks" : "max_inputs.NAME")};
+  Growth growth = fastest_member(seen.answers, rules.program().dialect, false);
+  growth.text = fmt::format("{}, at {}; keep times and versions relative, or bound the run with {}",
+                            growth.text, rules.environment().name_of(party),
+                            rules.environment().has_time() ? "max_ticks" : "max_inputs.NAME");
+  return growth;
 }
 
 // The inputs that have brought a large share of the local states.
@@ -138,6 +142,12 @@ std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
       names.push_back(rules.meaning_of(input).name);
   }
   return names;
+}
+
+// A counter that changes what its own input does must stay in the state.
+bool is_read(const Rules& rules, kit::Value node, unsigned input) {
+  constexpr std::size_t most = Seen::repetitions_max;
+  return rules.repetitions(node, input, most, true) < rules.repetitions(node, input, most);
 }
 
 // `action` has led to a local state that is new in this walk.
@@ -163,7 +173,12 @@ Growth growth_at(const kit::Machine& machine, const Rules& rules, const kit::Act
     if (more < Seen::repetitions_max) seen.states_max += 2 + 4 * more;
   }
   if (seen.answers.size() < seen.states_max) return {};
-  return {fastest_member(seen.answers, dialect), false, frequent_inputs(seen, rules)};
+  Growth growth = fastest_member(seen.answers, dialect);
+  growth.inputs = frequent_inputs(seen, rules);
+  for (const auto& [input, count] : seen.inputs) {
+    if (!growth.member.empty() && is_read(rules, node, input)) growth.member.clear();
+  }
+  return growth;
 }
 
 // A leader may lose its role in every walk before its counter of heartbeats is noticed. So an input
@@ -176,9 +191,10 @@ Growth growth_on_trial(const kit::Machine& machine, const Rules& rules, const ki
       rules.repetitions(node, *input, Seen::repetitions_max) < Seen::repetitions_max) {
     return {};
   }
-  return {fastest_member(seen.answers, rules.program().dialect),
-          false,
-          {rules.meaning_of(*input).name}};
+  Growth growth = fastest_member(seen.answers, rules.program().dialect);
+  growth.inputs = {rules.meaning_of(*input).name};
+  if (!growth.member.empty() && is_read(rules, node, *input)) growth.member.clear();
+  return growth;
 }
 
 // A step by chance that changes the state.
@@ -198,13 +214,15 @@ std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& 
 }  // namespace
 
 Growth walk_around(const std::shared_ptr<const Rules>& its_rules, const kit::Bounds& bounds,
-                   bool is_log_bounded) {
+                   bool is_log_bounded, const Deadline& end) {
   constexpr int walks = 12;
   constexpr int patience = 24;  // steps without a new local state
   const Rules& rules = *its_rules;
   const kit::Machine machine(its_rules, bounds);
   std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
-  const auto goes_on = [&] { return rules.runaways() == 0 && !rules.program().is_late(); };
+  const auto goes_on = [&] {
+    return rules.runaways() == 0 && !rules.program().is_late() && !end.is_reached();
+  };
   const bool is_timed = rules.environment() != Environment{};
   const bool has_horizon = std::ranges::count(machine.bounds().max_inputs, kit::tick_budget,
                                               &std::pair<std::string, int>::first) > 0;

@@ -15,10 +15,12 @@ struct Growth {
   std::string text = {};  // "the member state.ticks", with advice; empty if nothing does
   bool is_of_log = false;
   std::vector<std::string> inputs = {};  // that have brought much of it
+  std::string member = {};  // of `state` that grows, if nothing else shows it; it may be left out
 };
 
-/// Throws what the rules throw, also for want of a word.
+/// Throws what the rules throw, also for want of a word. No step begins after `end`.
 [[nodiscard]] Growth walk_around(const std::shared_ptr<const Rules>& rules,
-                                 const kit::Bounds& bounds, bool is_log_bounded);
+                                 const kit::Bounds& bounds, bool is_log_bounded,
+                                 const Deadline& end);
 
 }  // namespace scrutineer::node

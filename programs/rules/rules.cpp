@@ -105,6 +105,13 @@ std::shared_ptr<const Rules> Rules::with(std::shared_ptr<Program> program,
   return made;
 }
 
+std::shared_ptr<const Rules> Rules::unbounded() const {
+  StepBounds bounds = bounds_;
+  bounds.has_any_term = true;
+  bounds.max_entries = no_bound;
+  return std::make_shared<const Rules>(program_, std::move(bounds), needed_, words_, settings_);
+}
+
 std::string Rules::body_text(std::uint64_t body) const {
   const auto found = body_texts_.find(body);
   return found == body_texts_.end() ? kit::datum_of(body).as_body : found->second;
@@ -319,7 +326,7 @@ std::uint64_t Rules::log_length(const Answer& answer) const {
 }
 
 bool Rules::is_beyond_terms(const Answer& answer) const {
-  return answer.term > at(bounds_.max_term);
+  return !bounds_.has_any_term && answer.term > at(bounds_.max_term);
 }
 
 bool Rules::is_beyond_entries(const Answer& answer) const {
@@ -371,9 +378,14 @@ std::set<kit::Cut> Rules::known_cuts() const {
   return cuts;
 }
 
-std::size_t Rules::repetitions(kit::Value node, unsigned input, std::size_t most) const {
+std::size_t Rules::repetitions(kit::Value node, unsigned input, std::size_t most,
+                               bool only_state) const {
+  std::optional<Answer> first;
   const auto is_within = [&](const Answer& one) {
-    return !is_beyond_terms(one) && !is_beyond_entries(one);
+    if (!first) first = one;
+    const bool is_same = one.view == first->view && one.disk == first->disk && one.goes_on() &&
+                         std::ranges::equal(one.sent, first->sent, {}, &Sent::body, &Sent::body);
+    return (is_same || !only_state) && !is_beyond_terms(one) && !is_beyond_entries(one);
   };
   return program_->repetitions(*program_->history_of(hidden().number_in(node)),
                                {Request::Kind::input, no_server, meanings_[input].datum}, most,

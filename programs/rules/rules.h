@@ -38,6 +38,7 @@ struct StepBounds {
   CallBounds calls = {};
   bool keeps_leaders = false;     // states remember who has ever led, as sights
   bool has_local_tokens = false;  // a new token differs only from the ones that its node holds
+  bool has_any_term = false;      // max_term only gives the rules their form
 };
 
 /// What an input of the kit is to the program.
@@ -75,14 +76,21 @@ class Rules final : public kit::Protocol,
   /// The same rules for one story: with another source of answers, and other texts of bodies.
   [[nodiscard]] std::shared_ptr<const Rules> with(
       std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
+  /// The same rules and values, with any number of terms and entries.
+  [[nodiscard]] std::shared_ptr<const Rules> unbounded() const;
+  /// What an input does to a live node, although no answer offers it.
+  [[nodiscard]] kit::Outcome after_input(ServerId me, kit::Value node,
+                                         const std::string& name) const;
   /// Returns the member of nodes with this name in the view; null if there is none.
   [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
   /// The requests behind the first starts, and behind one step.
   void add_exchanges(std::vector<Exchange>& run) const;
   void add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
                      std::vector<Exchange>& run) const;
-  /// Returns how often in a row this input of the kit changes the node, up to `most`.
-  [[nodiscard]] std::size_t repetitions(kit::Value node, unsigned input, std::size_t most) const;
+  /// Returns how often in a row this input of the kit changes the node, up to `most`. With
+  /// `only_state`, it stops where the steps begin to differ in anything but `state`.
+  [[nodiscard]] std::size_t repetitions(kit::Value node, unsigned input, std::size_t most,
+                                        bool only_state = false) const;
   [[nodiscard]] const Meaning& meaning_of(unsigned input) const { return meanings_[input]; }
   /// How many entries the log has, with the ones that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;

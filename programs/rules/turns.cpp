@@ -117,10 +117,10 @@ kit::Outcome Rules::outcome_of(const History& row, kit::Value node, Pending pend
   add_calls(row, answer.sent.size(), pending);
   outcome.node = with_pending(viewed(answer).set(hidden(), row.local), pending);
   add_sent(row, answer.sent.size(), outcome);
-  if (records() > 0 && leads(outcome.node)) {
+  if (records() > 0 && leads(outcome.node) && !bounds_.has_any_term) {
     outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
   }
-  if (!mark_.empty()) add_decided(answer, node, outcome);
+  if (!mark_.empty() && !bounds_.has_any_term) add_decided(answer, node, outcome);
   return outcome;
 }
 
@@ -407,6 +407,13 @@ kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,
                          kit::TurnNotes* notes) const {
   const auto run = [&] { return Turn(*this, me, node, event, notes).outcome(); };
   return notes != nullptr ? run() : remembered_->turn(me, node, event, run);
+}
+
+kit::Outcome Rules::after_input(ServerId me, kit::Value node, const std::string& name) const {
+  const History& row =
+      *program_->row(history_in(me, node), {Request::Kind::input, no_server, number_of_json(name)});
+  require_words(row);
+  return outcome_of(row, node, pending_in(node));
 }
 
 // Asks only for rows that a turn would ask for. The usual way of a step says which choices it has.

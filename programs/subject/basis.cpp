@@ -89,8 +89,8 @@ std::optional<StopReason> in_time_left(const CheckOptions& options, const CheckO
 
 bool needs_spot_checks(const Check& check, const CheckOutcome& outcome) {
   const auto speaks_of_all = [](const CheckedProperty& one) {
-    return one.liveness != nullptr && !is_limit(one.liveness->stop) &&
-           one.liveness->stop != StopReason::violation;
+    return one.liveness != nullptr && !one.liveness->question.is_sampled() &&
+           !is_limit(one.liveness->stop) && one.liveness->stop != StopReason::violation;
   };
   return (check.properties.has_search() && outcome.stop == StopReason::exhausted) ||
          std::ranges::any_of(outcome.properties, speaks_of_all);

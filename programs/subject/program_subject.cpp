@@ -8,6 +8,7 @@
 #include "checks/check.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
+#include "programs/recovery/program_nodes.h"
 #include "programs/rows/coverage.h"
 #include "programs/subject/basis.h"
 #include "programs/subject/first_exchanges.h"
@@ -202,6 +203,32 @@ LivenessResult ProgramSubject::check_liveness(const Values& values,
     result = KitSubject::check_liveness(values, question, options, in_force);
   });
   return result;
+}
+
+std::unique_ptr<const recovery::Nodes> ProgramSubject::nodes_in(
+    const served::Settings& here) const {
+  return recovery_nodes(*program_, here);
+}
+
+CheckOutcome ProgramSubject::sample_recovery(const Values& values, const PropertyChoice& choice,
+                                             const SearchOptions& options,
+                                             recovery::Tally& tally) const {
+  const Deadline deadline = options.deadline();
+  CheckOutcome outcome;
+  program_->with_all_words(values, options, [&] {
+    SearchOptions left = options;
+    left.limits.time_max = deadline.time_max();
+    outcome = KitSubject::sample_recovery(values, choice, left, tally);
+  });
+  return outcome;
+}
+
+std::optional<std::string> ProgramSubject::objection_to_setback(
+    const Values& values, const std::vector<std::string>& actions, const Setback& setback) const {
+  std::optional<std::string> why;
+  program_->with_all_words(
+      values, {}, [&] { why = KitSubject::objection_to_setback(values, actions, setback); });
+  return why;
 }
 
 WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice& choice,

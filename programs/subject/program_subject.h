@@ -38,6 +38,12 @@ class ProgramSubject final : public served::KitSubject {
                                               const LivenessQuestion& question,
                                               const CheckOptions& options,
                                               const ReductionNames& in_force) const override;
+  [[nodiscard]] CheckOutcome sample_recovery(const Values& values, const PropertyChoice& choice,
+                                             const SearchOptions& options,
+                                             recovery::Tally& tally) const override;
+  [[nodiscard]] std::optional<std::string> objection_to_setback(
+      const Values& values, const std::vector<std::string>& actions,
+      const Setback& setback) const override;
   [[nodiscard]] WalkOutcome simulate(const Values& values, const PropertyChoice& choice,
                                      const SimulationOptions& options) const override;
   [[nodiscard]] HuntOutcome hunt(const Values& values, const PropertyChoice& choice,
@@ -57,6 +63,8 @@ class ProgramSubject final : public served::KitSubject {
   [[nodiscard]] bool has_stale_rules(const Values& values) const override {
     return program_->lacks_words(values);
   }
+  [[nodiscard]] std::unique_ptr<const recovery::Nodes> nodes_in(
+      const served::Settings& here) const override;
   void confirm(const served::Settings& here, const Trace& trace) const override;
 
   void count_calls(const Values& values, SearchOptions& options) const;

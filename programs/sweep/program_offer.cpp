@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -50,8 +51,14 @@ class ProgramOffer : public sweep::Offer {
 
   [[nodiscard]] Growth growth(const Check& check) const override {
     node::Growth found = program_->growth(check.settings);
-    return {std::move(found.text), std::move(found.inputs)};
+    return {std::move(found.text), std::move(found.inputs),
+            found.member.empty() ? "" : std::string(leave_out_prefix) + found.member};
   }
+
+  [[nodiscard]] std::uint64_t calls(const Check& check) const override {
+    return rows_of(check).counts().calls;
+  }
+  void limit_preparation(const Deadline& end) const override { program_->copies().walks_end = end; }
 
   [[nodiscard]] Assignments asked_settings(const Check& check) const override {
     Assignments asked;
@@ -94,6 +101,25 @@ class ProgramOffer : public sweep::Offer {
     return *program_->program_for(check.settings);
   }
 
+  // Budgets of 0 for the inputs that only leaders have offered so far.
+  [[nodiscard]] Assignments budgets_of_leaders(const Check& check,
+                                               const sweep::Target& target) const {
+    const std::shared_ptr<const Rules> rules = program_->rules(check.settings);
+    std::map<std::string, bool> is_of_others;
+    for (const History* row : rules->program().rows()) {
+      const bool leads = rules->words().leads(row->answer->role);
+      for (const std::string& input : row->answer->inputs) is_of_others[input] |= !leads;
+    }
+    Assignments all;
+    for (const auto& [input, is_of_other] : is_of_others) {
+      const std::string key = std::string(kit::budget_prefix) + input;
+      const bool has_room = all.size() < kit::budgets_max / 2;
+      if (!is_of_other && has_room && !input.starts_with("resume") && !target.fixed.contains(key))
+        all.emplace_back(key, "0");
+    }
+    return all;
+  }
+
   // Terms and entries count from the first state, which may lie beyond the usual bounds.
   Assignments add_axes(LadderMaker& maker, const Check& usual) const override {
     const auto first = program_->first_state(usual.settings);
@@ -106,15 +132,17 @@ class ProgramOffer : public sweep::Offer {
       maker.add(usual, "max_entries", &Bounds::entries, first.entries);
       room.emplace_back("max_entries", std::to_string(first.entries + 2));
     }
+    maker.leave_out_counters(room);
     const Check roomy = maker.check_with(room);
     const auto add = [&](const Fault& fault, int Bounds::*column) {
-      if (can_happen(fault, roomy)) maker.add(usual, fault, column);
+      if (sweep::offer_of(roomy).can_happen(fault, roomy)) maker.add(usual, fault, column);
     };
     add(faults::crash, &Bounds::crashes);
     add(faults::preemption, &Bounds::preemptions);
     add(faults::signal, &Bounds::signals);
     add(faults::failed_write, &Bounds::failed_writes);
     add(faults::failed_dial, &Bounds::failed_dials);
+    maker.ladder.elections_only = budgets_of_leaders(usual, maker.target);
     maker.add_budgets(room);
     maker.ladder.has_short_heads = std::ranges::any_of(
         faults::events, [&](const Fault* one) { return maker.ladder.axis_of(*one) != nullptr; });
@@ -151,14 +179,39 @@ class LeaseOffer final : public ProgramOffer {
       maker.add({{std::string(one->row_in(usual.settings)->key)}, {0, 1}, one});
     }
     const sweep::Rung lowest(maker.ladder.axes.size());
+    maker.leave_out_counters(maker.ladder.settings_of(lowest, maker.target));
     const Check first = maker.target.check_with(maker.ladder.settings_of(lowest, maker.target));
-    if (const std::string text = growth(first).text; !text.empty()) {
+    if (const std::string text = sweep::offer_of(first).growth(first).text; !text.empty()) {
       maker.ladder.notes.push_back("nothing ends the growth of " + text);
     }
-    const Vocabulary& words = program().rules(first.settings)->words();
+    const Vocabulary& words = program().rules(usual.settings)->words();
     if (words.has("term") || words.service_members.contains("term"))
       maker.show_as_fixed("max_term");
-    return maker.finish(usual);
+    Ladder ladder = maker.finish(usual);
+    widen_recovery(ladder, maker.target, usual.settings);
+    return ladder;
+  }
+
+ private:
+  // Every lease falls to a long pause, and the margins say to which. So these walks test no
+  // invariant.
+  static void widen_recovery(Ladder& ladder, const sweep::Target& target, const Settings& usual) {
+    Ladder::Recovery& recovery = *ladder.recovery;
+    recovery.tests_invariants = false;
+    const std::array<std::pair<const Fault*, int>, 6> wanted = {{{&time_faults::slow_call, 2},
+                                                                 {&time_faults::pause, no_bound},
+                                                                 {&time_faults::slow_clock, 0},
+                                                                 {&orphan, 1},
+                                                                 {&faults::crash, 1},
+                                                                 {&faults::preemption, 1}}};
+    for (const auto& [fault, value] : wanted) {
+      const sweep::Axis* const axis = ladder.axis_of(*fault);
+      if (axis == nullptr) continue;
+      const auto place = std::ranges::find(
+          axis->values, target.fixed.contains(axis->key()) ? usual[axis->key()] : value);
+      recovery.rung =
+          recovery.rung.with(*axis, static_cast<std::size_t>(place - axis->values.begin()));
+    }
   }
 };
 

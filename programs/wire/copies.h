@@ -52,6 +52,7 @@ class Copies {
   std::string first_greeting;
   // They limit what comes before any search, which has limits of its own.
   Deadline deadline;
+  Deadline walks_end;  // the first walks stop there, so that a sweep's rung keeps to its time
   std::optional<std::uint64_t> memory_bytes_max;
 
  private:

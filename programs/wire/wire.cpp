@@ -486,6 +486,8 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
   for (const char* name : {"state", "view", "send", "disk", "crash_points"}) {
     if (!member_of(all, name).empty()) part[name] = std::move(all[name]);
   }
+  // An empty object is a disk, and so a part of the local state.
+  if (answer.disk != 0 && !part.contains("disk")) part["disk"] = std::move(all["disk"]);
   if (part.contains("state")) leave_out(part["state"], dialect.left_out);
   for (std::size_t k = 0; k < answer.crash_points.size(); ++k)
     part["crash_points"][k].erase("note");

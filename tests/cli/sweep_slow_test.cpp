@@ -140,7 +140,8 @@ TEST_CASE("sweep: queues get more room, and the report names what is fixed") {
 }
 
 TEST_CASE("sweep: it fits its rungs to the program") {
-  const auto endless = sweep_json("changed_raft.py endless", few_rungs + "--set max_crashes=0");
+  const auto endless = sweep_json("changed_raft.py endless",
+                                  few_rungs + "--set max_crashes=0 --set leave_out.beats=false");
   CHECK(endless.at("verdict") == "holds");
   CHECK(values_on_rungs(endless, "max_inputs.heartbeat").size() > 3);
   CHECK(has(endless.at("notes").dump(), "the input heartbeat has no end"));
@@ -162,6 +163,25 @@ TEST_CASE("sweep: it fits its rungs to the program") {
     CHECK(picky.at("verdict") == "holds");
     CHECK(has(picky.at("notes").dump(), "5 servers cannot be checked"));
   }
+}
+
+TEST_CASE("sweep: it leaves out a counter that nothing reads, and keeps one that decides") {
+  const auto unread = sweep_json("changed_raft.py endless", few_rungs + "--set max_crashes=0");
+  CHECK(unread.at("verdict") == "holds");
+  CHECK(values_on_rungs(unread, "max_inputs.heartbeat").empty());
+  CHECK(has(unread.at("notes").dump(), "the sweep sets leave_out.beats"));
+  CHECK(has(unread.at("notes").dump(), "spot checks were aimed at what is left out"));
+  const auto read = sweep_json("changed_raft.py counts-beats", few_rungs + "--set max_crashes=0");
+  CHECK(read.at("findings").at(0).at("property") == "no_panic");
+}
+
+TEST_CASE("sweep: after a finding it lists the other properties that fall") {
+  const auto result = sweep_json("raft.py", few_rungs + "--set persist_vote=false");
+  REQUIRE(result.at("findings").size() == 1);
+  const auto& other = result.at("also_violated").at(0);
+  CHECK(other.at("property") != result.at("findings").at(0).at("property"));
+  const std::string command = other.at("command");
+  CHECK(run_scrutineer(command.substr(command.find(' ')) + " --quiet").exit_status == 1);
 }
 
 TEST_CASE("sweep: it varies a setting only if it is asked to, and continues only then") {

@@ -36,6 +36,10 @@ class Checks(Folder):
         done = run("check", *VOTER, *SAFETY, *sets(bug="forgets", max_write_failures=1))
         expect(done, 3, "max_write_failures tests nothing")
 
+    def test_a_node_whose_disk_is_an_empty_object_has_a_trace(self):
+        done = run("check", *VOTER, *SAFETY, *sets(bug="empty-disk", max_crashes=1))
+        expect(done, 1, "Why", "VIOLATED: election_safety")
+
     def test_each_search_finds_each_bug_and_its_trace_replays(self):
         trace = self.folder / "trace.json"
         for bug, bounds, need in BUGS:

@@ -1,6 +1,6 @@
 """The election of raft.py with one change that a command has to cope with.
 
-    changed_raft.py endless | late-terms | no-disk | misnamed
+    changed_raft.py endless | counts-beats | late-terms | no-disk | misnamed
     changed_raft.py three-servers | asserts-three | greets-three
     changed_raft.py only-role-and-term | refactored | born-leading
 """
@@ -24,7 +24,8 @@ class Node(raft.Node):
             self.term, self.role = 1, "leader"
 
     def on_heartbeat(self):
-        self.beats += CHANGE == "endless"
+        self.beats += CHANGE in ("endless", "counts-beats")
+        assert CHANGE != "counts-beats" or self.beats != 20, "the twentieth heartbeat"
         super().on_heartbeat()
 
     def answer(self):

@@ -22,8 +22,9 @@ std::string action_text(const Story& story, const TableRow& row) {
   std::vector<std::string> messages;
   for (const std::size_t t : delivered)
     messages.push_back(markdown_text(message_text(story, t, "→")));
-  return fmt::format("▶ {}{}", fmt::join(messages, ", "),
-                     story.moments[row.moment].is_fault ? " (crash)" : "");
+  const Moment& moment = story.moments[row.moment];
+  const bool crashes = moment.is_fault && !moment.lanes[story.transits[delivered[0]].to].is_up;
+  return fmt::format("▶ {}{}", fmt::join(messages, ", "), crashes ? " (crash)" : "");
 }
 
 std::string notes_text(const TableRow& row) {

@@ -52,7 +52,8 @@ class Rows {
     const auto to = place_of(transit.to);
     if (!from || !to || *from == *to) return;
     row.arrow = TableArrow{*from, *to, letter_of(moment.delivered[0])};
-    row.action = transit.label + (moment.is_fault ? " (crash)" : "");
+    row.action =
+        transit.label + (moment.is_fault && !moment.lanes[transit.to].is_up ? " (crash)" : "");
     row.is_wide = false;
   }
 

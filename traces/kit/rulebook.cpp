@@ -449,8 +449,23 @@ std::vector<Property<kit::Cluster>> shown_properties(const Settings& settings,
   return shown;
 }
 
+// It runs only the named steps, since another step may be costly, or may fail.
 Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
-  return path_with<Model>(model, actions);
+  const kit::Machine& machine = model.machine();
+  Path<Model> path{{machine.initial(), {}}};
+  for (const std::string& text : actions) {
+    const std::size_t length = path.steps.size();
+    const State before = state_after(path, length);
+    for (const Action& action : machine.actions_to_try(before)) {
+      if (path.steps.size() > length || !kit::is_same_action(model.describe(action), text))
+        continue;
+      if (std::optional<State> next = machine.after(before, action))
+        path.steps.emplace_back(action, *std::move(next));
+    }
+    if (path.steps.size() == length)
+      throw TraceRejected(fmt::format("no action {} at step {}", text, length + 1));
+  }
+  return path;
 }
 
 Trial trial_of(const Settings& settings, std::string_view property) {

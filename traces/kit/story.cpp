@@ -333,6 +333,9 @@ void tell_sequel(Story& story, const KitTrace& trace) {
                              is_last ? Standing::violated : Standing::holds);
   }
   story.losses = sequel.losses();
+  if (sequel.setback && !sequel.setback->down.is_empty()) {
+    story.moments.back().remarks.push_back("from here on " + down_text(*sequel.setback));
+  }
   if (!question.is_of_end()) return;
   const std::size_t length = story.length();
   story.loop = {length - sequel.round,
@@ -381,6 +384,7 @@ std::vector<std::pair<std::string, State>> losses_after(const kit::Machine& mach
 }
 
 LivenessQuestion question_of(const KitTrace& trace) {
+  if (trace.sequel->setback) return {LivenessKind::recovers, ""};
   LivenessQuestion question = liveness_question(trace.sequel->question).value();
   if (is_question(question.goal)) question.goal = read_question(question.goal).name;
   return question;

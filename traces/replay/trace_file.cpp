@@ -39,12 +39,17 @@ Json steps_json(const TraceModel& model, const Trace& path) {
   return json;
 }
 
+int version_of(const TraceFile& trace) {
+  if (!trace.sequel) return 1;
+  return trace.sequel->setback ? trace_file_version : 2;
+}
+
 // Everything but the digest.
 Json content_json(const TraceFile& trace, bool has_recording = true) {
   const Catalogue& protocol = trace.model->protocol;
   Json json = Json::object();
   json["schema"] = trace_schema;
-  json["version"] = trace.sequel ? trace_file_version : 1;
+  json["version"] = version_of(trace);
   json["program"] = trace.program.empty() ? fmt::format("scrutineer {}", version) : trace.program;
   json["model"] = trace.reference.empty() ? protocol.reference : std::string_view(trace.reference);
   json["variant"] = trace.variant;
@@ -132,7 +137,9 @@ TraceFile read_own_file(const JsonPlace& top, std::string_view property, const C
       with_recording({"schema", "version", "program", "model", "variant", "description", "settings",
                       "property", "sequel", "initial", "steps", "digest"},
                      protocol));
-  const int its_version = top.member("sequel").is_missing() ? 1 : trace_file_version;
+  const JsonPlace sequel = top.member("sequel");
+  const bool has_setback = !sequel.is_missing() && sequel.value("").contains("down");
+  const int its_version = has_setback ? trace_file_version : sequel.is_missing() ? 1 : 2;
   (void)top.member("version").integer(its_version, its_version);
   TraceFile trace;
   trace.program = top.member("program").string();

@@ -3,11 +3,70 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "model/user_text.h"
 #include "properties/liveness.h"
 #include "traces/json/place.h"
 
 namespace scrutineer {
+namespace {
+
+void add_setback(const Setback& setback, nlohmann::ordered_json& json) {
+  json["lost"] = "all";
+  json["down"] = nlohmann::ordered_json::array();
+  for (ServerId i = 1; i <= servers_max; ++i) {
+    if (setback.down.contains(i)) json["down"].push_back(i);
+  }
+  json["silent"] = setback.is_silent;
+  json["claim"] = setback.claim;
+  json["why"] = nlohmann::ordered_json::array();
+  for (const Sentence& one : setback.why)
+    json["why"].push_back({{"text", one.text}, {"steps", one.steps}});
+}
+
+Setback read_setback(const JsonPlace& place, std::size_t length, int servers) {
+  static constexpr std::array<std::string_view, 7> members = {"question", "name",  "lost", "down",
+                                                              "silent",   "claim", "why"};
+  static constexpr std::array<std::string_view, 2> of_sentence = {"text", "steps"};
+  static constexpr std::array<std::string_view, 1> all = {"all"};
+  place.allow_members(members);
+  (void)place.member("name").choice({&recovers_name, 1});
+  (void)place.member("lost").choice(all);
+  Setback setback{{}, place.member("silent").boolean(), printable(place.member("claim").string())};
+  place.member("down").for_each_sorted("an array of servers", [&](const JsonPlace& one) {
+    const ServerId i = one.integer(1, servers);
+    setback.down.insert(i);
+    return i;
+  });
+  const JsonPlace why = place.member("why");
+  for (std::size_t k = 0; k < why.size("an array of sentences"); ++k) {
+    const JsonPlace one = why.element(k);
+    one.allow_members(of_sentence);
+    Sentence& sentence =
+        setback.why.emplace_back(Sentence{printable(one.member("text").string()), {}});
+    one.member("steps").for_each_sorted("an array of steps", [&](const JsonPlace& step) {
+      return sentence.steps.emplace_back(at(step.integer(1, static_cast<int>(length) + 1)));
+    });
+  }
+  return setback;
+}
+
+}  // namespace
+
+std::string down_text(const Setback& setback) {
+  std::vector<std::string> names;
+  for (ServerId i = 1; i <= servers_max; ++i) {
+    if (setback.down.contains(i)) names.push_back(fmt::format("n{}", i));
+  }
+  if (names.empty()) return "";
+  return fmt::format("{} {} {}", fmt::join(names, " and "), names.size() == 1 ? "stays" : "stay",
+                     setback.is_silent ? "silent" : "down");
+}
+
+std::string denial_text(const Sequel& sequel, const std::string& why) {
+  return fmt::format("it does not violate {}: {}", sequel.name, why);
+}
 
 std::string round_text(const Sequel& sequel, std::size_t length) {
   const std::string later = sequel.terms_later == 0
@@ -19,6 +78,12 @@ std::string round_text(const Sequel& sequel, std::size_t length) {
 }
 
 std::string claim_text(const Sequel& sequel, std::size_t length) {
+  if (sequel.setback) {
+    const std::string down = down_text(*sequel.setback);
+    return fmt::format("after a loss{}, {}, so {} is violated",
+                       down.empty() ? "" : ", and while " + down, sequel.setback->claim,
+                       sequel.name);
+  }
   std::string what = sequel.losses() > 0 ? "a loss after the last one is a trap"
                                          : "the last one leads into a trap";
   if (liveness_question(sequel.question)->is_of_end()) {
@@ -29,6 +94,10 @@ std::string claim_text(const Sequel& sequel, std::size_t length) {
 
 nlohmann::ordered_json sequel_json(const Sequel& sequel, std::size_t length) {
   nlohmann::ordered_json json = {{"question", sequel.question}, {"name", sequel.name}};
+  if (sequel.setback) {
+    add_setback(*sequel.setback, json);
+    return json;
+  }
   if (!liveness_question(sequel.question)->is_of_end()) {
     json["lost"] = sequel.lost_links;
     if (sequel.loses_all) json["lost"] = "all";
@@ -47,6 +116,11 @@ Sequel read_sequel(const JsonPlace& place, std::size_t length, int servers) {
   static constexpr std::array<std::string_view, 7> of_loop = {
       "question", "name", "calm_from", "loop_from", "terms_later", "chosen", "shortest"};
   Sequel sequel{place.member("question").string(), place.member("name").string()};
+  if (sequel.question == recovers_name) {
+    sequel.loses_all = true;
+    sequel.setback = read_setback(place, length, servers);
+    return sequel;
+  }
   const auto question = liveness_question(sequel.question);
   if (!question || question->goal.empty()) {
     place.member("question").reject("a question about progress, as 'always possible: GOAL'");

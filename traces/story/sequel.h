@@ -1,17 +1,33 @@
-// What a trace says of all that follows it: that it ends in a trap, or that its last steps repeat
-// for ever. A trace file has it, so `replay` can judge it and `show` can tell it.
+// What a trace says of all that follows it: that it ends in a trap, that its last steps repeat
+// for ever, or that the cluster does not recover. A trace file has it, so `replay` can judge it and
+// `show` can tell it.
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "model/servers.h"
+#include "traces/explanation.h"
+
 namespace scrutineer {
 
 class JsonPlace;
+
+/// What follows a trace that violates `recovers`. Its words come from runs of the code, so the file
+/// keeps them.
+struct Setback {
+  ServerSet down = {};     // for good
+  bool is_silent = false;  // calls to these nodes hang
+  std::string claim = {};  // "no leader comes in any of 5 runs of 16 s with real timers"
+  Sentences why = {};
+};
+/// "n3 stays down", "n3 stays silent"; empty if all are up.
+[[nodiscard]] std::string down_text(const Setback& setback);
 
 struct Sequel {
   std::string question;  // that it answers with no: "settles if delivery: leader_followed"
@@ -28,6 +44,8 @@ struct Sequel {
   int chosen = 0;             // the server whose timer alone fires; 0 for all
   bool is_shortest = true;    // no shorter round from there meets the demands
 
+  std::optional<Setback> setback = {};  // of `recovers`, which loses all
+
   [[nodiscard]] std::size_t losses() const { return loses_all ? 1 : lost_links.size(); }
 };
 
@@ -36,6 +54,8 @@ struct Sequel {
 [[nodiscard]] std::string round_text(const Sequel& sequel, std::size_t length);
 /// What a trace with it claims: "nothing more has to happen, so leader_stays is violated".
 [[nodiscard]] std::string claim_text(const Sequel& sequel, std::size_t length);
+/// "it does not violate recovers: WHY".
+[[nodiscard]] std::string denial_text(const Sequel& sequel, const std::string& why);
 
 [[nodiscard]] nlohmann::ordered_json sequel_json(const Sequel& sequel, std::size_t length);
 /// Throws NotATrace. Whether it is true is for `replay` to say.

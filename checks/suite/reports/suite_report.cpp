@@ -30,9 +30,9 @@ PropertyStatus unnamed_status(const One& one, const RunResult& result) {
     status.status = bug.standing == BugStanding::known ? RunStatus::known : RunStatus::failed;
     status.reason = fmt::format("{} is {}, which is not expected", one.name, status.text);
   }
-  const bool is_judged = one.verdict == PropertyVerdict::holds ||
-                         one.verdict == PropertyVerdict::violated ||
-                         one.verdict == PropertyVerdict::undecided;
+  const bool is_judged =
+      one.verdict == PropertyVerdict::holds || one.verdict == PropertyVerdict::sampled ||
+      one.verdict == PropertyVerdict::violated || one.verdict == PropertyVerdict::undecided;
   if (!is_judged) {  // what it is about never happened; a remark says so, which may be allowed
     const auto remark = std::find_if(result.remarks.begin(), result.remarks.end(),
                                      [&](const Remark& r) { return r.subject == one.name; });

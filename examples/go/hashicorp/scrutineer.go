@@ -50,7 +50,7 @@ func scrutineer() {
 	sim.Main("hashicorp-raft", func(h sim.Host) sim.Node {
 		c, disk, all := DefaultConfig(), store{NewInmemStore()}, Configuration{}
 		c.LocalID, c.Logger = ServerID(sim.Address(h.Me)), hclog.NewNullLogger()
-		c.CommitTimeout, c.SnapshotInterval = 1<<50, 1<<50 // never
+		c.SnapshotInterval = 1 << 50 // never
 		for _, a := range h.Addresses() {
 			all.Servers = append(all.Servers, Server{ID: ServerID(a), Address: ServerAddress(a)})
 		}

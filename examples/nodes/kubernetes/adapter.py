@@ -19,7 +19,9 @@ def start(host: sim.Host) -> sim.Node:
         with contextlib.suppress(HTTPError):
             election.run()
 
-    return sim.Node(run=run, leads=lambda: started.is_set() and not stopped.is_set())
+    # A client that has lost the lease never stands again. Its pod ends, and gets a restart.
+    return sim.Node(run=run, view=lambda: {
+        "role": "exited" if stopped.is_set() else "leader" if started.is_set() else "follower"})
 
 
 sim.main("kubernetes", start, store=sim.kubernetes.Store(connection_errors=False),

@@ -98,7 +98,8 @@ class Client:
     def report(self) -> Json:
         is_idle = self.has_begun and not self.has_ended and self.call is None
         inputs = ["resign"] if is_idle and self.trust else []
-        return {"view": {"role": "leader" if self.trust else "follower"},
+        role = "exited" if self.has_ended else "leader" if self.trust else "follower"
+        return {"view": {"role": role},
                 "inputs": inputs if self.has_begun else ["begin"],
                 "due": ["wake"] if is_idle and self.sleep == 0 else []}
 

@@ -58,6 +58,7 @@ class FakeSearches : public sweep::Searches {
     return sweep::Assignments();
   };
   std::function<void(sweep::Ladder&)> change_ladder = [](sweep::Ladder&) {};
+  std::function<bool(const Settings&)> has_new_calls = [](const Settings&) { return false; };
   bool lacks_disk = false;
   std::atomic<bool> signal{false};
 
@@ -110,6 +111,7 @@ class FakeSearches : public sweep::Searches {
       one.trace.emplace();
       outcome.stop = StopReason::violation;
     }
+    attempt.has_new_calls = has_new_calls(values);
     if (request.may_ask) attempt.asked = asks(values);
     calls.push_back(std::move(call));
     return attempt;

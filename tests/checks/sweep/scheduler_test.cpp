@@ -63,8 +63,8 @@ TEST_CASE("scheduler: if nothing ends, each phase takes its share, and the verdi
   CHECK(result.reason == "no proof of 3 servers with two elections came to its end in time");
   const std::vector<Call> proofs = calls_where(fake, is_proof);
   REQUIRE(!proofs.empty());
-  CHECK(proofs.front().begin == doctest::Approx(15));
-  CHECK(proofs.back().end <= 80.001);
+  CHECK(proofs.front().begin == doctest::Approx(17));
+  CHECK(proofs.back().end <= 85.001);
   CHECK(fake.clock == doctest::Approx(99));
 }
 
@@ -73,8 +73,8 @@ TEST_CASE("scheduler: the proof that the verdict needs gets most of the phase") 
   for (const double cost : {60.0, 70.0}) {
     FakeSearches fake(target, 100);
     fake.cost_of_proof = [&](const Settings& one) { return may_earn(one) ? cost : 0.01; };
-    // The phase has 80 s, and that proof gets four fifths of it.
-    CHECK(fake.sweep().verdict == (cost < 64 ? Verdict::holds : Verdict::incomplete));
+    // The phase has 85 s, and that proof gets four fifths of it.
+    CHECK(fake.sweep().verdict == (cost < 68 ? Verdict::holds : Verdict::incomplete));
   }
 }
 
@@ -87,7 +87,7 @@ TEST_CASE("scheduler: a proof that has outlasted its slice gets three times as m
   const auto tries =
       calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
   REQUIRE(tries.size() >= 2);
-  CHECK(tries[0].limit == doctest::Approx(8).epsilon(0.01));
+  CHECK(tries[0].limit == doctest::Approx(8.5).epsilon(0.01));
   CHECK(tries[1].limit == doctest::Approx(3 * tries[0].limit));
   // A larger rung would only take longer.
   for (const Call& one : tries) CHECK(one.settings == tries[0].settings);
@@ -102,7 +102,8 @@ TEST_CASE("scheduler: a proof counts only if there is time to judge it") {
   CHECK(sweep::proved_runs(result).empty());
 }
 
-TEST_CASE("scheduler: a finding ends the sweep; with continues, the other properties go on") {
+TEST_CASE(
+    "scheduler: after a finding it hunts briefly for the others; with continues, it proves them") {
   const sweep::Target target = fake_target();
   for (const bool continues : {false, true}) {
     FakeSearches fake(target, 100);
@@ -117,8 +118,69 @@ TEST_CASE("scheduler: a finding ends the sweep; with continues, the other proper
     CHECK(result.findings.at(0).property().name == "vote_once");
     const auto has_crash = [](const Call& one) { return one.settings["max_crashes"] > 0; };
     const std::span later(std::ranges::find_if(fake.calls, has_crash) + 1, fake.calls.end());
-    CHECK(later.empty() == !continues);
+    CHECK(!later.empty());
+    CHECK(std::ranges::any_of(later, is_proof) == continues);
     for (const Call& one : later) CHECK(one.asked == std::vector<std::string>{"election_safety"});
+  }
+}
+
+TEST_CASE(
+    "scheduler: it lists what else falls in the moment after a finding, and keeps to that time") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  fake.cost_of_short_hunt = 3;
+  fake.bug = [](const Settings& one, Method) {
+    return one["servers"] == 2 ? "election_safety" : "vote_once";
+  };
+  const sweep::SweepResult result = fake.sweep();
+  CHECK(result.findings.size() == 1);
+  REQUIRE(result.others.size() == 1);
+  CHECK(result.others[0].property().name == "election_safety");
+  CHECK(fake.clock <= 3 + 10.001);
+}
+
+TEST_CASE("scheduler: three servers with two elections and a crash come before five") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  (void)fake.sweep();
+  const auto first = [&](int servers, int terms, int crashes) {
+    return std::ranges::find_if(fake.calls, [&](const Call& one) {
+      return one.settings["servers"] == servers && one.settings["max_term"] == terms &&
+             one.settings["max_crashes"] == crashes;
+    });
+  };
+  CHECK(first(3, 2, 0) < first(3, 2, 1));
+  CHECK(first(3, 2, 1) < first(4, 1, 0));
+  CHECK(first(4, 1, 0) < first(5, 1, 0));
+}
+
+TEST_CASE("scheduler: hunts on costly rules go in rounds, until a round meets nothing new") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  int with_news = 0;
+  const auto is_crashing = [](const Settings& one) {
+    return one["servers"] == 3 && one["max_term"] == 2 && one["max_crashes"] == 1;
+  };
+  fake.has_new_calls = [&](const Settings& one) { return is_crashing(one) && ++with_news <= 3; };
+  (void)fake.sweep();
+  CHECK(calls_where(fake, [&](auto& one) {
+          return !is_proof(one) && is_crashing(one.settings);
+        }).size() == 4);
+}
+
+TEST_CASE("scheduler: a refusal takes back what the ladder has left out, and nothing else") {
+  const sweep::Target target = fake_target();
+  for (const bool has_guess : {true, false}) {
+    FakeSearches fake(target, 100);
+    fake.change_ladder = [&](sweep::Ladder& ladder) {
+      if (has_guess && ladder.raised.empty()) ladder.guessed = {{"pre_vote", "true"}};
+    };
+    fake.bug = [&](const Settings& one, Method) -> std::string {
+      if (one["pre_vote"] != 0 || !has_guess) throw kit::Refusal("its state lacks something");
+      return "";
+    };
+    if (has_guess) CHECK(fake.sweep().verdict == Verdict::holds);
+    if (!has_guess) CHECK_THROWS_AS((void)fake.sweep(), kit::Refusal);
   }
 }
 
@@ -230,17 +292,17 @@ TEST_CASE("scheduler: variations share each phase evenly, and all of them have t
   CHECK(earned_verdict(result.climbs.at(1).evidence) == Verdict::holds);
   const auto slow =
       calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
-  CHECK(slow.back().end == doctest::Approx(40).epsilon(0.01));
+  CHECK(slow.back().end == doctest::Approx(42.5).epsilon(0.01));
 }
 
 TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, by its end") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
   fake.cost_of_short_hunt = endless;
-  const auto other = std::make_shared<Stopwatch>(0.4);
+  const auto other = std::make_shared<Stopwatch>(0.5);
   CHECK(fake.sweep({}, {{}}, {sweep::climbing(), other}).verdict == Verdict::holds);
-  CHECK(other->begun == doctest::Approx(15));
-  CHECK(other->granted == doctest::Approx(25));
+  CHECK(other->begun == doctest::Approx(17));
+  CHECK(other->granted == doctest::Approx(33));
   // A strategy that proves nothing earns nothing.
   CHECK(FakeSearches(target, 100).sweep({}, {{}}, {other}).verdict == Verdict::incomplete);
 }

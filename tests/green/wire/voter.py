@@ -5,12 +5,13 @@ The setting `bug` plants one bug. With `forgets`, the node has no disk.
 import json
 import sys
 
-BUGS = ["none", "write", "dial", "first-dial", "signal", "forgets", "forgets-and-counts-twice"]
+BUGS = ["none", "write", "dial", "first-dial", "signal", "forgets", "forgets-and-counts-twice",
+        "empty-disk"]
 
 
 class Voter:
     def __init__(self, name, nodes, bug, disk):
-        self.name, self.bug, self.disk = name, bug, disk
+        self.name, self.bug, self.disk = name, bug, {} if bug == "empty-disk" else disk
         self.peers = [one for one in nodes if one != name]
         self.state = {"role": "follower", "term": disk or 0, "votes": [], "size": len(nodes)}
         self.has_ended = False
@@ -20,7 +21,7 @@ class Voter:
         return (self.request.get("fail"), self.request.get("at")) == (kind, self.faults[kind])
 
     def store(self, term):
-        if self.bug.startswith("forgets"):
+        if self.bug.startswith(("forgets", "empty")):
             return
         if not self.fails("write"):
             self.disk = term

@@ -1,0 +1,61 @@
+// The recovery of a kit protocol, as an outcome like any other.
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/protocols/kit_subject.h"
+#include "checks/recovery/finding.h"
+#include "checks/recovery/sampling.h"
+#include "properties/cluster_view.h"
+
+namespace scrutineer::served {
+
+std::unique_ptr<const recovery::Nodes> KitSubject::nodes_in(const served::Settings& here) const {
+  return std::make_unique<const recovery::Nodes>(here);
+}
+
+std::string KitSubject::obstacle_to_recovery(const Values& values) const {
+  return recovery::obstacle_to_recovery(rulebook_.configured(values));
+}
+
+CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyChoice& choice,
+                                         const SearchOptions& options,
+                                         recovery::Tally& tally) const {
+  const auto begin = std::chrono::steady_clock::now();
+  const served::Settings here = rulebook_.configured(values, choice.names);
+  const Path<Model> way = path_after(Model(here), start_);
+  std::vector<Property<State>> watched = on_worlds(rulebook_.chosen(choice, here));
+  std::erase_if(watched, [](const auto& one) { return one.kind == PropertyKind::reachable; });
+  recovery::Sample sample =
+      recovery::take_sample(*nodes_in(here), way, *choice.recovery(), watched, options, tally);
+  if (sample.path) {
+    // The walks may have kept history that a trace without a property does not have.
+    const Model own(rulebook_.for_traces(values, no_property));
+    Trace trace = trace_of(here, *sample.path);
+    if (own.settings().rules != here.rules)
+      trace = trace_of(own.settings(), path_after(own, actions_of(trace)));
+    confirm(own.settings(), trace);
+    sample.answer.trace = std::move(trace);
+  }
+  CheckOutcome outcome;
+  outcome.properties = with_traces(here, way, std::move(sample.watched));
+  outcome.distinct = sample.answer.situations;
+  outcome.remarks = sample.answer.remarks;
+  outcome.stop = sample.path ? StopReason::violation : sample.answer.stop;
+  add_answer(outcome, std::make_shared<const LivenessResult>(std::move(sample.answer)));
+  outcome.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+  return outcome;
+}
+
+std::optional<std::string> KitSubject::objection_to_setback(const Values& values,
+                                                            const std::vector<std::string>& actions,
+                                                            const Setback& setback) const {
+  if (std::string why = obstacle_to_recovery(values); !why.empty()) return why;
+  const Model model(rulebook_.for_traces(values, no_property));
+  const Path<Model> path = path_after(model, actions);
+  return recovery::objection_to_setback(*nodes_in(model.settings()), end_of(path), setback);
+}
+
+}  // namespace scrutineer::served

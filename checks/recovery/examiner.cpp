@@ -1,0 +1,218 @@
+#include "checks/recovery/examiner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "checks/recovery/calm_runs.h"
+#include "checks/recovery/real_runs.h"
+
+namespace scrutineer::recovery {
+namespace {
+
+constexpr int short_rounds = 7;
+constexpr int long_rounds = 40;  // a node may have to close a gap term by term
+constexpr int runs_with_dice = 8;
+constexpr int real_runs = 5;
+// One situation in so many gets a run with real timers, although its calm runs have recovered.
+constexpr std::uint64_t walks_of_real_run = 8;
+
+// The rules may fail beyond the bounds for which they were written.
+template <class Run>
+Ending guarded(const Nodes& nodes, const Run& run) try {
+  return run();
+} catch (const kit::RuleFault& fault) {
+  if (nodes.are_stale()) throw;
+  return {.doubt = fault.what()};
+}
+
+Ending calm_run(const Nodes& nodes, const World& situation, const Scenario& scenario,
+                const Demand& demand, const CalmPlan& plan, const Deadline& deadline) {
+  return guarded(nodes, [&] {
+    return run_calmly(nodes, calmed(nodes, situation, scenario.down), scenario, demand, plan,
+                      deadline);
+  });
+}
+
+// Without faults, the messages of the first state are not lost either.
+Ending best_first_run(const Nodes& nodes, const Demand& demand, const Deadline& deadline) {
+  Ending best;
+  const World first = nodes.walked.machine.first_state();
+  for (int number = 0; number < nodes.calm.servers() + 2 && !best.meets(demand); ++number) {
+    Ending ending = guarded(nodes, [&] {
+      const CalmPlan plan{number, 2 * short_rounds, demand.has_commits};
+      World begin = calmed(nodes, first, {});
+      if (std::ranges::all_of(std::span(first.node).subspan(1, at(nodes.calm.servers())),
+                              [&](kit::Value one) { return nodes.settings.rules->is_up(one); })) {
+        begin = nodes.in_calm(first);
+      }
+      return run_calmly(nodes, begin, {}, demand, plan, deadline);
+    });
+    ending.has_heartbeats |= best.has_heartbeats;
+    best.has_heartbeats = ending.has_heartbeats;
+    if (ending.best >= best.best) best = std::move(ending);
+  }
+  return best;
+}
+
+Demand calm_demand(const Nodes& nodes, const Deadline& deadline) {
+  Demand demand{nodes.goes_by_ticks() ? Goal::somebody : Goal::steady};
+  Ending ending = best_first_run(nodes, demand, deadline);
+  if (ending.best < std::min(demand.goal, Goal::all)) {
+    demand.has_commits = false;
+    ending = best_first_run(nodes, demand, deadline);
+  }
+  // Without heartbeats nothing deposes a stale leader. And a node that is no member need not
+  // follow.
+  const Goal most = !ending.has_heartbeats || nodes.settings.rules->has_own_quorums()
+                        ? Goal::somebody
+                        : Goal::steady;
+  return {std::min(ending.best, most), demand.has_commits};
+}
+
+// Each node alone, and then as many neighbours as may be missing. One client of a store is enough.
+std::vector<ServerSet> minorities_of(const Nodes& nodes) {
+  const int servers = nodes.calm.servers();
+  const int most = nodes.settings.rules->has_opaque_service() ? servers - 1 : (servers - 1) / 2;
+  std::vector<ServerSet> all;
+  for (int size = 1; size <= most; size = size == most ? most + 1 : most) {
+    for (int first = 0; first < servers; ++first) {
+      ServerSet& down = all.emplace_back();
+      for (int k = 0; k < size; ++k) down.insert(1 + (first + k) % servers);
+    }
+  }
+  return all;
+}
+
+// Where members change, each live node has to find its quorum among the others.
+bool can_do_without(const Nodes& nodes, const World& situation, ServerSet down) {
+  const kit::Protocol& rules = *nodes.settings.rules;
+  const auto live = ServerSet::from_mask(((1U << at(rules.servers())) - 1) & ~down.mask());
+  for (ServerId i = 1; i <= rules.servers() && rules.has_own_quorums(); ++i) {
+    if (live.contains(i) && !rules.is_electable(situation.node, i, live)) return false;
+  }
+  return true;
+}
+
+void note_what_is_dropped(const Nodes& nodes, Demands& demands) {
+  const Demand& demand = demands.has_real_time() ? demands.real : demands.calm;
+  const auto note = [&](std::string_view what, std::string_view why) {
+    demands.notes.push_back(fmt::format("recovers does not demand that {}, since {}", what, why));
+  };
+  constexpr std::string_view never = "that does not happen even without faults";
+  if (nodes.goes_by_ticks() || demand.goal == Goal::nothing) return;
+  if (demand.goal == Goal::somebody) {
+    return note("the others follow the leader", nodes.settings.rules->has_own_quorums()
+                                                    ? "the protocol has quorums of its own"
+                                                    : "the leader sends no heartbeats");
+  }
+  if (demand.goal == Goal::majority) return note("all nodes follow the leader", never);
+  if (demand.goal == Goal::all) note("the leader stays", never);
+  if (!demand.has_commits) note("all nodes commit the leader's log", never);
+}
+
+}  // namespace
+
+Demands demands_on(const Nodes& nodes, const Deadline& deadline) {
+  Demands demands{.calm = calm_demand(nodes, deadline), .minorities = minorities_of(nodes)};
+  const World first = nodes.walked.machine.first_state();
+  if (nodes.has_real_time()) {
+    (void)guarded(nodes, [&] {
+      measure_real_time(nodes, calmed(nodes, first, {}), demands, deadline);
+      return Ending();
+    });
+  }
+  note_what_is_dropped(nodes, demands);
+  return demands;
+}
+
+bool Examiner::fails_calmly(const World& situation, const Scenario& scenario) const {
+  if (demands.calm.goal == Goal::nothing) return false;
+  const auto fails = [&](int number, int rounds) {
+    return !calm_run(nodes, situation, scenario, demands.calm, {number, rounds}, deadline_)
+                .meets(demands.calm);
+  };
+  const int servers = nodes.calm.servers();
+  for (int number = 0; number <= servers; ++number) {
+    if (!fails(number, short_rounds)) return false;
+  }
+  // A run with real timers costs no more than a long one.
+  return demands.has_real_time() || nodes.goes_by_ticks() ||
+         (fails(0, long_rounds) && fails(servers + 1, long_rounds));
+}
+
+bool Examiner::fails_in_real_time(const World& situation, const Scenario& scenario) const {
+  const Ending ending = guarded(nodes, [&] {
+    return run_in_real_time(nodes, calmed(nodes, situation, scenario.down), scenario, demands, {},
+                            deadline_);
+  });
+  return !ending.meets(demands.real) && ending.doubt.empty();
+}
+
+// The first run tells, and so it comes last: most situations never need that.
+std::optional<Failure> Examiner::judge_calmly(const World& situation,
+                                              const Scenario& scenario) const {
+  Failure failure{scenario, {}, nodes.calm.servers() + runs_with_dice};
+  Goal late = Goal::nothing;
+  for (int number = failure.runs - 1; number >= 0; --number) {
+    failure.ending =
+        calm_run(nodes, situation, scenario, demands.calm,
+                 {.number = number, .rounds = long_rounds, .tells = number == 0}, deadline_);
+    if (failure.ending.meets(demands.calm)) return std::nullopt;
+    late = std::max(late, failure.ending.late);
+  }
+  failure.ending.late = late;
+  if (nodes.has_real_time()) failure.ending.doubt = "no run with real timers can confirm it";
+  return failure;
+}
+
+std::optional<Failure> Examiner::judge_in_real_time(const World& situation,
+                                                    const Scenario& scenario) const {
+  Failure failure{scenario, {}, real_runs, true};
+  Goal late = Goal::nothing;
+  for (int seed = 1; seed <= real_runs && failure.ending.doubt.empty(); ++seed) {
+    failure.ending = guarded(nodes, [&] {
+      return run_in_real_time(nodes, calmed(nodes, situation, scenario.down), scenario, demands,
+                              {at(seed), seed == real_runs}, deadline_);
+    });
+    if (failure.ending.meets(demands.real)) return std::nullopt;
+    late = std::max(late, failure.ending.late);
+  }
+  failure.ending.late = late;
+  return failure;
+}
+
+std::optional<Failure> Examiner::judge(const World& situation, const Scenario& scenario) const {
+  return demands.has_real_time() ? judge_in_real_time(situation, scenario)
+                                 : judge_calmly(situation, scenario);
+}
+
+std::optional<Failure> Examiner::examine(const World& situation, std::uint64_t walk) const {
+  const std::size_t scenarios = demands.minorities.size() + 1;
+  const bool has_real_run = demands.has_real_time() &&
+                            (walk % walks_of_real_run == 0 || demands.calm.goal == Goal::nothing);
+  const std::uint64_t dice = scrambled(walk);
+  std::optional<Failure> undecided;
+  for (std::size_t k = 0; k < scenarios; ++k) {
+    Scenario scenario;
+    if (k > 0)
+      scenario = {demands.minorities[k - 1], nodes.has_real_time() && (dice >> (32 + k)) % 2 == 0};
+    if (k > 0 && !can_do_without(nodes, situation, scenario.down)) continue;
+    const bool is_chosen = has_real_run && (walk == 0 || k == dice % scenarios);
+    if (!is_chosen && !fails_calmly(situation, scenario)) continue;
+    std::optional<Failure> failure = judge(situation, scenario);
+    if (!failure) continue;
+    if (!failure->ending.doubt.empty()) {
+      if (!undecided) undecided = std::move(failure);
+      continue;
+    }
+    // What also fails where calls end is the graver finding.
+    std::optional<Failure> graver =
+        scenario.is_silent ? judge(situation, {scenario.down}) : std::nullopt;
+    return graver && graver->ending.doubt.empty() ? graver : failure;
+  }
+  return undecided;
+}
+
+}  // namespace scrutineer::recovery

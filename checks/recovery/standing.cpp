@@ -1,0 +1,36 @@
+#include "checks/recovery/standing.h"
+
+#include <algorithm>
+#include <string>
+
+#include "model/kit/actions.h"
+
+namespace scrutineer::recovery {
+
+Role role_of(std::string_view word, bool leads) {
+  if (leads) return Role::leader;
+  const std::string small = kit::lower(word);
+  if (small == "exited") return Role::exited;
+  return small.find("candidate") != std::string::npos ? Role::candidate : Role::follower;
+}
+
+Goal goal_met(const Standings& nodes, int servers, ServerSet down, bool has_commits) {
+  Goal best = Goal::nothing;
+  for (ServerId i = 1; i <= servers; ++i) {
+    const Standing& leader = nodes[at(i)];
+    if (down.contains(i) || !leader.leads()) continue;
+    // An entry of an earlier term commits only with a new one, and no client has to write.
+    bool is_caught_up = leader.commit >= leader.entries || leader.last_term < leader.term;
+    int followers = 0;
+    for (ServerId j = 1; j <= servers; ++j) {
+      if (down.contains(j) || !nodes[at(j)].follows(leader)) continue;
+      ++followers;
+      is_caught_up = is_caught_up && nodes[at(j)].commit >= leader.commit;
+    }
+    if (followers + 1 == servers - down.size() && (is_caught_up || !has_commits)) return Goal::all;
+    best = std::max(best, 2 * (followers + 1) > servers ? Goal::majority : Goal::somebody);
+  }
+  return best;
+}
+
+}  // namespace scrutineer::recovery

@@ -1,0 +1,155 @@
+#include "programs/recovery/program_nodes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "programs/recovery/real_process.h"
+
+namespace scrutineer::node {
+namespace {
+
+using recovery::Purpose;
+using Step = Meaning::Step;
+
+class ProgramNodes final : public recovery::Nodes {
+ public:
+  ProgramNodes(CheckedProgram& program, const served::Settings& its_settings,
+               std::shared_ptr<const Rules> rules, std::shared_ptr<const Rules> unbounded)
+      : Nodes(its_settings, unbounded),
+        program_(program),
+        rules_(std::move(rules)),
+        unbounded_(std::move(unbounded)) {}
+
+  [[nodiscard]] bool goes_by_ticks() const override {
+    return program_.environment() != Environment{};
+  }
+
+  [[nodiscard]] recovery::Standing standing(const recovery::Stage&,
+                                            kit::Value node) const override {
+    if (const recovery::Standing* const known = standings_.find(node)) return *known;
+    const Answer* const answer = rules_->answer_in(node);
+    const recovery::Standing made =
+        answer == nullptr ? recovery::Standing() : standing_of(*answer, *rules_);
+    standings_.with(node, [&](auto& map) { map.emplace(node, made); });
+    return made;
+  }
+
+  // Both rules have the same values.
+  [[nodiscard]] kit::World in_calm(const kit::World& walked_state) const override {
+    return walked_state;
+  }
+
+  // ---- inputs
+
+  [[nodiscard]] Purpose purpose(kit::Value node, const kit::Action& input) const override {
+    const Meaning& meaning = meaning_of(input);
+    if (meaning.step == Step::serve || meaning.step == Step::reply) return Purpose::reply;
+    if (meaning.step != Step::input) return Purpose::failure;
+    if (meaning.name.starts_with("resume")) return Purpose::resume;
+    if (meaning.name == "fail") return Purpose::failure;
+    if (meaning.name == "expire" && !goes_by_ticks()) return Purpose::expiry;
+    const bool is_due =
+        meaning.name == "begin" || rules_->answer_in(node)->due.contains(meaning.name);
+    return is_due ? Purpose::due : Purpose::other;
+  }
+
+  [[nodiscard]] bool offers(kit::Value node, const kit::Action& input) const override {
+    using Phase = OpenCall::Phase;
+    const Meaning& meaning = meaning_of(input);
+    if (meaning.choice > 0 || meaning.crash_point > 0 || !meaning.spent_budget.empty())
+      return false;
+    if (meaning.step == Step::input) {
+      const Answer* const answer = rules_->answer_in(node);
+      return answer != nullptr &&
+             (answer->inputs.contains(meaning.name) || answer->signals.contains(meaning.name));
+    }
+    const Phase phase = rules_->pending_in(node).slots.at(meaning.slot).phase;
+    if (meaning.step == Step::serve) return phase == Phase::asked;
+    return meaning.step == Step::reply ? phase == Phase::answered : phase != Phase::none;
+  }
+
+  [[nodiscard]] std::vector<kit::Action> other_ways(const kit::Action& step,
+                                                    kit::Detour detour) const override {
+    const kit::ActionKinds& kinds = walked.machine.kinds();
+    if (kinds.is_delivery(step.kind) || step.server == no_server)
+      return Nodes::other_ways(step, detour);
+    const Meaning usual = step.kind == kinds.restart ? Meaning{Step::restart} : meaning_of(step);
+    std::vector<kit::Action> all;
+    for (const kit::Action& input : walked.inputs[at(step.server)]) {
+      const Meaning& other = meaning_of(input);
+      const bool is_same =
+          other.step == usual.step && other.name == usual.name && other.slot == usual.slot;
+      const bool fits = detour == kit::Detour::none ? other.crash_point > 0
+                                                    : other.choice > 0 && other.detour == detour;
+      if (is_same && fits) all.push_back(input);
+    }
+    return all;
+  }
+
+  // ---- doubts
+
+  // A panic is for `no_panic` to report.
+  [[nodiscard]] bool is_faithful(const kit::World& before, const kit::Action& step) const override {
+    Run run;
+    for (const auto& [i, event] : walked.machine.events_of(before, step)) {
+      rules_->add_exchanges(1, i, before.node[at(i)], event, run);
+    }
+    return std::ranges::none_of(
+        run, [](const Exchange& one) { return one.answer->abandons || one.answer->panic; });
+  }
+
+  [[nodiscard]] std::string bound_against(const kit::World&, const kit::Action&) const override {
+    return "";
+  }
+  [[nodiscard]] bool are_stale() const override { return program_.lacks_words(settings.values); }
+
+  [[nodiscard]] std::vector<std::string> waits(const kit::World& world, ServerId i) const override {
+    const History* const history = rules_->history_in(i, world.node[at(i)]);
+    if (history == nullptr) return {"it has panicked, or does not start"};
+    if (program_.tells_waits()) return RealProcess(program_, *rules_, *history).waits();
+    const std::set<std::string>& inputs = history->answer->inputs;
+    if (!inputs.empty()) return {fmt::format("it offers {}", fmt::join(inputs, ", "))};
+    return {"it offers no input"};
+  }
+
+  // ---- real timers
+
+  [[nodiscard]] bool has_real_time() const override {
+    return program_.has_real_time() && !goes_by_ticks();
+  }
+
+  [[nodiscard]] kit::Outcome refused_by(ServerId peer, ServerId me,
+                                        kit::Value node) const override {
+    return unbounded_->after_input(me, node, refusal_of(peer));
+  }
+
+  [[nodiscard]] std::unique_ptr<recovery::RealNode> real_node(ServerId me,
+                                                              kit::Value node) const override {
+    const History* const history = rules_->history_in(me, node);
+    return history == nullptr ? nullptr
+                              : std::make_unique<RealProcess>(program_, *rules_, *history);
+  }
+
+ private:
+  [[nodiscard]] const Meaning& meaning_of(const kit::Action& input) const {
+    return rules_->meaning_of(walked.machine.kinds().input_of(input.kind));
+  }
+
+  CheckedProgram& program_;
+  std::shared_ptr<const Rules> rules_, unbounded_;
+  Shards<recovery::Standing> standings_;  // by the value of a node
+};
+
+}  // namespace
+
+std::unique_ptr<const recovery::Nodes> recovery_nodes(CheckedProgram& program,
+                                                      const served::Settings& settings) {
+  const std::shared_ptr<const Rules> rules = program.rules_of(settings.rules->extent());
+  return std::make_unique<const ProgramNodes>(program, settings, rules, rules->unbounded());
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,143 @@
+#include "programs/recovery/real_process.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "programs/wire/json_text.h"
+#include "programs/wire/plain_text.h"
+
+namespace scrutineer::node {
+namespace {
+
+using recovery::Reaction;
+using recovery::Stimulus;
+using recovery::Time;
+
+std::string request_of(const Stimulus& one) {
+  using Kind = Stimulus::Kind;
+  const auto line = [&](std::string_view type, const std::string& members = "") {
+    return fmt::format(R"({{"type":"{}",{}"now":{}}})", type, members, one.now.count());
+  };
+  switch (one.kind) {
+    case Kind::begin: return fmt::format(R"({{"type":"real_time","seed":{}}})", one.seed);
+    case Kind::deliver:
+      return line("deliver", fmt::format(R"("src":"n{}","body":{},)", one.peer, one.body));
+    case Kind::refuse: return line("input", fmt::format(R"("name":"{}",)", refusal_of(one.peer)));
+    case Kind::write: return line("input", R"("name":"write",)");
+    case Kind::long_timers: return line("long_timers");
+    case Kind::wait: break;
+  }
+  return line("wait");
+}
+
+std::optional<Time> time_in(const nlohmann::json& answer, const char* name) {
+  constexpr std::uint64_t time_max = std::uint64_t{1} << 52U;  // sums of such times do not overflow
+  const auto found = answer.find(name);
+  if (found == answer.end() || found->is_null()) return std::nullopt;
+  if (found->is_number_unsigned()) return Time(std::min(found->get<std::uint64_t>(), time_max));
+  throw kit::Refusal(fmt::format(
+      "the node program's answer in real time is wrong: {} is {}; accepted: microseconds from 0 on",
+      name, quoted_line(text_of_json(*found))));
+}
+
+std::vector<std::string> lines_in(const nlohmann::json& answer, const char* name) {
+  constexpr std::size_t lines_max = 6;
+  std::vector<std::string> lines;
+  for (const nlohmann::json& one : answer.value(name, nlohmann::json::array())) {
+    if (one.is_string() && lines.size() < lines_max)
+      lines.push_back(printable(beginning_of(one.get<std::string>(), 200)));
+  }
+  return lines;
+}
+
+std::string view_text(const Answer& answer) {
+  std::string text = answer.role;
+  if (answer.view.contains("term")) text += fmt::format(" t{}", answer.term);
+  if (log_of(answer.log).empty()) return text;
+  return text + fmt::format(", with {} of its {} entries committed", answer.commit,
+                            answer.log_start + log_of(answer.log).size());
+}
+
+// A body goes back to the program as the program has written it.
+std::vector<Reaction::Letter> letters_in(const nlohmann::json& answer, const std::string& line) {
+  std::vector<Reaction::Letter> letters;
+  if (!answer.contains("send")) return letters;
+  std::vector<std::string> bodies = bodies_and_disks_in(line);
+  const bool are_all_bodies = bodies.size() == answer["send"].size();
+  for (const nlohmann::json& one : answer["send"]) {
+    letters.push_back(
+        {server_named(one["dest"].get<std::string>()),
+         are_all_bodies ? std::move(bodies[letters.size()]) : text_of_json(one["body"])});
+  }
+  return letters;
+}
+
+}  // namespace
+
+recovery::Standing standing_of(const Answer& answer, const Rules& rules) {
+  const std::vector<LogEntry>& log = log_of(answer.log);
+  return {recovery::role_of(answer.role, rules.words().leads(answer.role)),
+          answer.term,
+          rules.log_length(answer),
+          log.empty() ? 0 : log.back().term,
+          answer.commit,
+          answer.inputs.contains("fail")};
+}
+
+std::string refusal_of(ServerId peer) { return fmt::format("(refuse n{})", peer); }
+
+RealProcess::RealProcess(const CheckedProgram& program, const Rules& rules, const History& history)
+    : copies_(program.copies()),
+      rules_(rules),
+      tells_waits_(program.tells_waits()),
+      process_(copies_.take(rules.program().hello)) {
+  for (const Request& one : requests_of(&history)) replays_ += one.line(true) + '\n';
+}
+
+RealProcess::~RealProcess() {
+  if (process_ != nullptr) copies_.give_back(std::move(process_));
+}
+
+std::string RealProcess::ask(const std::string& request) {
+  if (process_ == nullptr) return "{}";
+  const std::string text = std::exchange(replays_, {}) + request + '\n';
+  const auto count = static_cast<std::size_t>(std::ranges::count(text, '\n'));
+  std::unique_ptr<Process> process = std::move(process_);
+  Process::Heard heard = process->ask(text, count, copies_.command.timeout);
+  // A slow machine must not make a finding.
+  if (!heard.end.empty()) return text_of_json({{"bound", "the program " + heard.end}});
+  process_ = std::move(process);
+  return std::move(heard.lines[count - 1]);
+}
+
+Reaction RealProcess::take(const Stimulus& stimulus) {
+  const std::string line = ask(request_of(stimulus));
+  const Answer answer = read_answer(line, rules_.program().dialect);
+  if (answer.panic) {
+    return {.panic =
+                printable(beginning_of(answer.panic->substr(0, answer.panic->find('\n')), 300))};
+  }
+  for (const std::string* why : {&answer.fault, &answer.bound, &answer.exit}) {
+    if (!why->empty()) return {.doubt = printable(*why)};
+  }
+  const nlohmann::json all = object_in(line);
+  return {.standing = standing_of(answer, rules_),
+          .view = view_text(answer),
+          .sent = letters_in(all, line),
+          .takes_write = answer.inputs.contains("write"),
+          .next = time_in(all, "next"),
+          .longest = time_in(all, "longest").value_or(Time()),
+          .fired = fmt::format("{}", fmt::join(lines_in(all, "fired"), " and "))};
+}
+
+std::vector<std::string> RealProcess::waits() {
+  if (!tells_waits_) return {};
+  return lines_in(object_in(ask(R"({"type":"waits"})")), "waits");
+}
+
+}  // namespace scrutineer::node
