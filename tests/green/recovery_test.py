@@ -1,0 +1,117 @@
+"""Plants bugs of liveness in correct programs. Each script of recovery/ changes one program, and
+says in its first lines which one, and what it does. SCRUTINEER_TEST_ALL=1 tries all of them."""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+from running import HERE, ROOT, expect, python, result_of, run, sets
+
+RUNS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
+INCIDENT = ROOT / "examples" / "go" / "incident"
+FAULTS = {
+    "incident": ["--max-term", 4, *sets(max_crashes=2)],
+    "lease": sets(max_crashes=1, max_delay=2),
+    "log_raft": ["--max-term", 4, *sets(max_crashes=2, max_entries=2)],
+}
+
+# With the words of the finding, and whether only SCRUTINEER_TEST_ALL tries it.
+BUGS = {
+    "denial-resets-timer": (["no leader comes", "with real timers"], False),
+    "electing-flag": (["no leader comes", "waits for"], True),
+    "electing-flag-cleared": (["stays silent"], True),
+    "equal-log-refused": (["no leader comes", "runs of 40 rounds", "The last round"], False),
+    "inflight-never-cleared": (["does not catch up"], False),
+    "campaign-once": (["no leader comes in a loop of"], True),
+    "lease-no-expiry": (["no leader comes in a loop of", "stays down"], False),
+    "lock-over-call": (["waits for the reply to RequestVote", "election.go:"], False),
+    "peer-given-up": (["leader"], True),
+    "timer-not-rearmed": (["no leader comes", "stays down"], True),
+    "vote-not-cleared": (["no leader comes"], True),
+    "waits-for-heartbeats": (["stays silent"], True),
+}
+CORRECT = {"check-quorum": False, "one-needless-election": True, "term-by-term": False}
+
+
+class Recovery(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+    def planted(self, name):
+        """Returns the options that name the changed program, and the ones that allow faults."""
+        script, copy = HERE / "recovery" / f"{name}.sed", self.folder / name
+        base = script.read_text().split()[2]
+        if base == "log_raft":
+            copy.mkdir()
+            files = [pathlib.Path(shutil.copy(ROOT / "tests" / "nodes" / "log_raft.py", copy))]
+        else:
+            shutil.copytree(INCIDENT / ("lease" if base == "lease" else "correct"), copy)
+            shutil.copy(INCIDENT / "go.mod", copy)
+            files = [one for one in copy.glob("*.go") if one.name in ("node.go", "election.go")]
+        before = [one.read_text() for one in files]
+        subprocess.run(["sed", "-i", "-f", script, *files], check=True)
+        self.assertNotEqual([one.read_text() for one in files], before)
+        return (python(files[0]) if base == "log_raft" else ["--go", copy]), FAULTS[base]
+
+    def test_each_bug_is_found_and_its_trace_replays(self):
+        for name, (words, is_slow) in BUGS.items():
+            if is_slow and not RUNS_ALL:
+                continue
+            with self.subTest(name):
+                program, faults = self.planted(name)
+                trace = self.folder / f"{name}.json"
+                found = run("check", *program, *faults, "--property", "recovers",
+                            "--situations", 20_000, "--trace", trace)
+                expect(found, 1, "VIOLATED: recovers", *words)
+                expect(run("show", trace), 0, *words)
+                expect(run("replay", trace, *program), 0, "so recovers is violated")
+
+    def test_code_that_recovers_slowly_is_no_finding(self):
+        for name, is_slow in CORRECT.items():
+            if is_slow and not RUNS_ALL:
+                continue
+            program, faults = self.planted(name)
+            for seed in range(1, 6 if RUNS_ALL else 2):
+                with self.subTest(name, seed=seed):
+                    done = run("check", *program, *faults, "--property", "recovers", "--seed", seed,
+                               "--situations", 500 if RUNS_ALL else 100)
+                    expect(done, 0, "SAMPLED: the cluster recovered from")
+                    self.assertNotIn("not confirmed", done.stdout)
+
+    def test_a_sweep_finds_it_and_the_gate_keeps_it_mended(self):
+        code = pathlib.Path(shutil.copytree(HERE / "recovery" / "candidate-never-retries",
+                                            self.folder / "code"))
+        trace, gate, source = self.folder / "t.json", self.folder / "gate.toml", code / "elect.go"
+        sweep = ["sweep", "--go", code, "--servers", 3, "--max-term", 2, "--time-limit", "10m",
+                 *sets(max_crashes=0, max_preemptions=0, max_dial_failures=0)]
+        result = result_of(*sweep, "--trace", trace)
+        self.assertEqual([one["property"] for one in result["findings"]], ["recovers"])
+        self.assertEqual(result["recovery"][0]["verdict"], "violated")
+        again = run(*result["findings"][0]["command"].split()[1:])
+        expect(again, 1, "is the fatal one", "ends as candidate t1: elect.go:")
+        self.assertEqual(json.loads(trace.read_text())["version"], 3)
+        expect(run(*sweep, "--no-recovery"), 0, "HOLDS")
+
+        broken = source.read_text()
+        source.write_text(broken.replace('if n.role == "candidate" {\n\t\treturn', "if false {\n"))
+        expect(run("replay", trace, "--go", code), 1, "the cluster recovers")
+        expect(run(*sweep, "--write-suite", gate), 0, "sampled: the cluster recovered from")
+        expect(run("suite", gate, "--only", "recovers"), 0)
+        source.write_text(broken)
+        expect(run("suite", gate, "--only", "recovers"), 1, "recovers")
+
+    def test_the_answer_is_the_same_for_any_threads(self):
+        program, faults = self.planted("equal-log-refused")
+        answers = [result_of("check", *program, *faults, "--property", "recovers",
+                             "--threads", threads)["properties"] for threads in (1, 3)]
+        self.assertEqual(answers[0][0]["verdict"], "violated")
+        self.assertEqual(answers[0], answers[1])
+
+
+if __name__ == "__main__":
+    unittest.main()
