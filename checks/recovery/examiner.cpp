@@ -17,6 +17,8 @@ constexpr int runs_with_dice = 8;
 constexpr int real_runs = 5;
 // One situation in so many gets a run with real timers, although its calm runs have recovered.
 constexpr std::uint64_t walks_of_real_run = 8;
+// A suspicion is worth this much time beyond the limit. A short slice would always end inside it.
+constexpr std::chrono::seconds time_to_confirm{3};
 
 // The rules may fail beyond the bounds for which they were written.
 template <class Run>
@@ -201,7 +203,9 @@ std::optional<Failure> Examiner::examine(const World& situation, std::uint64_t w
     if (k > 0 && !can_do_without(nodes, situation, scenario.down)) continue;
     const bool is_chosen = has_real_run && (walk == 0 || k == dice % scenarios);
     if (!is_chosen && !fails_calmly(situation, scenario)) continue;
-    std::optional<Failure> failure = judge(situation, scenario);
+    const Deadline later = is_chosen ? deadline_ : deadline_.later_by(time_to_confirm);
+    const Examiner patient(nodes, demands, later);
+    std::optional<Failure> failure = patient.judge(situation, scenario);
     if (!failure) continue;
     if (!failure->ending.doubt.empty()) {
       if (!undecided) undecided = std::move(failure);
@@ -209,7 +213,7 @@ std::optional<Failure> Examiner::examine(const World& situation, std::uint64_t w
     }
     // What also fails where calls end is the graver finding.
     std::optional<Failure> graver =
-        scenario.is_silent ? judge(situation, {scenario.down}) : std::nullopt;
+        scenario.is_silent ? patient.judge(situation, {scenario.down}) : std::nullopt;
     return graver && graver->ending.doubt.empty() ? graver : failure;
   }
   return undecided;

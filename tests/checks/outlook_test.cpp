@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/protocols/raft/subject.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
@@ -76,7 +77,7 @@ std::vector<Outlook> outlook_of(const Settings& settings, const std::string& pro
                                 const Path<ReadableModel>& path, std::uint64_t states_max) {
   const served::Settings told = settings_to_tell(settings, property);
   const WorldPath worlds = ElectionTrial(settings, property).worlds(path);
-  const auto model = served::trace_model(told, property);
+  const auto model = subject().model(told.values, property);
   return model->outlook({"", "", model, property, served::trace_of(told, worlds)}, states_max);
 }
 

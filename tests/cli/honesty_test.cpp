@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checks/protocols/kit_subject.h"
+#include "checks/protocols/raft/subject.h"
 #include "tests/cli/json_run.h"
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
@@ -35,7 +36,7 @@ std::string long_trace() {
   const served::Settings told = raft::settings_to_tell(settings, no_property);
   const WorldPath path = random_walk(raft::ElectionTrial(settings, "election_safety"), 1, 2000);
   REQUIRE(path.steps.size() == 2000);
-  return trace_file_text({"raft", "", served::trace_model(told, no_property),
+  return trace_file_text({"raft", "", raft::subject().model(told.values, no_property),
                           std::string(no_property), served::trace_of(told, path)});
 }
 

@@ -10,7 +10,7 @@ namespace {
 // The example of Raft with some texts replaced.
 class ChangedRaft {
  public:
-  explicit ChangedRaft(const std::vector<std::pair<std::string, std::string>>& changes) {
+  explicit ChangedRaft(std::initializer_list<std::pair<std::string, std::string>> changes) {
     std::string text = read_file(SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua");
     for (const auto& [before, after] : changes) {
       REQUIRE(has(text, before));
@@ -77,7 +77,8 @@ TEST_CASE("recovers: a finding is shrunk, says why, and replays until it is mend
   CHECK(has(result.out, "no leader comes"));
   CHECK(parse_json(read_file(trace)).at("steps").size() <= 3);
   expect_report(run_scrutineer("replay " + trace), 0, "so recovers is violated");
-  (void)broken.folder.write("raft.lua", read_file(ChangedRaft({}).file));
+  (void)broken.folder.write("raft.lua",
+                            read_file(SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua"));
   expect_report(run_scrutineer("replay " + trace), 1, "the cluster recovers");
 }
 

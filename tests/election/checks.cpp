@@ -94,7 +94,7 @@ namespace {
 std::function<std::string()> document_of(const served::KitTrace& trace) {
   return [trace] {
     return trace_file_text({trace.variant, trace.description,
-                            served::trace_model(trace.settings, trace.property), trace.property,
+                            subject().model(trace.settings.values, trace.property), trace.property,
                             served::trace_of(trace.settings, trace.path)});
   };
 }
