@@ -22,7 +22,7 @@ target_sources(scrutineer_analyses PRIVATE
   safety/tidiest_trace.cpp)
 
 target_sources(scrutineer_words PRIVATE
-  check.cpp
+  check.cpp sampled_check.cpp
   forecast/growth.cpp
   protocols/kit_cover.cpp protocols/kit_recovery.cpp protocols/kit_subject.cpp
   protocols/kit_trace_model.cpp protocols/own_subject.cpp

@@ -12,8 +12,8 @@
 
 #include "checks/report/text.h"
 #include "checks/safety/kit_properties.h"
+#include "checks/sampled_check.h"
 #include "checks/subject/evidence.h"
-#include "checks/subject/recovery.h"
 
 namespace scrutineer {
 
@@ -33,13 +33,6 @@ void choose_properties(Check& check, std::span<const std::string> names) {
   if (!check.properties.liveness.empty()) asked.fit_to_progress(check.settings);
   asked.require_available(check.properties, check.settings);
   require_recovery(check);
-}
-
-void require_recovery(const Check& check) {
-  if (check.properties.recovery() == nullptr) return;
-  const std::string why = check.protocol->obstacle_to_recovery(check.settings);
-  if (why.empty()) return;
-  throw UnavailableProperty("recovers cannot be asked: " + why + "; accepted: another property");
 }
 
 void require_method(const Check& check) {
@@ -88,14 +81,7 @@ void search_as_planned(ReductionPlan& plan, const SearchOptions& options,
 
 LivenessResult search_liveness(const Check& check, const LivenessQuestion& question,
                                const CheckOptions& options, ReductionPlan plan) {
-  if (question.is_sampled()) {
-    PropertyChoice alone;
-    alone.liveness = {question};
-    recovery::Tally tally;
-    return *check.protocol->sample_recovery(check.settings, alone, options.search, tally)
-                .properties.back()
-                .liveness;
-  }
+  if (question.is_sampled()) return sample_alone(check, question, options.search);
   LivenessResult answer;
   search_as_planned(plan, options.search, [&] {
     answer = check.protocol->check_liveness(check.settings, question, options, plan.in_force);
@@ -167,19 +153,6 @@ CheckOutcome run_searches(Check& check, const CheckOptions& options) {
   }
   outcome.seconds =
       outcome.seconds_before + std::chrono::duration<double>(Clock::now() - begin).count();
-  return outcome;
-}
-
-HuntOutcome run_hunt(const Check& check, const SearchOptions& options, recovery::Tally* tally) {
-  const Subject& subject = *check.protocol;
-  if (check.properties.recovery() == nullptr)
-    return subject.hunt(check.settings, check.properties, options);
-  recovery::Tally own;
-  HuntOutcome outcome{subject.sample_recovery(check.settings, check.properties, options,
-                                              tally != nullptr ? *tally : own),
-                      {},
-                      {}};
-  if (outcome.verdict != Verdict::violated) outcome.verdict = Verdict::incomplete;
   return outcome;
 }
 

@@ -3,7 +3,7 @@
 target_sources(scrutineer_nodes PRIVATE
   checked_program.cpp
   properties/lease_properties.cpp properties/view_properties.cpp
-  recovery/program_nodes.cpp recovery/real_process.cpp
+  recovery/program_nodes.cpp recovery/timed_node.cpp
   rows/answers.cpp rows/chains.cpp rows/coverage.cpp rows/program.cpp rows/refusals.cpp
   rows/rows.cpp rows/tokens.cpp rows/ways.cpp
   rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp rules/turns.cpp

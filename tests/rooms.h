@@ -24,7 +24,7 @@ inline constexpr auto rooms = std::to_array<std::string_view>({
     "traces", "traces/text", "traces/json", "traces/story", "traces/explain", "traces/proofs",
         "traces/formats", "traces/replay", "traces/kit", "traces/raft",
     "checks/subject", "checks/safety", "checks/cover", "checks/liveness", "checks/recovery",
-        "checks/vacuity", "checks/report", "checks", "checks/suite", "checks/forecast", 
+        "checks/vacuity", "checks/report", "checks", "checks/suite", "checks/forecast",
         "checks/sweep", "checks/protocols",
     "programs/wire", "programs/rows", "programs/spot_checks", "programs/rules",
         "programs/properties", "programs", "programs/traces", "programs/recovery", "programs/sweep",

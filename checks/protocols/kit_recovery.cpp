@@ -55,7 +55,7 @@ std::optional<std::string> KitSubject::objection_to_setback(const Values& values
   if (std::string why = obstacle_to_recovery(values); !why.empty()) return why;
   const Model model(rulebook_.for_traces(values, no_property));
   const Path<Model> path = path_after(model, actions);
-  return recovery::objection_to_setback(*nodes_in(model.settings()), end_of(path), setback);
+  return recovery::objection_to_setback(*nodes_in(model.settings()), path, setback);
 }
 
 }  // namespace scrutineer::served

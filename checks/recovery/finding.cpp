@@ -201,7 +201,15 @@ Finding finding_of(const Examiner& examiner, const Path<served::Model>& way, Ste
   return finding;
 }
 
-std::optional<std::string> objection_to_setback(const Nodes& nodes, const World& end,
+std::string doubt_about(const Nodes& nodes, const Path<served::Model>& path) {
+  for (std::size_t k = 0; k < path.steps.size(); ++k) {
+    if (!nodes.is_faithful(state_after(path, k), path.steps[k].first))
+      return fmt::format("step {} panics, or drops a call or a thread that would go on", k + 1);
+  }
+  return "";
+}
+
+std::optional<std::string> objection_to_setback(const Nodes& nodes, const Path<served::Model>& path,
                                                 const Setback& setback) {
   const Deadline never;
   const Demands demands = demands_on(nodes, never);
@@ -209,6 +217,8 @@ std::optional<std::string> objection_to_setback(const Nodes& nodes, const World&
   if (!setback.down.is_empty() && std::ranges::count(demands.minorities, setback.down) == 0) {
     return "too many nodes stay down";
   }
+  if (std::string doubt = doubt_about(nodes, path); !doubt.empty()) return doubt;
+  const World end = state_after(path, path.steps.size());
   const auto failure =
       Examiner(nodes, demands, never).judge(end, {setback.down, setback.is_silent});
   if (!failure) return "the cluster recovers";

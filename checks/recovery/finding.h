@@ -20,8 +20,12 @@ struct Finding {
 [[nodiscard]] Finding finding_of(const Examiner& examiner, const Path<served::Model>& way,
                                  Steps steps, Failure failure);
 
+/// Says why real code might never get to the end of this path; "" if a walk could take its steps.
+[[nodiscard]] std::string doubt_about(const Nodes& nodes, const Path<served::Model>& path);
+
 /// Says why the claim of such a trace is not true; nothing if it is.
-[[nodiscard]] std::optional<std::string> objection_to_setback(const Nodes& nodes, const World& end,
+[[nodiscard]] std::optional<std::string> objection_to_setback(const Nodes& nodes,
+                                                              const Path<served::Model>& path,
                                                               const Setback& setback);
 
 }  // namespace scrutineer::recovery

@@ -274,7 +274,7 @@ Ending run_in_real_time(const Nodes& nodes, const World& begin, const Scenario& 
   RealRun run(nodes, begin, scenario, demands.election, plan.seed, deadline);
   if (run.reaches(demands.real) || !plan.tells || !run.ending.doubt.empty()) return run.ending;
   run.describe();
-  // An adapter may have put a timer out of the way, on which the code relies.
+  // The user may have put a timer out of the way, on which the code relies.
   Ending ending = run.ending;
   const std::string fired = run.fire_long_timers();
   if (!fired.empty() && run.reaches(demands.real)) {

@@ -109,6 +109,8 @@ class Sampler {
       if (!trials[k].is_new || tally_.demands->is_empty()) return;
       trials[k].failure =
           Examiner(nodes_, *tally_.demands, deadline_).examine(trials[k].walk.end, walks_ + k);
+      if (trials[k].failure && !doubt_of_way_.empty())
+        trials[k].failure->ending.doubt = doubt_of_way_;
     });
     for (std::size_t k = 0; k < trials.size() && (goes_on() || walks_ == 0); ++k, ++walks_) {
       stale_walks_ = stale_[k] ? stale_walks_ + 1 : 0;
@@ -205,6 +207,7 @@ class Sampler {
   const Nodes& nodes_;
   const Path<served::Model>& way_;
   const World begin_ = state_after(way_, way_.steps.size());
+  const std::string doubt_of_way_ = doubt_about(nodes_, way_);
   const LivenessQuestion& question_;
   const std::vector<Property<World>>& watched_;
   const SearchOptions& options_;

@@ -136,7 +136,7 @@ void LadderMaker::keep_servers(const Check& usual) {
   if (ladder.axes.empty()) push({{"servers"}, {usual.settings["servers"]}}, {});
 }
 
-// That saves far more than a budget. The spot checks then aim at each value that a member has had.
+// That saves far more than a budget. The subject then tests each value that a member has had.
 void LadderMaker::leave_out_counters(const Assignments& probe) {
   constexpr std::size_t counters_max = 4;
   while (ladder.guessed.size() < counters_max) {

@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "programs/recovery/real_process.h"
+#include "programs/recovery/timed_node.h"
 
 namespace scrutineer::node {
 namespace {
@@ -110,7 +110,7 @@ class ProgramNodes final : public recovery::Nodes {
   [[nodiscard]] std::vector<std::string> waits(const kit::World& world, ServerId i) const override {
     const History* const history = rules_->history_in(i, world.node[at(i)]);
     if (history == nullptr) return {"it has panicked, or does not start"};
-    if (program_.tells_waits()) return RealProcess(program_, *rules_, *history).waits();
+    if (program_.tells_waits()) return TimedNode(program_, *rules_, *history).waits();
     const std::set<std::string>& inputs = history->answer->inputs;
     if (!inputs.empty()) return {fmt::format("it offers {}", fmt::join(inputs, ", "))};
     return {"it offers no input"};
@@ -130,8 +130,7 @@ class ProgramNodes final : public recovery::Nodes {
   [[nodiscard]] std::unique_ptr<recovery::RealNode> real_node(ServerId me,
                                                               kit::Value node) const override {
     const History* const history = rules_->history_in(me, node);
-    return history == nullptr ? nullptr
-                              : std::make_unique<RealProcess>(program_, *rules_, *history);
+    return history == nullptr ? nullptr : std::make_unique<TimedNode>(program_, *rules_, *history);
   }
 
  private:

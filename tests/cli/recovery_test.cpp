@@ -144,7 +144,7 @@ TEST_CASE("recovers: a suite names it with a seed and a number of situations") {
   };
   const std::string asked = "properties = [\"recovers\"]\nseed = 3\nsituations = 30\n";
   expect_report(suite(asked), 0, "sampled");
-  expect_report(suite(asked + "protocol = \"raft.lua\"\n"), 1, "recovers");
+  expect_report(suite(asked + "protocol = \"raft.lua\"\n"), 3, "violated: recovers");
   expect_report(suite(asked + "protocol = \"raft.lua\"\nexpect.recovers = \"violated\"\n"), 0,
                 "passed");
   expect_report(suite(asked + "expect.recovers = \"holds\"\n"), 65, "can never be 'holds'");

@@ -187,7 +187,7 @@ TEST_CASE("cli: what is no trace is told in one line, exit 65") {
       "leader_completeness, state_machine_safety, committed_stays, leader_append_only, "
       "entry_decided, leader_possible, leader_possible_now, leader_possible_soon, leader_stays, "
       "leader_eventually, "
-      "stale_leader_goes, leader_despite_partial_partition, none");
+      "stale_leader_goes, leader_despite_partial_partition, recovers, none");
   CHECK(run_inside({"replay"}).exit_status == 64);
   CHECK(run_inside({"replay", cut, cut}).exit_status == 64);
 }

@@ -97,7 +97,8 @@ class Go(unittest.TestCase):
         first, second, real = go("beats", event("heartbeat"), event("heartbeat"), real_time())
         self.assertNotIn("abandons", first)
         self.assertTrue(second["abandons"])
-        self.assertIn("for good", real["bound"])
+        # Another history may lead to this state without that step, so the state alone counts.
+        self.assertNotIn("bound", real)
 
     def test_a_refusal_fails_only_the_calls_to_one_peer(self):
         _, refused, again = go("beats", event("heartbeat"), *[event("(refuse n3)")] * 2)

@@ -103,7 +103,7 @@ class Recovery(unittest.TestCase):
         expect(run(*sweep, "--write-suite", gate), 0, "sampled: the cluster recovered from")
         expect(run("suite", gate, "--only", "recovers"), 0)
         source.write_text(broken)
-        expect(run("suite", gate, "--only", "recovers"), 1, "recovers")
+        expect(run("suite", gate, "--only", "recovers"), 3, "violated: recovers")
 
     def test_the_answer_is_the_same_for_any_threads(self):
         program, faults = self.planted("equal-log-refused")

@@ -45,9 +45,6 @@ func BeginRealTime(seed int64) {
 	for len(Live.Held) > 0 {
 		Live.Held[0].Release()
 	}
-	if len(Live.frozen) > 0 {
-		Bound("an earlier step has stopped the goroutine at " + Live.frozen[0].Where() + " for good")
-	}
 }
 
 // splitMix is the generator of Steele, Lea and Flood. It takes no time to seed, and gives the same

@@ -16,13 +16,13 @@ namespace scrutineer::node {
 [[nodiscard]] std::string refusal_of(ServerId peer);
 
 /// Its functions throw kit::Refusal and WorkStopped.
-class RealProcess final : public recovery::RealNode {
+class TimedNode final : public recovery::RealNode {
  public:
   /// The program and the rules must outlive it.
-  RealProcess(const CheckedProgram& program, const Rules& rules, const History& history);
-  RealProcess(const RealProcess&) = delete;
-  RealProcess& operator=(const RealProcess&) = delete;
-  ~RealProcess() override;
+  TimedNode(const CheckedProgram& program, const Rules& rules, const History& history);
+  TimedNode(const TimedNode&) = delete;
+  TimedNode& operator=(const TimedNode&) = delete;
+  ~TimedNode() override;
 
   [[nodiscard]] recovery::Reaction take(const recovery::Stimulus& stimulus) override;
   [[nodiscard]] std::vector<std::string> waits() override;

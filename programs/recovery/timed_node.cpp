@@ -1,4 +1,4 @@
-#include "programs/recovery/real_process.h"
+#include "programs/recovery/timed_node.h"
 
 #include <algorithm>
 #include <utility>
@@ -91,7 +91,7 @@ recovery::Standing standing_of(const Answer& answer, const Rules& rules) {
 
 std::string refusal_of(ServerId peer) { return fmt::format("(refuse n{})", peer); }
 
-RealProcess::RealProcess(const CheckedProgram& program, const Rules& rules, const History& history)
+TimedNode::TimedNode(const CheckedProgram& program, const Rules& rules, const History& history)
     : copies_(program.copies()),
       rules_(rules),
       tells_waits_(program.tells_waits()),
@@ -99,11 +99,11 @@ RealProcess::RealProcess(const CheckedProgram& program, const Rules& rules, cons
   for (const Request& one : requests_of(&history)) replays_ += one.line(true) + '\n';
 }
 
-RealProcess::~RealProcess() {
+TimedNode::~TimedNode() {
   if (process_ != nullptr) copies_.give_back(std::move(process_));
 }
 
-std::string RealProcess::ask(const std::string& request) {
+std::string TimedNode::ask(const std::string& request) {
   if (process_ == nullptr) return "{}";
   const std::string text = std::exchange(replays_, {}) + request + '\n';
   const auto count = static_cast<std::size_t>(std::ranges::count(text, '\n'));
@@ -115,7 +115,7 @@ std::string RealProcess::ask(const std::string& request) {
   return std::move(heard.lines[count - 1]);
 }
 
-Reaction RealProcess::take(const Stimulus& stimulus) {
+Reaction TimedNode::take(const Stimulus& stimulus) {
   const std::string line = ask(request_of(stimulus));
   const Answer answer = read_answer(line, rules_.program().dialect);
   if (answer.panic) {
@@ -135,7 +135,7 @@ Reaction RealProcess::take(const Stimulus& stimulus) {
           .fired = fmt::format("{}", fmt::join(lines_in(all, "fired"), " and "))};
 }
 
-std::vector<std::string> RealProcess::waits() {
+std::vector<std::string> TimedNode::waits() {
   if (!tells_waits_) return {};
   return lines_in(object_in(ask(R"({"type":"waits"})")), "waits");
 }
