@@ -171,6 +171,10 @@ void Calm::refuse(ServerId i, ServerSet peers) {
 void Calm::break_calls() {
   const std::uint32_t spared = scenario.is_silent ? scenario.down.mask() : 0;
   for (const ServerId i : live) refuse(i, ServerSet::from_mask(ServerSet::all().mask() & ~spared));
+  // A call to a store may outlive its caller, and the clock waits for it.
+  for (ServerId i = 1; i <= nodes.calm.servers() && nodes.goes_by_ticks(); ++i) {
+    if (scenario.down.contains(i)) refuse(i, ServerSet::all());
+  }
 }
 
 void Calm::end_calls() {

@@ -102,8 +102,10 @@ class ProgramNodes final : public recovery::Nodes {
         run, [](const Exchange& one) { return one.answer->abandons || one.answer->panic; });
   }
 
-  [[nodiscard]] std::string bound_against(const kit::World&, const kit::Action&) const override {
-    return "";
+  [[nodiscard]] std::string bound_against(const kit::World&,
+                                          const kit::Action& step) const override {
+    const bool is_tick = step.server == no_server && !calm.machine.kinds().is_delivery(step.kind);
+    return is_tick ? "a call or a timer that holds up the clock" : "";
   }
   [[nodiscard]] bool are_stale() const override { return program_.lacks_words(settings.values); }
 

@@ -343,14 +343,21 @@ class Margins final : public sweep::Strategy {
 
   [[nodiscard]] std::vector<sweep::Phase> phases() override {
     const auto seek = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
+      has_sought_ = true;
       MarginSearch(scheduler, climb, end, environment_, with_finding_).run();
     };
     return {{end_of_margins, seek}};
   }
 
+  // A finding of recovery comes before the margins.
+  void look_further(Scheduler& scheduler, Climb& climb, const Deadline& end) override {
+    if (!has_sought_) MarginSearch(scheduler, climb, end, environment_, with_finding_).run();
+  }
+
  private:
   Environment environment_;
   std::set<Assignments> with_finding_;
+  bool has_sought_ = false;
 };
 
 }  // namespace

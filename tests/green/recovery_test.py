@@ -105,6 +105,17 @@ class Recovery(unittest.TestCase):
         source.write_text(broken)
         expect(run("suite", gate, "--only", "recovers"), 3, "violated: recovers")
 
+    def test_the_open_call_of_a_dead_client_does_not_stop_the_clock(self):
+        done = run("check", *python(ROOT / "examples" / "nodes" / "lease" / "node.py"),
+                   *sets(servers=2, max_delay=2, max_orphans=1), "--property", "recovers")
+        expect(done, 0, "SAMPLED: the cluster recovered from")
+        self.assertNotIn("not confirmed", done.stdout)
+
+    def test_a_lease_that_does_not_recover_still_gets_its_margins(self):
+        result = result_of("sweep", *self.planted("lease-no-expiry")[0], "--set", "max_drift=0")
+        self.assertEqual(result["findings"][0]["property"], "recovers")
+        self.assertIn("margins", result)
+
     def test_the_answer_is_the_same_for_any_threads(self):
         program, faults = self.planted("equal-log-refused")
         answers = [result_of("check", *program, *faults, "--property", "recovers",
