@@ -174,7 +174,7 @@ def compare_hunts(programs: list[str], options: list[str]) -> None:
     print("|---" * 5 + "|")
     rates = []
     for program, count, own in zip(programs, calls, zip(*rounds)):
-        seconds, worked = map(min, zip(*own))
+        seconds, worked = min(one[0] for one in own), min(one[1] for one in own)
         rates.append((count / seconds, count / worked))
         print(f"| {program} | {count:,} | {seconds:.1f} | {rates[-1][0]:,.0f} | "
               f"{rates[-1][1]:,.0f} |")

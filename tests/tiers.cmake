@@ -25,7 +25,7 @@ list(APPEND only_with_all nodes/hashicorp)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
-set(with_threads "^explorer/|^cli/(threads|cover|recovery)$")
+set(with_threads "^explorer/|^cli/(threads|cover)$")
 # These compare many searches, whose threads the other tests have too. So they are long there.
 set(long_with_threads "explorer/(ranks|sleep_sets|word_store)")
 

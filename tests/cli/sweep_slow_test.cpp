@@ -30,7 +30,8 @@ std::set<int> values_on_rungs(const nlohmann::json& result, const std::string& k
   return values;
 }
 
-const std::string few_rungs = "--servers 3 --max-term 2 --time-limit 10m ";
+// A sample of recovery takes longer than these few proofs, and has tests of its own.
+const std::string few_rungs = "--servers 3 --max-term 2 --time-limit 10m --no-recovery ";
 
 }  // namespace
 
@@ -42,7 +43,8 @@ TEST_CASE("sweep: a finding is shortest, says what it needs, and its command rep
       {"count-votes-twice", 8, {"a duplicate", "four servers"}}};
   for (const auto& one : bugs) {
     CAPTURE(std::get<0>(one));
-    const auto result = sweep_json("log_raft.py", "--time-limit 20m --set bug=" + std::get<0>(one));
+    const auto result =
+        sweep_json("log_raft.py", "--time-limit 20m --no-recovery --set bug=" + std::get<0>(one));
     REQUIRE(result.at("verdict") == "violated");
     const auto& finding = result.at("findings").at(0);
     CHECK(finding.at("length") == std::get<1>(one));
@@ -105,7 +107,7 @@ TEST_CASE("sweep: it is not green without 3 servers, two elections, its premises
     CHECK_MESSAGE(has(result.out, part), result.out << result.err);
   };
   const std::string too_few = "no run within these bounds has 3 servers and two elections";
-  expect("raft.py", "--servers 2 --max-term 2 --time-limit 10m", 3, too_few);
+  expect("raft.py", "--servers 2 --max-term 2 --time-limit 10m --no-recovery", 3, too_few);
   expect("raft.py", "--servers 3 --max-term 1 --time-limit 10m", 3, too_few);
   expect("raft.py", few_rungs + "--set max_inputs.timeout=1", 3, too_few);
   expect("log_raft.py", few_rungs + "--set max_inputs.write=0", 3, "says nothing here");
@@ -154,12 +156,13 @@ TEST_CASE("sweep: it fits its rungs to the program") {
   CHECK(diskless.at("verdict") == "violated");
   CHECK(has(diskless.at("findings").at(0).at("advice"), "--set max_crashes=0"));
 
-  const auto three =
-      sweep_json("changed_raft.py three-servers",
-                 "--max-term 2 --set max_crashes=0 --set max_inputs.timeout=2 --time-limit 10m");
+  const auto three = sweep_json(
+      "changed_raft.py three-servers",
+      "--max-term 2 --set max_crashes=0 --set max_inputs.timeout=2 --time-limit 10m --no-recovery");
   CHECK(has(three.at("notes").dump(), "2 servers cannot be checked"));
   for (const std::string change : {"asserts-three", "greets-three"}) {
-    const auto picky = sweep_json("changed_raft.py " + change, "--max-term 2 --time-limit 10m");
+    const auto picky =
+        sweep_json("changed_raft.py " + change, "--max-term 2 --time-limit 10m --no-recovery");
     CHECK(picky.at("verdict") == "holds");
     CHECK(has(picky.at("notes").dump(), "5 servers cannot be checked"));
   }
