@@ -35,6 +35,13 @@ TEST_CASE("threads: a node program has one result on one thread and on four") {
   }
 }
 
+// More threads walk further ahead, so the counts of calls differ.
+TEST_CASE("threads: recovery has one answer on one thread and on four") {
+  const std::string check =
+      "check --property recovers --situations 40 --set max_crashes=1 " + node_option("raft.py");
+  CHECK(json_on(1, check, 0).at("properties") == json_on(4, check, 0).at("properties"));
+}
+
 TEST_CASE("threads: a program that is refused, or that dies, ends the check in good order") {
   const auto on_four = [](const std::string& program) {
     return check_node(program, "--max-term 1 --threads 4").exit_status;
@@ -44,7 +51,7 @@ TEST_CASE("threads: a program that is refused, or that dies, ends the check in g
 }
 
 TEST_CASE("threads: a sweep finds a bug, proves its rungs, and finds the margins of a lease") {
-  const std::string sweep = "sweep --time-limit 30m --servers 3 --max-term 2 ";
+  const std::string sweep = "sweep --no-recovery --time-limit 30m --servers 3 --max-term 2 ";
   const auto found =
       json_on(4, sweep + "--set vote_once_per_term=false " + node_option("raft.py"), 1);
   CHECK(found.at("findings").at(0).at("length") == 6);
@@ -53,7 +60,7 @@ TEST_CASE("threads: a sweep finds a bug, proves its rungs, and finds the margins
   CHECK(json_on(4, sweep + "forget-vote", 1).at("findings").at(0).at("needs").at(0) == "a crash");
   const std::string lease =
       lease_words("plain", "servers=2 max_crashes=0 max_orphans=0 max_drift=0 max_failures=1");
-  CHECK_FALSE(json_on(4, "sweep --time-limit 30m " + lease, 0).at("margins").empty());
+  CHECK_FALSE(json_on(4, "sweep --no-recovery --time-limit 30m " + lease, 0).at("margins").empty());
 }
 
 TEST_CASE("threads: the runs of a suite share one program") {

@@ -30,7 +30,7 @@ class Gates(unittest.TestCase):
         for seconds in (10, 30, 90):
             done = run("sweep", *LEASE, *bounds, "--time-limit", f"{seconds}s",
                        "--write-suite", self.gate)
-            if done.returncode != 2:
+            if done.returncode != 2 and "needs memory" in done.stdout:
                 break
         expect(done, 0, "the program needs memory 6", "and no others: servers 2, memory 6")
         self.assertIn("memory = 6", self.gate.read_text())

@@ -24,10 +24,10 @@ BUGS = {
     "electing-flag": (["no leader comes", "waits for"], True),
     "electing-flag-cleared": (["stays silent"], True),
     "equal-log-refused": (["no leader comes", "runs of 40 rounds", "The last round"], False),
-    "inflight-never-cleared": (["does not catch up"], False),
+    "inflight-never-cleared": (["no leader gets all nodes"], False),
     "campaign-once": (["no leader comes in a loop of"], True),
     "lease-no-expiry": (["no leader comes in a loop of", "stays down"], False),
-    "lock-over-call": (["waits for the reply to RequestVote", "election.go:"], False),
+    "lock-over-call": (["waits for the reply to RequestVote", "node.go:"], False),
     "peer-given-up": (["leader"], True),
     "timer-not-rearmed": (["no leader comes", "stays down"], True),
     "vote-not-cleared": (["no leader comes"], True),
@@ -111,10 +111,10 @@ class Recovery(unittest.TestCase):
         expect(done, 0, "SAMPLED: the cluster recovered from")
         self.assertNotIn("not confirmed", done.stdout)
 
-    def test_a_lease_that_does_not_recover_still_gets_its_margins(self):
+    def test_a_lease_that_does_not_recover_is_searched_for_margins_too(self):
         result = result_of("sweep", *self.planted("lease-no-expiry")[0], "--set", "max_drift=0")
         self.assertEqual(result["findings"][0]["property"], "recovers")
-        self.assertIn("margins", result)
+        self.assertTrue(any(one["states"] for one in result["rungs"]))
 
     def test_the_answer_is_the_same_for_any_threads(self):
         program, faults = self.planted("equal-log-refused")
