@@ -187,8 +187,7 @@ Ladder LadderMaker::finish(const Check& usual) {
   SCRUTINEER_REQUIRES(!ladder.axes.empty());
   list_fixed(usual.settings);
   list_rungs();
-  ladder.recovery = {.rung = rung_of(bounds_of_recovery),
-                     .obstacle = usual.protocol->obstacle_to_recovery(usual.settings)};
+  ladder.recovery = {.rung = rung_of(bounds_of_recovery)};
   return std::move(ladder);
 }
 

@@ -47,7 +47,9 @@ Ladder RealSearches::ladder(const Assignments& varied, const Assignments& raised
   LadderMaker maker(target, varied, raised);
   const Check usual = maker.check_with({});
   offer_ = &offer_of(usual);
-  return offer_->ladder(maker, usual);
+  Ladder ladder = offer_->ladder(maker, usual);
+  ladder.recovery->obstacle = usual.protocol->obstacle_to_recovery(usual.settings);
+  return ladder;
 }
 
 void RealSearches::limit_preparation(Seconds time_max) const {
