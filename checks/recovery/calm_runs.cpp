@@ -151,7 +151,8 @@ class RoundRun {
   // Returns whether anything has come of it.
   bool times_out(ServerId i) {
     std::vector<Action> all = helpful_inputs(i);
-    std::ranges::stable_partition(all, [&](const Action& one) { return stage_.is_timeout(one); });
+    std::stable_partition(all.begin(), all.end(),
+                          [&](const Action& one) { return stage_.is_timeout(one); });
     const bool has_shown = std::ranges::any_of(all, [&](const Action& one) { return shows(one); });
     for (const Action& input : all) {
       if (!has_shown) calm_.note_bound(input);

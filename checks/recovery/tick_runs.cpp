@@ -20,7 +20,7 @@ class TickRun {
  public:
   TickRun(Calm calm, const CalmPlan& plan) : calm_(std::move(calm)) {
     const auto first = static_cast<std::ptrdiff_t>(at(plan.number) % calm_.live.size());
-    std::ranges::rotate(calm_.live, calm_.live.begin() + first);
+    std::rotate(calm_.live.begin(), calm_.live.begin() + first, calm_.live.end());
   }
 
   Ending run(const Deadline& deadline) && {
