@@ -38,6 +38,7 @@ static struct {
   json_t* bound;     // what the adapter has cut in it, or NULL
   json_t* panic;     // why this step has failed, or NULL
   json_t* note;      // what a trace shows at this step, or NULL
+  json_t* places;    // the notes that have one, or NULL
   int choice;        // the other way that the request asks for, or 0
   int choices;       // how many other ways this step has so far
   bool is_replay;
@@ -123,6 +124,14 @@ static inline void wire_bound(const char* text) {
 // Gives a trace a text to show at this step, such as the timer that fired.
 static inline void wire_note(const char* text) { wire_join(&wire.note, text); }
 
+// A note on a line of your code, such as __FILE__, __LINE__. A finding that blames this step shows
+// that line's source.
+static inline void wire_note_at(const char* text, const char* file, int line) {
+  if (wire.places == NULL) wire.places = json_pack("[s]", "");  // the other notes come first
+  json_array_append_new(wire.places,
+                        json_pack("{ss ss si}", "text", text, "file", file, "line", line));
+}
+
 // Returns a number from 0 to n-1, where 0 is the usual way. Scrutineer tries the other numbers too,
 // but for only one call in a step.
 static inline int wire_choose(int n) {
@@ -179,7 +188,8 @@ static inline json_t* wire_answer(json_t* request) {
   json_array_clear(wire.torn);
   json_decref(wire.bound);
   json_decref(wire.note);
-  wire.bound = wire.note = NULL;
+  json_decref(wire.places);
+  wire.bound = wire.note = wire.places = NULL;
   wire.has_stored = false;
   wire.choice = (int)wire_number(request, "choice");
   wire.choices = 0;
@@ -212,6 +222,10 @@ static inline json_t* wire_answer(json_t* request) {
   if (json_array_size(wire.torn) > 0) json_object_set(answer, "crash_points", wire.torn);
   if (wire.bound != NULL) json_object_set(answer, "bound", wire.bound);
   if (wire.note != NULL) json_object_set(answer, "note", wire.note);
+  if (wire.places != NULL) {
+    if (wire.note != NULL) json_array_set(wire.places, 0, wire.note);
+    json_object_set(answer, "note", wire.places);
+  }
   if (wire.choices > 0) json_object_set_new(answer, "choices", json_integer(wire.choices));
   return answer;
 }

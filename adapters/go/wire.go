@@ -91,6 +91,7 @@ type wireStep struct {
 	sent                []wireMessage
 	crashPoints         []wireCrashPoint
 	bounds, notes       []string
+	places              []any // the notes that have one
 	isReplay, hasStored bool
 	choice, choices     int // the other way that the request asks for; how many there are so far
 }
@@ -175,6 +176,20 @@ func (h *Host) Bound(text string) {
 
 // Note gives a trace a text to show at this step, such as the timer that fired.
 func (h *Host) Note(text string) { h.notes = append(h.notes, text) }
+
+// NoteAt is Note for a line of your code. A finding that blames this step shows that line's source.
+func (h *Host) NoteAt(text, file string, line int) {
+	h.places = append(h.places, map[string]any{"text": text, "file": file, "line": line})
+}
+
+func (s *wireStep) note() any {
+	if text := strings.Join(s.notes, "; "); s.places != nil {
+		return append([]any{text}, s.places...)
+	} else if text != "" {
+		return text
+	}
+	return nil
+}
 
 // Choose returns a number from 0 to n-1, where 0 is the usual way. Scrutineer tries the other
 // numbers too, but for only one call in a step.
@@ -292,10 +307,10 @@ func (s *wireServer) answer(line []byte) (answer []byte) {
 		Disk        json.RawMessage  `json:"disk"`
 		CrashPoints []wireCrashPoint `json:"crash_points,omitempty"`
 		Bound       string           `json:"bound,omitempty"`
-		Note        string           `json:"note,omitempty"`
+		Note        any              `json:"note,omitempty"`
 		Choices     int              `json:"choices,omitempty"`
 	}{report, s.host.sent, s.host.disk, s.host.crashPoints, strings.Join(s.host.bounds, "; "),
-		strings.Join(s.host.notes, "; "), s.host.choices})
+		s.host.note(), s.host.choices})
 	if dump == nil {
 		return answer
 	}

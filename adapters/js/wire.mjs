@@ -56,6 +56,8 @@ class WireStep {
     this.bounds = new Set();
     /** @type {string[]} */
     this.notes = [];
+    /** @type {{text: string, file: string, line: number}[]} */
+    this.places = [];
     /** @type {Set<string>} What dump has missed: an assumption, a newline, and a name or "". */
     this.gaps = new Set();
     /** @type {unknown[]} The causes of rejected promises that nothing has caught. */
@@ -129,6 +131,16 @@ class Host {
    */
   note(text) {
     wireStep.notes.push(text);
+  }
+
+  /**
+   * A note on a line of your code. A finding that blames this step shows that line's source.
+   * @param {string} text
+   * @param {string} file
+   * @param {number} line
+   */
+  noteAt(text, file, line) {
+    wireStep.places.push({ text, file, line });
   }
 
   /**
@@ -291,10 +303,11 @@ class WireServer {
     for (const assumption of wireAssumptions(unnamed)) {
       host.bound(`the state is complete only if ${assumption}`);
     }
-    const { sent, crashPoints, bounds, notes, choices } = wireStep;
+    const { sent, crashPoints, bounds, notes, places, choices } = wireStep;
+    const note = places.length > 0 ? [notes.join("; "), ...places] : notes.join("; ") || undefined;
     const bound = [...bounds].join("; ") || undefined;
     const members = [
-      wireEncode({ ...report, bound, note: notes.join("; ") || undefined }).slice(1, -1),
+      wireEncode({ ...report, bound, note }).slice(1, -1),
       `"send":[${sent.join()}],"disk":${host.diskText}`,
       crashPoints.length > 0 ? `"crash_points":[${crashPoints.join()}]` : "",
       choices > 0 ? `"choices":${choices}` : "",

@@ -46,12 +46,14 @@ class WireStep:
     crash_points: list[Json] = []
     bounds: list[str] = []
     notes: list[str] = []
+    places: list[Json] = []  # the notes that have one
     gaps: set[tuple[str, str]] = set()  # what dump has missed: an assumption, and a name or ""
 
     @classmethod
     def begin(cls, is_replay: bool, choice: int) -> None:
         cls.is_replay, cls.has_stored, cls.choice, cls.choices = is_replay, False, choice, 0
         cls.sent, cls.crash_points, cls.bounds, cls.notes, cls.gaps = [], [], [], [], set()
+        cls.places = []
 
 
 def wire_send(dest: str, body: Json) -> None:
@@ -106,6 +108,10 @@ class Host:
     def note(self, text: str) -> None:
         """Gives a trace a text to show at this step, such as the timer that fired."""
         WireStep.notes.append(text)
+
+    def note_at(self, text: str, file: str, line: int) -> None:
+        """A note on a line of your code. A finding that blames this step shows its source."""
+        WireStep.places.append({"text": text, "file": file, "line": line})
 
     def choose(self, n: int) -> int:
         """Returns a number from 0 to n-1, where 0 is the usual way.
@@ -193,7 +199,9 @@ class WireServer:
             host.bound(report["bound"])
         if WireStep.bounds:
             report["bound"] = "; ".join(dict.fromkeys(WireStep.bounds))
-        if WireStep.notes:
+        if WireStep.places:
+            report["note"] = ["; ".join(WireStep.notes), *WireStep.places]
+        elif WireStep.notes:
             report["note"] = "; ".join(WireStep.notes)
         if WireStep.crash_points:
             report["crash_points"] = WireStep.crash_points

@@ -70,6 +70,11 @@ class SameWords(unittest.TestCase):
         self.expect([start(), script("tick bound tock bound tick")],
                     {"note": "tick; tock; tick", "bound": "cut"})
 
+    def test_a_note_may_have_a_place(self) -> None:
+        place = {"text": "here", "file": "node.txt", "line": 7}
+        self.expect([start(), script("tick place tock")], {"note": ["tick; tock", place]})
+        self.expect([start(), script("place"), script("place place")], {"note": ["", place, place]})
+
     def test_only_the_disk_outlasts_a_step(self) -> None:
         self.expect([start(), script("send store tick bound"), script("store")], {"disk": 2})
 

@@ -13,6 +13,8 @@ static void run_word(const char* word) {
     wire_crash_point(wire_load());
   } else if (strcmp(word, "bound") == 0) {
     wire_bound("cut");
+  } else if (strcmp(word, "place") == 0) {
+    wire_note_at("here", "node.txt", 7);
   } else if (strncmp(word, "choose=", 7) == 0) {
     json_t* digits = wire_load();
     wire_store(json_integer(json_integer_value(digits) * 10 + wire_choose(atoi(word + 7))));

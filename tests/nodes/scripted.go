@@ -24,6 +24,8 @@ func (s scripted) Input(script string) {
 			s.host.CrashPoint()
 		case "bound":
 			s.host.Bound("cut")
+		case "place":
+			s.host.NoteAt("here", "node.txt", 7)
 		case "choose":
 			n, _ := strconv.Atoi(argument)
 			digits := 0

@@ -10,6 +10,7 @@ function start(host) {
     store: () => host.store(host.load() + 1),
     crash_point: () => host.crashPoint(),
     bound: () => host.bound("cut"),
+    place: () => host.noteAt("here", "node.txt", 7),
     choose: (n) => host.store(host.load() * 10 + host.choose(n)),
     log: () => host.log("logged", 1),
     print: () => console.log("printed"),

@@ -16,6 +16,8 @@ class Scripted:
                 self.host.crash_point()
             elif word == "bound":
                 self.host.bound("cut")
+            elif word == "place":
+                self.host.note_at("here", "node.txt", 7)
             elif word.startswith("choose="):
                 self.host.store((self.host.load() or 0) * 10 + self.host.choose(int(word[7:])))
             elif word == "log":

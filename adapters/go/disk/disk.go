@@ -108,8 +108,7 @@ func (p Place) Put(n *Inode) {
 func Changed(verb, name string) {
 	what := ""
 	if sched.Watching {
-		what = fmt.Sprintf("%s %s (%s)", verb, name, sched.Caller())
-		sched.Did(what)
+		what = sched.DidHere(verb+" "+name, sched.ChangesDisk)
 	}
 	AfterChange(what)
 }

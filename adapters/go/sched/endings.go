@@ -148,6 +148,7 @@ func (l *Life) fail(why string, mayBeMeant bool) {
 		l.Unsupported = Callers() + ": " + gap
 		return
 	}
+	noteDeed(why)
 	if l.Panic = why + " at " + Callers(); mayBeMeant && Caller() != "" {
 		l.Advice = fmt.Sprintf("; if this exit is meant, call sim.MayExit(%q) before sim.Main", Caller())
 	}

@@ -120,6 +120,7 @@ func deadlock() string {
 		if cycle == nil {
 			continue
 		}
+		noteDeedAt(g.place(), "waits for a lock for ever")
 		var parts []string
 		for _, one := range cycle {
 			parts = append(parts, fmt.Sprintf("%s waits at %s", one.name(), one.Where()))

@@ -16,6 +16,7 @@ type Step struct {
 	Bounds         []string // what was cut
 	Abandons       bool     // a call or a goroutine was dropped, where real code would go on
 	Trail          []string // what has happened, while Watching
+	Deeds          []Deed   // and where; also where a step has panicked
 	Draws
 
 	births    []*Site

@@ -3,7 +3,6 @@
 package sched
 
 import (
-	"fmt"
 	"path"
 	"reflect"
 	"runtime"
@@ -13,8 +12,9 @@ import (
 var (
 	// Watching says whether the step is for a trace.
 	Watching bool
-	// AfterWrite runs outside after each write, while Watching. It says what the write has meant.
-	AfterWrite func() string
+	// AfterWrite runs outside after each write, while Watching. It says what the write has meant,
+	// and which members of the view it has changed.
+	AfterWrite func() (meaning string, changes []string)
 
 	facts, sayings []string // of the current turn
 	silentTurn     string   // the last turn that had a cause, and changed nothing
@@ -42,10 +42,20 @@ func Did(fact string) {
 	}
 }
 
-// Say adds a line after that one.
+// DidHere is Did for what the running line has changed. It returns the fact with that line.
+func DidHere(fact, changes string) string {
+	noteDeed(fact, changes)
+	line, _, _ := strings.Cut(linesText(usersLines(stack())), ",")
+	fact += " (" + line + ")"
+	Did(fact)
+	return fact
+}
+
+// Say adds a line after the line of the running goroutine.
 func Say(line string) {
 	if Watching {
 		sayings = append(sayings, line)
+		noteDeed(line, ChangesState)
 	}
 }
 
@@ -86,12 +96,11 @@ func Wrote(target string, values func() Values) { wrote(target, values, false) }
 func WroteCaptured(target string, values func() Values) { wrote(target, values, true) }
 
 func wrote(target string, values func() Values, isCaptured bool) {
-	fact, meaning := "", ""
+	fact, meaning, hasChanged := "", "", false
+	var changes []string
 	Outside(func() {
 		defer func() { _ = recover() }() // the node may be half built
-		if rootsText() == lastRoots && !isCaptured {
-			return
-		}
+		hasChanged = isCaptured || rootsText() != lastRoots
 		var texts []string
 		for _, value := range values() {
 			d := &dumper{depthMax: 1}
@@ -100,15 +109,20 @@ func wrote(target string, values func() Values, isCaptured bool) {
 		}
 		// The code resets a timer at most steps, and without ticks the time itself means nothing.
 		if Tick > 0 || len(texts) > 1 || !strings.HasPrefix(texts[0], "now") {
-			fact = fmt.Sprintf("%s = %s (%s)", target, strings.Join(texts, ", "), Caller())
+			fact = target + " = " + strings.Join(texts, ", ")
 		}
-		meaning = AfterWrite()
+		if hasChanged {
+			meaning, changes = AfterWrite()
+		}
 	})
-	if fact != "" {
-		Did(fact)
+	if fact != "" && hasChanged {
+		Did(fact + " (" + Caller() + ")")
+		noteDeed(fact, append(changes, ChangesState)...)
+	} else if fact != "" {
+		noteDeed(fact) // such as a field of a reply
 	}
 	if meaning != "" {
-		Say(meaning + " at " + Callers())
+		sayings = append(sayings, meaning+" at "+linesText(usersLines(stack())))
 	}
 }
 
@@ -128,26 +142,7 @@ func plain(json string) string {
 func Caller() string { return strings.SplitN(Callers(), ",", 2)[0] }
 
 // Callers returns the innermost lines of the user's code: "node.go:57, called from vote.go:41".
-func Callers() string {
-	const linesMax = 3
-	counters := make([]uintptr, 64)
-	frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
-	var lines []string
-	for more := true; more && len(lines) < linesMax; {
-		var frame runtime.Frame
-		frame, more = frames.Next()
-		if strings.HasSuffix(frame.File, ".pb.go") { // a generated stub
-			continue
-		}
-		if p := packageOf(frame.File); p != nil {
-			line := fmt.Sprintf("%s%s:%d", p.ShortFolder, path.Base(frame.File), frame.Line)
-			if lines == nil || lines[len(lines)-1] != line {
-				lines = append(lines, line)
-			}
-		}
-	}
-	return strings.Join(lines, ", called from ")
-}
+func Callers() string { return linesText(stack()) }
 
 // packageOf returns nil unless the file is rewritten.
 func packageOf(file string) *Package {

@@ -156,8 +156,7 @@ func (l *life) exchange(ctx context.Context, peer int, body []byte) (*message, e
 	c.goroutine.Calls, l.calls = c.key, append(l.calls, c)
 	what := ""
 	if sched.Watching {
-		what = fmt.Sprintf("calls %s at %s (%s)", m.method, nameOf(peer), sched.Caller())
-		sched.Did(what)
+		what = sched.DidHere("calls "+m.method+" at "+nameOf(peer), sched.ChangesNetwork)
 	}
 	l.send(peer, body, what)
 	if c.isForcedToEnd() {

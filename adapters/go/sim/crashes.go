@@ -17,7 +17,7 @@ import (
 type crashPoint struct {
 	sent int
 	disk []byte
-	note string
+	note *sched.Deed // only for a trace
 }
 
 // With files, a disk is {"(files)":{PATH:TEXT},"Disk":...}. Without any it is what Disk returns.
@@ -95,9 +95,10 @@ func (l *life) noteCrashPoint(what string) {
 	for _, loss := range disk.Losses() {
 		point := crashPoint{sent: len(l.sent), disk: l.diskText(loss)}
 		if what != "" {
-			point.note = "the crash comes right after " + nameOf(sched.Node) + " " + what
+			note := sched.DeedHere("the crash comes right after " + nameOf(sched.Node) + " " + what)
+			note.Quiet, point.note = false, &note
 			if lost := loss.Lost(); lost != nil {
-				point.note += ", and drops what is not synced of " + strings.Join(lost, ", ")
+				note.Text += ", and drops what is not synced of " + strings.Join(lost, ", ")
 			}
 		}
 		// The network may lose any message, so the later of two points with one disk stands for both.
@@ -149,7 +150,7 @@ func appendCrashPoints(text []byte, points []crashPoint, last []byte, step *sche
 	text = append(text, `,"crash_points":[`...)
 	for _, one := range points {
 		text = fmt.Appendf(text, `{"sent":%d,"disk":%s,`, one.sent, one.disk)
-		if one.note != "" {
+		if one.note != nil {
 			text = appendMember(text, "note", one.note)
 		}
 		text = append(closed(text, '}'), ',')

@@ -113,8 +113,7 @@ func Send(peer int, method string, args any) {
 	}
 	body, what := withoutStamps(live.callBody(peer, method, args, oneWay)), ""
 	if sched.Watching {
-		what = fmt.Sprintf("sends %s to %s (%s)", parseBody(body).method, nameOf(peer), sched.Caller())
-		sched.Did(what)
+		what = sched.DidHere("sends "+parseBody(body).method+" to "+nameOf(peer), sched.ChangesNetwork)
 	}
 	live.send(peer, body, what)
 }

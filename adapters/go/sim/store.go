@@ -205,8 +205,7 @@ func (l *life) callStore(ctx context.Context, call storeCall, ttl time.Duration,
 	l.storeCalls[name], g.Calls = c, call.Type+" at the store as "+name
 	what := ""
 	if sched.Watching {
-		what = fmt.Sprintf("calls %s at the store (%s)", call.Type, sched.Callers())
-		sched.Did(what)
+		what = sched.DidHere("calls "+call.Type+" at the store", sched.ChangesNetwork)
 	}
 	l.sent = append(l.sent, sentMessage{dest: theStore, body: body, call: name})
 	l.noteCrashPoint(what)

@@ -3,8 +3,10 @@
 package sim
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
+	"sort"
 	"strings"
 
 	"scrutineer/sched"
@@ -151,18 +153,31 @@ func appendLog(text []byte, log reflect.Value) []byte {
 	return closed(text, ']')
 }
 
-// watchView lets the trail say which line has changed the role.
+// watchView lets a trace say which line has changed which members of the view.
 func (l *life) watchView() {
-	sched.AfterWrite = func() string { return "" }
+	sched.AfterWrite = func() (string, []string) { return "", nil }
 	if l.View == nil {
 		return
 	}
-	role := l.view().role
-	sched.AfterWrite = func() string {
-		before := role
-		if role = viewOf(l.View()).role; role == before {
-			return ""
+	now := l.view()
+	sched.AfterWrite = func() (meaning string, changes []string) {
+		before := now
+		if now = viewOf(l.View()); now.role != before.role {
+			meaning = nameOf(sched.Node) + " becomes " + now.role
 		}
-		return nameOf(sched.Node) + " becomes " + role
+		return meaning, now.changesSince(before)
 	}
+}
+
+func (v view) changesSince(before view) (names []string) {
+	var old, members map[string]json.RawMessage
+	_ = json.Unmarshal([]byte(before.text), &old) // after a failure, all members are new
+	_ = json.Unmarshal([]byte(v.text), &members)
+	for name, value := range members {
+		if string(value) != string(old[name]) {
+			names = append(names, name)
+		}
+	}
+	sort.Strings(names)
+	return names
 }

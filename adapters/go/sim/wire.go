@@ -281,6 +281,16 @@ type effects struct {
 	crashPoints []crashPoint
 }
 
+func (e effects) notes() (all []any) {
+	for _, line := range e.Trail {
+		all = append(all, line)
+	}
+	for _, deed := range e.Deeds {
+		all = append(all, deed)
+	}
+	return all
+}
+
 func (p *program) goBack() {
 	if p.isAhead {
 		p.replay(p.history)
@@ -306,8 +316,8 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 		text = p.appendState(append(text, p.report...), r.Digest)
 		text = appendRan(appendTokens(p.appendEffects(text, done), done))
 	}
-	if len(done.Trail) > 0 {
-		text = appendMember(append(text, ','), "note", done.Trail)
+	if p.explains && len(done.Trail)+len(done.Deeds) > 0 {
+		text = appendMember(append(text, ','), "note", done.notes())
 	}
 	if p.explains && done.isKept && !sched.IsClockExact && p.exactHistory != nil {
 		if why := p.pauseIn(r, done.sent); why != "" {
@@ -319,7 +329,7 @@ func (p *program) fullAnswer(r *request, done effects) []byte {
 }
 
 func appendMember(text []byte, name string, value any) []byte {
-	quoted, _ := json.Marshal(value) // a text, or a list of texts
+	quoted, _ := json.Marshal(value) // texts and notes cannot fail
 	return append(appendKey(text, name), quoted...)
 }
 

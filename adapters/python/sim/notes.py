@@ -1,13 +1,18 @@
-"""The notes of a trace: who ran, where it waits now, and where the node's role changed."""
+"""The notes of a trace: who ran, where it waits now, and which lines changed the node."""
 import contextlib
+import os
 import sys
+import traceback
 from types import FrameType
 from typing import Any
 
-from wire import WireStep
+import greenlet
 
+from wire import Json, WireStep
+
+from .deeds import Snapshot, deed_at, users_lines
 from .parties import NodeParty
-from .places import owner_of, place_in, place_of
+from .places import Failure, owner_of, place_in, place_of
 from .scheduler import Scheduler, Strand
 
 
@@ -33,30 +38,67 @@ class Narrator:
     def __init__(self, party: NodeParty) -> None:
         self.party = party
         self.is_leader = False
-        self.place = ""
+        self.view: dict[str, str] = {}
+        self.lines: list[Json] = []  # the stack of the line that runs
+        self.before: Snapshot | None = None  # that line
 
     def begin_step(self) -> None:
-        self.place = ""
+        self.lines = []
         sys.settrace(self.trace)
+        greenlet.settrace(self.switch)
 
     def trace(self, frame: FrameType, event: str, _: object) -> Any:
         if Scheduler.is_viewing or owner_of(frame.f_code.co_filename) == "runtime":
             return None
-        self.look()
         # After a return, the rest of the caller's line runs.
-        self.place = place_of(frame.f_back if event == "return" else frame) or self.place
+        self.come_to(frame.f_back if event == "return" else frame)
         return self.trace
 
-    def look(self) -> None:
+    def switch(self, *_: object) -> None:
+        """A thread goes on in the middle of a line, for which Python has no event."""
+        if not Scheduler.is_viewing:
+            self.come_to(sys._getframe())
+
+    def come_to(self, frame: FrameType | None) -> None:
+        stack = list(traceback.walk_stack(frame)) if frame else []
+        if lines := users_lines(stack):
+            own = next(one for one, _ in stack if one.f_code.co_filename == lines[0]["file"])
+            self.look(own.f_locals.get("self"))
+            self.lines = lines
+
+    def look(self, owner: object = None) -> None:
+        """Notes what the last line has done. `owner` is the `self` of the next one."""
         with contextlib.suppress(Exception):  # between two lines, the view may not be readable
+            self.view = {name: str(one) for name, one in self.party.view().items()}
             if self.party.is_leader() != self.is_leader:
-                self.is_leader = not self.is_leader
-                change = "becomes leader" if self.is_leader else "ceases to lead"
-                cause = f"at {self.place}" if self.place else "as its clock advances"
-                WireStep.notes.append(f"{self.party.host.name} {change} {cause}")
+                self.note_role()
+        before, self.before = self.before, Snapshot(self.party.host, self.view, owner)
+        if not (before and self.lines):
+            return
+        for text, changes in before.deeds_until(self.before):
+            WireStep.places.append(deed_at(self.lines, text, changes))
+        for point in WireStep.crash_points[before.crash_points:]:
+            point["note"] = deed_at(self.lines, "the crash comes before this line is done")
+
+    def note_role(self) -> None:
+        self.is_leader = not self.is_leader
+        change = "becomes leader" if self.is_leader else "ceases to lead"
+        cause = "as its clock advances"
+        if self.lines:
+            cause = f"at {os.path.basename(self.lines[0]['file'])}:{self.lines[0]['line']}"
+        WireStep.notes.append(f"{self.party.host.name} {change} {cause}")
 
     def end_step(self) -> None:
         sys.settrace(None)
+        greenlet.settrace(None)
         self.look()
+        if self.lines and not WireStep.places:
+            WireStep.places.append(deed_at(self.lines, "the step ends here"))
         runners = {id(one): one for one in Scheduler.ran}.values()
         WireStep.notes[:0] = filter(None, map(whereabouts, runners))
+
+
+def with_place(failure: Json) -> Json:
+    """Adds the line of a panic to its answer."""
+    lines = users_lines(Failure.stack) if "panic" in failure else []
+    return {**failure, "note": deed_at(lines, "the exception comes")} if lines else failure

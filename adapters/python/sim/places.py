@@ -23,6 +23,7 @@ class Failure:
     """The first thing that went wrong in this step. The code under test cannot catch it."""
 
     answer: wire.Json | None = None
+    stack: list[tuple[FrameType, int]] = []  # of a panic, the innermost call first
 
 
 @functools.cache
@@ -77,7 +78,8 @@ def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:
 
 def panic(error: BaseException, advice: str = "") -> None:
     if not Failure.answer:
-        place = place_in(reversed(list(traceback.walk_tb(error.__traceback__))))
+        Failure.stack = list(traceback.walk_tb(error.__traceback__))[::-1]
+        place = place_in(Failure.stack)
         place = place and f" at {place}"
         Failure.answer = {"panic": f"{type(error).__name__}: {error}{place}{advice}"}
         traceback.print_exception(error, file=sys.stdout)

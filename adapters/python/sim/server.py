@@ -19,7 +19,7 @@ from .clock import Clock, duration_text
 from .event_loop import Unread
 from .exits import Life, Writes
 from .imports import Imports
-from .notes import Narrator
+from .notes import Narrator, with_place
 from .parties import Host, Node, NodeParty
 from .places import Failure, Stop, panic
 from .real_chance import RealChance
@@ -152,7 +152,8 @@ class Server(wire.WireServer):
             pass
         except Exception as error:
             panic(error)
-        return Failure.answer or {}
+        failure = Failure.answer or {}
+        return with_place(failure) if self.explains else failure
 
     def answer_in_real_time(self, request: Json) -> Json:
         if not (Clock.jumps and isinstance(self.party, NodeParty)):
@@ -203,6 +204,7 @@ class Server(wire.WireServer):
         self.set_logging(False)
         scheduler.drop_all()
         self.party = self.narrator = None
+        Failure.stack = []
         self.starts += 1
         if self.starts % STARTS_PER_COLLECTION == 0:
             gc.collect()  # here, because what finalizers do in a step would count

@@ -1,0 +1,66 @@
+"""The lines of the user's code at which a step has done something. A report shows their source."""
+import os
+import sys
+from collections.abc import Iterable, Iterator
+from types import FrameType
+from typing import Any
+
+import wire
+from wire import Json, WireStep
+
+from .places import owner_of
+
+
+def users_lines(stack: Iterable[tuple[FrameType, int]]) -> list[Json]:
+    """Drops the calls of the adapter and of libraries, unless the stack has no others."""
+    adapter = getattr(sys.modules["__main__"], "__file__", None)
+    lines: dict[str, list[Json]] = {"user": [], "adapter": [], "library": [], "runtime": []}
+    for frame, line in stack:
+        code = frame.f_code
+        if code is wire.serve.__code__:  # beyond it is only the adapter's call of main
+            break
+        owner = "adapter" if code.co_filename == adapter else owner_of(code.co_filename)
+        lines[owner].append({"file": code.co_filename, "line": line,
+                             "function": getattr(code, "co_qualname", code.co_name)})
+    return lines["user"] or lines["adapter"] or lines["library"]
+
+
+def deed_at(lines: list[Json], text: str, changes: Iterable[str] = ()) -> Json:
+    """Returns a note with a place, as the wire has it."""
+    first, *callers = [{**one, "file": os.path.abspath(one["file"])} for one in lines]
+    return {"text": text, **first, "callers": callers, "changes": [*changes], "quiet": True}
+
+
+def outline_of(owner: object) -> dict[str, tuple[int, int]]:
+    """Tells when an attribute is set, or grows. A comparison of values might run user code."""
+    try:
+        members = object.__getattribute__(owner, "__dict__")
+    except AttributeError:
+        return {}
+    return {name: (id(one), len(one) if type(one) in (list, set, dict) else 0)
+            for name, one in members.items()}
+
+
+class Snapshot:
+    """What a node is like before a line runs."""
+
+    def __init__(self, host: wire.Host, view: dict[str, str], owner: object) -> None:
+        self.view, self.owner, self.outline = view, owner, outline_of(owner)
+        self.disk: Any = host.load()
+        self.sent, self.crash_points = len(WireStep.sent), len(WireStep.crash_points)
+
+    def deeds_until(self, now: "Snapshot") -> Iterator[tuple[str, list[str]]]:
+        """Yields the text of each deed, and what it has changed."""
+        members = [name for name, value in now.view.items() if value != self.view.get(name)]
+        names = [name for name, one in outline_of(self.owner).items()
+                 if one != self.outline.get(name)]
+        if members:
+            text = ", ".join(f"{name} becomes {now.view[name]}" for name in members)
+            yield text, [*members, "(state)"]
+        elif names:
+            yield "changes " + ", ".join(f"self.{name}" for name in names), ["(state)"]
+        if now.disk != self.disk:
+            yield "writes the disk", ["(disk)"]
+        for one in WireStep.sent[self.sent:]:
+            kind = one["body"].get("type") if isinstance(one["body"], dict) else None
+            yield f"sends {kind or 'a message'} to {one['dest']}", ["(network)"]
