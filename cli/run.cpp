@@ -22,6 +22,7 @@
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
 #include "cli/system/streams.h"
+#include "cli/terminal/pulse.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "explorer/deadline.h"
 #include "model/kit/condition.h"
@@ -34,7 +35,9 @@ int carry_out(const std::vector<std::string>& words, const Streams& streams) {
   require_same_check(*streams.ranks, fmt::format("{}", fmt::join(words, "\n")));
   const std::unique_ptr<Command> command = parse_arguments(words);
   if (!command->is_for_ranks()) require_one_rank(*streams.ranks, words.front());
-  return command->run(streams);
+  if (!streams.is_err_terminal || !command->wants_progress()) return command->run(streams);
+  const Pulse pulse(streams, command->is_search());
+  return command->run(pulse.streams());
 }
 
 // What was typed, or read, may be of any length; what is accepted stands at the end.

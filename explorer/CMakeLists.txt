@@ -7,7 +7,7 @@ target_sources(scrutineer_engine PRIVATE
   store/record_store.cpp store/visited_set.cpp)
 
 target_sources(scrutineer_words PRIVATE
-  checkpoint/manifest.cpp)
+  activity.cpp checkpoint/manifest.cpp)
 
 target_sources(scrutineer_models PRIVATE
   base/durable_file.cpp base/workers.cpp

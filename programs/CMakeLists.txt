@@ -9,9 +9,9 @@ target_sources(scrutineer_nodes PRIVATE
   rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp rules/turns.cpp
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/row_graph.cpp spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp
-  traces/lease_story.cpp traces/recording.cpp traces/story.cpp
-  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/plain_text.cpp wire/sorted_text.cpp
-  wire/wire.cpp)
+  traces/blame.cpp traces/lease_story.cpp traces/recording.cpp traces/story.cpp
+  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/plain_text.cpp wire/sites.cpp
+  wire/sorted_text.cpp wire/wire.cpp)
 
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp

@@ -8,12 +8,14 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "explorer/activity.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/user_text.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/spot_checks/spot_checks.h"
 #include "properties/ready_premises.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::node {
 namespace {
@@ -165,6 +167,7 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
 std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Copies>& copies,
                                                         const std::set<std::string>& keys) {
   if (copies->first_greeting.empty()) {
+    const Activity starting([] { return "starting the program"; });
     auto process = std::make_unique<Process>(copies->command);
     copies->first_greeting =
         copies->greet(*process, hello_with(3, json::object()), copies->last_moment());
@@ -341,6 +344,10 @@ Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Set
                             Family& family) const {
   const Deadline end = is_live() ? copies_->walks_end : Deadline();
   const Program::FirstCalls limited(rules->program());
+  const Activity walking([&] {
+    return fmt::format("first walks through the code: {} calls",
+                       count_text(rules->program().counts().calls));
+  });
   Growth growth;
   try {
     (void)kit::fault_in([&] {

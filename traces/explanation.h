@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "traces/site.h"
+
 namespace scrutineer {
 
 /// How many shortest counterexamples of the property there are (or shortest ways to a witness),
@@ -21,11 +23,23 @@ struct ShortestCount {
   std::string paths_up_to_naming;
 };
 
+/// The step that should not have gone as it did.
+struct Culprit {
+  std::size_t step = 0;
+  std::string member = {};       // whose change is wrong; empty if the proof cannot say
+  bool is_first_change = false;  // if the step changes that member twice
+  int server = 0;                // 0 for the one that takes the step
+};
+
 /// One sentence of the proof and the steps that it cites (1-based, ascending).
 struct Sentence {
   std::string text;
   std::vector<std::size_t> steps;
-  bool operator==(const Sentence&) const = default;
+  std::optional<Culprit> culprit = {};  // the first one of a proof counts
+
+  bool operator==(const Sentence& other) const {
+    return text == other.text && steps == other.steps;
+  }
 };
 using Sentences = std::vector<Sentence>;
 
@@ -59,6 +73,7 @@ struct Explanation {
   /// only); 0 alone where it reads the initial state only.
   std::vector<std::vector<std::size_t>> causes;
   bool is_slice_verified = false;  // the needed steps alone replay to a violation
+  std::optional<Site> site;        // of the culprit, if the rules name their lines
   std::optional<Contrast> contrast;
   std::optional<ShortestCount> shortest;
   std::vector<Outlook> outlook;  // by moment; empty if it was not asked for

@@ -112,7 +112,6 @@ class KitTraceModel final : public TraceModel {
     const KitTrace own = kit_trace(trace);
     Story story = here_.rulebook->phrases.story(own);
     if (trace.sequel && trace.sequel->setback) {
-      story.explanation = {};
       story.explanation.proof = trace.sequel->setback->why;
     } else if (trace.sequel && has_all_rules()) {
       explain_sequel(story, own);

@@ -10,6 +10,7 @@
 
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
+#include "traces/text/paths.h"
 
 namespace scrutineer {
 namespace {
@@ -25,13 +26,6 @@ struct UnrunCode {
 struct BlockCounts {
   std::size_t all = 0, ran = 0;
 };
-
-// An editor opens it from the working folder.
-std::string path_from_here(const std::string& path) {
-  std::error_code error;
-  const std::filesystem::path near = std::filesystem::proximate(path, error);
-  return error || near.empty() || *near.begin() == ".." ? path : near.string();
-}
 
 BlockCounts block_counts(const Coverage& coverage) {
   BlockCounts counts;
@@ -126,8 +120,8 @@ SharedCoverage coverage_in(std::span<const CheckOutcome* const> outcomes) {
   return all;
 }
 
-std::string coverage_text(const SharedCoverage& coverage, std::size_t indent) {
-  constexpr std::size_t shown_max = 5;
+std::string coverage_text(const SharedCoverage& coverage, std::size_t indent,
+                          std::size_t shown_max) {
   const auto [all, ran] = coverage == nullptr ? BlockCounts() : block_counts(*coverage);
   if (all == 0) return "";
   std::string text =

@@ -19,7 +19,8 @@ using SharedCoverage = std::shared_ptr<const Coverage>;
 
 /// The share that ran, and the first few branches that never did. The label takes `indent`
 /// columns. Empty for null.
-[[nodiscard]] std::string coverage_text(const SharedCoverage& coverage, std::size_t indent);
+[[nodiscard]] std::string coverage_text(const SharedCoverage& coverage, std::size_t indent,
+                                        std::size_t shown_max = 5);
 /// `docs/json.md` has the members.
 [[nodiscard]] nlohmann::ordered_json coverage_json(const Coverage& coverage);
 /// A profile for `go tool cover` if all the code is Go; else LCOV.

@@ -485,11 +485,26 @@ std::string report_head(const Check& check, const std::vector<Story>& stories,
   return text;
 }
 
+std::optional<std::string> brief_finding(const Check& check, const std::vector<Story>& stories,
+                                         const RenderOptions& view, const std::string& verdict,
+                                         const std::string& hints) {
+  if (stories.empty() || stories[0].kind == PropertyKind::reachable || !view.is_brief(stories[0]))
+    return std::nullopt;
+  return report_head(check, stories, view) + hints + verdict.substr(0, verdict.find('\n') + 1);
+}
+
 std::string report_text(const Check& check, const CheckOutcome& outcome,
                         const std::vector<Story>& stories, const RenderOptions& view) {
+  const std::string verdict = verdict_line(check, outcome);
+  if (auto brief = brief_finding(check, stories, view, verdict, masked_text(check, outcome)))
+    return *brief;
+  // The code that never ran needs the room, and the verdict names what holds.
+  const bool is_one_screen =
+      outcome.verdict == Verdict::holds && outcome.coverage != nullptr && !view.is_full;
   std::string text = report_head(check, stories, view);
   PropertyResults results;
   for (const One& one : outcome.properties) {
+    if (is_one_screen && one.verdict == PropertyVerdict::holds && !one.liveness) continue;
     results.emplace_back(one.name, result_text(one, outcome, check.others_max));
   }
   text += properties_text(results) + remarks_text(outcome.remarks);
@@ -499,12 +514,13 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
                         std::ranges::none_of(outcome.properties, [](const One& one) {
                           return one.verdict == PropertyVerdict::holds && !one.trace;
                         });
-  text += has_search(outcome) ? counts_text(check, outcome, is_brief)
-                              : basis_text(outcome, is_brief) + advice_text(outcome);
+  text += has_search(outcome)
+              ? counts_text(check, outcome, is_brief || is_one_screen)
+              : basis_text(outcome, is_brief || is_one_screen) + advice_text(outcome);
   if (outcome.verdict == Verdict::holds) {
     text += coverage_text(outcome.coverage, std::string_view("rests on    ").size());
   }
-  return text + masked_text(check, outcome) + unasked_text(check) + verdict_line(check, outcome);
+  return text + masked_text(check, outcome) + unasked_text(check) + verdict;
 }
 
 // Idea: a value that is repeated at each step hides the step that matters, as the columns of the
@@ -517,8 +533,9 @@ void add_shown_values(Story& story, const TraceFile& trace,
   for (std::size_t k = 0; k < readings.size(); ++k) {
     for (std::size_t e = 0; e < expressions.size(); ++e) {
       if (k > 0 && readings[k][e] == readings[k - 1][e]) continue;
-      story.moments[k].remarks.push_back(
-          fmt::format("{}: {}", expressions[e], readings[k][e].text));
+      Moment& moment = story.moments[k];
+      moment.shown.push_back(fmt::format("{}: {}", expressions[e], readings[k][e].text));
+      moment.remarks.push_back(moment.shown.back());
     }
   }
 }

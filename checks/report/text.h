@@ -35,6 +35,14 @@ namespace scrutineer {
 [[nodiscard]] std::string report_head(const Check& check, const std::vector<Story>& stories,
                                       const RenderOptions& view);
 
+/// If the user's code names its lines, a finding ends on its source and the verdict, and `--full`
+/// has the rest. Returns that report, or nothing if the usual one is due. `verdict`: its lines.
+[[nodiscard]] std::optional<std::string> brief_finding(const Check& check,
+                                                       const std::vector<Story>& stories,
+                                                       const RenderOptions& view,
+                                                       const std::string& verdict,
+                                                       const std::string& hints = "");
+
 /// The whole report: counterexamples, a line a property, counts, and last the verdict line, which
 /// names bounds, network, reductions and storage. Ends with a newline. `stories` are those of
 /// `counterexample_stories`, to which more may have been added.

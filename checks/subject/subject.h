@@ -27,6 +27,7 @@
 #include "checks/subject/liveness.h"
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
+#include "checks/subject/schedule.h"
 #include "model/function_ref.h"
 #include "properties/catalogue.h"
 #include "traces/replay/trace_model.h"
@@ -105,6 +106,8 @@ class Subject : public Catalogue {
   [[nodiscard]] virtual const served::Rulebook* rulebook() const { return nullptr; }
   /// The bounds and the strategies of its sweep; null if it has none.
   [[nodiscard]] virtual const sweep::Offer* sweep_offer() const { return nullptr; }
+  /// Whether its rules are the user's real code, and not a model.
+  [[nodiscard]] virtual bool runs_code() const { return false; }
   /// Whether its outcomes say which of the user's code has run.
   [[nodiscard]] virtual bool has_coverage() const { return false; }
 
@@ -189,6 +192,12 @@ class Subject : public Catalogue {
   /// Throws kit::RuleFault, also for a model that is not of the kit.
   [[nodiscard]] virtual HuntOutcome hunt(const Settings& values, const PropertyChoice& choice,
                                          const SearchOptions& options) const = 0;
+
+  /// Takes the steps of an earlier finding, as far as the rules still have them. Returns nothing
+  /// unless a chosen property falls on the way; that proves nothing.
+  [[nodiscard]] virtual std::optional<CheckOutcome> follow(const Settings& values,
+                                                           const PropertyChoice& choice,
+                                                           const Schedule& schedule) const;
 
   /// Tries the rules in a short search, for a dry run. `show` hears what the user should see of it.
   [[nodiscard]] virtual CheckOutcome rehearse(Check trial, CheckOptions options,

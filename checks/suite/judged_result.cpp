@@ -177,6 +177,8 @@ RunResult compared_result(const SuiteRun& run, CheckOutcome outcome,
   if (run.expectation.verdict == Verdict::expectation_not_met) {
     for (Remark& remark : result.remarks) remark.is_allowed |= remark.is_decisive;
   }
+  // The bounds of a trace are as small as its bug allows, so they always leave something out.
+  for (Remark& remark : result.remarks) remark.is_allowed |= run.schedule && !remark.is_decisive;
   result.bugs = bugs_of(run, *result.outcome, options.baseline);
   forgive_known(result);
   conclude(run, result, is_deadline, options.is_strict);

@@ -72,6 +72,8 @@ struct SuiteRun {
   Expectation expectation;
   /// Remarks that do not fail it under --strict: actions, properties, "max_term".
   std::set<std::string> allowed;
+  /// Of a finding that the suite keeps. The search begins only if these steps do no harm any more.
+  std::optional<Schedule> schedule;
 
   /// Returns the run as the steps of `checks/check.h` take it.
   [[nodiscard]] Check check(ReductionPlan plan = {}) const {
@@ -143,6 +145,7 @@ struct RunResult {
   std::vector<Remark> remarks;
   std::vector<Bug> bugs;
   bool is_cached = false;
+  bool is_of_schedule = false;  // the run's own steps have shown the bug, so nothing was searched
   std::string error;               // what ended it before its end
   bool is_fault_of_rules = false;  // of the protocol's description, not of the program
 };

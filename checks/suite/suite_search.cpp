@@ -61,8 +61,9 @@ class SuiteSearch {
 
   void attempt(std::size_t k, bool is_first) {
     const SuiteRun& run = suite_.runs[k];
-    if (is_first && run.method == Method::cover) return;  // few of its states take long
     try {
+      if (is_first && run.schedule && !is_interrupted() && falls_again(k, run)) return;
+      if (is_first && run.method == Method::cover) return;  // few of its states take long
       search(k, run, is_first);
     } catch (const std::bad_alloc&) {
       finish(k, undecided("memory ran out"));
@@ -82,6 +83,18 @@ class SuiteSearch {
     RunResult result;
     result.reason = std::move(reason);
     return result;
+  }
+
+  bool falls_again(std::size_t k, const SuiteRun& run) {
+    const Clock::time_point begin = Clock::now();
+    std::optional<CheckOutcome> outcome =
+        run.protocol->follow(run.settings, run.properties, *run.schedule);
+    if (!outcome) return false;
+    outcome->seconds = Deadline::Seconds(Clock::now() - begin).count();
+    RunResult result = compared_result(run, *std::move(outcome), {}, run.budget, false, options_);
+    result.is_of_schedule = true;
+    finish(k, std::move(result));
+    return true;
   }
 
   void search(std::size_t k, const SuiteRun& run, bool is_first) {

@@ -21,6 +21,8 @@ class Offer {
 
   /// By default the climb of the ladder (`climbing.h`).
   [[nodiscard]] virtual Strategies strategies() const;
+  /// Whether a sweep goes on after a finding, to see how much the subject survives.
+  [[nodiscard]] virtual bool finds_margins() const { return false; }
   /// By default servers, terms, entries, crashes and queues. Throws what the maker throws.
   [[nodiscard]] virtual Ladder ladder(LadderMaker& maker, const Check& usual) const;
 

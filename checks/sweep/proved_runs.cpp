@@ -6,6 +6,7 @@
 
 #include "checks/subject/evidence.h"
 #include "checks/suite/suite_search.h"
+#include "checks/sweep/report.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
 
@@ -101,6 +102,7 @@ std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& fil
 SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
   SuiteReport report;
   report.suite.title = "sweep of " + check.variant;
+  report.margins = margin_texts(result);
   const auto add = [&](const SuiteRun& run, const Attempt& attempt) {
     report.suite.runs.push_back(run);
     CheckOutcome outcome = attempt.outcome;

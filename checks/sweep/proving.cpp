@@ -75,6 +75,7 @@ class Prover {
       one.status = std::max(one.status, Status::proved);
       if (one.rung.includes(row.rung)) one.states = row.proof->attempt.outcome.distinct;
     }
+    if (is_earned(climb_)) scheduler_.earn(climb_);
   }
 
   // Returns whether the proof has come to its end.

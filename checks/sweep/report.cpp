@@ -19,6 +19,8 @@
 namespace scrutineer::sweep {
 namespace {
 
+constexpr std::size_t label_width = 13;
+
 std::string_view name_of(Status status) {
   constexpr std::array<std::string_view, 5> names = {"not tried", "only hunted", "proved",
                                                      "violated", "refused"};
@@ -96,14 +98,20 @@ std::vector<std::string> never_seen_in(const std::vector<const Row*>& proofs) {
   return texts;
 }
 
-// What the user should know beside the bounds that the table has.
-std::vector<std::string> notes_of(const Climb& climb) {
+// What the sweep has changed, or had to leave out.
+std::vector<std::string> notes_on_ladder(const Climb& climb) {
   std::vector<std::string> notes = climb.ladder.notes;
   std::set<std::string> refused;
   for (const Row& one : climb.rows) {
     if (one.status != Status::refused || !refused.insert(one.refusal.what).second) continue;
     notes.push_back(fmt::format("{} cannot be checked: {}", one.refusal.what, one.refusal.why));
   }
+  return notes;
+}
+
+// What the user should know beside the bounds that the table has.
+std::vector<std::string> notes_of(const Climb& climb) {
+  std::vector<std::string> notes = notes_on_ladder(climb);
   // Each proof has the same caveats, with counts and examples of its own at their ends.
   constexpr std::size_t beginning = 40;
   std::set<std::string> noted;
@@ -115,6 +123,30 @@ std::vector<std::string> notes_of(const Climb& climb) {
   }
   std::ranges::move(never_seen_in(climb.judged_rows()), std::back_inserter(notes));
   return notes;
+}
+
+// "servers 4, max_term 2, and 3 more": the smallest rungs with this status. Empty if there is none.
+std::string smallest_text(const Climb& climb, Status status) {
+  std::vector<const Row*> rows;
+  for (const Row& one : climb.rows) {
+    if (one.status == status) rows.push_back(&one);
+  }
+  if (rows.empty()) return "";
+  Assignments bounds;
+  for (const Axis& axis : climb.ladder.axes) {
+    const std::string value = axis.text_at(rows[0]->rung.place_on(axis));
+    if (value != "0") bounds.emplace_back(head_of(climb.ladder, axis, false), value);
+  }
+  return text_of(bounds) + (rows.size() > 1 ? fmt::format("; {} more", rows.size() - 1) : "");
+}
+
+std::string labelled(std::string_view label, const std::string& text) {
+  return text.empty() ? "" : fmt::format("{:<{}}{}\n", label, label_width, printable(text));
+}
+
+std::string not_varied_text(const Invocation& invocation) {
+  if (invocation.not_varied.empty()) return "";
+  return labelled("not varied", text_of(invocation.not_varied) + "; --vary NAME varies one");
 }
 
 std::vector<std::string> faults_left_out(const SweepResult& result) {
@@ -235,15 +267,53 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
     text += fmt::format("also falls   {}\n", printable(command_line_for(one, invocation)));
   }
   text += "not tried    any larger bounds\n";
-  if (!invocation.not_varied.empty()) {
-    text +=
-        fmt::format("not varied   {}; --vary NAME varies one\n", text_of(invocation.not_varied));
-  }
-  for (const std::string& one : invocation.assumptions) {
-    text += fmt::format("assumes      {}\n", printable(one));
-  }
+  text += not_varied_text(invocation);
+  for (const std::string& one : invocation.assumptions) text += labelled("assumes", one);
   if (result.verdict != Verdict::holds) return text;
-  return text + coverage_text(coverage_of(result), std::string_view("not tried    ").size());
+  return text + coverage_text(coverage_of(result), label_width);
+}
+
+std::string summary_text(const SweepResult& result, const Invocation& invocation) {
+  const bool has_finding = !result.findings.empty();
+  std::string text;
+  std::size_t caveats = 0;
+  for (const Climb& climb : result.climbs) {
+    std::string own;
+    for (const auto& one : climb.sections) {
+      if (!has_finding || !one->margin_texts().empty()) own += one->text();
+    }
+    if (!has_finding) {
+      const std::vector<std::string> notes = notes_on_ladder(climb);
+      for (const std::string& note : notes) own += labelled("note", note);
+      caveats += notes_of(climb).size() - notes.size();
+      const std::string untried = smallest_text(climb, Status::not_tried);
+      own += labelled(name_of(Status::hunted), smallest_text(climb, Status::hunted));
+      own += labelled(name_of(Status::not_tried),
+                      untried + (untried.empty() ? "" : "; ") + "any larger bounds");
+    }
+    if (!own.empty() && !climb.ladder.varied.empty())
+      text += fmt::format("with {}\n", text_of(climb.ladder.varied));
+    text += own;
+  }
+  if (has_finding) return text;
+  text += not_varied_text(invocation);
+  text +=
+      labelled("rests on",
+               fmt::format("{} and {}; --full lists them, and all bounds",
+                           count_text(invocation.assumptions.size(), "assumption", "assumptions"),
+                           count_text(caveats, "caveat", "caveats")));
+  if (result.verdict != Verdict::holds) return text;
+  constexpr std::size_t branches_max = 2;
+  return text + coverage_text(coverage_of(result), label_width, branches_max);
+}
+
+std::vector<std::string> margin_texts(const SweepResult& result) {
+  std::vector<std::string> texts;
+  for (const Climb& climb : result.climbs) {
+    for (const auto& one : climb.sections)
+      std::ranges::move(one->margin_texts(), std::back_inserter(texts));
+  }
+  return texts;
 }
 
 SharedCoverage coverage_of(const SweepResult& result) {

@@ -29,6 +29,9 @@ struct Invocation {
 [[nodiscard]] std::string needs_text(const Finding& finding);
 /// The table of rungs, and what the sweep has left out.
 [[nodiscard]] std::string table_text(const SweepResult& result, const Invocation& invocation);
+/// What the user needs of that table on one screen. Beside a finding, only the margins are left.
+[[nodiscard]] std::string summary_text(const SweepResult& result, const Invocation& invocation);
+[[nodiscard]] std::vector<std::string> margin_texts(const SweepResult& result);
 /// The verdict. Unless a property is violated, the largest proved bounds follow, and the faults
 /// that no proof had.
 [[nodiscard]] std::string verdict_text(const SweepResult& result);

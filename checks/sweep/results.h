@@ -100,6 +100,8 @@ class Section {
  public:
   virtual ~Section() = default;
   [[nodiscard]] virtual std::string text() const = 0;
+  /// A sentence for each margin that it has. These matter beside a finding too.
+  [[nodiscard]] virtual std::vector<std::string> margin_texts() const { return {}; }
   virtual void add_to(nlohmann::ordered_json& result, const Invocation& invocation) const = 0;
 };
 

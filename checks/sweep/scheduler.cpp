@@ -64,6 +64,7 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
                            const std::vector<Phase>& phases) {
   state_ = State::running;
   result_.climbs.clear();
+  earned_.clear();
   for (const Assignments& varied : variations) {
     if (state_ == State::running) add_climb(varied);
   }
@@ -172,6 +173,13 @@ bool Scheduler::judge(Row& row) {
   }
   if (!row.is_judged()) row.proof.reset();
   return row.is_judged();
+}
+
+void Scheduler::earn(const Climb& climb) {
+  const bool may_hold = state_ == State::running && !has_finding() && climb.postponed.empty() &&
+                        climb.ladder.blindness.empty();
+  if (may_hold && earned_.insert(&climb).second && earned_.size() == result_.climbs.size())
+    options.on_earned();
 }
 
 void Scheduler::add_finding(Finding finding) {

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "checks/sweep/searches.h"
@@ -23,6 +24,7 @@ struct SweepOptions {
   std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};  // at once
   std::function<void()> on_postponed = [] {};
   std::function<void(const Finding&)> on_finding = [](const Finding&) {};  // when it is refined
+  std::function<void()> on_earned = [] {};  // if the sweep ended now, it would hold
 };
 
 /// For one sweep, in one thread. Both arguments must outlive it.
@@ -63,6 +65,8 @@ class Scheduler {
   /// is not enough.
   bool judge(Row& row);
 
+  /// Says that the proofs of this climb are enough for *holds*.
+  void earn(const Climb& climb);
   void add_finding(Finding finding);
   /// Whether the phases are over, and the strategies look for other properties that fall.
   [[nodiscard]] bool looks_further() const { return looks_further_; }
@@ -90,6 +94,7 @@ class Scheduler {
   const Seconds whole_ = searches.deadline.end() - begin_;
   State state_ = State::running;
   Climb* last_climb_ = nullptr;  // on which a phase has worked
+  std::set<const Climb*> earned_;
   bool looks_further_ = false;
   Assignments raised_, guessed_;
   int restarts_ = 0;

@@ -1,11 +1,11 @@
 #include "cli/commands/next_command.h"
 
 #include <algorithm>
-#include <filesystem>
 
 #include <fmt/format.h>
 
 #include "cli/files/node_programs.h"
+#include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "model/kit/bounds.h"
 #include "model/user_text.h"
@@ -63,15 +63,6 @@ std::string command_text(std::string_view label, const Words& command, std::size
     }
   }
   return text + line + "\n";
-}
-
-std::string unused_name(std::string_view stem, std::string_view ending) {
-  std::string name = fmt::format("{}{}", stem, ending);
-  std::error_code error;
-  for (int k = 2; std::filesystem::exists(name, error); ++k) {
-    name = fmt::format("{}-{}{}", stem, k, ending);
-  }
-  return name;
 }
 
 Words with_option(Words command, const std::string& option, const std::string& value) {

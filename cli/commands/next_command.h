@@ -20,9 +20,6 @@ using Words = std::vector<std::string>;
 [[nodiscard]] std::string command_text(std::string_view label, const Words& command,
                                        std::size_t columns);
 
-/// "trace.json", or else "trace-2.json": a suggested command must not overwrite a file.
-[[nodiscard]] std::string unused_name(std::string_view stem, std::string_view ending);
-
 /// The command with this value for the option, whether or not it had one.
 [[nodiscard]] Words with_option(Words command, const std::string& option, const std::string& value);
 

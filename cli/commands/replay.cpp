@@ -5,6 +5,8 @@
 
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
+#include "cli/files/last_finding.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/trace_source.h"
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
@@ -30,20 +32,21 @@ Exit status:
 class ReplayCommand : public Command {
  public:
   ReplayCommand() : Command(replay_help) {
-    add(option::trace_file, &trace_);
+    add(option::trace_or_last, &trace_);
     add_node_options(*this);
     add(option::property_of_trace, &property_);
     add(option::json_answer, &is_json_);
   }
 
   int run(const Streams& streams) override {
+    if (trace_.empty()) take_last_finding(streams);
     const OpenTrace trace = read_trace(trace_, property_, streams);
     const node::ProgramSubject* const program = live_program(trace);
     Replay replay = scrutineer::replay(trace, true);
     if (program != nullptr && !replay.fault) ask_the_code(*program, trace, replay);
     const bool is_contradiction =
         replay.fault && replay.fault->kind == ReplayFaultKind::contradiction;
-    const std::string name = shown_name(trace_);
+    const std::string name = last_ && !is_json_ ? "the last finding" : shown_name(trace_);
     if (is_json_) {
       streams.out << replay_json(name, replay);
     } else if (is_contradiction) {
@@ -57,6 +60,16 @@ class ReplayCommand : public Command {
   }
 
  private:
+  void take_last_finding(const Streams& streams) {
+    last_ = last_finding(streams);
+    trace_ = last_->trace;
+    if (node_options().is_typed() || last_->program.empty()) return;
+    const std::vector<std::string> program = last_->program_from_here();
+    for (const BoundOption& one : bound_options()) {
+      if (one.name == program[0]) *std::get<std::string*>(one.variable) = program.at(1);
+    }
+  }
+
   // The file agrees with its own recording. Whether a trap or a loop follows is not asked again.
   static void ask_the_code(const node::ProgramSubject& live, const OpenTrace& trace,
                            Replay& replay) {
@@ -94,6 +107,7 @@ class ReplayCommand : public Command {
   }
 
   std::string trace_;
+  std::optional<LastFinding> last_;  // if the user has named no trace
   std::string property_;
   bool is_json_ = false;
 };

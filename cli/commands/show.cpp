@@ -6,6 +6,7 @@
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
+#include "cli/files/last_finding.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/files/trace_source.h"
@@ -31,7 +32,7 @@ constexpr CommandHelp show_help = {
 class ShowCommand : public Command {
  public:
   ShowCommand() : Command(show_help) {
-    add(option::trace_file, &trace_);
+    add(option::trace_or_last, &trace_);
     add(option::property_of_trace, &property_);
     add_node_options(*this);
     add(option::outlook, &wants_outlook_);
@@ -43,6 +44,8 @@ class ShowCommand : public Command {
     const ViewOptions view = wants_requests ? ViewOptions() : view_;
     const TraceFormat& format = chosen_format(view);
     refuse_option_as_file("--output", view_.output);
+    const auto last = trace_.empty() ? std::optional(last_finding(streams)) : std::nullopt;
+    if (last) trace_ = last->trace;
     const OpenTrace trace = wants_outlook_ || node_options().is_typed()
                                 ? read_live_trace(trace_, property_, streams)
                                 : read_trace(trace_, property_, streams);
@@ -54,6 +57,7 @@ class ShowCommand : public Command {
       return exit_holds;
     }
     Story story = trace.model->story(trace);
+    if (last) last->complete(story);
     add_shown_values(story, trace,
                      shown_expressions(view_.shown, *trace.subject, trace.model->settings));
     if (wants_outlook_) add_outlook(story, trace);

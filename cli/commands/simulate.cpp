@@ -172,7 +172,8 @@ class PartialSearchCommand : public Command {
     const Terminal terminal = is_beside ? file_beside(streams.out_terminal) : streams.out_terminal;
     const RenderOptions view =
         render_options(view_, terminal, check.protocol->lanes(check.settings));
-    const std::string text = outcome.report(stories, view);
+    const auto brief = brief_finding(check, stories, view, outcome.verdict_line);
+    const std::string text = brief ? *brief : outcome.report(stories, view);
     CheckArguments asked;
     asked.typed =
         outcome.seed.empty() ? command_line : with_option(command_line, "--seed", outcome.seed);

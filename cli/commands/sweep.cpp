@@ -1,5 +1,6 @@
 // `scrutineer sweep`: looks for a bug, and proves what it can, without bounds from the user.
 #include <algorithm>
+#include <filesystem>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -16,16 +17,19 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
 #include "cli/files/coverage_file.h"
+#include "cli/files/last_finding.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/settings_file.h"
 #include "cli/options/target.h"
 #include "cli/options/view.h"
+#include "cli/suite/gate.h"
 #include "cli/suite/outputs.h"
 #include "cli/suite/writing.h"
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
+#include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -37,7 +41,7 @@ constexpr CommandHelp sweep_help = {
 The sweep goes through rungs of servers, terms, entries and crashes: short hunts on all, then
 proofs, then longer hunts. It also samples whether the cluster recovers once faults stop. A bound
 that you set stays fixed. For a node program with a service, it finds how much delay, pause and
-drift the lease survives.)",
+drift the lease survives. The commands show and replay take its last finding by default.)",
     .examples = R"(
   {0} sweep --time-limit 10s --trace found.json
   {0} sweep --time-limit 10s --write-suite proved.toml)",
@@ -68,6 +72,7 @@ class SweepCommand final : public Command {
     add(option::json, &json_);
     add(option::trace, &trace_, "write the trace of the first finding to a file, for 'replay'");
     add(option::write_suite, &suite_file_);
+    add(option::add_to_suite, &gate_file_);
     add(option::coverage, &coverage_);
     add_report_options(*this, outputs_, false);
     add(option::allow, &allowed_);
@@ -87,6 +92,8 @@ class SweepCommand final : public Command {
         fixed_keys(check)};
     begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
+    is_brief_ = check.protocol->runs_code() && !view_.is_full;
+    tells_findings_last_ = is_brief_ && sweep::offer_of(check).finds_margins();
     const SignalWatch signals;
     const sweep::SweepResult result = sweep_all(target, check, signals, streams);
     if (!result.climbs.empty() && !result.climbs[0].ladder.raised.empty()) {
@@ -167,6 +174,8 @@ class SweepCommand final : public Command {
                         {"--trace", trace_},
                         {"--write-suite", suite_file_},
                         {"--coverage", coverage_}};
+    // One file may take the proofs or the finding, whichever the sweep brings.
+    if (gate_file_ != suite_file_) files.emplace_back("--add-to-suite", gate_file_);
     require_coverage(coverage_, {&check.protocol, 1});
     for (const auto& [name, file] : files) refuse_option_as_file(name, file);
     require_usable_outputs(files, view_, check, streams);
@@ -174,6 +183,8 @@ class SweepCommand final : public Command {
     if (is_file_name(target_.name)) files.emplace_back("the target", target_.name);
     std::erase_if(files, [](const auto& one) { return one.second.empty() || one.second == "-"; });
     require_outputs(outputs_, files);
+    if (!gate_file_.empty()) require_gate(gate_file_);
+    if (!suite_file_.empty()) (void)kept_runs_in(suite_file_);
     return check;
   }
 
@@ -218,8 +229,10 @@ class SweepCommand final : public Command {
   void tell(const sweep::Finding& finding, const Streams& streams) const {
     const Check& check = finding.attempt.check;
     const RenderOptions view = view_of(check, streams);
+    if (is_brief_) tell(needs_text(finding), check, streams);
     if (!is_view_printed(view_))
       out(streams) << "\n" << text_of_trace(story_of(check, finding.property()), view);
+    if (is_brief_) return tell("\n", check, streams);
     tell("\n" + needs_text(finding), check, streams);
     out(streams) << command_text("repeat       ", command_for(finding, invocation_), view.columns)
                  << std::endl;
@@ -228,6 +241,9 @@ class SweepCommand final : public Command {
   // After a proof comes a gate for CI; after a limit, more time.
   [[nodiscard]] Words next_after(const sweep::SweepResult& result) const {
     if (!result.findings.empty()) {
+      if (!gate_file_.empty()) return {program_name(), "suite", gate_file_};
+      if (is_saved_ && (trace_.empty() || trace_ == "-"))
+        return {program_name(), "show", "--output", unused_name("trace", ".html")};
       return next_after_violation(command_for(result.findings.front(), invocation_), trace_);
     }
     if (result.verdict == Verdict::incomplete) {
@@ -245,6 +261,34 @@ class SweepCommand final : public Command {
     return {program_name(), "suite", suite_file_};
   }
 
+  // What the user hears while the sweep runs.
+  void listen(ProgressLine& progress, const Check& check, const Streams& streams) {
+    const auto say = [&, this](const std::string& line) {
+      progress.clear();
+      tell(printable(line) + "\n", check, streams);
+    };
+    const auto found = [say](const CheckedProperty& one, std::string_view sought) {
+      say(fmt::format("found        {} is violated in {}; looking for {}", one.name,
+                      steps_text(one.length()), sought));
+    };
+    options_.on_violation = [found](const sweep::Attempt& one) {
+      if (!one.violated()->liveness)
+        found(*one.violated(), "a simpler run");  // a sample's is final
+    };
+    options_.on_postponed = [say] {
+      say("found        a violation after a restart without a disk; looking for one without a "
+          "restart first");
+    };
+    options_.on_finding = [&, this, found](const sweep::Finding& one) {
+      if (tells_findings_last_) return found(one.property(), "the margins (Ctrl-C skips them)");
+      progress.clear();
+      tell(one, streams);
+    };
+    options_.on_earned = [say] {
+      say("earned       it holds so far; larger bounds follow, and Ctrl-C prints the verdict");
+    };
+  }
+
   sweep::SweepResult sweep_all(const sweep::Target& target, const Check& check,
                                const SignalWatch& signals, const Streams& streams) try {
     ProgressLine progress(streams.err, streams.is_err_terminal);
@@ -260,26 +304,7 @@ class SweepCommand final : public Command {
       if (method == Method::hunt) return progress.show_text(name + "  " + hunt_progress_text(one));
       progress.show(one, name);
     };
-    options_.on_violation = [&](const sweep::Attempt& one) {
-      progress.clear();
-      if (is_quiet_ || one.violated()->liveness) return;  // a sample's trace is final
-      tell(printable(fmt::format("found        {} is violated in {}; looking for a simpler run",
-                                 one.violated()->name, steps_text(one.violated()->length()))) +
-               "\n",
-           check, streams);
-    };
-    options_.on_postponed = [&] {
-      progress.clear();
-      if (is_quiet_) return;
-      tell(
-          "found        a violation after a restart without a disk; looking for one without a "
-          "restart first\n",
-          check, streams);
-    };
-    options_.on_finding = [&](const sweep::Finding& one) {
-      progress.clear();
-      if (!is_quiet_) tell(one, streams);
-    };
+    if (!is_quiet_) listen(progress, check, streams);
     const auto variations = sweep::variations(check.settings, varied_);
     const std::string about = check.protocol->without_promise(check.description);
     if (!is_quiet_) {
@@ -297,28 +322,73 @@ class SweepCommand final : public Command {
 
   // ---- results
 
-  void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
-    std::string text = is_quiet_ ? "" : table_text(result, invocation_);
-    if (!is_quiet_ && !suite_file_.empty() && obstacle_to_gate(result).empty()) {
+  void write_report(const sweep::SweepResult& result, const Check& check,
+                    const Streams& streams) const {
+    if (is_quiet_) return tell(verdict_text(result), check, streams);
+    std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
+    if (!suite_file_.empty() && obstacle_to_gate(result).empty())
       text += gate_text(gate_runs(result), suite_file_);
+    tell(text, check, streams);
+    for (const sweep::Finding& one : result.findings) {
+      if (tells_findings_last_) tell(one, streams);
     }
-    tell(text + verdict_text(result), check, streams);
+    tell(verdict_text(result), check, streams);
+  }
+
+  void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
+    const sweep::Finding* const first =
+        result.findings.empty() ? nullptr : &result.findings.front();
+    write_report(result, check, streams);
+    if (first != nullptr) {
+      Story story = story_of(first->attempt.check, first->property());
+      story.margins = margin_texts(result);
+      is_saved_ = save_last_finding(story, node_options().words(), streams);
+    }
+    if (!gate_file_.empty()) add_findings(result, check, streams);
     if (!is_quiet_) {
       out(streams) << command_text("next         ", next_after(result),
                                    view_of(check, streams).columns);
     }
     if (!json_.empty()) write_text(json_, json_text(result, invocation_), streams);
-    const sweep::Finding* const first =
-        result.findings.empty() ? nullptr : &result.findings.front();
     write_traces(trace_, view_, first != nullptr ? first->attempt.check : check,
-                 first != nullptr ? &first->property() : nullptr, streams);
-    if (!suite_file_.empty()) write_suite(result, streams);
+                 first != nullptr ? &first->property() : nullptr, streams, margin_texts(result));
+    if (!suite_file_.empty() && (first == nullptr || suite_file_ != gate_file_))
+      write_suite(result, streams);
     write_coverage(coverage_, coverage_of(result), streams);
     SuiteReport report = suite_report_of(result, check);
     report.suite.file = is_file_name(target_.name) ? target_.name : "sweep";
-    report.repository = repository_around(report.suite.file);
+    report.anchor = file_of_target(check);
+    report.repository =
+        repository_around(report.anchor->empty() ? report.suite.file : *report.anchor);
     report.seconds = sweep::Seconds(sweep::Clock::now() - begun_).count();
     write_outputs(outputs_, report, {}, streams);
+  }
+
+  // The settings file, the protocol file, the script or the adapter; empty if there is none.
+  [[nodiscard]] std::string file_of_target(const Check& check) const {
+    const Subject::Origin origin = check.protocol->origin();
+    Words files(origin.words.rbegin(), origin.words.rend());
+    if (origin.form == Subject::Origin::Form::folder)
+      files.push_back(std::filesystem::path(files[0]) / "scrutineer.go");
+    if (is_file_name(target_.name)) files.insert(files.begin(), target_.name);
+    std::error_code error;  // what cannot be looked at is no file
+    const auto found = std::ranges::find_if(files, [&](const std::string& one) {
+      return std::filesystem::is_regular_file(one, error);
+    });
+    return found == files.end() ? "" : *found;
+  }
+
+  void add_findings(const sweep::SweepResult& result, const Check& check,
+                    const Streams& streams) const {
+    if (result.findings.empty() && gate_file_ != suite_file_) {
+      streams.err << fmt::format("scrutineer: nothing was added to {}: no property is violated\n",
+                                 printable(gate_file_));
+    }
+    const std::string settings_file = has_ending(target_.name, ".toml") ? target_.name : "";
+    for (const sweep::Finding& one : result.findings) {
+      const std::string done = add_to_gate(gate_file_, one, settings_file);
+      if (!is_quiet_) tell("gate         " + printable(done) + "\n", check, streams);
+    }
   }
 
   // A gate must not be green for code with a known bug, nor for want of runs.
@@ -336,8 +406,10 @@ class SweepCommand final : public Command {
                                  why);
       return;
     }
-    write_text(suite_file_, suite_text(gate_runs(result), properties_.names(), suite_file_),
-               streams);
+    write_text(
+        suite_file_,
+        suite_text(gate_runs(result), properties_.names(), suite_file_, kept_runs_in(suite_file_)),
+        streams);
     if (!was_typed(option::node_timeout)) return;
     streams.err
         << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";
@@ -348,12 +420,15 @@ class SweepCommand final : public Command {
   PropertyWords properties_;
   std::vector<std::string> varied_, allowed_;
   Limits limits_;
-  std::string json_, trace_, suite_file_, coverage_;
+  std::string json_, trace_, suite_file_, gate_file_, coverage_;
   SuiteOutputs outputs_;
   ViewOptions view_;
   std::uint64_t seed_ = usual_seed;
   bool lacks_recovery_ = false;
   bool is_quiet_ = false;
+  bool is_brief_ = false;             // the report ends on the user's code
+  bool tells_findings_last_ = false;  // or the margins would push them off the screen
+  bool is_saved_ = false;             // as the last finding
   CheckOptions check_options_;
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;

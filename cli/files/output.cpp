@@ -114,6 +114,15 @@ fs::path place_of(const std::string& path) {
   return error ? fs::path(path) : whole;
 }
 
+std::string unused_name(std::string_view stem, std::string_view ending) {
+  std::string name = fmt::format("{}{}", stem, ending);
+  std::error_code error;
+  for (int k = 2; std::filesystem::exists(name, error); ++k) {
+    name = fmt::format("{}-{}{}", stem, k, ending);
+  }
+  return name;
+}
+
 void refuse_option_as_file(std::string_view option, const std::string& value) {
   if (!value.starts_with("--")) return;
   throw UsageError(

@@ -35,6 +35,9 @@ void replace_file(const std::string& path, const std::string& text);
 /// that cannot be told.
 [[nodiscard]] std::filesystem::path place_of(const std::string& path);
 
+/// "trace.json", or else "trace-2.json": a name that we choose must not overwrite a file.
+[[nodiscard]] std::string unused_name(std::string_view stem, std::string_view ending);
+
 /// Throws UsageError for an option in the place of a file: a value that was forgotten.
 void refuse_option_as_file(std::string_view option, const std::string& value);
 

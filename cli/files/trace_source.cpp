@@ -20,11 +20,13 @@
 namespace scrutineer::cli {
 namespace {
 
+constexpr std::uint64_t trace_bytes_max = std::uint64_t{64} << 20U;
+
 std::string text_of(const std::string& name, const Streams& streams) {
-  constexpr std::uint64_t bytes_max = std::uint64_t{64} << 20U;
-  if (name != "-") return read_input(name, "a trace file, or - for standard input", bytes_max);
+  if (name != "-")
+    return read_input(name, "a trace file, or - for standard input", trace_bytes_max);
   if (streams.in == nullptr) return "";
-  return read_input(*streams.in, shown_name(name), "a trace", bytes_max);
+  return read_input(*streams.in, shown_name(name), "a trace", trace_bytes_max);
 }
 
 // A protocol file as its trace names it: from here, else from where the trace is, else beside it.
@@ -75,6 +77,10 @@ std::vector<std::string> properties_in(const nlohmann::json& document) {
 bool is_trace_name(const std::string& target) {
   if (has_ending(target, ".toml") || is_protocol_file(target)) return false;
   return target == "-" || has_ending(target, ".json") || target.find('/') != std::string::npos;
+}
+
+std::string read_trace_text(const std::string& path) {
+  return read_input(path, "a trace file", trace_bytes_max);
 }
 
 std::string shown_name(const std::string& name) { return name == "-" ? "standard input" : name; }

@@ -26,6 +26,9 @@ struct OpenTrace : TraceFile {
 [[nodiscard]] OpenTrace read_trace(const std::string& name, const std::string& property,
                                    const Streams& streams);
 
+/// Returns the text of a trace file. Throws ConfigurationError.
+[[nodiscard]] std::string read_trace_text(const std::string& path);
+
 /// "standard input" for -.
 [[nodiscard]] std::string shown_name(const std::string& name);
 

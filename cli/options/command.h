@@ -91,6 +91,14 @@ class Command {
     });
   }
 
+  /// Whether the user has left the lines of progress on, and as text.
+  [[nodiscard]] bool wants_progress() const {
+    return std::ranges::none_of(bound_, [](const BoundOption& one) {
+      if (one.name == option::quiet.name) return *std::get<bool*>(one.variable);
+      return one.name == option::progress.row.name && !one.text.empty() && one.text != "text";
+    });
+  }
+
   [[nodiscard]] const CommandHelp& help() const { return help_; }
   [[nodiscard]] const std::deque<BoundOption>& bound_options() const { return bound_; }
 

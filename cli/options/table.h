@@ -81,6 +81,9 @@ inline constexpr Option target{"TARGET", "FILE", "",
 inline constexpr Option trace_file{"TRACE", "FILE", "",
     "a trace file, or the result of check --json; - for standard input",
     nullptr, {.is_required = true}};
+inline constexpr Option trace_or_last{"TRACE", "FILE", "",
+    "a trace file, or the result of check --json; - for standard input; default: the last finding "
+    "of a sweep"};
 inline constexpr Option action{"ACTION", "", "",
     "an action as traces print it, in one word or in several", nullptr, {.is_required = true}};
 inline constexpr Option checkpoint_folder{"FOLDER", "FOLDER", "",
@@ -264,6 +267,8 @@ inline constexpr Option html{"--html", "FOLDER", results,
     "write an index, and one page per run"};
 inline constexpr Option write_suite{"--write-suite", "FILE", results,
     "write the proved bounds as a suite, a gate for CI"};
+inline constexpr Option add_to_suite{"--add-to-suite", "FILE", results,
+    "add the finding to a suite as a regression test, with its trace beside the file"};
 inline constexpr Option baseline{"--baseline", "FILE", results,
     "a file with the fingerprints of known bugs; these bugs do not fail a run"};
 inline constexpr Option update_baseline{"--update-baseline", "", results,
@@ -293,7 +298,8 @@ inline constexpr Option format{"--format", "NAME", shown,
 inline constexpr Option output{"--output", "FILE", shown,
     "write the trace to a file; default: standard output"};
 inline constexpr Option full{"--full", "", shown,
-    "text: show all servers, messages in flight and properties at every step"};
+    "text: show all servers, messages in flight and properties at every step; for your own code, "
+    "also the bounds and the assumptions"};
 inline constexpr Option server{"--server", "NAMES", shown,
     "text: show only these columns, such as n1,n2; requests: the node that gets them"};
 inline constexpr Option from{"--from", "N", shown,

@@ -177,7 +177,8 @@ void write_text(const std::string& file, const std::string& text, const Streams&
 }
 
 void write_traces(const std::string& file, const ViewOptions& view, const Check& check,
-                  const CheckedProperty* traced, const Streams& streams) {
+                  const CheckedProperty* traced, const Streams& streams,
+                  std::vector<std::string> margins) {
   if (file.empty() && !is_viewed(view)) return;
   const std::string view_file = view.output.empty() ? "-" : view.output;
   if (traced == nullptr) {
@@ -185,7 +186,8 @@ void write_traces(const std::string& file, const ViewOptions& view, const Check&
     if (is_viewed(view)) report_no_trace(view_file, streams);
     return;
   }
-  const Story story = story_of(check, *traced);
+  Story story = story_of(check, *traced);
+  story.margins = std::move(margins);
   if (!file.empty()) write_text(file, story.document(), streams);
   if (!is_viewed(view)) return;
   const Terminal& terminal = streams.out_terminal;

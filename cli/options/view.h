@@ -72,6 +72,7 @@ void write_text(const std::string& file, const std::string& text, const Streams&
 /// Writes the trace of this property to `file` (if not empty) and in the form that `view` asks for.
 /// For null it says that there is no trace. Throws OutputError.
 void write_traces(const std::string& file, const ViewOptions& view, const Check& check,
-                  const CheckedProperty* traced, const Streams& streams);
+                  const CheckedProperty* traced, const Streams& streams,
+                  std::vector<std::string> margins = {});
 
 }  // namespace scrutineer::cli

@@ -26,7 +26,11 @@ const std::vector<std::string_view> keys_of_any = {
     "protocol",   "properties",  "continue", "reductions", "budget",    "allow",
     "guards",     "mitigations", "within",   "show",       "search",    "node",
     "max_inputs", "leave_out",   "go",       "seed",       "situations"};
-const std::vector<std::string_view> keys_of_run = {"name", "about", "variant", "file", "expect"};
+const std::vector<std::string_view> keys_of_run = {"name", "about", "variant",
+                                                   "file", "trace", "expect"};
+
+// A trace brings its own question.
+const std::vector<std::string_view> keys_of_question = {"properties", "within"};
 
 // What every run has a copy of, or is compared with, must not be as long as the file may be.
 constexpr std::size_t text_bytes_max = 4096;
@@ -93,6 +97,12 @@ class SuiteReader {
     return keys;
   }
 
+  // A protocol may have a setting of its own by that name.
+  static bool has_trace(const toml::table& run) {
+    return run.contains("trace") && (std::ranges::count(settings(), "trace") == 0 ||
+                                     run["trace"].value_or(std::string()).ends_with(".json"));
+  }
+
   [[noreturn]] void reject_type(const toml::node& node, std::string_view key,
                                 std::string_view accepted) const {
     reject_node(path_, node,
@@ -128,7 +138,8 @@ class SuiteReader {
   // The run's own value, or the default.
   [[nodiscard]] const toml::node* value(const toml::table& run, std::string_view key) const {
     if (const toml::node* own = run.get(key)) return own;
-    return defaults_ == nullptr ? nullptr : defaults_->get(key);
+    const bool is_of_trace = has_trace(run) && std::ranges::count(keys_of_question, key) > 0;
+    return defaults_ == nullptr || is_of_trace ? nullptr : defaults_->get(key);
   }
 
   // At its own place, if it has one in a file; else at that of those who ask it.
@@ -178,6 +189,18 @@ class SuiteReader {
     }
   }
 
+  [[nodiscard]] std::optional<KeptTrace> trace_of(const toml::table& table) const {
+    if (!has_trace(table)) return std::nullopt;
+    for (const std::string_view key : keys_of_question) {
+      if (!table.contains(key)) continue;
+      reject_node(path_, *table.get(key),
+                  fmt::format("a run with a trace asks the property of that "
+                              "trace; accepted: {} in a run of its own",
+                              key));
+    }
+    return read_kept_trace(path_, *table.get("trace"));
+  }
+
   void add_runs(Suite& suite, const toml::table& table) {
     limit_programs_by(table);
     // What a protocol file brings is known from then on.
@@ -187,14 +210,15 @@ class SuiteReader {
     keys.insert(keys.end(), keys_of_any.begin(), keys_of_any.end());
     require_keys(table, keys, settings(), "a run");
     static const toml::table nothing;
-    const auto cells = cells_of(path_, table, defaults_ == nullptr ? nothing : *defaults_);
+    const std::optional<KeptTrace> trace = trace_of(table);
+    const auto cells = cells_of(path_, table, defaults_ == nullptr ? nothing : *defaults_, trace);
     const toml::node* const expect = table.get("expect");
     require_few_runs(path_, table, suite.runs.size() + cells.size());
     if (expect != nullptr) {
       require_little_work(*expect, cells.size());
       require_wheres_met(path_, *expect, cells);
     }
-    const std::string name = text_of(table, "name");
+    const std::string name = text_of(table, trace && !table.contains("name") ? "trace" : "name");
     const SuiteRun common = common_part(table, *cells.front().protocol);
     for (const SuiteCell& cell : cells) {
       SuiteRun run = common;
@@ -204,6 +228,7 @@ class SuiteReader {
       run.description = cell.description;
       run.settings = cell.settings;
       run.places = cell.places;
+      if (trace) run.schedule = trace->schedule;
       take_properties(run, table, cell);
       take_shown(run, table, cell);
       run.allowed.insert(cell.allowed.begin(), cell.allowed.end());

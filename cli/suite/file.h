@@ -25,6 +25,7 @@
 #include "checks/subject/subject.h"
 #include "checks/suite/suite.h"
 #include "cli/files/settings_file.h"
+#include "cli/suite/kept_trace.h"
 
 namespace scrutineer::cli {
 
@@ -53,9 +54,11 @@ struct SuiteCell {
 };
 
 /// The cells of `run`, whose settings come on top of those in `defaults`. Order: that of the keys
-/// (variant, then settings, then guards), the last one fastest. Throws ConfigurationError.
+/// (variant, then settings, then guards), the last one fastest. A `trace` takes the place of the
+/// settings in `defaults`. Throws ConfigurationError.
 [[nodiscard]] std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
-                                              const toml::table& defaults);
+                                              const toml::table& defaults,
+                                              const std::optional<KeptTrace>& trace);
 
 /// Throws ConfigurationError at `node` if a suite cannot have so many runs. To be asked before they
 /// are made.

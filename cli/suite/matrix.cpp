@@ -234,6 +234,43 @@ Cells with_groups(Cells cells, const std::string& path, const toml::table& table
   return cells;
 }
 
+// With a variant or a file, the run has today's rules from there, and only its bounds from the
+// trace.
+void take_trace(SuiteCell& cell, const std::string& path, const toml::table& run,
+                const KeptTrace& trace) {
+  const toml::node& node = *run.get("trace");
+  const auto name_of = [](const std::filesystem::path& reference) { return reference.filename(); };
+  if (name_of(trace.model) != name_of(cell.protocol->reference)) {
+    reject_node(
+        path, node,
+        fmt::format("{} is a trace of '{}', but the run checks '{}'; accepted: go, "
+                    "python, node or protocol beside it, since a trace never starts a program",
+                    trace.name, trace.model, cell.protocol->reference));
+  }
+  const auto& known = cell.protocol->properties;
+  const auto asked = std::ranges::find(known, trace.property, &PropertyText::name);
+  if (is_sought(trace.property) ||
+      (asked != known.end() && asked->kind == PropertyKind::reachable)) {
+    reject_node(path, node,
+                fmt::format("{} only reaches {}; accepted: a property that the trace violates",
+                            trace.name, trace.property));
+  }
+  const bool has_own_rules = run.contains("variant") || run.contains("file");
+  for (const auto& [key, value] : trace.settings) {
+    const bool is_bound = key == "servers" || key.starts_with("max_");
+    if (has_own_rules && (!is_bound || find_setting(cell.settings.table(), key) == nullptr))
+      continue;
+    try {
+      assign_text(cell.settings, key, value);
+    } catch (const SettingError& error) {
+      reject_node(
+          path, node,
+          fmt::format("the settings of {} do not fit any more: {}", trace.name, error.what()));
+    }
+  }
+  cell.properties = {trace.property};
+}
+
 void require_supported_cells(const std::string& path, const toml::table& run, const Cells& cells) {
   for (const SuiteCell& cell : cells) {
     try {
@@ -247,10 +284,12 @@ void require_supported_cells(const std::string& path, const toml::table& run, co
 }  // namespace
 
 std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
-                                const toml::table& defaults) {
+                                const toml::table& defaults,
+                                const std::optional<KeptTrace>& trace) {
   const toml::node* const protocol =
       run.contains("protocol") ? run.get("protocol") : defaults.get("protocol");
-  const Subject* named = program_in(path, {&run, &defaults});
+  const Subject* named =
+      program_in(path, {&run, &defaults}, trace ? trace->keys() : std::set<std::string>());
   if (named == nullptr && protocol != nullptr) named = &protocol_in(path, *protocol);
   const Subject& usual = named == nullptr ? *protocols().front() : *named;
   SuiteCell first;
@@ -269,9 +308,13 @@ std::vector<SuiteCell> cells_of(const std::string& path, const toml::table& run,
   if (file != nullptr) {
     cells = product(path, *file, cells, "file", {file_choice(path, *file)}, false);
   }
-  cells = with_settings(std::move(cells), path, "", defaults, &run);
-  if (!run.contains("guards")) cells = with_guards(std::move(cells), path, defaults);
-  cells = with_groups(std::move(cells), path, defaults, &run);
+  if (trace) {
+    for (SuiteCell& cell : cells) take_trace(cell, path, run, *trace);
+  } else {
+    cells = with_settings(std::move(cells), path, "", defaults, &run);
+    if (!run.contains("guards")) cells = with_guards(std::move(cells), path, defaults);
+    cells = with_groups(std::move(cells), path, defaults, &run);
+  }
   cells = with_guards(with_settings(std::move(cells), path, "", run), path, run);
   cells = with_groups(std::move(cells), path, run);
   require_supported_cells(path, run, cells);

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/sweep/offer.h"
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
@@ -72,28 +73,41 @@ std::string origin_text(const Subject::Origin& origin, const fs::path& folder) {
   return toml_text(is_protocol_file(first) ? seen_from(folder, first) : first);
 }
 
+// A protocol may have settings of its own by these names.
+std::string sample_lines(const Settings& settings, std::uint64_t seed, std::uint64_t situations) {
+  std::string text;
+  for (const auto& [key, value] : {std::pair("seed", seed), {"situations", situations}}) {
+    if (find_setting(settings.table(), key) == nullptr)
+      text += fmt::format("{} = {}\n", key, value);
+  }
+  return text;
+}
+
+std::string setting_line(const Setting& row, int value) {
+  const bool is_bare =
+      row.type == SettingType::boolean || (row.type == SettingType::integer && value != no_bound);
+  const std::string told = value_text(row, value);
+  return fmt::format("{} = {}\n", toml_key(row.key), is_bare ? told : toml_text(told));
+}
+
+fs::path folder_of_suite(const std::string& path) {
+  return path == "-" ? place_of(".") : place_of(fs::absolute(path).parent_path());
+}
+
 std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
   constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
   std::string text = fmt::format("\n[[run]]\nname = {}\nsearch = {}\n", toml_text(run.name),
                                  toml_text(name_of(run.method)));
   if (const LivenessQuestion* const sample = run.properties.recovery()) {
     text += fmt::format("properties = [{}]\n", toml_text(sample->name()));
-    // A protocol may have settings of its own by these names.
-    for (const auto& [key, value] :
-         {std::pair("seed", sample->seed), {"situations", sample->situations}}) {
-      if (find_setting(run.settings.table(), key) == nullptr)
-        text += fmt::format("{} = {}\n", key, value);
-    }
+    text += sample_lines(run.settings, sample->seed, sample->situations);
   }
   const Settings& usual = run.protocol->variants.front().settings;
   for (const Setting& row : run.settings.table()) {
     const auto is_it = [&](const auto& one) { return one.first == row.key; };
     const int value = run.settings.get(row);
     if (value == usual[row.key] && std::ranges::none_of(proof.settings, is_it)) continue;
-    const bool is_bare =
-        row.type == SettingType::boolean || (row.type == SettingType::integer && value != no_bound);
-    const std::string told = value_text(row, value);
-    text += fmt::format("{} = {}\n", toml_key(row.key), is_bare ? told : toml_text(told));
+    text += setting_line(row, value);
   }
   text += fmt::format("budget = {{ time = \"{:.0f}m\" }}\n",
                       1 + std::ceil(proof.outcome.seconds * slower / 60));
@@ -108,9 +122,10 @@ std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
 }  // namespace
 
 std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
-                       std::vector<std::string> properties, const std::string& path) {
+                       std::vector<std::string> properties, const std::string& path,
+                       const std::string& kept) {
   const Check& check = proofs.front().proof->check;
-  const fs::path folder = path == "-" ? place_of(".") : place_of(fs::absolute(path).parent_path());
+  const fs::path folder = folder_of_suite(path);
   const Subject::Origin origin = check.protocol->origin();
   std::string text = fmt::format("title = {}\n\n[defaults]\n{} = {}\n",
                                  toml_text("the proved bounds of " + check.variant), origin.key,
@@ -118,8 +133,42 @@ std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
   properties = properties.empty() ? check.properties_in_file
                                   : with_questions(std::move(properties), check.questions);
   if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));
+  text += kept;
   for (const auto& [run, proof] : proofs) text += run_text(run, *proof);
   return text;
+}
+
+// The fix of a model lies in its settings file, so the run has to read that again.
+std::string subject_text(const sweep::Finding& finding, const std::string& settings_file,
+                         const std::string& path) {
+  const Check& check = finding.attempt.check;
+  const fs::path folder = folder_of_suite(path);
+  if (settings_file.empty() || check.protocol->runs_code()) {
+    const Subject::Origin origin = check.protocol->origin();
+    return fmt::format("{} = {}\n", origin.key, origin_text(origin, folder));
+  }
+  std::string text = fmt::format("file = {}\n", toml_text(seen_from(folder, settings_file)));
+  const Settings in_file = read_settings_file(settings_file).settings;
+  for (const Setting& row : in_file.table()) {
+    if (check.settings[row.key] != in_file.get(row))
+      text += setting_line(row, check.settings[row.key]);
+  }
+  return text;
+}
+
+std::string finding_run_text(const sweep::Finding& finding, const std::string& subject,
+                             const std::string& trace) {
+  Check check = finding.attempt.check;
+  check.properties.liveness.clear();
+  const std::shared_ptr<const LivenessResult>& sample = finding.property().liveness;
+  const Method method = !sample && sweep::is_for_cover(check) ? Method::cover : Method::check;
+  std::string text = fmt::format("\n[[run]]\ntrace = {}\n{}search = {}\n", toml_text(trace),
+                                 subject, toml_text(name_of(method)));
+  if (sample)
+    text += sample_lines(check.settings, sample->question.seed,
+                         std::max(sample->situations, usual_situations));
+  if (!check.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(check.allowed));
+  return text + "budget = { time = \"5m\" }\n";
 }
 
 }  // namespace scrutineer::cli

@@ -14,6 +14,7 @@
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "programs/wire/plain_text.h"
+#include "programs/wire/sites.h"
 
 namespace scrutineer::node {
 namespace {
@@ -441,6 +442,7 @@ void Program::confirm(std::span<Exchange> run) {
       const std::string crash = note_on_crash(*one.answer, one.crash_point);
       one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
       one.pause = note_in(*one.answer, "pause");
+      one.sites = sites_in(*one.answer, one.crash_point, copies_->command.folder);
     }
     if (one.crash_point > 0 || !one.answer->leaves_it_up()) continue;
     nlohmann::json now = defined_part(*one.answer, dialect);

@@ -39,6 +39,7 @@
 #include "programs/rows/ways.h"
 #include "programs/wire/copies.h"
 #include "programs/wire/wire.h"
+#include "traces/site.h"
 
 namespace scrutineer::node {
 
@@ -67,6 +68,7 @@ struct Exchange {
   std::string note = {};                  // lines
   std::vector<std::string> changes = {};  // of `state` and `disk`, since the node's last answer
   std::string pause = {};  // why the step needs the node to pause, if the program says so
+  std::vector<Site> sites = {};
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };

@@ -1,6 +1,7 @@
 #include "programs/subject/basis.h"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,6 +11,7 @@
 #include "checks/safety/limited_work.h"
 #include "checks/subject/basis.h"
 #include "checks/subject/evidence.h"
+#include "explorer/activity.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
 
@@ -79,8 +81,14 @@ std::optional<StopReason> in_time_left(const CheckOptions& options, const CheckO
   SearchOptions left = options.left_since(begin).search;
   left.ranks = &Ranks::alone();  // only the first rank judges
   LimitedWork work(left);
+  std::atomic<std::uint64_t> done{0};
+  const Activity checking(
+      [&] { return "spot checks of the state: " + count_text(done) + " done"; });
   const auto share = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
-    work.share(count, true, body);
+    work.share(count, true, [&](std::size_t k) {
+      body(k);
+      ++done;
+    });
   };
   return work.limited([&] { task(share); });
 }

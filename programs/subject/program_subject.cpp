@@ -252,6 +252,15 @@ HuntOutcome ProgramSubject::hunt(const Values& values, const PropertyChoice& cho
   return outcome;
 }
 
+std::optional<CheckOutcome> ProgramSubject::follow(const Values& values,
+                                                   const PropertyChoice& choice,
+                                                   const Schedule& schedule) const {
+  std::optional<CheckOutcome> outcome;
+  program_->with_all_words(values, {},
+                           [&] { outcome = KitSubject::follow(values, choice, schedule); });
+  return outcome;
+}
+
 // Shows the first exchanges, and tests the program in a short search. A panic ends the dry run.
 CheckOutcome ProgramSubject::rehearse(Check trial, CheckOptions options,
                                       FunctionRef<void(const std::string&)> show) const {

@@ -21,6 +21,7 @@ class ProgramSubject final : public served::KitSubject {
   [[nodiscard]] CheckedProgram& program() const { return *program_; }
 
   [[nodiscard]] const sweep::Offer* sweep_offer() const override { return offer_.get(); }
+  [[nodiscard]] bool runs_code() const override { return true; }
   [[nodiscard]] bool has_coverage() const override { return program_->has_coverage(); }
   [[nodiscard]] Origin origin() const override;
 
@@ -48,6 +49,9 @@ class ProgramSubject final : public served::KitSubject {
                                      const SimulationOptions& options) const override;
   [[nodiscard]] HuntOutcome hunt(const Values& values, const PropertyChoice& choice,
                                  const SearchOptions& options) const override;
+  [[nodiscard]] std::optional<CheckOutcome> follow(const Values& values,
+                                                   const PropertyChoice& choice,
+                                                   const Schedule& schedule) const override;
   [[nodiscard]] CheckOutcome rehearse(Check trial, CheckOptions options,
                                       FunctionRef<void(const std::string&)> show) const override;
 

@@ -17,6 +17,13 @@ std::string MarginSection::text() const {
   return text + '\n';
 }
 
+std::vector<std::string> MarginSection::margin_texts() const {
+  std::vector<std::string> texts;
+  const std::string with = varied.empty() ? "" : fmt::format("with {}: ", sweep::text_of(varied));
+  for (const Margin& one : margins) texts.push_back(with + one.text);
+  return texts;
+}
+
 void MarginSection::add_to(Json& result, const sweep::Invocation& invocation) const {
   for (const Margin& one : margins) {
     const Json held = !one.held ? Json() : *one.held == no_bound ? Json("any") : Json(*one.held);

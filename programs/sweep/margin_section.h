@@ -19,6 +19,7 @@ struct Margin {
 
 struct MarginSection final : sweep::Section {
   [[nodiscard]] std::string text() const override;
+  [[nodiscard]] std::vector<std::string> margin_texts() const override;
   void add_to(nlohmann::ordered_json& result, const sweep::Invocation& invocation) const override;
 
   sweep::Assignments varied;

@@ -97,6 +97,7 @@ class MarginSearch {
     }
     if (search(base_, share_of_first) != Result::ended || !judge(base_)) return conclude(false);
     const bool is_settled = is_bounded_ && base_ == asked;
+    if (is_settled && holds(base_)) scheduler_.earn(climb_);
     if (is_settled) raise_sides(base_);
     if (!is_bounded_) try_events();
     bool is_open = false;
@@ -107,6 +108,7 @@ class MarginSearch {
     }
     if (!is_settled) {
       const Rung passing = combined(held, is_open);
+      if (!is_open && holds(passing)) scheduler_.earn(climb_);
       raise_sides(passing);
       base_ = passing;
     }

@@ -165,6 +165,7 @@ class LeaseOffer final : public ProgramOffer {
   [[nodiscard]] sweep::Strategies strategies() const override {
     return {margins(program().environment())};
   }
+  [[nodiscard]] bool finds_margins() const override { return true; }
 
   // It has one rung, and the search for margins adds the others.
   [[nodiscard]] Ladder ladder(LadderMaker& maker, const Check& usual) const override {

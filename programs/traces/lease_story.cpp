@@ -11,6 +11,7 @@
 #include "model/user_text.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
+#include "programs/wire/sites.h"
 #include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
 
@@ -153,6 +154,7 @@ class LeaseStory {
       return;
     }
     call.ended = k;
+    story_.moments[k].twists.emplace_back("after its caller gave up");
     story_.moments[k].remarks.push_back(
         fmt::format("n{} has given this call up, and it lands now", call.node));
   }
@@ -190,6 +192,7 @@ class LeaseStory {
     moment.action += " to " + time_at(k);
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
       if (!is_paused(k, i) || is_paused(k - 1, i)) continue;
+      moment.twists.push_back(fmt::format("n{} pauses", i));
       moment.remarks.push_back(
           fmt::format("n{} pauses, although {} is due", i,
                       printable(*rules_.answer_in(world(k - 1).node[at(i)])->due.begin())));
@@ -228,12 +231,44 @@ class LeaseStory {
     return fmt::format("{} ({})", time_at(k), cite_.step(k));
   }
 
-  // "on Take, which n1 sent at 0 s (step 1)".
-  std::string cause_of(std::size_t k) {
+  // The call that the store serves at this step, or whose reply arrives; null if there is none.
+  [[nodiscard]] const Call* call_behind(std::size_t k) const {
     const auto call = std::ranges::find_if(calls_, [&](const Call& one) {
       return one.served == k || (one.ended == k && one.served > 0 && is(Meaning::Step::reply, k));
     });
-    if (call == calls_.end()) return is_tick(k) ? "by a tick" : "by " + story_.moments[k].action;
+    return k == 0 || call == calls_.end() ? nullptr : &*call;
+  }
+
+  [[nodiscard]] Culprit sending_of(const Call& call) const {
+    return {story_.transits[call.request].sent, changes_network, false, call.node};
+  }
+
+  [[nodiscard]] bool changes_store(std::size_t k) const {
+    return !rules_.services().empty() &&
+           !is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0]);
+  }
+
+  // Of two leaders, one was granted the lease first. Either it has outlasted that lease, or the
+  // call of another node has taken the lease away. `began`: the step at which each began to lead.
+  [[nodiscard]] Culprit culprit_among(const std::map<ServerId, std::size_t>& began) const {
+    const auto granted = [&](const auto& one) {
+      const Call* const call = call_behind(one.second);
+      return call != nullptr ? call->served : one.second;
+    };
+    const auto [first, second] = std::ranges::minmax_element(began, {}, granted);
+    for (std::size_t k = granted(*first) + 1; k <= last_; ++k) {
+      if (!changes_store(k)) continue;
+      const Call* const call = call_behind(k);
+      if (call == nullptr) return {first->second, "role", false, first->first};
+      if (call->node != first->first) return sending_of(*call);
+    }
+    return {second->second, "role", false, second->first};
+  }
+
+  // "on Take, which n1 sent at 0 s (step 1)".
+  std::string cause_of(std::size_t k) {
+    const Call* const call = call_behind(k);
+    if (call == nullptr) return is_tick(k) ? "by a tick" : "by " + story_.moments[k].action;
     const Transit& request = story_.transits[call->request];
     const std::string sent = when(request.sent);
     if (call->served == k) {
@@ -275,6 +310,7 @@ class LeaseStory {
     constexpr std::size_t changes_max = 3;  // a longer list is the table again
     std::multimap<std::size_t, Sentence> by_step;
     std::vector<std::string> both;
+    std::map<ServerId, std::size_t> began;
     const auto two = last_stretch([&](std::size_t k) {
       int count = 0;
       for (ServerId i = 1; i <= rules_.servers(); ++i) count += leads(k, i) ? 1 : 0;
@@ -284,22 +320,21 @@ class LeaseStory {
       const auto led = last_stretch([&](std::size_t k) { return leads(k, i); });
       if (!led || (two && !leads(two->first, i))) continue;
       both.push_back(fmt::format("n{}", i));
+      began[i] = led->first;
       std::string text = fmt::format("n{} led {}.", i, stretch_text(*led));
       if (led->first > 0) text += fmt::format(" It began {}.", cause_of(led->first));
       by_step.emplace(led->first, cite_.sentence(std::move(text)));
     }
     const std::size_t known = by_step.size();
     const std::size_t first = by_step.empty() ? last_ : by_step.begin()->first;
-    for (std::size_t k = last_; k > 0 && !rules_.services().empty(); --k) {
+    for (std::size_t k = last_; k > 0; --k) {
       if (by_step.size() == known + changes_max || (k < first && by_step.size() > known)) break;
-      if (is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0])) {
-        continue;
-      }
-      by_step.emplace(k, change_of_store(k));
+      if (changes_store(k)) by_step.emplace(k, change_of_store(k));
     }
     Sentences proof;
     for (auto& [step, sentence] : by_step) proof.push_back(std::move(sentence));
     if (!two) return proof;
+    cite_.blame(culprit_among(began));
     proof.push_back(
         cite_.sentence(fmt::format("So {} both led {}.", listed(both), stretch_text(*two))));
     return proof;
@@ -314,6 +349,7 @@ class LeaseStory {
     Sentences proof;
     for (std::size_t k = last_; k > 0 && proof.size() < 2; --k) {
       if (term_at(k) == term_at(k - 1)) continue;
+      if (proof.empty() && call_behind(k) != nullptr) cite_.blame(sending_of(*call_behind(k)));
       const std::string time = when(k);
       proof.insert(
           proof.begin(),

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
+#include "programs/wire/sites.h"
 #include "traces/json/place.h"
 #include "traces/text/decoding.h"
 
@@ -115,6 +116,7 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
                                       const Path<served::Model>& path) {
   const auto rules = program.rules_of(settings.rules->extent());
   json exchanges = json::array();
+  json sources = json::object();
   for (const Exchange& one : run_of(program, settings, path)) {
     json& told = exchanges.emplace_back(json{{"step", one.step},
                                              {"server", one.server},
@@ -127,11 +129,13 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
     if (!one.note.empty()) told["note"] = one.note;
     if (!one.pause.empty()) told["pause"] = one.pause;
     if (!one.changes.empty()) told["changes"] = one.changes;
+    if (!one.sites.empty()) told["places"] = sites_json(one.sites, sources);
   }
-  const json all = {{"wire", 1},
-                    {"hello", json::parse(program.greeting())},
-                    {"words", words_json(rules->words(), rules->environment() != Environment{})},
-                    {"exchanges", std::move(exchanges)}};
+  json all = {{"wire", 1},
+              {"hello", json::parse(program.greeting())},
+              {"words", words_json(rules->words(), rules->environment() != Environment{})},
+              {"exchanges", std::move(exchanges)}};
+  if (!sources.empty()) all["sources"] = std::move(sources);
   return nlohmann::ordered_json::parse(text_of_json(all));
 }
 
@@ -172,6 +176,7 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
       if (recording.at("wire") != 1) throw std::invalid_argument("its wire is not 1");
       Run run;
       std::vector<std::string> answers;
+      const json sources = recording.value("sources", json::object());
       for (const json& one : recording.at("exchanges")) {
         run.push_back(
             {one.at("step"),
@@ -179,7 +184,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
              Request::of(one.at("request")), one.value("is_preview", false),
              one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
              one.value("line", ""), one.value("note", ""),
-             one.value("changes", std::vector<std::string>()), one.value("pause", "")});
+             one.value("changes", std::vector<std::string>()), one.value("pause", ""),
+             recorded_sites(one.value("places", json()), sources)});
         answers.push_back(text_of_json(one.at("answer")));
       }
       teach(*program, run, answers);

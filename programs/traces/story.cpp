@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
+#include "programs/traces/blame.h"
 #include "programs/traces/lease_story.h"
 #include "programs/traces/recording.h"
 #include "programs/wire/plain_text.h"
@@ -76,6 +77,23 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
   return sentence;
 }
 
+// The name of such an action is for typing: "DelayIn_timeout_2(n1)".
+void tell_event(const Exchange& one, Moment& moment) {
+  const Request& request = one.request;
+  if (request.kind == Request::Kind::start) moment.event = "starts";
+  if (request.kind == Request::Kind::deliver) moment.event = "a call fails";  // or it has a message
+  if (request.kind == Request::Kind::input) {
+    moment.event =
+        printable(nlohmann::json::parse(kit::datum_of(request.what).json).get<std::string>());
+  }
+  if (request.choice > 0)
+    moment.twists.push_back(fmt::format("with {}", kit::detour_bounds[request.detour]->need));
+  if (!one.pause.empty()) moment.twists.emplace_back("after a pause");
+  if (one.crash_point > 0) moment.twists.emplace_back("crashes inside");
+  if (one.answer->panic) moment.twists.emplace_back("panics");
+  if (!one.answer->exit.empty() && one.crash_point == 0) moment.twists.emplace_back("exits");
+}
+
 void tell_exchange(const Exchange& one, const Environment& environment, Story& story) {
   Moment& moment = story.moments.at(one.step);
   const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
@@ -86,6 +104,7 @@ void tell_exchange(const Exchange& one, const Environment& environment, Story& s
         "a start may fail, so each Restart of a new node is its first start");
   }
   if (one.is_preview) return;
+  if (!is_of_all) tell_event(one, moment);
   for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
   const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
   std::vector<std::string> notes = lines_in(one.note);
@@ -131,16 +150,16 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
     if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
   }
   for (const Exchange& one : run) tell_exchange(one, dialect.environment, story);
-  if (dialect.environment != Environment{}) {
-    tell_lease(story, trace, *told_rules, run);
-    return story;
-  }
   const bool says_needs = checked.reports_pauses() ||
                           rules.words().choices != kit::ByDetour<Choices>() ||
                           trace.settings.machine->bounds().has_budget(kit::signal_budget);
-  if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
+  if (dialect.environment != Environment{}) {
+    tell_lease(story, trace, *told_rules, run);
+  } else if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
     story.explanation.proof.push_back(needs_sentence(checked, trace, run));
   }
+  story.is_of_code = true;
+  add_sites(story, run, trace.property != no_property || trace.sequel.has_value());
   return story;
 }
 

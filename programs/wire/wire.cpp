@@ -124,9 +124,20 @@ std::optional<std::string> text_in(const json& all, const char* name) {
 std::string note_lines(const json& object, const char* name) {
   constexpr std::size_t lines_max = 40;
   const json& note = member_of(object, name);
-  const bool has_lines = note.is_array() && std::ranges::all_of(note, &json::is_string);
-  std::vector<std::string> lines = {text_in(object, name).value_or("")};
-  if (has_lines) lines = note.get<std::vector<std::string>>();
+  const json parts = note.is_array() ? note : json::array({note});
+  const auto is_line = [](const json& one) {
+    return one.is_string() || (one.is_object() && member_of(one, "text").is_string());
+  };
+  std::vector<std::string> lines;
+  if (std::ranges::all_of(parts, is_line)) {
+    for (const json& one : parts) {
+      if (one.is_object() && member_of(one, "quiet") == true) continue;
+      lines.push_back(one.is_object() ? one["text"] : one);
+    }
+  } else {
+    lines = {text_in(object, name).value_or("")};
+  }
+  std::erase(lines, "");
   if (lines.size() > lines_max) lines[lines_max - 1] = "...";
   lines.resize(std::min(lines.size(), lines_max));
   for (std::string& line : lines) line = printable(beginning_of(line, 500));

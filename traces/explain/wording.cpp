@@ -1,6 +1,7 @@
 #include "traces/explain/wording.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,10 +23,15 @@ std::string Citations::steps(const std::vector<std::size_t>& list) {
   return fmt::format("{} {}", list.size() == 1 ? "step" : "steps", listed(numbers));
 }
 
+void Citations::blame(Culprit culprit) {
+  if (names_ != nullptr) culprit.step = names_->at(culprit.step);
+  if (!culprit_) culprit_ = std::move(culprit);
+}
+
 Sentence Citations::sentence(std::string text) {
   std::sort(cited_.begin(), cited_.end());
   cited_.erase(std::unique(cited_.begin(), cited_.end()), cited_.end());
-  Sentence sentence{std::move(text), std::move(cited_)};
+  Sentence sentence{std::move(text), std::move(cited_), std::exchange(culprit_, {})};
   cited_.clear();
   return sentence;
 }

@@ -24,6 +24,8 @@ class Citations {
   std::string step(std::size_t k);
   /// "steps 3, 5 and 8"; "step 3" for one. REQUIRES: not empty.
   std::string steps(const std::vector<std::size_t>& list);
+  /// Makes this step the culprit of the sentence, unless it has one.
+  void blame(Culprit culprit);
   /// The sentence with the steps cited so far, which are then forgotten.
   [[nodiscard]] Sentence sentence(std::string text);
   /// Adds one sentence made of the clauses that are not empty. Returns whether there are any.
@@ -34,6 +36,7 @@ class Citations {
 
   const std::vector<std::size_t>* names_;
   std::vector<std::size_t> cited_;
+  std::optional<Culprit> culprit_;
 };
 
 /// "a", "a and b", "a, b and c".

@@ -33,6 +33,11 @@ struct RenderOptions {
   std::optional<std::size_t> to;
   std::optional<ParentPage> parent;  // html: linked from the head of the page
 
+  /// Whether a report has only the list of steps, the reason and the source. Only the table can
+  /// show single lanes, or a loop.
+  [[nodiscard]] bool is_brief(const Story& story) const {
+    return story.has_sites && !is_full && lanes.empty() && !story.loop;
+  }
   [[nodiscard]] std::size_t first(const Story& story) const { return std::min(from, last(story)); }
   [[nodiscard]] std::size_t last(const Story& story) const {
     return std::min(to.value_or(story.length()), story.length());
@@ -73,6 +78,7 @@ struct TraceFormat {
 
 [[nodiscard]] std::string_view diagram_style();  // report/diagram.css
 [[nodiscard]] std::string_view report_style();   // report/report.css
+[[nodiscard]] std::string_view finding_style();  // report/finding.css
 [[nodiscard]] std::string_view report_script();  // report/report.js
 
 // -------------------------------------------------------------------------------------------------

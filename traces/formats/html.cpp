@@ -16,6 +16,7 @@
 #include "traces/formats/format_list.h"
 #include "traces/formats/html.h"
 #include "traces/formats/notes.h"
+#include "traces/formats/source.h"
 #include "traces/formats/table_rows.h"
 #include "traces/text/escaping.h"
 
@@ -45,7 +46,7 @@ std::string page_start(const Story& story, const std::string& title) {
       "<link rel=\"icon\" href=\"data:,\"/>\n"
       "<style>\n{}{}{}</style>\n</head>\n",
       markup_text(story.program), markup_text(title), diagram_style(), report_style(),
-      filter_style(story));
+      std::string(story.is_of_code ? finding_style() : "") + filter_style(story));
 }
 
 std::string parent_text(const std::optional<ParentPage>& parent) {
@@ -59,17 +60,32 @@ std::string parent_text(const std::optional<ParentPage>& parent) {
 }
 
 // A description ends with the settings that were changed, and the bounds have them all.
-std::string page_head(const Story& story, const std::string& title,
-                      const std::optional<ParentPage>& parent) {
+std::string bounds_paragraph(const Story& story) {
   static const RE2 changed_settings(R"((^|;? )with [\w.]+=.*$)");
   std::string own = story.description;
   RE2::Replace(&own, changed_settings, "");
+  return fmt::format("<p>{}</p>\n",
+                     markup_text(own.empty() ? "within " + story.bounds
+                                             : fmt::format("{}; within {}", own, story.bounds)));
+}
+
+std::string nodes_paragraph(const Story& story) {
+  std::string text = "<p class=\"nodes\">In the end:";
+  for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
+    const LaneState& state = story.moments.back().lanes[lane];
+    text += fmt::format(" <span class=\"lane-name {}\"><b>{}</b> {}</span>",
+                        diagram::lane_class(state.rank, state.is_up),
+                        markup_text(story.lanes[lane].name), markup_text(state.tone));
+  }
+  return text + "</p>\n";
+}
+
+std::string page_head(const Story& story, const std::string& title,
+                      const std::optional<ParentPage>& parent) {
   return fmt::format(
-      "<header class=\"page-head\">\n{}<h1>{}</h1>\n<p class=\"claim\">{}</p>\n<p>{}</p>\n"
-      "</header>\n",
+      "<header class=\"page-head\">\n{}<h1>{}</h1>\n<p class=\"claim\">{}</p>\n{}</header>\n",
       parent_text(parent), markup_text(title), markup_text(claim_of(story)),
-      markup_text(own.empty() ? "within " + story.bounds
-                              : fmt::format("{}; within {}", own, story.bounds)));
+      story.is_of_code ? nodes_paragraph(story) : bounds_paragraph(story));
 }
 
 std::string filter(const Story& story) {
@@ -122,19 +138,25 @@ std::string below(const Story& story) {
 }  // namespace
 
 std::string render_html(const Story& story, const RenderOptions& options) {
-  const diagram::Diagram drawn = diagram::lay_out(story, options);
+  const Story pictured = html::pictured(story);
+  const diagram::Diagram drawn = diagram::lay_out(pictured, options);
   const std::string title = fmt::format("{}: {}", story.variant, verdict_words(story));
   const bool is_good = story.kind == PropertyKind::reachable;
   std::string page = page_start(story, title);
   page += fmt::format("<body{}>\n{}", is_good ? " class=\"good\"" : "",
                       page_head(story, title, options.parent));
-  page += fmt::format("<main>\n<div class=\"board\" id=\"board\" style=\"--natural: {}px\">\n{}",
-                      drawn.width, picture(story, drawn));
-  page += "<div class=\"panel\">\n" + stepper() + html::why(story);
+  page += "<main>\n";
+  if (story.is_of_code) page += html::finding(story) + html::margin_list(story.margins);
+  page += fmt::format("<div class=\"board\" id=\"board\" style=\"--natural: {}px\">\n{}",
+                      drawn.width, picture(pictured, drawn));
+  page += "<div class=\"panel\">\n" + stepper() + (story.is_of_code ? "" : html::why(story));
   for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
     page += html::step_card(story, k);
   }
-  page += "</div>\n</div>\n" + below(story) + "</main>\n";
+  page += "</div>\n</div>\n" + below(story);
+  if (story.is_of_code)
+    page += "<section class=\"below\"><h2>Bounds</h2>\n" + bounds_paragraph(story) + "</section>\n";
+  page += "</main>\n";
   // In XML a script is text like any other: its signs must not be markup.
   return page + fmt::format("<script>\n//<![CDATA[\n{}//]]>\n</script>\n</body>\n</html>\n",
                             report_script());
@@ -259,6 +281,20 @@ std::string lines_block(std::string_view label, const std::vector<std::string>& 
                      markup_text(fmt::format("{}", fmt::join(lines, "\n"))));
 }
 
+std::string source_block(const Story& story, const std::optional<Site>& site) {
+  if (!site) return "";
+  std::string text = "<div class=\"source\">\n";
+  for (const Listing& listing : listings_of(story, *site)) {
+    text += fmt::format("<p>{}</p>\n", markup_text(listing.heading));
+    std::string rows;
+    for (const auto& [row, is_marked] : listing.rows) {
+      rows += (is_marked ? "<mark>" + markup_text(row) + "</mark>" : markup_text(row)) + "\n";
+    }
+    if (!rows.empty()) text += "<pre tabindex=\"0\">" + rows + "</pre>\n";
+  }
+  return text + "</div>\n";
+}
+
 // What fails, what was reached, what is still to come; the rest is only counted.
 std::string standings(const Story& story, std::size_t moment) {
   std::map<std::string, std::vector<std::string>> names;
@@ -321,6 +357,25 @@ std::string why(const Story& story, const std::string& page) {
   return text + outlook_table(explanation) + "</section>\n";
 }
 
+std::string finding(const Story& story, const std::string& page) {
+  return fmt::format("<div class=\"finding\">\n{}{}</div>\n", why(story, page),
+                     source_block(story, story.explanation.site));
+}
+
+std::string margin_list(const std::vector<std::string>& margins) {
+  if (margins.empty()) return "";
+  std::string text = "<section class=\"margins\"><h2>Margins</h2>\n<ul>\n";
+  for (const std::string& one : margins) text += fmt::format("<li>{}</li>\n", markup_text(one));
+  return text + "</ul></section>\n";
+}
+
+Story pictured(Story story) {
+  for (Moment& moment : story.moments) {
+    if (story.is_of_code) moment.remarks.clear();
+  }
+  return story;
+}
+
 std::string step_card(const Story& story, std::size_t moment) {
   const Moment& m = story.moments[moment];
   std::string tags;
@@ -330,8 +385,8 @@ std::string step_card(const Story& story, std::size_t moment) {
       "<article class=\"{}\" id=\"step-{}\" data-moment=\"{}\" data-causes=\"{}\" "
       "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
-      markup_text(m.action), moment, moment, markup_text(m.action), tags, notes_list(story, moment),
-      lanes_table(story, moment),
+      markup_text(m.action), moment, moment, markup_text(m.action), tags,
+      source_block(story, m.site) + notes_list(story, moment), lanes_table(story, moment),
       lines_block("what the step changed", m.changes) + lines_block("the program's log", m.log),
       standings(story, moment));
 }
@@ -342,7 +397,8 @@ std::string changes_table(const Story& story) {
     text += fmt::format("<th scope=\"col\" data-lane=\"{}\">{}</th>", lane,
                         markup_text(story.lanes[lane].name));
   }
-  text += "<th scope=\"col\">what else</th></tr></thead>\n<tbody>\n";
+  text += fmt::format("<th scope=\"col\">{}</th></tr></thead>\n<tbody>\n",
+                      story.is_of_code ? "where" : "what else");
   for (std::size_t k = 0; k < story.moments.size(); ++k) {
     const Moment& m = story.moments[k];
     text += fmt::format(
@@ -357,8 +413,9 @@ std::string changes_table(const Story& story) {
           [](const std::string& entry) { return "<del>" + markup_text(entry) + "</del>"; });
       text += fmt::format("<td data-lane=\"{}\">{}</td>", lane, is_shown ? brief : "");
     }
-    text += "<td>";
+    text += "<td>" + (m.site ? markup_text(place_text(*m.site)) : "");
     for (const Note& note : notes_on(story, k, {.arrow = "\xE2\x86\x92"})) {
+      if (story.is_of_code) break;  // the card of the step has them
       text += fmt::format("<span class=\"line\">{}</span>", markup_text(note.text));
     }
     text += "</td></tr>\n";

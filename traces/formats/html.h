@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "traces/story/story.h"
 
@@ -14,6 +15,14 @@ namespace scrutineer::html {
 /// Proof, broken rule, contrast, counts and outlook. Each sentence links to its steps in `page`, ""
 /// for this one.
 [[nodiscard]] std::string why(const Story& story, const std::string& page = "");
+
+/// `why`, and beside it the source of the blamed step. `finding_style()` has the rules for both
+/// this and `margin_list`.
+[[nodiscard]] std::string finding(const Story& story, const std::string& page = "");
+[[nodiscard]] std::string margin_list(const std::vector<std::string>& margins);
+
+/// The story for a page's diagram. The notes of real code are too long for its narrow column.
+[[nodiscard]] Story pictured(Story story);
 
 /// Everything about one moment. `id` is "step-K".
 [[nodiscard]] std::string step_card(const Story& story, std::size_t moment);

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "traces/formats/format_list.h"
+#include "traces/formats/source.h"
 #include "traces/formats/table_rows.h"
 #include "traces/text/escaping.h"
 
@@ -62,6 +63,14 @@ std::string why_text(const Story& story) {
   if (!explanation.proof.empty()) text += "\n#### Why\n\n";
   for (std::size_t s = 0; s < explanation.proof.size(); ++s) {
     text += fmt::format("{}. {}\n", s + 1, markdown_text(explanation.proof[s].text));
+  }
+  if (explanation.site) {
+    std::string lines;
+    for (const Listing& listing : listings_of(story, *explanation.site)) {
+      lines += listing.heading + "\n";
+      for (const Listing::Row& row : listing.rows) lines += "  " + row.text + "\n";
+    }
+    text += "\n" + markdown_code(lines, "text");
   }
   if (explanation.broken_rule) {
     text += fmt::format("\n**The rule.** {}\n", markdown_text(explanation.broken_rule->text));

@@ -6,8 +6,10 @@
 #include <fmt/format.h>
 
 #include "traces/formats/notes.h"
+#include "traces/formats/source.h"
 #include "traces/formats/table_rows.h"
 #include "traces/formats/text/line.h"
+#include "traces/formats/text/steps.h"
 #include "traces/formats/text/table.h"
 
 namespace scrutineer {
@@ -52,18 +54,33 @@ void add_key(Text& text, const Story& story, const RenderOptions& options, const
   if (!key.empty()) text.paragraph("(" + key + ")", 0, 1, Ink::faint);
 }
 
-void add_proof(Text& text, const Explanation& explanation) {
+void add_proof(Text& text, const Explanation& explanation, bool is_brief) {
   if (!explanation.proof.empty()) {
     text.blank();
     text.line("Why", Ink::strong);
     for (std::size_t s = 0; s < explanation.proof.size(); ++s) {
-      text.paragraph(fmt::format("{}. {}", s + 1, explanation.proof[s].text), 2, 5);
+      const std::string& sentence = explanation.proof[s].text;
+      text.paragraph(fmt::format("{}. {}", s + 1, is_brief ? with_short_ids(sentence) : sentence),
+                     2, 5);
     }
   }
   if (explanation.broken_rule) {
     text.blank();
     text.line("The rule", Ink::strong);
     text.paragraph(explanation.broken_rule->text, 2, 2);
+  }
+}
+
+void add_source(Text& text, const Story& story, const RenderOptions& options) {
+  if (!story.explanation.site) return;
+  text.blank();
+  for (const Listing& listing : listings_of(story, *story.explanation.site)) {
+    text.paragraph(listing.heading, 0, 4, Ink::strong);
+    for (const Listing::Row& row : listing.rows) {
+      TextLine line;
+      line.put(2, cut_to(row.text, options.columns - 2), row.is_marked ? Ink::alarm : Ink::plain);
+      text.add(line.rendered(options.use_color));
+    }
   }
 }
 
@@ -112,14 +129,18 @@ std::string text_of_trace(const Story& story, const RenderOptions& options) {
   Text text(options);
   text.line(heading_of(story), Ink::strong);
   text.blank();
-  const TextTable table = text_table(story, options);
+  const bool is_brief = options.is_brief(story);
+  const TextTable table =
+      is_brief ? TextTable{step_list(story, options)} : text_table(story, options);
   text.add(table.text);
   const std::string left_out = left_out_text(story, options);
   if (!left_out.empty()) text.line(left_out);
-  add_key(text, story, options, table);
-  add_proof(text, story.explanation);
+  if (!is_brief) add_key(text, story, options, table);
+  add_proof(text, story.explanation, is_brief);
+  add_source(text, story, options);
   add_contrast(text, story, options);
   for (const std::string& closing : closing_texts(story)) {
+    if (is_brief) break;
     text.blank();
     text.line(closing);
   }
@@ -130,7 +151,7 @@ std::string text_of_trace(const Story& story, const RenderOptions& options) {
 std::string render_text(const Story& story, const RenderOptions& options) {
   Text text(options);
   text.add(text_of_head(story.variant, story.description, options));
-  text.paragraph("within " + story.bounds, 2, 2, Ink::faint);
+  if (!options.is_brief(story)) text.paragraph("within " + story.bounds, 2, 2, Ink::faint);
   text.blank();
   text.add(text_of_trace(story, options));
   return text.text();

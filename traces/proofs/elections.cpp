@@ -159,6 +159,7 @@ std::string loss_clause(const Timeline& h, const Vote& vote, std::size_t k, Cita
   const Voter before = h.voter(k - 1, vote.voter);
   const Voter after = h.voter(k, vote.voter);
   const std::string when = h.step_and_line(k, cite);
+  cite.blame({k, after.term < before.term && !h.is_crash(k) ? "term" : "voted_for", true});
   if (k == vote.cast) {
     return fmt::format("it crashed inside {}, after it had answered and before it stored its vote",
                        when);
@@ -187,6 +188,7 @@ Sentence double_vote_sentence(const Timeline& h, const Vote& first, const Vote& 
   const auto loss = find_loss(h, first, second.cast);
   if (loss == second.cast) {
     text += ", although its first vote still stood";
+    cite.blame({second.cast, "voted_for", true});
   } else if (loss) {
     text += ", because " + loss_clause(h, first, *loss, cite);
     if (h.voter(*loss, i).term < first.term) {
@@ -218,6 +220,7 @@ Sentence shared_voter_sentence(const Timeline& h, ServerId i, const Election& a,
     if (h.actor(k) == i && h.is_crash(k))
       deeds.insert(deeds.end() - 1, "crashed at " + cite.step(k));
   }
+  if (second.kind == Kind::vote) cite.blame({second.cast, "voted_for"});
   return cite.sentence(fmt::format(
       "Both leaders needed n{0} in term {1}: it {2}; so n{0} supported both{3}.", i, a.term,
       listed(deeds), h.shows_votes() ? "" : ", or a leader took its refusal for a vote"));
@@ -244,6 +247,7 @@ Sentence ignorance_sentence(const Timeline& h, const Election& early, const Elec
     if (h.sender_to(i, k) == no_server || h.message_term(k) <= early.term) continue;
     pre_vote = k;
     if (h.sender(k).term <= early.term) continue;
+    cite.blame({k});
     return cite.sentence(fmt::format("n{} did not heed the {} of term {} that it received at {}.",
                                      i, h.noun(k), h.message_term(k), h.step_and_line(k, cite)));
   }
@@ -318,18 +322,22 @@ Sentences flaw_sentences(const Timeline& h, const std::vector<Election>& electio
   Citations cite = h.citations();
   std::vector<Election> unexplained;
   Clauses counts;
+  std::optional<Culprit> culprit;
   for (const Election& e : elections) {
     const int votes = e.voters().size();
     if (e.step == 0 || e.has_led_on || h.is_majority(votes)) continue;
     if (!cite.add_to(sentences, bad_ballot_clauses(h, e, cite))) unexplained.push_back(e);
+    culprit = Culprit{e.step, "role"};
     counts.push_back(fmt::format(
         "n{} {}with {}", e.leader, counts.empty() ? "led " : "",
         h.shows_votes() ? counted(votes, "valid vote") : "at most " + counted(votes, "vote")));
   }
   if (!unexplained.empty()) cite.add_to(sentences, {h.excuse(unexplained, cite)});
   if (counts.empty() || !h.counts_all()) return sentences;
+  Citations none = h.citations();
+  none.blame(*culprit);
   sentences.push_back(
-      {fmt::format("So {}, but {}.", listed(counts), majority_text(h.servers())), {}});
+      none.sentence(fmt::format("So {}, but {}.", listed(counts), majority_text(h.servers()))));
   return sentences;
 }
 
@@ -445,6 +453,7 @@ Sentences of_falling_term(const Timeline& h) {
       cause = fmt::format("the {} of term {} that n{} sent at {} and that arrived", h.noun(last),
                           h.message_term(last), from, cite.step(h.sent_at(last)));
     }
+    cite.blame({last, "term"});
     cite.add_to(sentences, {fmt::format("{} at {} took it back to term {}", cause,
                                         h.step_and_line(last, cite), after)});
     return sentences;

@@ -112,6 +112,7 @@ class LogProof {
   }
   /// "step 8, Crash(n2): its log went from [1:n1] to empty".
   [[nodiscard]] std::string change_text(std::size_t k, ServerId i) {
+    cite.blame({k, "log", true});
     return fmt::format("{}: its log went from {} to {}", h.step_and_cause(k, cite),
                        log(k - 1, i).text(), log(k, i).text());
   }
@@ -161,11 +162,13 @@ std::string LogProof::empty_answer_text(const Commit& one, std::size_t k) {
                        change_text(last_change(one, i, one.step), i));
   }
   if (one.is_in(log_in(h, h.sending_node(sent, i)))) {
+    cite.blame({sent, "log"});
     return fmt::format(
         "n{} acknowledged the entry at {} before it had stored it, and crashed inside that step: "
         "its log on disk was {}",
         i, when, log(sent, i).text());
   }
+  cite.blame({one.step, "commit"});
   std::string text =
       fmt::format("n{} did not have the entry when it sent that {} at {}", i, h.noun(k), when);
   if (h.sender(k).term != one.term) text += fmt::format(", in term {}", h.sender(k).term);
@@ -214,7 +217,10 @@ void LogProof::say_commit(const Commit& one) {
   const Entry* const newest = log(one.step, i).find(log(one.step, i).commit);
   if (newest != nullptr && newest->term > 0 && newest->term < who.term) {
     text += fmt::format(", but n{} had committed no entry of term {}", i, who.term);
+    cite.blame({one.step, "commit"});
   }
+  const auto has_it = [&](const auto& answer) { return one.is_in(log(one.step, answer.first)); };
+  if (are_few && std::ranges::all_of(answers, has_it)) cite.blame({one.step, "commit"});
   say({text});
   if (!are_few) return;
   std::vector<std::string> empty;
@@ -234,6 +240,7 @@ void LogProof::say_election(const Commit& one, const Election& election) {
     const std::size_t before = std::max<std::size_t>(ballot->cast, 1) - 1;
     const std::size_t change = last_change(one, j, last);
     if (one.is_in(log(before, j))) {
+      cite.blame({ballot->cast, "voted_for"});
       clauses.push_back(
           fmt::format("n{} had the entry when it {}, at {}: its log was {}, and n{}'s was {}", j,
                       h.shows_votes() ? "voted" : "answered", h.step_and_line(ballot->cast, cite),
@@ -384,6 +391,7 @@ Sentences of_falling_commit(const Timeline& h) {
   while (since > 0 && p.log(since - 1, i).commit == before) --since;
   p.say({fmt::format("n{} had committed {} since {}", i, count_text(before, "entry", "entries"),
                      h.step_and_cause(since, p.cite))});
+  p.cite.blame({p.last, "commit"});
   p.say({fmt::format("without a crash, its commit fell to {} at {}", p.log(p.last, i).commit,
                      h.step_and_cause(p.last, p.cite))});
   return p.sentences;

@@ -32,6 +32,7 @@ Sentences ready_proof(const Timeline& timeline, std::string_view property) {
     const Sentence& second = sentences[3];
     first.text.back() = ';';
     first.text += " " + second.text;
+    if (!first.culprit) first.culprit = second.culprit;
     first.steps.insert(first.steps.end(), second.steps.begin(), second.steps.end());
     std::ranges::sort(first.steps);
     first.steps.erase(std::unique(first.steps.begin(), first.steps.end()), first.steps.end());

@@ -159,12 +159,11 @@ TraceFile read_own_file(const JsonPlace& top, std::string_view property, const C
   read_path(top, trace);
   add_sequel(top.member("sequel"), trace);
   const std::string given = top.member("digest").string("the digest, a string");
-  const std::string digest = digest_of(trace);
-  if (given != digest) {
+  if (given != digest_of(trace)) {
     trace.contradictions.push_back(
-        {std::nullopt, fmt::format("/digest is {}; accepted: '{}': the file was changed after it "
-                                   "was written, or an earlier version wrote it",
-                                   quoted_briefly(given), digest)});
+        {std::nullopt,
+         "the file was changed after it was written, or an earlier version wrote it: "
+         "/digest does not match the rest"});
   }
   return trace;
 }

@@ -89,6 +89,11 @@ struct Moment {
   std::vector<NamedValue> variables;  // every variable of the model
   std::vector<std::string> log;       // the lines that the rules have logged in this step
   std::vector<std::string> changes;   // of its state and disk: "state.votes: [] -> [n1]"
+  // For the list of steps (`formats/text/steps.h`):
+  std::string event;                // the action in plain words, "timeout"; empty: as `action`
+  std::vector<std::string> twists;  // what is unusual about it: "with a failed write"
+  std::optional<Site> site;         // where it has done the most
+  std::vector<std::string> shown;   // the remarks that the reader has asked for
 };
 
 /// A variable of the model and its type in Apalache's notation, "Int -> Set(Int)".
@@ -126,6 +131,9 @@ struct Story {
   std::optional<Loop> loop;
   std::size_t losses = 0;  // the last moments, as many, lose what is in flight: see `sequel.h`
   Explanation explanation;
+  bool is_of_code = false;           // the rules are the user's real code, and not a model
+  bool has_sites = false;            // and that code names its lines
+  std::vector<std::string> margins;  // what a sweep has found that the code survives
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
   /// Writes the trace file that `replay` reads back; see docs/json.md. Most forms need none.

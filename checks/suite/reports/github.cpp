@@ -1,5 +1,5 @@
 // Annotations of GitHub Actions: workflow commands on standard output, one a line, which CI shows
-// at the line that is to blame: of a settings file, or of the run in the suite's file.
+// at the line that is to blame (`source_place.h`).
 #include <fmt/format.h>
 
 #include "checks/report/text.h"
@@ -12,8 +12,12 @@ namespace {
 
 std::string command(std::string_view level, const SourcePlace& place, const std::string& title,
                     const std::string& text) {
-  return fmt::format("::{} file={},line={},title={}::{}\n", level, workflow_property(place.file),
-                     place.line, workflow_property(title), workflow_text(text));
+  const std::string where =
+      place.file.empty()
+          ? ""
+          : fmt::format("file={},line={},", workflow_property(place.file), place.line);
+  return fmt::format("::{} {}title={}::{}\n", level, where, workflow_property(title),
+                     workflow_text(text));
 }
 
 std::vector<std::string> run_commands(const SuiteReport& report, const SuiteRun& run,

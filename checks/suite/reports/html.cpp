@@ -11,6 +11,7 @@
 #include "traces/formats/diagram/svg.h"
 #include "traces/formats/format_list.h"
 #include "traces/formats/html.h"
+#include "traces/formats/notes.h"
 #include "traces/text/amounts.h"
 #include "traces/text/escaping.h"
 
@@ -36,6 +37,9 @@ tr.about td { padding-top: 1.2rem; border-bottom: none; }
 .failed, .error { color: light-dark(#cf222e, #ff7b72); }
 .undecided { color: light-dark(#9a6700, #d29922); }
 .note { opacity: .75; }
+h1, li, p, td a { overflow-wrap: anywhere; }
+.runs { overflow-x: auto; }
+.runs td:nth-child(2) { min-width: 16ch; }
 )";
 
 std::string_view class_of(RunStatus status) {
@@ -46,9 +50,9 @@ std::string page(const std::string& title, const std::string& body) {
   return fmt::format(
       "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
-      "<title>{}</title>\n<style>\n{}{}</style>\n</head>\n<body>\n{}"
+      "<title>{}</title>\n<style>\n{}{}{}</style>\n</head>\n<body>\n{}"
       "<p class=\"note\">scrutineer {}</p>\n</body>\n</html>\n",
-      markup_text(title), diagram_style(), style, body, version);
+      markup_text(title), diagram_style(), finding_style(), style, body, version);
 }
 
 std::string status_text(RunStatus status) {
@@ -143,9 +147,9 @@ std::string bugs_text(const SuiteReport& report, const RunResult& result,
         standing_name(bug.standing, report.has_baseline), markup_text(bug.fingerprint), story_page);
     // A companion's story is a part of another one.
     if (!is_trace_shown(result.outcome->properties, property)) continue;
-    text += html::why(bug.story, story_page);
+    text += html::finding(bug.story, story_page);
     text += fmt::format("<div class=\"picture\">\n{}</div>\n",
-                        diagram::draw_picture(bug.story, story_page));
+                        diagram::draw_picture(html::pictured(bug.story), story_page));
   }
   return text;
 }
@@ -191,6 +195,20 @@ std::string not_passed_text(const SuiteReport& report, const std::vector<std::st
   return text.empty() ? "" : fmt::format("<ul>\n{}</ul>\n", text);
 }
 
+// Many runs may show one bug, so the index has only the first.
+std::string first_finding_text(const SuiteReport& report, const std::vector<std::string>& names) {
+  for (std::size_t k = 0; k < names.size(); ++k) {
+    for (const Bug& bug : report.results[k].bugs) {
+      if (bug.standing != BugStanding::fresh || !is_reported(report.results[k], bug)) continue;
+      const std::string story_page = story_name(names[k], bug);
+      return fmt::format("<h2><a href=\"{}\">{}</a></h2>\n{}", story_page,
+                         markup_text(verdict_words(bug.story)),
+                         html::finding(bug.story, story_page));
+    }
+  }
+  return "";
+}
+
 std::string index_page(const SuiteReport& report, const std::vector<std::string>& names) {
   const RunStatus worst = worst_status(report);
   std::string body =
@@ -201,8 +219,10 @@ std::string index_page(const SuiteReport& report, const std::vector<std::string>
     body += fmt::format("<p>Fixed: <code>{}</code> in {}.</p>\n", markup_text(entry.fingerprint),
                         markup_text(entry.run));
   }
+  body += first_finding_text(report, names) + html::margin_list(report.margins);
   body += not_passed_text(report, names);
   body +=
+      "<div class=\"runs\">"
       "<table>\n<tr><th>status</th><th>run</th><th>expected</th><th>found</th><th>states</th>"
       "<th>time</th></tr>\n";
   for (std::size_t k = 0; k < names.size(); ++k) {
@@ -219,7 +239,7 @@ std::string index_page(const SuiteReport& report, const std::vector<std::string>
         markup_text(expected_line(report.suite.runs[k])), markup_text(found_line(result)),
         result.outcome ? count_text(result.outcome->distinct) : "", cost);
   }
-  return page(title_of(report.suite), body + "</table>\n");
+  return page(title_of(report.suite), body + "</table></div>\n");
 }
 
 }  // namespace

@@ -48,6 +48,7 @@ Json run_json(const SuiteReport& report, const SuiteRun& run, const RunResult& r
   }
   json["search"] = name_of(run.method);
   json["result"] = outcome_json(run, result);
+  if (run.schedule) json["followed_trace"] = result.is_of_schedule;
   json["is_cached"] = result.is_cached;
   json["seconds"] = result.outcome ? result.outcome->seconds : 0;
   json["search_bytes"] = result.outcome ? result.outcome->search_bytes : 0;

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "checks/suite/reports/source_place.h"
 #include "checks/suite/reports/suite_report.h"
 #include "traces/text/junit.h"
 
@@ -38,20 +39,26 @@ std::string teller_of(const RunResult& result, const Bug& bug) {
   return found == result.bugs.end() ? "" : found->property;
 }
 
-Case property_case(const SuiteRun& run, const RunResult& result, const PropertyStatus& one) {
+Case property_case(const SuiteReport& report, const SuiteRun& run, const RunResult& result,
+                   const PropertyStatus& one) {
   Case result_case{one.name, one.status, one.reason, "", ""};
   const Bug* const bug = find_bug(result, one.name);
   if (bug == nullptr || bug->standing == BugStanding::expected) return result_case;
   if (is_reported(result, *bug)) {
     result_case.body = fmt::format("{}\nfingerprint {}\n\n{}", bounds_line(run, result),
                                    bug->fingerprint, bug_trace(*bug));
+    if (bug->story.explanation.site) {  // the schema has no attribute for a place
+      const SourcePlace place = place_of(report, run, *bug);
+      result_case.message = fmt::format("{}:{}: {}", place.file, place.line, one.reason);
+    }
   } else if (one.status == RunStatus::failed) {
     result_case.told_by = teller_of(result, *bug);
   }
   return result_case;
 }
 
-std::vector<Case> cases_of(const SuiteRun& run, const RunResult& result, bool is_strict) {
+std::vector<Case> cases_of(const SuiteReport& report, const SuiteRun& run,
+                           const RunResult& result) {
   if (!result.outcome) return {{"verdict", result.status, result.reason, "", ""}};
   std::vector<Case> cases;
   for (const Comparison& one : result.comparisons) {
@@ -63,13 +70,13 @@ std::vector<Case> cases_of(const SuiteRun& run, const RunResult& result, bool is
     cases[0].message = result.reason;
   }
   for (const PropertyStatus& one : property_statuses(result)) {
-    cases.push_back(property_case(run, result, one));
+    cases.push_back(property_case(report, run, result, one));
     const bool has_failure = one.status == RunStatus::failed && cases.back().told_by.empty();
     const bool is_first = cases[0].status == RunStatus::failed && cases[0].told_by.empty();
     if (has_failure && is_first) cases[0].told_by = one.name;
   }
   for (const Remark& remark : result.remarks) {
-    const bool is_failure = is_strict && !remark.is_allowed;
+    const bool is_failure = report.is_strict && !remark.is_allowed;
     const auto told = std::find_if(cases.begin(), cases.end(), [&](const Case& one) {
       return one.status == RunStatus::failed && one.told_by.empty() &&
              one.message.find(remark.text) != std::string::npos;
@@ -120,7 +127,7 @@ JunitSuite suite_of(const SuiteReport& report, const SuiteRun& run, const RunRes
     properties.emplace_back("depth", std::to_string(result.outcome->depth));
   }
   for (const Bug& bug : result.bugs) properties.emplace_back("fingerprint", bug.fingerprint);
-  for (const Case& one : cases_of(run, result, report.is_strict)) {
+  for (const Case& one : cases_of(report, run, result)) {
     const std::string cause =
         one.told_by.empty() ? "" : "; the failure is reported under " + one.told_by;
     suite.cases.push_back({one.name, element_of(one, result, report.is_strict),

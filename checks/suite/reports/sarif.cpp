@@ -70,10 +70,12 @@ std::size_t rule_index(const Suite& suite, std::string_view rule) {
 }
 
 Json location_json(const SourcePlace& place, const SuiteRun& run) {
-  return {{"physicalLocation",
-           {{"artifactLocation", {{"uri", uri_of(place.file)}}},
-            {"region", {{"startLine", place.line}}}}},
-          {"logicalLocations", Json::array({{{"fullyQualifiedName", run.name}}})}};
+  Json json = {{"physicalLocation",
+                {{"artifactLocation", {{"uri", uri_of(place.file)}}},
+                 {"region", {{"startLine", place.line}}}}},
+               {"logicalLocations", Json::array({{{"fullyQualifiedName", run.name}}})}};
+  if (place.file.empty()) json.erase("physicalLocation");
+  return json;
 }
 
 // Whom a step happens at: a lane, or the network.
@@ -116,11 +118,15 @@ Json bug_json(const SuiteReport& report, const SuiteRun& run, const RunResult& r
               const Bug& bug) {
   const auto& property = result.outcome->properties.at(bug.outcome);
   const SourcePlace place = place_of(report, run, bug);
-  Json json = result_json(
-      report, place, run, bug.property,
-      fmt::format("{}: {} is violated in {}: it says that {}. Within {}.", run.name, bug.property,
-                  steps_text(property.length()), property.sentence, bounds_line(run, result)),
-      bug.fingerprint);
+  // Beside a line of code, a reader needs the reason more than the bounds.
+  std::string why;
+  for (const Sentence& one : bug.story.explanation.proof) why += " " + one.text;
+  Json json =
+      result_json(report, place, run, bug.property,
+                  fmt::format("{}: {} is violated in {}: it says that {}.{} Within {}.", run.name,
+                              bug.property, steps_text(property.length()), property.sentence,
+                              bug.story.is_of_code ? why : "", bounds_line(run, result)),
+                  bug.fingerprint);
   if (report.has_baseline) {
     json["baselineState"] = bug.standing == BugStanding::known ? "unchanged" : "new";
   }

@@ -21,7 +21,7 @@ std::string path_below(const fs::path& root, const fs::path& file) {
 // Code hosts follow paths from the repository's root only. Links on the way to a file are followed
 // only if the path itself leads elsewhere: a link within the repository is a file of it.
 std::string repository_path(const std::string& root, const std::string& file) {
-  if (root.empty()) return file;
+  if (root.empty() || file.empty()) return file;
   std::error_code error;
   const fs::path whole = fs::absolute(file, error).lexically_normal();
   std::string way = path_below(fs::path(root).lexically_normal(), whole);
@@ -31,14 +31,22 @@ std::string repository_path(const std::string& root, const std::string& file) {
   return real_way.empty() ? whole.generic_string() : real_way;
 }
 
+// A code host cannot show a file that was not there to be read.
+std::optional<SourcePlace> place_of_site(const SuiteReport& report,
+                                         const std::optional<Site>& site) {
+  if (!site || site->excerpt.empty()) return std::nullopt;
+  return SourcePlace{repository_path(report.repository, site->file), site->line};
+}
+
 }  // namespace
 
 SourcePlace place_of(const SuiteReport& report, const SuiteRun& run) {
-  return {repository_path(report.repository, report.suite.file),
+  return {repository_path(report.repository, report.anchor.value_or(report.suite.file)),
           std::max<std::size_t>(run.line, 1)};
 }
 
 SourcePlace place_of(const SuiteReport& report, const SuiteRun& run, const Bug& bug) {
+  if (const auto place = place_of_site(report, bug.story.explanation.site)) return *place;
   for (const std::string& key : bug.story.explanation.blamed) {
     const auto line = run.places.lines.find(key);
     if (line == run.places.lines.end()) continue;
@@ -56,6 +64,7 @@ SourcePlace place_of(const SuiteReport& report, const SuiteRun& run, const Bug& 
 
 SourcePlace place_of(const SuiteReport& report, const SuiteRun& run, const Moment& step,
                      const SourcePlace& otherwise) {
+  if (const auto place = place_of_site(report, step.site)) return *place;
   const std::size_t line = run.protocol->line_of("step " + step.action_kind);
   if (line == 0) return otherwise;
   return {repository_path(report.repository, std::string(run.protocol->reference)), line};

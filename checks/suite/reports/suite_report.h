@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -30,6 +31,9 @@ struct SuiteReport {
   double seconds = 0;      // of the whole suite
   std::string begin;       // of the whole suite, "2026-12-17T09:26:00" in UTC; may be empty
   std::string repository;  // the folder that code hosts name files from; empty: names as given
+  /// Where a result without a line of its own points, if the suite is no file; empty for nowhere.
+  std::optional<std::string> anchor;
+  std::vector<std::string> margins;  // of a sweep
 };
 
 struct SuiteReportFormat {

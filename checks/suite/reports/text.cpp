@@ -64,7 +64,9 @@ std::string remarks_text(const SuiteReport& report) {
 std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool has_baseline) {
   std::string text = fmt::format("{:<11}  {:<44}  {}", status_name(result.status),
                                  printable(run.name), printable(found_line(result)));
-  if (result.outcome) {
+  if (result.is_of_schedule) {
+    text += fmt::format("  (the steps of its trace, {:.2f} s)", result.outcome->seconds);
+  } else if (result.outcome) {
     text +=
         fmt::format("  ({}{} states, {}{:.2f} s)",
                     run.method == Method::check ? "" : fmt::format("{}, ", name_of(run.method)),

@@ -77,6 +77,7 @@
   addEventListener("load", () => requestAnimationFrame(() => {
     panel.scrollTop = 0;
     scrollTo(0, 0);
+    if (!location.hash && document.querySelector(".finding")) return;  // it stands above the board
     reveal(location.hash ? steps[current - first] : document.querySelector(".stepper"), "auto");
   }));
 })();

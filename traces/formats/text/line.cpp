@@ -53,6 +53,11 @@ std::size_t fitting_size(std::string_view text, std::size_t width) {
   return size;
 }
 
+std::string cut_to(std::string_view text, std::size_t width) {
+  if (columns_of(text) <= width) return std::string(text);
+  return std::string(text.substr(0, fitting_size(text, width - 3))) + "...";
+}
+
 void TextLine::put(std::size_t column, std::string_view raw, Ink ink) {
   const std::string shown = printable(raw);
   for (std::string_view text = shown; !text.empty(); ++column) {

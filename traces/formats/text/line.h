@@ -25,6 +25,8 @@ struct Glyphs {
 [[nodiscard]] std::size_t columns_of(std::string_view text);
 /// The bytes of the longest beginning of `text` that fits into `width` columns.
 [[nodiscard]] std::size_t fitting_size(std::string_view text, std::size_t width);
+/// Returns the text, or its beginning and "..." if it has more than `width` columns.
+[[nodiscard]] std::string cut_to(std::string_view text, std::size_t width);
 
 class TextLine {
  public:

@@ -115,9 +115,8 @@ class Drawing {
     }
     std::string_view rest = row.cells[lane]->brief;
     const std::string first = taken_line(rest, layout_.widths[lane]);
-    if (columns_of(rest) <= end - begin) return {first, std::string(rest)};
-    is_cut_ = true;
-    return {first, fmt::format("{}...", rest.substr(0, fitting_size(rest, end - begin - 3)))};
+    is_cut_ |= columns_of(rest) > end - begin;
+    return {first, cut_to(rest, end - begin)};
   }
   [[nodiscard]] std::size_t right_edge() const {
     return std::max(options_.columns, layout_.total());

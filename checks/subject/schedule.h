@@ -1,0 +1,17 @@
+// The steps of a finding without its states, so that they can be taken again after a change.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "traces/story/sequel.h"
+
+namespace scrutineer {
+
+struct Schedule {
+  std::vector<std::string> actions;   // as a trace has their texts
+  std::optional<Sequel> sequel = {};  // of a finding that the cluster does not recover
+};
+
+}  // namespace scrutineer

@@ -1,0 +1,124 @@
+#include "cli/suite/gate.h"
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <sstream>
+#include <vector>
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include "checks/report/text.h"
+#include "cli/files/input.h"
+#include "cli/files/output.h"
+#include "cli/files/toml_file.h"
+#include "cli/suite/kept_trace.h"
+#include "cli/suite/writing.h"
+#include "cli/system/errors.h"
+#include "programs/wire/wire.h"
+
+namespace scrutineer::cli {
+namespace {
+
+std::string gate_file_text(const std::string& path) {
+  if (path == "-" || is_special(path)) return "";
+  return read_input_if_there(path, "a suite's file", std::uint64_t{1} << 20U).value_or("");
+}
+
+// A file with nothing but comments is a gate that has no runs yet.
+toml::table gate_table(const std::string& path) {
+  const bool has_keys = RE2::PartialMatch(gate_file_text(path), R"((?m)^\s*[^#\s])");
+  return has_keys ? read_toml(path, "a suite's file") : toml::table();
+}
+
+std::vector<const toml::table*> runs_in(const toml::table& suite) {
+  std::vector<const toml::table*> runs;
+  if (const toml::array* const all = suite["run"].as_array()) {
+    for (const toml::node& one : *all) {
+      if (one.is_table()) runs.push_back(one.as_table());
+    }
+  }
+  return runs;
+}
+
+// The command `suite` says what is wrong with a trace.
+bool keeps_finding(const std::string& path, const toml::table& run, const toml::table& subject,
+                   const KeptTrace& found) try {
+  for (const auto& [key, value] : subject) {
+    if (run[key] != subject[key]) return false;
+  }
+  return run.contains("trace") && read_kept_trace(path, *run.get("trace")).is_same_finding(found);
+} catch (const ConfigurationError&) {
+  return false;
+}
+
+}  // namespace
+
+void require_gate(const std::string& path) {
+  if (path == "-" || is_special(path))
+    throw UsageError(fmt::format(
+        "--add-to-suite is '{}'; accepted: a file, since the trace goes beside it", path));
+  const toml::table suite = gate_table(path);
+  static const std::set<std::string_view> keys = {"title", "about", "questions", "defaults", "run"};
+  for (const auto& [key, node] : suite) {
+    if (keys.contains(key.str())) continue;
+    reject_node(
+        path, node,
+        fmt::format(
+            "a suite has no key '{}'; accepted for --add-to-suite: a suite's file, or a new one",
+            key.str()));
+  }
+  const std::vector<const toml::table*> runs = runs_in(suite);
+  if (suite.contains("run") && (runs.empty() || runs[0]->is_inline()))
+    reject_node(path, *suite.get("run"),
+                "no run can be added to this; accepted: tables, written as [[run]]");
+}
+
+std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
+                        const std::string& settings_file) {
+  const std::string document = story_of(finding.attempt.check, finding.property()).document();
+  const std::string subject = subject_text(finding, settings_file, path);
+  const KeptTrace found = kept_trace_in(document);
+  const toml::table suite = gate_table(path);
+  for (const toml::table* run : runs_in(suite)) {
+    if (keeps_finding(path, *run, toml::parse(subject), found))
+      return fmt::format("{} has this finding already, at line {}", path, run->source().begin.line);
+  }
+  constexpr std::size_t name_max = 40;  // a question is its own name
+  const std::filesystem::path trace =
+      unused_name(std::filesystem::path(path).replace_extension().string() + "." +
+                      node::identifier_of(finding.property().name).substr(0, name_max),
+                  ".json");
+  write_file(trace, document);
+  std::string text = gate_file_text(path);
+  if (!text.empty() && !text.ends_with('\n')) text += '\n';
+  write_file(
+      path,
+      text + finding_run_text(finding, subject, trace.filename()).substr(text.empty() ? 1 : 0));
+  return fmt::format("{} has this finding now; commit {} with it", path, trace.string());
+}
+
+std::string kept_runs_in(const std::string& path) {
+  std::istringstream lines(gate_file_text(path));
+  if (!RE2::PartialMatch(lines.str(), R"(\btrace["']?\s*=)")) return "";
+  require_gate(path);
+  const toml::table suite = gate_table(path);
+  std::map<std::size_t, bool> beginnings;  // of tables, by line: whether the table stays
+  for (const auto& [key, node] : suite) beginnings[node.source().begin.line] = false;
+  for (const toml::table* run : runs_in(suite))
+    beginnings[run->source().begin.line] = run->contains("trace");
+  std::string text, comments;  // a comment belongs to what follows it
+  bool stays = false;
+  std::size_t number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    if (beginnings.contains(++number)) stays = beginnings[number];
+    comments += line + '\n';
+    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
+    if (stays) text += comments;
+    comments.clear();
+  }
+  return text.empty() || text.starts_with('\n') ? text : '\n' + text;
+}
+
+}  // namespace scrutineer::cli

@@ -1,0 +1,86 @@
+#include "programs/traces/blame.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "programs/wire/sites.h"
+
+namespace scrutineer::node {
+namespace {
+
+bool changes(const Site& site, std::string_view what) {
+  return std::ranges::count(site.changes, what) > 0;
+}
+
+// How much a site tells a reader who asks about this member.
+int weight_of(const Site& site, std::string_view member) {
+  const auto is_of_view = [](const std::string& name) { return !name.starts_with('('); };
+  if (changes(site, member)) return 5;
+  if (changes(site, "role")) return 4;
+  if (std::ranges::any_of(site.changes, is_of_view)) return 3;
+  if (changes(site, changes_state)) return 2;
+  return site.changes.empty() ? 0 : 1;
+}
+
+Site placed(Site site, const Exchange& one, const Story& story) {
+  site.step = one.step;
+  site.lane = one.server == no_server ? story.lanes.size() - 1 : at(one.server) - 1;
+  return site;
+}
+
+const Site& best_site(const Exchange& one, const Culprit& culprit) {
+  if (one.answer->panic) return one.sites.back();
+  const Site* best = &one.sites.front();
+  for (const Site& site : one.sites) {
+    if (culprit.is_first_change && changes(site, culprit.member)) return site;
+    if (weight_of(site, culprit.member) >= weight_of(*best, culprit.member)) best = &site;
+  }
+  return *best;
+}
+
+// A crash or a tick runs no code. Then the node's last change of the member is to blame, or the
+// write that followed it and did not save it.
+std::optional<Site> site_before(const Story& story, const Run& run, const Culprit& culprit) {
+  std::optional<Site> of_member, any;
+  for (const Exchange& one : run) {
+    const bool is_its = culprit.server == no_server || one.server == culprit.server;
+    if (!is_its || one.step > culprit.step || one.sites.empty()) continue;
+    any = placed(best_site(one, {}), one, story);
+    for (const Site& site : one.sites) {
+      if (changes(site, culprit.member) || (of_member && changes(site, changes_disk)))
+        of_member = placed(site, one, story);
+    }
+  }
+  return of_member ? of_member : any;
+}
+
+std::optional<Site> blamed_site(const Story& story, const Run& run) {
+  const Sentences& proof = story.explanation.proof;
+  const auto blaming =
+      std::ranges::find_if(proof, [](const Sentence& one) { return one.culprit.has_value(); });
+  Culprit culprit =
+      blaming != proof.end() ? *blaming->culprit : Culprit{story.length() - story.losses};
+  const std::optional<std::size_t>& actor = story.moments.at(culprit.step).actor;
+  if (culprit.server == no_server && actor) culprit.server = server_named(story.lanes[*actor].name);
+  for (const Exchange& one : run) {
+    if (one.step != culprit.step || one.sites.empty()) continue;
+    if (one.server == culprit.server || one.answer->panic)
+      return placed(best_site(one, culprit), one, story);
+  }
+  return site_before(story, run, culprit);
+}
+
+}  // namespace
+
+void add_sites(Story& story, const Run& run, bool has_finding) {
+  for (const Exchange& one : run) {
+    if (one.sites.empty()) continue;
+    story.has_sites = true;
+    if (one.step > 0) story.moments.at(one.step).site = placed(best_site(one, {}), one, story);
+  }
+  if (!has_finding) return;
+  const std::optional<Site>& site = story.explanation.site = blamed_site(story, run);
+  if (site) story.moments[site->step].site = site;
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,139 @@
+#include "programs/wire/sites.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <optional>
+
+#include <nlohmann/json.hpp>
+
+#include "model/function_ref.h"
+#include "model/user_text.h"
+#include "programs/wire/plain_text.h"
+#include "traces/text/paths.h"
+
+namespace scrutineer::node {
+namespace {
+
+using nlohmann::json;
+
+// The conditions that lead to a line say more than what follows it.
+constexpr std::size_t lines_before = 3;
+constexpr std::size_t lines_after = 1;
+constexpr std::size_t callers_max = 2;
+
+std::string short_text(const json& text) {
+  constexpr std::size_t size_max = 200;
+  if (!text.is_string()) return "";
+  std::string spaced;
+  for (const char c : beginning_of(text.get_ref<const std::string&>(), size_max)) {
+    if (c != '\r') spaced += c == '\t' ? std::string(4, ' ') : std::string(1, c);
+  }
+  return printable(spaced);
+}
+
+// A note is only for people, so a faulty place is no reason to lose a finding.
+std::optional<SourceLine> source_line_in(const json& one) {
+  if (!one.is_object()) return std::nullopt;
+  const json file = one.value("file", json());
+  const json line = one.value("line", json());
+  if (!file.is_string() || !line.is_number_unsigned() || line == 0 || line > INT32_MAX)
+    return std::nullopt;
+  return SourceLine{file, line, short_text(one.value("function", json()))};
+}
+
+std::vector<Site> sites_of_notes(const json& notes) {
+  std::vector<Site> sites;
+  for (const json& one : notes.is_array() ? notes : json::array({notes})) {
+    const std::optional<SourceLine> line = source_line_in(one);
+    if (!line) continue;
+    Site& site = sites.emplace_back(Site{*line, short_text(one.value("text", json()))});
+    for (const json& caller : one.value("callers", json())) {
+      const std::optional<SourceLine> call = source_line_in(caller);
+      if (call && site.callers.size() < callers_max) site.callers.push_back(*call);
+    }
+    for (const json& name : one.value("changes", json())) site.changes.push_back(short_text(name));
+  }
+  return sites;
+}
+
+// A loop may write thousands of times. A report takes the first or the last site of a kind.
+std::vector<Site> without_middles(std::vector<Site> all) {
+  std::map<std::vector<std::string>, std::pair<const Site*, const Site*>> ends;
+  for (const Site& one : all) ends.try_emplace(one.changes, &one, &one).first->second.second = &one;
+  std::vector<Site> kept;
+  for (Site& one : all) {
+    const auto [first, last] = ends[one.changes];
+    if (&one == first || &one == last) kept.push_back(std::move(one));
+  }
+  return kept;
+}
+
+void for_each_line(std::vector<Site>& sites, FunctionRef<void(SourceLine&)> visit) {
+  for (Site& site : sites) {
+    visit(site);
+    for (SourceLine& caller : site.callers) visit(caller);
+  }
+}
+
+void read_excerpt(SourceLine& one) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(one.file, error)) return;  // a pipe would never end
+  std::ifstream file(one.file);
+  std::string text;
+  for (std::size_t k = 1; k <= one.line + lines_after && std::getline(file, text); ++k) {
+    if (k + lines_before >= one.line) one.excerpt[k] = short_text(text);
+  }
+  if (!one.excerpt.contains(one.line)) one.excerpt.clear();
+}
+
+json source_line_json(const SourceLine& one, json& sources) {
+  for (const auto& [number, text] : one.excerpt) {
+    (*sources.emplace(one.file, json::object()).first)[std::to_string(number)] = text;
+  }
+  return {{"file", one.file}, {"line", one.line}, {"function", one.function}};
+}
+
+}  // namespace
+
+std::vector<Site> sites_in(const Answer& answer, std::size_t crash_point,
+                           const std::string& folder) {
+  if (crash_point > answer.crash_points.size()) return {};
+  const json all = object_in(answer.line());
+  std::vector<Site> sites;
+  if (crash_point > 0)
+    sites = sites_of_notes(all["crash_points"][crash_point - 1].value("note", json()));
+  if (sites.empty()) sites = without_middles(sites_of_notes(all.value("note", json())));
+  for_each_line(sites, [&](SourceLine& one) {
+    one.file = path_from_here(std::filesystem::path(folder) / one.file);
+    read_excerpt(one);
+  });
+  return sites;
+}
+
+json sites_json(const std::vector<Site>& sites, json& sources) {
+  json all = json::array();
+  for (const Site& site : sites) {
+    json callers = json::array();
+    for (const SourceLine& one : site.callers) callers.push_back(source_line_json(one, sources));
+    all.emplace_back(source_line_json(site, sources))
+        .update({{"text", site.deed}, {"changes", site.changes}, {"callers", std::move(callers)}});
+  }
+  return all;
+}
+
+std::vector<Site> recorded_sites(const json& sites, const json& sources) {
+  std::vector<Site> all = sites_of_notes(sites);
+  for_each_line(all, [&](SourceLine& one) {
+    const json lines = sources.value(one.file, json::object());
+    if (!lines.contains(std::to_string(one.line))) return;
+    for (auto k = one.line - std::min(one.line, lines_before); k <= one.line + lines_after; ++k) {
+      const auto text = lines.find(std::to_string(k));
+      if (text != lines.end()) one.excerpt[k] = short_text(*text);
+    }
+  });
+  return all;
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,30 @@
+// Where in the user's source a step has done something.
+//
+// A site carries its own lines of source. So a trace still shows the bug after the file is mended,
+// and whoever opens a trace reads no other file.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace scrutineer {
+
+/// One call of a stack. Its function and its excerpt are safe to print.
+struct SourceLine {
+  std::string file;  // as it opens from the working folder
+  std::size_t line = 0;
+  std::string function = {};
+  std::map<std::size_t, std::string> excerpt = {};  // by number; empty if the file was not readable
+};
+
+struct Site : SourceLine {
+  std::string deed = {};                  // "n.term = 2"
+  std::vector<SourceLine> callers = {};   // the innermost first
+  std::vector<std::string> changes = {};  // members of the view, "(state)", "(disk)", "(network)"
+  std::size_t step = 0;
+  std::size_t lane = 0;
+};
+
+}  // namespace scrutineer
