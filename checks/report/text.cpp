@@ -518,7 +518,8 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
               ? counts_text(check, outcome, is_brief || is_one_screen)
               : basis_text(outcome, is_brief || is_one_screen) + advice_text(outcome);
   if (outcome.verdict == Verdict::holds) {
-    text += coverage_text(outcome.coverage, std::string_view("rests on    ").size());
+    text += coverage_text(outcome.coverage, std::string_view("rests on    ").size(),
+                          is_one_screen ? 3 : 5);
   }
   return text + masked_text(check, outcome) + unasked_text(check) + verdict;
 }

@@ -125,7 +125,7 @@ std::vector<std::string> notes_of(const Climb& climb) {
   return notes;
 }
 
-// "servers 4, max_term 2, and 3 more": the smallest rungs with this status. Empty if there is none.
+// "servers 4, max_term 2; 3 more": the cheapest rung with this status. Empty if there is none.
 std::string smallest_text(const Climb& climb, Status status) {
   std::vector<const Row*> rows;
   for (const Row& one : climb.rows) {
@@ -283,7 +283,8 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
       if (!has_finding || !one->margin_texts().empty()) own += one->text();
     }
     if (!has_finding) {
-      const std::vector<std::string> notes = notes_on_ladder(climb);
+      std::vector<std::string> notes = notes_on_ladder(climb);
+      std::ranges::move(never_seen_in(climb.judged_rows()), std::back_inserter(notes));
       for (const std::string& note : notes) own += labelled("note", note);
       caveats += notes_of(climb).size() - notes.size();
       const std::string untried = smallest_text(climb, Status::not_tried);

@@ -96,7 +96,7 @@ Check check_of_arguments(const CheckArguments& arguments, const Streams& streams
   if (arguments.target.start == "-") require_one_rank(*streams.ranks, "--start -");
   Check check = [&] {
     const NoteOfWait note(progress_form(arguments) == ProgressForm::text &&
-                          streams.ranks->is_first());
+                          !streams.is_err_terminal && streams.ranks->is_first());
     return check_of_target(arguments.target, streams);
   }();
   check.limits = arguments.limits;

@@ -229,7 +229,11 @@ class SweepCommand final : public Command {
   void tell(const sweep::Finding& finding, const Streams& streams) const {
     const Check& check = finding.attempt.check;
     const RenderOptions view = view_of(check, streams);
-    if (is_brief_) tell(needs_text(finding), check, streams);
+    if (is_brief_) {
+      tell((finding.needs.empty() ? "" : needs_text(finding)) +
+               "see also     show --full; replay --debug; sweep --add-to-suite FILE\n",
+           check, streams);
+    }
     if (!is_view_printed(view_))
       out(streams) << "\n" << text_of_trace(story_of(check, finding.property()), view);
     if (is_brief_) return tell("\n", check, streams);
@@ -285,7 +289,7 @@ class SweepCommand final : public Command {
       tell(one, streams);
     };
     options_.on_earned = [say] {
-      say("earned       it holds so far; larger bounds follow, and Ctrl-C prints the verdict");
+      say("earned       it holds so far; Ctrl-C skips larger bounds and prints the verdict");
     };
   }
 

@@ -38,7 +38,7 @@ class InterruptedReads {
 };
 
 /// Writes a line to standard error when it has lived for two seconds. For work that has no progress
-/// to tell. One at a time, in one thread.
+/// to tell, where no terminal shows a pulse. One at a time, in one thread.
 class NoteOfWait {
  public:
   explicit NoteOfWait(bool is_wanted);

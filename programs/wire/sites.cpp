@@ -30,7 +30,8 @@ std::string short_text(const json& text) {
   for (const char c : beginning_of(text.get_ref<const std::string&>(), size_max)) {
     if (c != '\r') spaced += c == '\t' ? std::string(4, ' ') : std::string(1, c);
   }
-  return printable(spaced);
+  // A source file may have any bytes, and the way through JSON leaves only UTF-8.
+  return printable(json::parse(text_of_json(spaced)).get<std::string>());
 }
 
 // A note is only for people, so a faulty place is no reason to lose a finding.

@@ -1,4 +1,5 @@
 """The lines of the user's code at which a step has done something. A report shows their source."""
+import functools
 import os
 import sys
 from collections.abc import Iterable, Iterator
@@ -11,17 +12,27 @@ from wire import Json, WireStep
 from .places import owner_of
 
 
+@functools.cache
+def part_of(file: str) -> str:
+    """Returns "adapter", or else what `owner_of` does."""
+    adapter = getattr(sys.modules["__main__"], "__file__", "")
+    return "adapter" if os.path.abspath(file) == os.path.abspath(adapter) else owner_of(file)
+
+
+def users_deeds(deeds: list[Json]) -> list[Json]:
+    """Drops the deeds of the adapter and of libraries, unless the step has no others."""
+    return [one for one in deeds if part_of(one["file"]) == "user"] or deeds
+
+
 def users_lines(stack: Iterable[tuple[FrameType, int]]) -> list[Json]:
     """Drops the calls of the adapter and of libraries, unless the stack has no others."""
-    adapter = getattr(sys.modules["__main__"], "__file__", None)
     lines: dict[str, list[Json]] = {"user": [], "adapter": [], "library": [], "runtime": []}
     for frame, line in stack:
         code = frame.f_code
         if code is wire.serve.__code__:  # beyond it is only the adapter's call of main
             break
-        owner = "adapter" if code.co_filename == adapter else owner_of(code.co_filename)
-        lines[owner].append({"file": code.co_filename, "line": line,
-                             "function": getattr(code, "co_qualname", code.co_name)})
+        file, name = code.co_filename, getattr(code, "co_qualname", code.co_name)
+        lines[part_of(file)].append({"file": file, "line": line, "function": name})
     return lines["user"] or lines["adapter"] or lines["library"]
 
 

@@ -10,7 +10,7 @@ import greenlet
 
 from wire import Json, WireStep
 
-from .deeds import Snapshot, deed_at, users_lines
+from .deeds import Snapshot, deed_at, users_deeds, users_lines
 from .parties import NodeParty
 from .places import Failure, owner_of, place_in, place_of
 from .scheduler import Scheduler, Strand
@@ -40,10 +40,11 @@ class Narrator:
         self.is_leader = False
         self.view: dict[str, str] = {}
         self.lines: list[Json] = []  # the stack of the line that runs
+        self.deeds: list[Json] = []
         self.before: Snapshot | None = None  # that line
 
     def begin_step(self) -> None:
-        self.lines = []
+        self.lines, self.deeds = [], []
         sys.settrace(self.trace)
         greenlet.settrace(self.switch)
 
@@ -76,7 +77,7 @@ class Narrator:
         if not (before and self.lines):
             return
         for text, changes in before.deeds_until(self.before):
-            WireStep.places.append(deed_at(self.lines, text, changes))
+            self.deeds.append(deed_at(self.lines, text, changes))
         for point in WireStep.crash_points[before.crash_points:]:
             point["note"] = deed_at(self.lines, "the crash comes before this line is done")
 
@@ -92,8 +93,9 @@ class Narrator:
         sys.settrace(None)
         greenlet.settrace(None)
         self.look()
-        if self.lines and not WireStep.places:
-            WireStep.places.append(deed_at(self.lines, "the step ends here"))
+        if self.lines and not self.deeds:
+            self.deeds.append(deed_at(self.lines, "the step ends here"))
+        WireStep.places += users_deeds(self.deeds)
         runners = {id(one): one for one in Scheduler.ran}.values()
         WireStep.notes[:0] = filter(None, map(whereabouts, runners))
 

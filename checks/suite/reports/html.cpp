@@ -220,6 +220,7 @@ std::string index_page(const SuiteReport& report, const std::vector<std::string>
                         markup_text(entry.run));
   }
   body += first_finding_text(report, names) + html::margin_list(report.margins);
+  if (!report.margins.empty()) body += "<h2>Runs</h2>\n";
   body += not_passed_text(report, names);
   body +=
       "<div class=\"runs\">"
