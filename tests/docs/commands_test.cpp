@@ -152,8 +152,7 @@ TEST_CASE("docs: the command of the workflow for GitHub Actions passes on a good
   std::string command = text.substr(begin, text.find("\n\n", begin) - begin);
   std::replace(command.begin(), command.end(), '\n', ' ');
   const ReaderFolder folder;
-  fs::create_directory(folder.path() + "/election");
-  fs::copy_file(root / "examples" / "suites" / "raft.toml", folder.path() + "/election/gate.toml");
+  fs::copy_file(root / "examples" / "suites" / "raft.toml", folder.path() + "/gate.toml");
   const auto result = folder.run("env GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=s.md " + command);
   CHECK_MESSAGE(result.exit_status == 0, command << result.err);
   for (const char* name : {"junit.xml", "scrutineer.sarif", "report/index.html", "s.md"}) {

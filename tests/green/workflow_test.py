@@ -1,0 +1,91 @@
+"""Lints examples/github-actions.yml, and runs its shell steps in a Go project.
+
+The test plays GitHub's part: variables, outputs and the cache. A repository whose `bootstrap dist`
+packs this build stands for Scrutineer's, since a second build would take a quarter of an hour.
+"""
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+import yaml
+from projects import INCIDENT, ProjectCase
+from running import ROOT, expect
+
+WORKFLOW = ROOT / "examples" / "github-actions.yml"
+ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.1"  # Debian has no package
+
+
+def shell(script, folder, variables=None):
+    return subprocess.run(["bash", "-ec", script], cwd=folder, env=variables, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+
+
+class Workflow(ProjectCase):
+    def job(self, repository):
+        """Returns the last shell step that has run. `self.uploads` gets the SARIF."""
+        temp = pathlib.Path(tempfile.mkdtemp(dir=self.scratch))
+        context = {"vars.SCRUTINEER_REPOSITORY": repository, "runner.temp": str(temp)}
+        variables = {**os.environ, "CI": "true", "GITHUB_ACTIONS": "true", "RUNNER_TEMP": temp,
+                     "GITHUB_WORKSPACE": self.root, "GITHUB_SERVER_URL": self.scratch.as_uri()}
+        files = {name: temp / name for name in ("GITHUB_OUTPUT", "GITHUB_PATH")}
+        is_cached, is_good, self.uploads = False, True, []
+
+        def filled(values):
+            return {name: re.sub(r"\${{ (\S+) }}", lambda found: context[found[1]], value)
+                    for name, value in values.items()}
+
+        for step in yaml.safe_load(WORKFLOW.read_text())["jobs"]["scrutineer"]["steps"]:
+            if not {None: is_good, "always()": True,
+                    "steps.package.outputs.cache-hit != 'true'": is_good and not is_cached,
+                    "always() && hashFiles('scrutineer.sarif') != ''":
+                        (self.root / "scrutineer.sarif").exists()}[step.get("if")]:
+                continue
+            action, given = step.get("uses", ""), filled(step.get("with", {}))
+            if "cache/restore" in action and (is_cached := (self.scratch / given["key"]).exists()):
+                shutil.copytree(self.scratch / given["key"], given["path"])
+            elif "cache/save" in action:
+                shutil.copytree(given["path"], self.scratch / given["key"])
+            elif "upload-sarif" in action:
+                self.uploads.append((self.root / given["sarif_file"]).read_text())
+            elif "run" in step:
+                for file in files.values():
+                    file.write_text("")
+                done = shell(step["run"], self.root,
+                             {**variables, **files, **filled(step.get("env", {}))})
+                is_good = done.returncode == 0
+                for name, value in re.findall("(.*?)=(.*)", files["GITHUB_OUTPUT"].read_text()):
+                    context[f"steps.{step['id']}.outputs.{name}"] = value
+                variables["PATH"] = ":".join([*files["GITHUB_PATH"].read_text().splitlines(),
+                                              variables["PATH"]])
+        return done
+
+    def test_actionlint_accepts_it(self):
+        lint = shutil.which("actionlint") or f"go run {ACTIONLINT}"
+        expect(shell(f"{lint} '{WORKFLOW}'", self.root), 0)
+
+    def test_it_builds_once_and_fails_on_the_line_of_a_bug(self):
+        source, builds = self.scratch / "owner" / "scrutineer", self.scratch / "builds"
+        source.mkdir(parents=True)
+        (source / "bootstrap").write_text(
+            f"#!/bin/sh\necho \"$*$CI\" >> '{builds}'\ncpack -G TGZ -B build/release/dist "
+            f"--config '{os.path.dirname(os.environ['SCRUTINEER'])}/CPackConfig.cmake'\n")
+        expect(shell("chmod +x bootstrap; git init; git add .; "
+                     "git -c user.name=test -c user.email=test@localhost commit -m all", source), 0)
+        expect(self.scrutineer("check", *self.take(INCIDENT / "split-brain"), "--trace", "t"), 1)
+        (self.root / "gate.toml").write_text('[[run]]\ntrace = "t"\ngo = "election"\n')
+
+        expect(self.job(""), 1, "set the variable SCRUTINEER_REPOSITORY")
+        expect(self.job("owner/scrutineer"), 3, "::error file=election/node.go,line=142")
+        self.assertIn('"uri": "election/node.go"', self.uploads[0])
+        self.take(INCIDENT / "correct")
+        expect(self.job(source.as_uri()), 0, "PASSED")
+        self.assertIn('"results": []', self.uploads[0])
+        self.assertEqual(builds.read_text(), "dist\n")
+
+
+if __name__ == "__main__":
+    unittest.main()
