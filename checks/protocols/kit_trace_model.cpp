@@ -111,10 +111,15 @@ class KitTraceModel final : public TraceModel {
   [[nodiscard]] Story story(const TraceFile& trace) const override {
     const KitTrace own = kit_trace(trace);
     Story story = here_.rulebook->phrases.story(own);
-    if (trace.sequel && trace.sequel->setback) {
-      story.explanation.proof = trace.sequel->setback->why;
-    } else if (trace.sequel && has_all_rules()) {
-      explain_sequel(story, own);
+    if (trace.sequel) {
+      Sentences& proof = story.explanation.proof;
+      const Sentences of_steps = std::exchange(proof, {});
+      if (trace.sequel->setback) {
+        proof = trace.sequel->setback->why;
+      } else if (has_all_rules()) {
+        explain_sequel(story, own);
+      }
+      proof.insert(proof.begin(), of_steps.begin(), of_steps.end());
     }
     story.document = [trace] { return trace_file_text(trace); };
     return story;

@@ -443,6 +443,7 @@ void Program::confirm(std::span<Exchange> run) {
       one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
       one.pause = note_in(*one.answer, "pause");
       one.sites = sites_in(*one.answer, one.crash_point, copies_->command.folder);
+      one.reasons = reasons_in(*one.answer, one.crash_point);
     }
     if (one.crash_point > 0 || !one.answer->leaves_it_up()) continue;
     nlohmann::json now = defined_part(*one.answer, dialect);

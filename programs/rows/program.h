@@ -69,6 +69,7 @@ struct Exchange {
   std::vector<std::string> changes = {};  // of `state` and `disk`, since the node's last answer
   std::string pause = {};  // why the step needs the node to pause, if the program says so
   std::vector<Site> sites = {};
+  std::vector<std::string> reasons = {};  // the notes that help to explain a finding
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };

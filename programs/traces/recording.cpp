@@ -130,6 +130,7 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
     if (!one.pause.empty()) told["pause"] = one.pause;
     if (!one.changes.empty()) told["changes"] = one.changes;
     if (!one.sites.empty()) told["places"] = sites_json(one.sites, sources);
+    if (!one.reasons.empty()) told["why"] = one.reasons;
   }
   json all = {{"wire", 1},
               {"hello", json::parse(program.greeting())},
@@ -185,7 +186,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
              one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
              one.value("line", ""), one.value("note", ""),
              one.value("changes", std::vector<std::string>()), one.value("pause", ""),
-             recorded_sites(one.value("places", json()), sources)});
+             recorded_sites(one.value("places", json()), sources),
+             one.value("why", std::vector<std::string>())});
         answers.push_back(text_of_json(one.at("answer")));
       }
       teach(*program, run, answers);

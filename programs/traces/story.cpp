@@ -124,6 +124,24 @@ void tell_exchange(const Exchange& one, const Environment& environment, Story& s
                   point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
 }
 
+// The short list of steps has no notes, so the last few that explain the run move into the proof.
+void tell_reasons(const Run& run, const Environment& environment, Story& story) {
+  constexpr std::size_t reasons_max = 3;
+  Sentences& proof = story.explanation.proof;
+  const auto end = std::ssize(proof);
+  std::set<std::string> told;
+  for (auto one = run.rbegin(); one != run.rend(); ++one) {
+    for (auto text = one->reasons.rbegin(); text != one->reasons.rend(); ++text) {
+      if (told.size() == reasons_max || !told.insert(*text).second) continue;
+      Citations cite;
+      proof.insert(proof.begin() + end,
+                   cite.sentence(fmt::format("At {}, in {}: {}.", cite.step(one->step),
+                                             environment.name_of(one->server), printable(*text))));
+      std::erase(story.moments.at(one->step).remarks, *text);
+    }
+  }
+}
+
 }  // namespace
 
 Story story_of(CheckedProgram& checked, served::KitTrace trace) {
@@ -159,7 +177,9 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
     story.explanation.proof.push_back(needs_sentence(checked, trace, run));
   }
   story.is_of_code = true;
-  add_sites(story, run, trace.property != no_property || trace.sequel.has_value());
+  const bool has_finding = trace.property != no_property || trace.sequel.has_value();
+  if (has_finding) tell_reasons(run, dialect.environment, story);
+  add_sites(story, run, has_finding);
   return story;
 }
 

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <set>
 
 #include <nlohmann/json.hpp>
 
@@ -44,9 +45,18 @@ std::optional<SourceLine> source_line_in(const json& one) {
   return SourceLine{file, line, short_text(one.value("function", json()))};
 }
 
+// The notes of the step for the crash point 0, and otherwise the notes of that point.
+json notes_at(const Answer& answer, std::size_t crash_point) {
+  if (crash_point > answer.crash_points.size()) return json::array();
+  const json all = object_in(answer.line());
+  json notes =
+      (crash_point == 0 ? all : all["crash_points"][crash_point - 1]).value("note", json());
+  return notes.is_array() ? notes : json::array({notes});
+}
+
 std::vector<Site> sites_of_notes(const json& notes) {
   std::vector<Site> sites;
-  for (const json& one : notes.is_array() ? notes : json::array({notes})) {
+  for (const json& one : notes) {
     const std::optional<SourceLine> line = source_line_in(one);
     if (!line) continue;
     Site& site = sites.emplace_back(Site{*line, short_text(one.value("text", json()))});
@@ -100,17 +110,25 @@ json source_line_json(const SourceLine& one, json& sources) {
 
 std::vector<Site> sites_in(const Answer& answer, std::size_t crash_point,
                            const std::string& folder) {
-  if (crash_point > answer.crash_points.size()) return {};
-  const json all = object_in(answer.line());
-  std::vector<Site> sites;
-  if (crash_point > 0)
-    sites = sites_of_notes(all["crash_points"][crash_point - 1].value("note", json()));
-  if (sites.empty()) sites = without_middles(sites_of_notes(all.value("note", json())));
+  std::vector<Site> sites = sites_of_notes(notes_at(answer, crash_point));
+  if (sites.empty() && crash_point > 0) sites = sites_of_notes(notes_at(answer, 0));
+  sites = without_middles(std::move(sites));
   for_each_line(sites, [&](SourceLine& one) {
     one.file = path_from_here(std::filesystem::path(folder) / one.file);
     read_excerpt(one);
   });
   return sites;
+}
+
+std::vector<std::string> reasons_in(const Answer& answer, std::size_t crash_point) {
+  std::vector<std::string> texts;
+  for (const std::size_t point : std::set<std::size_t>{0, crash_point}) {
+    for (const json& one : notes_at(answer, point)) {
+      if (one.is_object() && one.value("why", json()) == true)
+        texts.push_back(short_text(one.value("text", json())));
+    }
+  }
+  return texts;
 }
 
 json sites_json(const std::vector<Site>& sites, json& sources) {

@@ -1,4 +1,4 @@
-// The notes of an answer that have a place, and their form in a trace file.
+// The notes of an answer that have a place or a reason, and their form in a trace file.
 #pragma once
 
 #include <string>
@@ -21,6 +21,9 @@ inline constexpr const char* changes_network = "(network)";
 /// runs.
 [[nodiscard]] std::vector<Site> sites_in(const Answer& answer, std::size_t crash_point,
                                          const std::string& folder);
+
+/// Returns the texts of the notes with `why`, of the step and of that crash point.
+[[nodiscard]] std::vector<std::string> reasons_in(const Answer& answer, std::size_t crash_point);
 
 /// Many sites share their lines, so these go into the object `sources`, by file and number.
 [[nodiscard]] nlohmann::json sites_json(const std::vector<Site>& sites, nlohmann::json& sources);

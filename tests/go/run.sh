@@ -87,7 +87,7 @@ case $entry in
     cat "$work/report"
     [ "$status" -eq 1 ]
     grep -q 'election_safety' "$work/report"
-    grep -q 'becomes Leader at node.go' "$work/report"
+    grep -q 'split-brain/node.go:142: step 2' "$work/report"
     "$scrutineer" check --go examples/go/incident/correct --max-term 1 --search cover \
       --property election_safety >"$work/report"
     grep 'HOLDS' "$work/report"
@@ -201,7 +201,7 @@ case $entry in
     cp "$client" "$work/client"
     cp tests/go/leases/suite.toml "$work"
     "$scrutineer" suite "$work/suite.toml"
-    says 1 flag 'calls SetIfAbsent at the store (holders.go:13'
+    says 1 flag 'holders.go:13: calls SetIfAbsent at the store'
     says 0 odd_comparison 'holders.go:31 compares 1.5s, which is not a whole number of ticks'
     says 65 odd_timer 'clocks.go:[0-9]*, .* a timer lasts 1.5s, which is not a whole number'
     says 65 odd_ttl 'clocks.go:[0-9]*: the ttl is 1.5s'

@@ -34,7 +34,7 @@ class Events(unittest.TestCase):
                "before the lock")
 
     def test_a_handler_that_reads_nothing_has_no_choice(self):
-        done = check("reads nothing", *sets(max_preemptions=1), servers=2, FIXED="1")
+        done = check("reads nothing", "--full", *sets(max_preemptions=1), servers=2, FIXED="1")
         expect(done, 0, "ReceivePlain")
         self.assertNotIn("DelayInReceive", done.stdout)
 
@@ -83,7 +83,7 @@ class Events(unittest.TestCase):
     def test_the_adapter_says_that_an_exit_is_meant(self):
         place = line_of("main.go", "os.Exit(1)")
         expect(check("status 1"), 1, f'sim.MayExit("{place}")')
-        expect(check("status 1", MAY_EXIT=place), 0, "an exit is meant if it has", place)
+        expect(check("status 1", "--full", MAY_EXIT=place), 0, "an exit is meant if it has", place)
         expect(check("fatal", MAY_EXIT="lease"), 0)
         expect(check("fatal", MAY_EXIT=place), 1, "lost the lease")
         expect(check("panic", MAY_EXIT=""), 0, "each exit is meant")

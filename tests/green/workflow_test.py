@@ -42,7 +42,7 @@ class Workflow(ProjectCase):
             if not {None: is_good, "always()": True,
                     "steps.package.outputs.cache-hit != 'true'": is_good and not is_cached,
                     "always() && hashFiles('scrutineer.sarif') != ''":
-                        (self.root / "scrutineer.sarif").exists()}[step.get("if")]:
+                    (self.root / "scrutineer.sarif").exists()}[step.get("if")]:
                 continue
             action, given = step.get("uses", ""), filled(step.get("with", {}))
             if "cache/restore" in action and (is_cached := (self.scratch / given["key"]).exists()):

@@ -142,7 +142,7 @@ func (d Draw) Below(n uint64, real func(rand.Source64) uint64) uint64 {
 	}
 	value := real(Dice{IsShared: true})
 	if isShown && Watching {
-		Did(fmt.Sprintf("draws %d, as all nodes do from only %d values (%s)", value%n, n, Caller()))
+		drew(fmt.Sprintf("%d, as all nodes do from only %d values", value%n, n))
 	} else if !isShown {
 		noteFixedDraw()
 	}

@@ -24,6 +24,7 @@ type Deed struct {
 	Callers []SourceLine `json:"callers,omitempty"`
 	Changes []string     `json:"changes,omitempty"`
 	Quiet   bool         `json:"quiet"` // the trail has the text already
+	Why     bool         `json:"why,omitempty"`
 }
 
 // What a Deed may change beside the members of the view.
@@ -46,6 +47,13 @@ func noteDeed(text string, changes ...string) {
 	if deed := DeedHere(text, changes...); deed.File != "" {
 		Live.Deeds = append(Live.Deeds, deed)
 	}
+}
+
+// Explain notes what is unusual about a step, such as a delay. A finding lists it among its reasons.
+func Explain(text string) {
+	deed := DeedHere(text, ChangesState)
+	deed.Why = true
+	Live.Deeds = append(Live.Deeds, deed)
 }
 
 // noteDeedAt is for a goroutine that does not run, whose stack we cannot read.

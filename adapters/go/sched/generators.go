@@ -109,7 +109,7 @@ func (g *Generator) real() rand.Source64 {
 		g.showIfGlobal()
 	}
 	if Watching {
-		Did(fmt.Sprintf("draws what all nodes draw from the seed %s (%s)", g.seed, Caller()))
+		drew(fmt.Sprintf("what all nodes draw from the seed %s", g.seed))
 	}
 	return counted{g.source, &g.drawn}
 }

@@ -90,7 +90,7 @@ func (d Draw) jitter(end float64, isInteger bool) float64 {
 	}
 	value := float64(chooseValue(int(count))) * step
 	if Watching {
-		Did(fmt.Sprintf("draws a jitter of %v (%s)", time.Duration(math.Round(value*unit)), Caller()))
+		drew(fmt.Sprintf("a jitter of %v", time.Duration(math.Round(value*unit))))
 	}
 	if isInteger {
 		return math.Round(value)

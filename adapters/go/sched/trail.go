@@ -51,11 +51,18 @@ func DidHere(fact, changes string) string {
 	return fact
 }
 
+// drew is Did for a random number that a reader would not expect.
+func drew(fact string) {
+	fact = "draws " + fact + " (" + Caller() + ")"
+	Did(fact)
+	Explain(fact)
+}
+
 // Say adds a line after the line of the running goroutine.
 func Say(line string) {
 	if Watching {
 		sayings = append(sayings, line)
-		noteDeed(line, ChangesState)
+		Explain(line)
 	}
 }
 

@@ -96,7 +96,7 @@ func (l *life) noteCrashPoint(what string) {
 		point := crashPoint{sent: len(l.sent), disk: l.diskText(loss)}
 		if what != "" {
 			note := sched.DeedHere("the crash comes right after " + nameOf(sched.Node) + " " + what)
-			note.Quiet, point.note = false, &note
+			note.Quiet, note.Why, point.note = false, true, &note
 			if lost := loss.Lost(); lost != nil {
 				note.Text += ", and drops what is not synced of " + strings.Join(lost, ", ")
 			}

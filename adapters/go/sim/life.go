@@ -102,6 +102,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		sched.Live.Trail = sched.Unwatch()
 	} else if sched.Live.Failure != "" && p.explains {
 		sched.Live.Trail = []string{sched.Live.Failure}
+		sched.Explain(sched.Live.Failure)
 	}
 	return handler
 }

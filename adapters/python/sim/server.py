@@ -188,6 +188,8 @@ class Server(wire.WireServer):
         members.update((name, one) for name, one in more.items() if one)
         if Failure.answer:  # the view has caught its refusal
             raise Stop
+        if self.explains and isinstance(self.party, StoreParty):  # it notes only surprises
+            WireStep.places += [{"text": one, "why": True, "quiet": True} for one in WireStep.notes]
         # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
         node: Any = types.SimpleNamespace(report=lambda: members)
         return self.report(Scheduler.host, node)

@@ -231,13 +231,13 @@ class Errors(Case):
 
     def test_notes_name_the_lines(self):
         self.assertNotIn("note", self.node.begin("leads_briefly"))
-        self.assertEqual(self.node.begin("leads_briefly", explain=True)["note"],
+        self.assertEqual(self.node.begin("leads_briefly", explain=True)["note"][0],
                          f"thread main waits at {at('# leads briefly')}; "
                          f"n1 becomes leader at " + at('seen.append("leader")'))
-        self.assertEqual(self.node.wake()["note"],
+        self.assertEqual(self.node.wake()["note"][0],
                          f"thread main ends; n1 ceases to lead at {at('seen.clear()')}")
         self.node.begin("gives_up", explain=True)
-        self.assertEqual(self.node.reply(None)["note"],
+        self.assertEqual(self.node.reply(None)["note"][0],
                          f"task gives_up waits at {at('# gives up')}")
 
     def test_a_wrong_adapter_is_named(self):
