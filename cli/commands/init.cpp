@@ -1,5 +1,5 @@
 // `scrutineer init`: prints a protocol file or a node program to start from, writes the node
-// program into a folder, or drafts the adapter for a package in Go.
+// program into a folder, or drafts the adapter for ordinary Go or Python.
 #include <algorithm>
 #include <filesystem>
 #include <string>
@@ -10,8 +10,8 @@
 
 #include "checks/subject/exit_status.h"
 #include "cli/commands/commands.h"
-#include "cli/files/go_package.h"
 #include "cli/files/output.h"
+#include "cli/files/runtimes.h"
 #include "cli/files/templates.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
@@ -26,6 +26,7 @@ constexpr CommandHelp init_help = {
   {0} init > my-election.lua
   {0} check my-election.lua
   {0} init go ./election
+  {0} init python election.py
   {0} init node --language python > node.py
   {0} init node --language go --into my-node)"};
 
@@ -135,7 +136,7 @@ class InitCommand final : public Command {
   InitCommand() : Command(init_help) {
     add(option::template_name, &name_,
         fmt::format("{}; {}", fmt::join(names(), ", "), option::template_name.help));
-    add(option::go_folder, &go_package_);
+    add(option::own_code, &code_);
     add(option::language, &language_);
     add(option::into, &folder_);
   }
@@ -148,10 +149,11 @@ class InitCommand final : public Command {
     if ((name_ == "node") == language_.empty()) {
       throw UsageError("'init node' and --language go together; accepted: go, python, c, js");
     }
-    if ((name_ == "go") == go_package_.empty()) {
+    if (name_ == "python") return draft_for_python(streams.out);
+    if ((name_ == "go") == code_.empty()) {
       throw UsageError("'init go' and a folder go together; accepted: init go DIR");
     }
-    if (name_ == "go") return draft_adapter(streams.out);
+    if (name_ == "go") return draft_for_go(streams.out);
     for (const NodeTemplate& one : node_templates()) {
       if (one.language == language_) return start_node(one, streams.out);
     }
@@ -165,16 +167,29 @@ class InitCommand final : public Command {
   }
 
  private:
-  int draft_adapter(std::ostream& out) const {
-    const std::filesystem::path file = std::filesystem::path(go_package_) / "scrutineer.go";
-    require_free(file, "init");
-    const std::string draft = draft_go_adapter(go_package_);
-    write_file(file.string(), draft);
-    const bool has_marks = draft.find("sim.FillIn") != std::string::npos;
-    out << fmt::format("wrote {}\n\n{}, then check it:\n  scrutineer sweep --go {}\n",
-                       printable(file.string()),
-                       has_marks ? "Replace each sim.FillIn there" : "Read its guesses",
-                       printable(shell_word(go_package_)));
+  int draft_for_go(std::ostream& out) const {
+    const std::filesystem::path file = std::filesystem::path(code_) / "scrutineer.go";
+    require_free(file, "init");  // before Go takes its time
+    return write_draft({file, draft_go_adapter(code_)}, "sim.FillIn", code_, out);
+  }
+
+  int draft_for_python(std::ostream& out) const {
+    if (code_.empty()) {
+      throw UsageError("'init python' and a file go together; accepted: init python FILE");
+    }
+    const AdapterDraft draft = draft_python_adapter(code_);
+    return write_draft(draft, "sim.fill_in", draft.path, out);
+  }
+
+  int write_draft(const AdapterDraft& draft, const std::string& mark, const std::string& checked,
+                  std::ostream& out) const {
+    require_free(draft.path, "init");
+    write_file(draft.path, draft.text);
+    const bool has_marks = draft.text.find(mark) != std::string::npos;
+    out << fmt::format("wrote {}\n\n{}, then check it:\n  scrutineer sweep --{} {}\n",
+                       printable(draft.path),
+                       has_marks ? "Replace each " + mark + " there" : "Read its guesses", name_,
+                       printable(shell_word(checked)));
     return exit_holds;
   }
 
@@ -193,14 +208,14 @@ class InitCommand final : public Command {
   static std::vector<std::string_view> names() {
     std::vector<std::string_view> all;
     for (const Template& one : templates()) all.push_back(one.name);
-    all.insert(all.end(), {"go", "node"});
+    all.insert(all.end(), {"go", "python", "node"});
     return all;
   }
 
   std::string name_ = "new";
   std::string language_;
   std::string folder_;
-  std::string go_package_;
+  std::string code_;
 };
 
 }  // namespace

@@ -35,7 +35,7 @@ SavedCheck check_of(const Checkpoint& checkpoint) {
             throw UsageError(
                 is_typed ? node_options().words()[0] + " goes with the checkpoint of a node program"
                          : "this checkpoint is of a node program, and never starts one; "
-                           "accepted: --node with its command, or --go with its folder");
+                           "accepted: --node with its command, --go DIR or --python FILE");
           }
           if (!is_typed) return find_protocol(name);
           return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));

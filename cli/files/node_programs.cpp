@@ -1,5 +1,7 @@
 #include "cli/files/node_programs.h"
 
+#include <algorithm>
+#include <array>
 #include <deque>
 #include <filesystem>
 #include <map>
@@ -10,8 +12,8 @@
 #include "checks/report/json.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
-#include "cli/files/go_package.h"
 #include "cli/files/output.h"
+#include "cli/files/runtimes.h"
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
 #include "programs/traces/recording.h"
@@ -19,11 +21,13 @@
 namespace scrutineer::cli {
 namespace {
 
+constexpr std::array program_keys = {"go", "python", "node"};
+
 struct Programs {
   std::deque<node::ProgramSubject> subjects;
   std::map<node::Command, std::shared_ptr<node::Copies>> copies;
   std::map<std::pair<node::Command, std::set<std::string>>, const node::ProgramSubject*> current;
-  std::map<std::string, std::string> go_programs;  // by package
+  std::map<node::Command, std::vector<std::string>> built;  // the words that each command lacks
   Deadline deadline;
   std::optional<std::uint64_t> memory_bytes_max;
   Deadline end_of_builds;
@@ -58,19 +62,23 @@ const node::ProgramSubject& program_of(const node::Command& command, std::set<st
   return *subject;
 }
 
-// A suite names one package in many runs, so a command builds it once.
-node::Command go_command(const std::string& package) {
-  std::string& program = programs().go_programs[package];
-  if (program.empty()) {
+// `key` is "go" or "python". A suite names the same code in many runs, so a command builds it once.
+node::Command command_on_runtime(std::string_view key, const std::string& path) {
+  node::Command command{{}, "", node_options().timeout};
+  (key == "go" ? command.go_package : command.python_file) = path;
+  std::vector<std::string>& words = programs().built[command];
+  if (words.empty()) {
     const auto begin = std::chrono::steady_clock::now();
-    program = build_go_package(package, programs().end_of_builds);
+    const Deadline& end = programs().end_of_builds;
+    words = key == "go" ? std::vector{build_go_package(path, end)} : python_command(path, end);
     const auto time = std::chrono::steady_clock::now() - begin;
     programs().build_time += time;
     Deadline& deadline = programs().deadline;
     if (deadline.has_end())
       deadline = deadline.later_by(time).not_after(programs().end_of_builds.end());
   }
-  return {{program}, "", node_options().timeout, package};
+  command.words = words;
+  return command;
 }
 
 // As a shell splits them, with quotes and backslashes; nothing is expanded.
@@ -107,21 +115,40 @@ node::Command command_in(const std::string& path, const toml::node& node) {
   return command;
 }
 
-node::Command go_command_in(const std::string& path, const toml::node& node) {
-  const std::string folder = node.value_or(std::string());
-  if (folder.empty()) reject_node(path, node, R"(go must be the folder of a package: "election")");
+node::Command command_under(std::string_view key, const std::string& path, const toml::node& node) {
+  if (key == "node") return command_in(path, node);
+  const std::string code = node.value_or(std::string());
+  if (code.empty()) {
+    reject_node(path, node,
+                key == "go" ? R"(go must be the folder of a package: "election")"
+                            : R"(python must be the file of an adapter: "scrutineer_adapter.py")");
+  }
   try {
-    return go_command(std::filesystem::path(path).parent_path() / folder);
+    return command_on_runtime(key, std::filesystem::path(path).parent_path() / code);
   } catch (const ConfigurationError& error) {
     reject_node(path, node, error.what());
   }
 }
 
+// Returns the key by which the table names a program; empty if it names none.
+std::string_view program_key_in(const std::string& path, const toml::table& table) {
+  std::string_view found;
+  for (const char* key : program_keys) {
+    if (!table.contains(key)) continue;
+    if (!found.empty())
+      reject_node(path, *table.get(found), fmt::format("{} and {} cannot go together", found, key));
+    found = key;
+  }
+  return found;
+}
+
 }  // namespace
 
 std::vector<std::string> NodeOptions::words() const {
-  if (!is_typed()) return {};
-  return {command.empty() ? "--go" : "--node", command.empty() ? go_package : command};
+  if (!command.empty()) return {"--node", command};
+  if (!go_package.empty()) return {"--go", go_package};
+  if (!python_file.empty()) return {"--python", python_file};
+  return {};
 }
 
 NodeOptions& node_options() {
@@ -144,12 +171,15 @@ std::chrono::steady_clock::duration unlimited_build_time() {
 
 const node::ProgramSubject& typed_program(const std::set<std::string>& keys) {
   const NodeOptions& typed = node_options();
-  if (typed.command.empty()) return program_of(go_command(typed.go_package), keys);
+  if (!typed.go_package.empty())
+    return program_of(command_on_runtime("go", typed.go_package), keys);
+  if (!typed.python_file.empty())
+    return program_of(command_on_runtime("python", typed.python_file), keys);
   return program_of({words_of_command(typed.command), "", typed.timeout}, keys);
 }
 
 bool names_program(const toml::table& table) {
-  return table.contains("node") || table.contains("go");
+  return std::ranges::any_of(program_keys, [&](const char* key) { return table.contains(key); });
 }
 
 const Subject* program_in(const std::string& path, std::initializer_list<const toml::table*> tables,
@@ -169,16 +199,15 @@ const Subject* program_in(const std::string& path, std::initializer_list<const t
     }
   }
   const bool is_typed = node_options().is_typed();
-  const bool is_go = naming != nullptr && naming->contains("go");
-  const toml::node* const node = naming == nullptr ? nullptr : naming->get(is_go ? "go" : "node");
-  if (is_go && naming->contains("node")) reject_node(path, *node, "go and node cannot go together");
+  const std::string_view kind = naming == nullptr ? "" : program_key_in(path, *naming);
+  const toml::node* const node = naming == nullptr || kind.empty() ? nullptr : naming->get(kind);
   for (const char* key : {"protocol", "variant"}) {
     if (naming == nullptr || !naming->contains(key) || (node == nullptr && !is_typed)) continue;
     reject_node(path, *naming->get(key), fmt::format("a node program has no {}", key));
   }
   if (is_typed) return &typed_program(keys);
   if (node == nullptr) return nullptr;
-  const node::Command command = is_go ? go_command_in(path, *node) : command_in(path, *node);
+  const node::Command command = command_under(kind, path, *node);
   try {
     return &program_of(command, keys);
   } catch (const kit::Refusal& fault) {
@@ -209,7 +238,7 @@ int end_unready(const Limits& limits, const std::string& json, const Streams& st
 void end_programs() {
   for (const auto& [command, copies] : std::exchange(programs().copies, {})) copies->end_all();
   programs().current.clear();
-  programs().go_programs.clear();
+  programs().built.clear();
   limit_programs({});
   limit_builds({});
   programs().build_time = {};

@@ -1,4 +1,4 @@
-// Node programs as the user names them: by --node or --go, or by the key `node` or `go` of a file.
+// Node programs as the user names them: by --node, --go or --python, or by these keys of a file.
 //
 // Only these start a program. A trace, a result or a checkpoint never does.
 #pragma once
@@ -16,13 +16,14 @@
 
 namespace scrutineer::cli {
 
-/// The values of --node, --go and --node-timeout. They last for one command.
+/// The values of --node, --go, --python and --node-timeout. They last for one command.
 struct NodeOptions {
   std::string command;
   std::string go_package;
+  std::string python_file;
   std::chrono::milliseconds timeout{2000};
 
-  [[nodiscard]] bool is_typed() const { return !command.empty() || !go_package.empty(); }
+  [[nodiscard]] bool is_typed() const { return !words().empty(); }
   /// The option that names the program, and its value; empty if there is none.
   [[nodiscard]] std::vector<std::string> words() const;
 };
@@ -39,7 +40,7 @@ void limit_builds(const Deadline& deadline);
 /// How long the builds of this command have taken outside of any limit.
 [[nodiscard]] std::chrono::steady_clock::duration unlimited_build_time();
 
-/// The program of --node or --go; it starts now. `keys`: the settings that the user names. Throws
+/// The program of `node_options`; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::Refusal and ConfigurationError.
 [[nodiscard]] const node::ProgramSubject& typed_program(const std::set<std::string>& keys);
 [[nodiscard]] bool names_program(const toml::table& table);

@@ -1,4 +1,4 @@
-// The texts that `scrutineer init` and `--go` write. They are files of `examples/` and
+// The texts that `init`, `--go` and `--python` write. They are files of `examples/` and
 // `adapters/`; the build writes them into a source, so the program needs no file beside it.
 #pragma once
 
@@ -24,5 +24,7 @@ struct NodeTemplate {
 
 /// The rewriter and the runtime for ordinary Go, by their paths in `adapters/go`.
 [[nodiscard]] std::span<const Template> go_sources();
+/// The runtime for ordinary Python, by its paths in `adapters/python`.
+[[nodiscard]] std::span<const Template> python_sources();
 
 }  // namespace scrutineer::cli

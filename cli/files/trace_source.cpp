@@ -123,7 +123,7 @@ const node::ProgramSubject* live_program(const OpenTrace& trace, std::set<std::s
   if (is_typed != (trace.node_program != nullptr)) {
     throw UsageError(is_typed ? node_options().words()[0] + " goes with the trace of a node program"
                               : "this needs the node program, and a trace never starts one; "
-                                "accepted: --node with its command, or --go with its folder");
+                                "accepted: --node with its command, --go DIR or --python FILE");
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
   if (!is_typed) return nullptr;

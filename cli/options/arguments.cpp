@@ -77,7 +77,9 @@ void declare_option(CLI::App& app, const BoundOption& bound) {
   if (row.rules.is_required) declared->required();
   if (row.rules.shows_default) declared->capture_default_str();
   if (row.rules.takes_only_choices) declared->check(CLI::IsMember(row.choices()));
-  if (row.rules.excludes != nullptr) declared->excludes(app.get_option(row.rules.excludes));
+  for (const char* other : {row.rules.excludes, row.rules.also_excludes}) {
+    if (other != nullptr) declared->excludes(app.get_option(other));
+  }
 }
 
 void declare_commands(CLI::App& app, const Commands& commands) {

@@ -25,6 +25,7 @@ struct OptionRules {
   bool takes_only_choices = false;
   bool splits_at_commas = false;
   const char* excludes = nullptr;  // an option that the command has added before
+  const char* also_excludes = nullptr;
 };
 
 struct Option {
@@ -101,7 +102,8 @@ inline constexpr Option protocol{"PROTOCOL", "FILE", "",
     "a built-in protocol, or a protocol file *.lua; default: all built-in protocols"};
 inline constexpr Option template_name{"NAME", "", "",
     "default: new, a small election with comments"};
-inline constexpr Option go_folder{"DIR", "", "", "of 'init go': the folder of your package"};
+inline constexpr Option own_code{"PATH", "FILE", "",
+    "of 'init go': the folder of your package; of 'init python': the file of your election"};
 inline constexpr Option shell{"SHELL", "", "", "bash, zsh or fish",
     [] { return Choices{"bash", "zsh", "fish"}; },
     {.is_required = true, .takes_only_choices = true}};
@@ -123,6 +125,9 @@ inline constexpr Option node{"--node", "COMMAND", checked,
 inline constexpr Option go{"--go", "DIR", checked,
     "your own code: a package in ordinary Go, with the adapter that 'init go' drafts", nullptr,
     {.excludes = "--node"}};
+inline constexpr Option python{"--python", "FILE", checked,
+    "your own code: ordinary Python, by the adapter that 'init python' drafts", nullptr,
+    {.excludes = "--node", .also_excludes = "--go"}};
 inline constexpr Duration node_timeout{parse_duration, {"--node-timeout", "DURATION", checked,
     "how long a node program may take for one step; default: 2s"}};
 inline constexpr Option language{"--language", "NAME", checked,

@@ -183,6 +183,7 @@ void add_node_options(Command& command) {
   if (protocol_names().size() == 1) return;  // a program for the user's own protocol
   command.add(option::node, &node_options().command);
   command.add(option::go, &node_options().go_package);
+  command.add(option::python, &node_options().python_file);
   command.add(option::node_timeout, &node_options().timeout);
 }
 

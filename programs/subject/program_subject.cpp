@@ -55,6 +55,7 @@ std::unique_ptr<served::KitSubject> ProgramSubject::copy_for(ServedProtocol prot
 Subject::Origin ProgramSubject::origin() const {
   const Command& command = program_->command();
   if (!command.go_package.empty()) return {"go", Origin::Form::folder, {command.go_package}};
+  if (!command.python_file.empty()) return {"python", Origin::Form::folder, {command.python_file}};
   return {"node", Origin::Form::command, command.words, command.folder};
 }
 

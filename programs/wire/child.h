@@ -29,6 +29,7 @@ struct Command {
   std::string folder = {};                  // empty: the current one
   std::chrono::milliseconds timeout{2000};  // for one step
   std::string go_package = {};              // the folder that it was built from, if we built it
+  std::string python_file = {};             // the adapter, if we supply its runtime
 
   auto operator<=>(const Command&) const = default;
 };

@@ -63,8 +63,10 @@ std::string Copies::greet(Process& process, const std::string& hello, const Dead
   if (heard.lines.empty()) {
     const std::string_view hint =
         heard.has_hung ? " (does it flush its output after each line?)" : "";
-    throw kit::Refusal(fmt::format("the node program '{}' {} at hello{}{}",
-                                   fmt::join(command.words, " "), heard.end, hint,
+    const std::string name = command.python_file.empty()
+                                 ? fmt::to_string(fmt::join(command.words, " "))
+                                 : command.python_file;
+    throw kit::Refusal(fmt::format("the node program '{}' {} at hello{}{}", name, heard.end, hint,
                                    log_note(process.take_log())));
   }
   const nlohmann::json answer = object_in(heard.lines[0]);

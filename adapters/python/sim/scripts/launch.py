@@ -1,0 +1,72 @@
+"""launch.py ADAPTER: runs an adapter as `python ADAPTER` would, on the runtime around this file.
+
+The runtime has the names `sim` and `wire`. If the user has a module of such a name, ours gets
+another one, and only the imports of the runtime itself and the adapter's `import sim` lead to it.
+"""
+import builtins
+import importlib.util
+import os
+import sys
+import types
+from importlib.machinery import ModuleSpec
+from typing import Any
+
+ROOT = os.path.abspath(os.path.join(__file__, "../../..")) + os.sep
+FILES = {"sim": ROOT + "sim/__init__.py", "wire": ROOT + "wire.py"}
+# By these words we know another copy of ours, as on PYTHONPATH. The one here takes its place.
+OUR_BEGINNINGS = (b'"""Runs ordinary Python as a node program', b"# Scrutineer's wire for Python")
+
+
+def is_taken(name: str) -> bool:
+    spec = importlib.util.find_spec(name)
+    if spec is None or not os.path.isfile(spec.origin or ""):
+        return spec is not None
+    with open(str(spec.origin), "rb") as file:
+        return not file.readline().startswith(OUR_BEGINNINGS)
+
+
+class Finder:
+    def __init__(self) -> None:
+        self.aliases = {name: f"scrutineer_{name}" for name in FILES if is_taken(name)}
+        self.files = {self.aliases.get(name, name): file for name, file in FILES.items()}
+        self.real_import = builtins.__import__
+
+    def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
+        file = self.files.get(name)
+        return importlib.util.spec_from_file_location(name, file) if file else None
+
+    def import_by_alias(self, name: str, globals: Any = None, locals: Any = None,
+                        fromlist: Any = (), level: int = 0) -> types.ModuleType:
+        top, dot, rest = name.partition(".")
+        if top in self.aliases and globals and not level and (
+                str(globals.get("__file__")).startswith(ROOT)
+                or top == "sim" and globals.get("__name__") == "__main__"):
+            name = self.aliases[top] + dot + rest
+        return self.real_import(name, globals, locals, fromlist, level)
+
+
+def main() -> None:
+    if os.environ.get("PYTHONHASHSEED", "random") in ("", "random"):  # see ../__init__.py
+        os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
+    del sys.argv[0]
+    adapter, scripts = os.path.realpath(sys.argv[0]), os.path.dirname(os.path.realpath(__file__))
+    sys.path[:] = [os.path.dirname(adapter), *(one for one in sys.path if one != scripts)]
+    finder = Finder()
+    sys.meta_path.insert(0, finder)
+    if finder.aliases:
+        setattr(builtins, "__import__", finder.import_by_alias)
+    sys.stdout = sys.stderr  # what an import prints is no answer
+    module = sys.modules["__main__"] = types.ModuleType("__main__")
+    module.__file__ = adapter
+    with open(adapter, "rb") as file:
+        code = compile(file.read(), adapter, "exec")
+    try:
+        exec(code, vars(module))
+    except Exception as error:  # the user's traceback begins in the adapter
+        trace = error.__traceback__ and error.__traceback__.tb_next
+        sys.excepthook(type(error), error.with_traceback(trace), trace)
+        sys.exit(1)
+
+
+if __name__ == "__main__":
+    main()

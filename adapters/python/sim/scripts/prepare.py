@@ -1,0 +1,61 @@
+"""prepare.py ADAPTER: prints the command that runs an adapter, or says what is missing.
+
+`--python` runs this once. It never runs the user's file, which may be a real service. It must get
+as far as its complaint on a Python that is too old for the runtime.
+"""
+import ast
+import compileall
+import importlib.util
+import json
+import os
+import shlex
+import sys
+
+SCRIPTS = os.path.dirname(os.path.abspath(__file__))
+NEEDS = {"sim.redis": ["redis", "fakeredis", "lupa"], "sim.kubernetes": ["kubernetes"]}
+
+
+def parsed(path: str) -> ast.Module:
+    try:
+        with open(path, "rb") as file:
+            return ast.parse(file.read(), path)
+    except OSError as error:
+        sys.exit(f"{path} cannot be read: {error.strerror}; accepted: an adapter in Python")
+    except (SyntaxError, ValueError) as error:
+        sys.exit(f"{path} is not valid Python: {error}")
+
+
+def imported_names(tree: ast.Module) -> "set[str]":
+    names: "set[str]" = set()
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            names.update(one.name for one in node.names)
+        elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
+            names.update([node.module], (f"{node.module}.{one.name}" for one in node.names))
+    return names
+
+
+def require_modules(names: "list[str]") -> None:
+    missing = [name for name in names if importlib.util.find_spec(name) is None]
+    if missing:
+        sys.exit(f"{sys.executable} lacks {', '.join(missing)}; run '{shlex.quote(sys.executable)} "
+                 f"-m pip install {' '.join(missing)}' (Debian has python3-"
+                 f"{', python3-'.join(missing)}), or set PYTHON to another interpreter")
+
+
+def main(adapter: str) -> None:
+    if not (3, 11) <= sys.version_info[:2] <= (3, 13):
+        sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 to 3.13, "
+                 "first on the PATH or named by PYTHON")
+    names = imported_names(parsed(adapter))
+    if not any(name.split(".")[0] == "sim" for name in names):
+        sys.exit(f"{adapter} is not an adapter, since it does not import sim; 'scrutineer init "
+                 f"python {shlex.quote(adapter)}' drafts one")
+    require_modules(["greenlet", *(one for name in sorted(names) for one in NEEDS.get(name, ()))])
+    # With -B nothing gets into the user's tree, but each process would compile the runtime anew.
+    compileall.compile_dir(os.path.dirname(os.path.dirname(SCRIPTS)), quiet=2)
+    print(json.dumps([sys.executable, "-B", os.path.join(SCRIPTS, "launch.py"), adapter]))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])

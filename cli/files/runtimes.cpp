@@ -1,0 +1,114 @@
+#include "cli/files/runtimes.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <unistd.h>
+#include <nlohmann/json.hpp>
+
+#include "checks/subject/exit_status.h"
+#include "cli/files/output.h"
+#include "cli/files/result_cache.h"
+#include "cli/files/templates.h"
+#include "cli/system/errors.h"
+#include "model/kit/condition.h"
+#include "model/kit/fields.h"
+#include "model/user_text.h"
+#include "programs/wire/child.h"
+
+namespace scrutineer::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Returns the folder that has the sources. It lies in a GOPATH, which only Go needs. Several
+// commands may run at once, so it appears whole.
+fs::path unpacked(std::string_view language, std::span<const Template> sources) try {
+  const std::string cache = default_cache_folder();
+  if (cache.empty()) throw OutputError("the runtime lies in the cache; set XDG_CACHE_HOME or HOME");
+  std::string all;
+  for (const Template& one : sources) (all += one.name) += one.text;
+  const fs::path folder =
+      fs::path(cache) / language / fmt::format("{:016x}", kit::hash_of_text(all));
+  if (fs::exists(folder / "src")) return folder / "src/scrutineer";
+  const fs::path fresh = folder / fmt::format("unpacking-{}", getpid());
+  for (const Template& one : sources) {
+    const fs::path file = fresh / "scrutineer" / one.name;
+    fs::create_directories(file.parent_path());
+    write_file(file, std::string(one.text));
+  }
+  std::error_code lost_race;
+  fs::rename(fresh, folder / "src", lost_race);
+  fs::remove_all(fresh);
+  return folder / "src/scrutineer";
+} catch (const fs::filesystem_error& error) {
+  throw OutputError(fmt::format("{} cannot be written: {}; XDG_CACHE_HOME chooses another place",
+                                error.path1().string(), error.code().message()));
+}
+
+// A tool answers with one line of JSON, or ends with a text on standard error.
+nlohmann::json tool_answer(const std::string& name, const std::vector<std::string>& words,
+                           const Deadline& deadline) {
+  node::Process process({words});
+  const node::Process::Heard heard = process.ask("", 1, std::chrono::hours(1), deadline);
+  if (!heard.lines.empty()) {
+    nlohmann::json answer = nlohmann::json::parse(heard.lines[0], nullptr, false);
+    if (answer.is_string() || answer.is_array()) return answer;
+    throw ConfigurationError(
+        fmt::format("{} wrote '{}' instead of its answer", name, printable(heard.lines[0])));
+  }
+  std::istringstream log(process.take_log());
+  std::string text;
+  for (std::string line; std::getline(log, line);) {
+    line.erase(0, line.find_first_not_of('\t'));
+    text += (text.empty() ? "" : text.ends_with(':') ? " " : "; ") + printable(line);
+  }
+  if (process.exit_status == exit_output_error) throw OutputError(text);
+  throw ConfigurationError(text.empty() ? name + " " + heard.end : text);
+}
+
+std::string run_rewriter(const std::string& verb, const std::string& folder,
+                         const Deadline& deadline) {
+  const fs::path script = unpacked("go", go_sources()) / "rewriter/run";
+  return tool_answer("the rewriter of Go", {"/bin/sh", script, verb, folder}, deadline);
+}
+
+std::vector<std::string> run_python_script(const char* name, const std::string& file,
+                                           const Deadline& deadline) {
+  const fs::path script = unpacked("python", python_sources()) / "sim/scripts" / name;
+  const std::string python = chosen_tool("PYTHON", "python3");
+  try {
+    return tool_answer(python, {python, "-B", script, file}, deadline);
+  } catch (const kit::Refusal&) {
+    throw ConfigurationError(fmt::format(
+        "'{}' cannot be started; install Python 3.11 to 3.13, or set PYTHON to its path", python));
+  }
+}
+
+}  // namespace
+
+std::string build_go_package(const std::string& folder, const Deadline& deadline) {
+  return run_rewriter("build", folder, deadline);
+}
+
+std::string draft_go_adapter(const std::string& folder) {
+  return run_rewriter("draft", folder, {});
+}
+
+std::vector<std::string> python_command(const std::string& adapter, const Deadline& deadline) {
+  return run_python_script("prepare.py", adapter, deadline);
+}
+
+AdapterDraft draft_python_adapter(const std::string& file) {
+  const std::vector<std::string> answer = run_python_script("draft.py", file, {});
+  return {answer.at(0), answer.at(1)};
+}
+
+std::string chosen_tool(const char* variable, const char* usual) {
+  const char* const named = std::getenv(variable);
+  return named != nullptr && *named != '\0' ? named : usual;
+}
+
+}  // namespace scrutineer::cli
