@@ -18,10 +18,11 @@ if not is_supported():
 
 from . import patches
 from .parties import Host, Node
-from .program import main
+from .program import fill_in, main
 from .scheduler import pick, wait_for
 from .store import CallFailed, Store, acall, call
 
-__all__ = ["CallFailed", "Host", "Node", "Store", "acall", "call", "main", "pick", "wait_for"]
+__all__ = ["CallFailed", "Host", "Node", "Store", "acall", "call", "fill_in", "main", "pick",
+           "wait_for"]
 
 patches.install()

@@ -1,9 +1,11 @@
 """`sim.main`: describes the program to Scrutineer, and serves it."""
+import dis
 import gc
 import re
 import sys
 import warnings
 from collections.abc import Callable, Sequence
+from types import CodeType
 from typing import Any, NoReturn
 
 import wire
@@ -14,7 +16,7 @@ from .clock import Clock
 from .exits import Life
 from .imports import Import, Repeated
 from .parties import Host, Node
-from .places import Failure
+from .places import Failure, adapter_frame, refuse
 from .server import Adapter, Server
 from .store import Calls, Store
 
@@ -28,6 +30,18 @@ def seconds_of(tick: str) -> float:
     if not match:
         sys.exit(f'sim.main: tick must be a text such as "1s" or "500ms", got {tick!r}')
     return int(match[1]) / (1000 if match[2] == "ms" else 1)
+
+
+def fill_in(what: str) -> Any:
+    """Marks what `scrutineer init python` could not guess. No check runs while one is left."""
+    refuse("the adapter is a draft", f"replace this sim.fill_in with {what}")
+
+
+def has_mark(code: CodeType) -> bool:
+    """A search may never reach the mark."""
+    names = [one.argval for one in dis.get_instructions(code)] if "fill_in" in code.co_names else []
+    return ("sim", "fill_in") in zip(names, names[1:]) or any(
+        has_mark(one) for one in code.co_consts if isinstance(one, CodeType))
 
 
 def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None,
@@ -47,6 +61,8 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         raise Repeated(Import(start))
     if Failure.answer:  # an import has caught its refusal
         sys.exit(f"sim: {Failure.answer['unsupported']}")
+    if (frame := adapter_frame()) and has_mark(frame.f_code):
+        sys.exit("sim.main: the adapter is a draft; replace each sim.fill_in")
     if store is not None and not isinstance(store, Store):
         sys.exit(f"sim.main: store must be an object of a class Store, got {store!r}")
     if tick and store is None:

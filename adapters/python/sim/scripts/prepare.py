@@ -35,6 +35,16 @@ def imported_names(tree: ast.Module) -> "set[str]":
     return names
 
 
+def require_no_marks(adapter: str, tree: ast.Module) -> None:
+    """The runtime refuses a draft too, but only once the user's imports have succeeded."""
+    marks = [(one.lineno, one.col_offset, getattr(one.args[0], "value", "your code"))
+             for one in ast.walk(tree)
+             if isinstance(one, ast.Call) and one.args and ast.unparse(one.func) == "sim.fill_in"]
+    if marks:
+        line, _, what = min(marks)
+        sys.exit(f"{adapter}:{line}: the adapter is a draft; replace this sim.fill_in with {what}")
+
+
 def require_modules(names: "list[str]") -> None:
     missing = [name for name in names if importlib.util.find_spec(name) is None]
     if missing:
@@ -47,10 +57,12 @@ def main(adapter: str) -> None:
     if not (3, 11) <= sys.version_info[:2] <= (3, 13):
         sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 to 3.13, "
                  "first on the PATH or named by PYTHON")
-    names = imported_names(parsed(adapter))
+    tree = parsed(adapter)
+    names = imported_names(tree)
     if not any(name.split(".")[0] == "sim" for name in names):
         sys.exit(f"{adapter} is not an adapter, since it does not import sim; 'scrutineer init "
                  f"python {shlex.quote(adapter)}' drafts one")
+    require_no_marks(adapter, tree)
     require_modules(["greenlet", *(one for name in sorted(names) for one in NEEDS.get(name, ()))])
     # With -B nothing gets into the user's tree, but each process would compile the runtime anew.
     compileall.compile_dir(os.path.dirname(os.path.dirname(SCRIPTS)), quiet=2)
