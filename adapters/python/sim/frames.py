@@ -25,7 +25,9 @@ READS_ALL_VARIABLES = {"locals", "vars", "eval", "exec"}
 # A state names a function by its first line, and checkpoints keep hashes of states. So a function
 # of this package that may wait keeps the line that it was released with, wherever it has moved.
 RELEASED_LINES = {"wait_for": 219, "pick": 224, "randrange": 121, "choice": 151, "choices": 160,
-                  "handle_in_loop": 202, "handle_in_thread": 207}
+                  "handle_in_loop": 202, "handle_in_thread": 207,
+                  "with_whole_ticks": 172, "redis.py body_of": 183,
+                  "execute_command": 250, "execute_async": 262, "run_script": 274}
 
 
 def is_supported() -> bool:
@@ -35,8 +37,10 @@ def is_supported() -> bool:
 
 
 def first_line(code: CodeType) -> int:
-    is_ours = os.path.dirname(code.co_filename) == os.path.dirname(__file__)
-    return is_ours and RELEASED_LINES.get(code.co_qualname) or code.co_firstlineno
+    folder, file = os.path.split(code.co_filename)
+    name = code.co_qualname
+    line = RELEASED_LINES.get(f"{file} {name}") or RELEASED_LINES.get(name)
+    return folder == os.path.dirname(__file__) and line or code.co_firstlineno
 
 
 def effect_of(one: dis.Instruction, jumps: bool) -> int:

@@ -19,6 +19,7 @@ from .clock import Clock, whole_ticks
 from .gaps import refusal
 from .places import refuse
 from .redis_commands import INTEGER, SEE_LIST, SHAPES, Error, Session, ask, engine
+from .redis_watches import Watches
 from .scheduler import Scheduler
 from .state import make_opaque
 from .store import Calls
@@ -60,27 +61,54 @@ class Store(store.Store):
 
     def tick(self) -> None:
         tick_ms = round(Clock.tick_s * 1000)
+        if "watches" in self.data:
+            expired = {key[0] for key in self.data["keys"] if 0 <= key[3] <= tick_ms}
+            Watches(self.data).spoil(expired.__contains__)
         self.data["keys"] = tuple((*key[:3], key[3] - tick_ms, key[4]) if key[3] > 0 else key
                                   for key in self.data["keys"] if not 0 <= key[3] <= tick_ms)
         self.data["holder"] = self.grant() and self.data["holder"]
 
     def serve(self, src: str, body: Json) -> Json:
-        command = (body["type"], *([body["script"]] if "script" in body else []), *body["args"])
-        rounds, shift_ms = 0 if Calls.is_first_edition else body.get("rounds"), None
+        if "watch" not in body:
+            return self.run(src, body)
+        watches, name = Watches(self.data), f"{src} {body['watch']}"
+        reply: Json = {"type": "Reply", "value": "OK"}
+        if body["type"] == "WATCH":
+            (watches.extend if "extends" in body else watches.begin)(name, body["args"])
+            return reply
+        if body["type"] == "EXEC" and watches.is_good(name):
+            reply = self.run(src, body)
+        elif body["type"] == "EXEC":
+            WireStep.notes.append("a watched key has changed, so the transaction does nothing")
+            reply["value"] = None
+            if any(self.protects in one["args"] for one in parts_of(body)):
+                reply["write"] = False
+        watches.end(name)
+        return reply
+
+    def run(self, src: str, body: Json) -> Json:
+        commands = tuple((one["type"], *([one["script"]] if "script" in one else []), *one["args"])
+                         for one in parts_of(body))
+        picked = next((one["rounds"] for one in parts_of(body) if "rounds" in one), None)
+        rounds, shift_ms = 0 if Calls.is_first_edition else picked, None
         if rounds is not None:  # by less than a tick, and by at most what changes the second
             shift_ms = rounds * min(round(Clock.tick_s * 1000) - 1, 500 + (rounds < 0))
         grant, entry, holder = self.grant(), self.entry(), self.data["holder"]
-        result = execute(self.data["keys"], command, self.protects, shift_ms)
+        result = execute(self.data["keys"], commands, self.protects, shift_ms)
         for key in result.keys:
             whole_ticks(max(key[3], 0) / 1000, f"the key {key[0]}'s lifetime")
+        if "watches" in self.data:
+            Watches(self.data).spoil(
+                lambda key: execute(self.data["keys"], commands, key, shift_ms).has_written)
         self.data["keys"] = result.keys
         if Calls.is_first_edition:
             self.data["keys"] = tuple(map(with_sorted_fields, result.keys))
         if self.grant() != grant:
             self.data["holder"] = self.grant() and src
         WireStep.notes += result.notes
-        reply = {"type": "Reply", "value": result.value}
-        if result.has_written or self.protects in command:
+        value = result.values if body["type"] == "EXEC" else result.values[0]
+        reply: Json = {"type": "Reply", "value": value}
+        if result.has_written or any(self.protects in one for one in commands):
             reply["write"] = result.has_written
         after = self.entry()
         if entry and after and 0 < entry[3] < after[3] and holder == self.data["holder"]:
@@ -95,16 +123,25 @@ class Store(store.Store):
                 if len(value) < 10 and INTEGER.fullmatch(value)}
 
     def is_about_lease(self, body: Json) -> bool:
-        return self.lease in body["args"] or self.lease in body.get("script", "")
+        return body["type"] != "WATCH" and any(
+            self.lease in one["args"] or self.lease in one.get("script", "")
+            for one in parts_of(body))
 
     def values_in(self, body: Json) -> Sequence[Any]:
-        values: list[str] = body["args"][1:]  # the first is a key, or the number of keys
-        return values[:1] if body["type"] == "SET" else values
+        # The first argument is a key, or the number of keys.
+        return [value for one in parts_of(body)
+                for value in one["args"][1:2 if one["type"] == "SET" else None]]
 
     def view(self) -> Json:
         entry = self.entry()
         return {"holder": self.data["holder"],
                 "ttl": -(-entry[3] // round(Clock.tick_s * 1000)) if entry else 0}
+
+
+def parts_of(body: Json) -> list[Json]:
+    """Returns the commands of a transaction, or else the one command."""
+    parts: list[Json] = body.get("commands", [body])
+    return parts
 
 
 def pairs_of(parts: Sequence[str]) -> list[tuple[str, str]]:
@@ -131,13 +168,13 @@ def read_key(name: str, session: Session) -> Key:
 
 class Result(NamedTuple):
     keys: tuple[Key, ...]
-    value: Any
+    values: list[Any]  # one for each command
     has_written: bool  # to the watched key
     notes: list[str]
 
 
 @functools.lru_cache(maxsize=100_000)  # a script takes a millisecond, and replays repeat it
-def execute(keys: tuple[Key, ...], command: tuple[str, ...], watched: str | None,
+def execute(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], watched: str | None,
             shift_ms: int | None) -> Result:
     ticks, Clock.ticks = Clock.ticks, 0  # the result must not depend on the time
     try:
@@ -149,11 +186,11 @@ def execute(keys: tuple[Key, ...], command: tuple[str, ...], watched: str | None
                 ask("PEXPIRE", name, str(left_ms))
         ask("WATCH", watched or "", line=1)
         session = Session({key[0]: key[4] for key in keys}, shift_ms)
-        value = reply_to(session, *command)
+        values = [reply_to(session, *command) for command in commands]
         ask("MULTI", line=1)
         has_written = ask("EXEC", line=1) is None
         after = (read_key(name, session) for name in sorted(ask("KEYS", "*")))
-        return Result(tuple(after), value, has_written, session.notes)
+        return Result(tuple(after), values, has_written, session.notes)
     finally:
         Clock.ticks = ticks
 
@@ -277,12 +314,15 @@ def run_script(script: Any, keys: Any = None, args: Any = None, client: Any = No
 
 
 def connect_clients() -> None:
+    from .redis_pipelines import pipeline  # it builds on the functions above
+
     for module, method in ((redis, execute_command), (redis.asyncio, execute_async)):
         setattr(module.Redis, "execute_command", method)
-        for name in ("pipeline", "pubsub", "monitor"):
+        setattr(module.Redis, "pipeline", pipeline)
+        for name in ("pubsub", "monitor"):
             setattr(module.Redis, name, refusal(
-                "a pipeline, a subscription or a connection of Redis is used",
-                "the fake takes single commands and scripts"))
+                "a subscription or a connection of Redis is used",
+                "the fake takes commands, scripts and transactions"))
         make_opaque(module.Redis, module.ConnectionPool)
     for name in ("Script", "AsyncScript"):
         setattr(getattr(redis.commands.core, name), "__call__", run_script)
