@@ -3,10 +3,13 @@
 One import serves all nodes, unless it draws a token or asks for the host's name. Such a value may
 end up anywhere: in a global, a default argument, a closure or a hash. So each node then gets the
 user's modules imported anew, once for each set of tokens.
+
+If the import starts a thread, each start imports anew. A copy of the thread would be cheaper, but
+its closures would still lead to the objects of an earlier life.
 """
 import sys
 import types
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any
 
 import wire
@@ -18,7 +21,11 @@ from .exits import Life
 from .module_globals import ModuleGlobals
 from .places import Stop, adapter_frame, refuse
 from .signals import Signals
+from .state import shape_of
+from .threads import EarlyThreads
 from .tokens import Tokens
+
+CLASSES_MAX = 2000
 
 
 class Import:
@@ -27,8 +34,9 @@ class Import:
     is_repeating = False
 
     def __init__(self, start: Callable[[Any], Any]) -> None:
-        self.start, self.globals = start, ModuleGlobals()
-        self.modules = own_modules()
+        self.start, self.threads = start, EarlyThreads.take()
+        self.globals = ModuleGlobals(is_used_once=bool(self.threads))
+        self.modules = own_modules(self.globals.modules)
         self.handlers, self.at_exit = dict(Signals.handlers), list(Life.at_exit)
         self.seed = SHARED.getstate()
         self.tokens = list(Tokens.drawn)
@@ -41,9 +49,12 @@ class Import:
         for draw, members in self.draws:
             vars(draw).update(members)
 
-    def state(self) -> wire.Json:
+    def start_threads(self) -> None:
+        EarlyThreads.start(self.threads)
+
+    def state(self, leave_out: Collection[str]) -> wire.Json:
         """Globals that never change are no part of the state, but their tokens still exist."""
-        return {"globals": self.globals.state(), "seed": SHARED.getstate(),
+        return {"globals": self.globals.state(leave_out), "seed": SHARED.getstate(),
                 "imported": [texts[0] for _, texts in self.tokens if texts],
                 "draws": [draw for draw, _ in self.draws]}
 
@@ -52,10 +63,11 @@ class Repeated(BaseException):
     """Leaves the adapter when it reaches sim.main again."""
 
 
-def own_modules() -> dict[str, types.ModuleType]:
+def own_modules(modules: list[types.ModuleType]) -> dict[str, types.ModuleType]:
     """Returns the user's modules in Python, and their packages that have no file."""
-    users = [one for one in patches.user_modules() if not str(one.__file__).endswith(".so")]
-    names = {name for name, one in sys.modules.items() if any(one is user for user in users)}
+    users = {one for one in modules if not str(one.__file__).endswith(".so")}
+    names = {name for name, one in sys.modules.items()
+             if isinstance(one, types.ModuleType) and one in users}
     parents = {name[:at] for name in names for at, sign in enumerate(name) if sign == "."}
     names |= {name for name in parents & sys.modules.keys()
               if not getattr(sys.modules[name], "__file__", None)}
@@ -73,7 +85,7 @@ class Imports:
 
     def begin_life(self) -> Import:
         chosen = self.first
-        if Chance.import_has_drawn and Life.edition > 1:
+        if self.first.threads or Chance.import_has_drawn and Life.edition > 1:
             chosen = self.again.get(self.key()) or self.repeat()
             Tokens.drawn = list(chosen.tokens)
         if chosen is not self.current:
@@ -85,6 +97,16 @@ class Imports:
     def key(self) -> tuple[Any, ...]:
         return Tokens.node, *Tokens.free()[:self.token_count]
 
+    def keep(self, made: Import) -> None:
+        if len(made.threads) < len(self.first.threads):
+            refuse("a library starts a thread at its first import only",
+                   "replace that library in the adapter, or the function that starts the thread")
+        if not made.threads:
+            self.again[self.key()] = made
+        elif shape_of.cache_info().currsize > CLASSES_MAX:  # these would keep every import alive
+            shape_of.cache_clear()
+            wire.wire_native_base.cache_clear()
+
     def repeat(self) -> Import:
         for name in self.current.modules:
             del sys.modules[name]
@@ -95,6 +117,7 @@ class Imports:
         Signals.handlers, Life.at_exit, Chance.open_draws, Clock.ticks = {}, [], [], 0
         SHARED.setstate(None)
         Import.is_repeating = Chance.is_importing = True
+        EarlyThreads.waiting = []
         try:
             with patches.open_for_imports():
                 exec(self.code or "", vars(main))
@@ -102,7 +125,7 @@ class Imports:
             made: Import = repeated.args[0]
             self.token_count = max(self.token_count, len({number for number, _ in made.tokens}))
             Tokens.begin_step(Tokens.taken)
-            self.again[self.key()] = made
+            self.keep(made)
             return made
         except Stop:
             raise
@@ -110,9 +133,12 @@ class Imports:
             failure = f"{type(error).__name__}: {error}"
         finally:
             Import.is_repeating = Chance.is_importing = False
-            Clock.ticks = ticks
+            Clock.ticks, EarlyThreads.waiting = ticks, None
             coverage.RAN.clear()
             coverage.RAN.update(ran)
             sys.modules.update(self.current.modules)
+        if self.first.threads:
+            refuse(f"an import starts a thread, so each start needs its own, but a second one "
+                   f"fails ({failure})", "start the thread in a function that the adapter calls")
         refuse(f"an import draws an id, so each node needs its own, but a second one fails "
                f"({failure})", "draw the id in the adapter's start, or in a function that it calls")

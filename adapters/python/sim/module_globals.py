@@ -4,6 +4,7 @@ import enum
 import random
 import sys
 import types
+from collections.abc import Collection
 from typing import Any
 
 import wire
@@ -13,6 +14,7 @@ from .places import refuse
 from .state import shape_of
 
 MISSING = object()
+CONSTANTS = (str, bytes, int, float, bool, type(None))
 
 
 def is_data(name: str, value: Any) -> bool:
@@ -26,7 +28,9 @@ def is_data(name: str, value: Any) -> bool:
 
 
 class ModuleGlobals:
-    def __init__(self) -> None:
+    """With `is_used_once`, only one start uses this import, so nothing is copied."""
+
+    def __init__(self, is_used_once: bool) -> None:
         self.modules = user_modules()
         self.module_count = len(sys.modules)
         classes = [one for module in self.modules for one in vars(module).values()
@@ -39,7 +43,11 @@ class ModuleGlobals:
         for owner, values in self.originals:
             for name, value in values.items():
                 try:
-                    if is_data(name, value) and copy.deepcopy(value) is not value:
+                    if type(value) in CONSTANTS or not is_data(name, value):
+                        continue
+                    if is_used_once:
+                        self.shared.append((owner, name))
+                    elif copy.deepcopy(value) is not value:
                         self.mutable.append((owner, name, value))
                 except Exception:
                     self.shared.append((owner, name))
@@ -60,7 +68,7 @@ class ModuleGlobals:
         for owner, name, original in self.mutable:
             setattr(owner, name, copy.deepcopy(original, copies))
 
-    def state(self) -> wire.Json:
+    def state(self, leave_out: Collection[str]) -> wire.Json:
         if len(sys.modules) != self.module_count:
             for module in user_modules():
                 if module not in self.modules:
@@ -68,4 +76,5 @@ class ModuleGlobals:
                            "import it in the adapter, so that each start resets its globals")
             self.module_count = len(sys.modules)
         names = [(owner, name) for owner, name, _ in self.changed()] + self.shared
-        return {f"{owner.__name__}.{name}": vars(owner)[name] for owner, name in names}
+        return {f"{owner.__name__}.{name}": vars(owner)[name] for owner, name in names
+                if name not in leave_out}

@@ -65,6 +65,7 @@ class NodeParty:
 
     def run_main(self) -> str:
         assert self.imported
+        self.imported.start_threads()
         node = self.node = checked(self.imported.start(self.host))
         Workers.may_be_held = Life.edition > 1
         Life.may_return = node.run is not None and node.on_message is None
@@ -165,8 +166,8 @@ class NodeParty:
     def state(self, dumper: Dumper) -> Any:
         if self.imported is None:
             return {}
-        parts = {"node": self.node and vars(self.node), **self.imported.state(), **Life.state(),
-                 "calls": Calls.open, "grant": Calls.heard, "client": Calls.kept,
+        parts = {"node": self.node and vars(self.node), **self.imported.state(dumper.leave_out),
+                 **Life.state(), "calls": Calls.open, "grant": Calls.heard, "client": Calls.kept,
                  "token": Chance.turn, "has_begun": True, "signals": Signals.handlers,
                  "overtakers": Workers.overtakers, "unread": Unread.remaining()}
         dumper.seen[object.__hash__(self)] = -1, self

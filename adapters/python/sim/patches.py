@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
-from . import chance, clock, coverage, jitter, shutdown, signals, threads
+from . import chance, clock, coverage, jitter, loggers, shutdown, signals, threads
 from .event_loop import Loop, Policy
 from .gaps import refusal
 from .places import owner_of, refuse
@@ -83,6 +83,7 @@ def install() -> None:
     # The names of a pool's threads would count the pools of all starts.
     setattr(concurrent.futures.ThreadPoolExecutor, "_counter", staticmethod(lambda: 0))
     coverage.install()
+    loggers.install()
     sys.addaudithook(audit)
 
 

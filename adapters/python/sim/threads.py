@@ -123,7 +123,7 @@ class Thread:
         if self.ident is not None:
             raise RuntimeError("threads can only be started once")
         if Scheduler.current is Scheduler.outside:
-            refuse("a thread starts outside a node", "start it in the adapter's start or run")
+            return EarlyThreads.add(self)
         strand = spawn(self._live, self.name)
         strand.thread, self.ident, self._is_alive = self, strand.number, True
         strand.is_daemon, strand.is_timer = self.daemon, isinstance(self, Timer)
@@ -289,6 +289,31 @@ def get_ident() -> int:
     if strand.is_main and strand.number:  # it may be a signal's handler
         return (Scheduler.main_strand or strand).number
     return strand.number
+
+
+class EarlyThreads:
+    """The threads that an import starts. They begin with the node; see imports.py."""
+
+    waiting: list[Thread] | None = []  # None while no import runs
+
+    @classmethod
+    def add(cls, thread: Thread) -> None:
+        if cls.waiting is None:
+            refuse("a thread starts outside a node", "the view and the store must not start one")
+        cls.waiting.append(thread)
+        thread.ident, thread._is_alive = len(cls.waiting) + 1, True
+
+    @classmethod
+    def take(cls) -> list[Thread]:
+        threads, cls.waiting = cls.waiting or [], None
+        return threads
+
+    @staticmethod
+    def start(threads: list[Thread]) -> None:
+        """The main thread calls this. A subclass's own `start` has run already."""
+        for thread in threads:
+            thread.ident = None
+            Thread.start(thread)
 
 
 def stand_ins() -> list[tuple[Any, str, Any]]:
