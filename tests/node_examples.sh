@@ -10,7 +10,7 @@ if [ $# -ne 3 ]; then
 fi
 # shellcheck source=tests/skipping.sh
 . "$(dirname "$0")/skipping.sh"
-export SCRUTINEER="$2"
+export SCRUTINEER="$2" PYTHON="${PYTHON:-/usr/bin/python3}"
 
 # A build writes beside its source, so it gets a copy.
 work=$(mktemp -d)
@@ -20,7 +20,7 @@ cp -R "$1/examples/nodes" "$work/examples"
 cp -R "$1/adapters" "$work"
 cd "$work"
 # An empty cache costs each entry the compilation of Go's library.
-export GOCACHE="${GOCACHE:-$work/go-cache}"
+export GOCACHE="${GOCACHE:-$work/go-cache}" XDG_CACHE_HOME="$work/cache"
 
 # new_go SOURCE_DIR: prints the path of a Go 1.25 or later. Only 'test --all' may fetch one.
 new_go() {

@@ -48,8 +48,9 @@ def audit(event: str, arguments: tuple[Any, ...]) -> None:
 
 
 def user_modules() -> list[ModuleType]:
-    files = [(module, vars(module).get("__file__")) for module in list(sys.modules.values())
-             if isinstance(module, ModuleType)]
+    # multiprocessing keeps the first import of the adapter under a second name.
+    files = [(module, vars(module).get("__file__")) for name, module in list(sys.modules.items())
+             if isinstance(module, ModuleType) and name != "__mp_main__"]
     return [module for module, file in files if file and owner_of(file) == "user"]
 
 

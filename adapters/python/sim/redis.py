@@ -29,6 +29,9 @@ ACCESS = {"string": (["GET"], "SET"), "hash": (["HGETALL"], "HSET"), "set": (["S
           "list": (["LRANGE", "0", "-1"], "RPUSH"),
           "zset": (["ZRANGE", "0", "-1", "WITHSCORES"], "ZADD")}
 ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
+# Whether these spoil a watch on a key that exists and stays as it is. fakeredis gets that wrong.
+IDLE_WRITES = {"SADD": False, "SETBIT": False, "SMOVE": False, "LTRIM": True, "SDIFFSTORE": True,
+               "SINTERSTORE": True, "SUNIONSTORE": True}
 NO_SCRIPT = "No matching script. Please use EVAL."
 # A key's name, type and contents, the ms that it has left or -1, and the most that TTL may show.
 Key = tuple[str, str, tuple[str, ...], int, int]
@@ -98,8 +101,8 @@ class Store(store.Store):
         for key in result.keys:
             whole_ticks(max(key[3], 0) / 1000, f"the key {key[0]}'s lifetime")
         if "watches" in self.data:
-            Watches(self.data).spoil(
-                lambda key: execute(self.data["keys"], commands, key, shift_ms).has_written)
+            before = self.data["keys"]
+            Watches(self.data).spoil(lambda key: touches(before, commands, key, shift_ms))
         self.data["keys"] = result.keys
         if Calls.is_first_edition:
             self.data["keys"] = tuple(map(with_sorted_fields, result.keys))
@@ -193,6 +196,28 @@ def execute(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], watche
         return Result(tuple(after), values, has_written, session.notes)
     finally:
         Clock.ticks = ticks
+
+
+def touches(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], name: str,
+            shift_ms: int | None) -> bool:
+    """Says whether the commands spoil a watch on the key of this name."""
+    for command in commands:
+        result = execute(keys, (command,), name, shift_ms)
+        before, after = ([key[:4] for key in some if key[0] == name]
+                         for some in (keys, result.keys))
+        keys, is_touched = result.keys, result.has_written
+        if before != after:
+            return True
+        if command[0] in IDLE_WRITES:
+            is_touched = (IDLE_WRITES[command[0]] and bool(before) and command[1] == name
+                          and not isinstance(result.values[0], dict))
+        elif command[0] == "EVAL" and (is_touched or before and before[0][1] == "list"):
+            if found := re.search("|".join(IDLE_WRITES), command[1].upper()):
+                raise store.Unsupported(f"a script with {found[0]} leaves a watched key as it is",
+                                        "send that command outside the script")
+        if is_touched:
+            return True
+    return False
 
 
 def reply_to(session: Session, name: str, *words: str) -> Any:

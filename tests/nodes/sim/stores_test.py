@@ -118,7 +118,9 @@ asyncio.run(main())"""), ["True", "False"])
                    ("return return", "does not compile"))
         self.expect_refusals(self.client, 2 * [  # a second call finds the result of the first
             *((f"r.eval({script!r}, 0)", text) for script, text in scripts),
-            ("r.pipeline()", "a pipeline"), ("r.blpop('l')", "BLPOP"), ("r.info()", "INFO"),
+            ("r.pipeline(False).get('a').execute()", "without a transaction"),
+            ("r.pipeline().watch('a'), r.pipeline().discard()", "discard"),
+            ("r.pubsub()", "a subscription"), ("r.blpop('l')", "BLPOP"), ("r.info()", "INFO"),
             ("r.zadd('z', {'a': 1}, gt=True)", "ZADD has arguments"), ("r.script_flush()", "FLUSH"),
             ("r.set('a', 1, exat=5)", "SET has arguments"),
             ("r.set('leader', time.time())", "a time stamp")])

@@ -30,7 +30,7 @@ RECEIVE = ["(on|handle|receive|process)_(message|msg)|receive|deliver|handle"]
 OWN_NAME = (r"me|name|identity|identifier|owner|holder|hostname|id|"
             r"(my|own|node|instance|worker|pod|server|candidate|client|owner|holder)_?(id|name)")
 KEY_NAME = r"(\w+_)?key(_name)?|(lock|lease|election|resource)_name|resource"
-KEY_CALLS = ("lock", "setnx", "watch", "set", "setex", "psetex", "expire", "pexpire", "get")
+KEY_CALLS = ("lock", "setnx", "set", "setex", "psetex", "watch", "expire", "pexpire", "get")
 
 
 def fill_in(what: str) -> str:
@@ -145,8 +145,8 @@ class Draft:
         for word, kind in (("redis", "redis"), ("kubernetes", "kubernetes"), ("sqlite", "sql")):
             if word in self.imported:
                 return kind
-        is_redis = re.search(r"\bnx=True|\.setnx\(|\.pipeline\(|redis\.call", ast.unparse(self.tree))
-        return "redis" if is_redis else ""
+        sign = re.search(r"\bnx=True|\.setnx\(|\.pipeline\(|redis\.call", ast.unparse(self.tree))
+        return "redis" if sign else ""
 
     def value_for(self, parameter: ast.arg) -> str:
         name = parameter.arg.lower().lstrip("_")
