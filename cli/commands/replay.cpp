@@ -8,6 +8,7 @@
 #include "cli/files/last_finding.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/trace_source.h"
+#include "cli/launch/debugger.h"
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
@@ -22,7 +23,8 @@ constexpr CommandHelp replay_help = {.name = "replay",
                                      .summary = "Validate a trace against the model",
                                      .examples = R"(
   {0} replay found.json
-  {0} replay found.json --node ./my-node    where does the code now do otherwise?)",
+  {0} replay found.json --node ./my-node    where does the code now do otherwise?
+  {0} replay found.json --go . --debug      stop on the blamed line in Delve)",
                                      .ending = R"(
 Exit status:
   0 the trace is a behaviour of the model, and its last state decides the property
@@ -36,11 +38,20 @@ class ReplayCommand : public Command {
     add_node_options(*this);
     add(option::property_of_trace, &property_);
     add(option::json_answer, &is_json_);
+    add(option::debug, &wants_debugger_);
+    add(option::step, &step_, "with --debug: stop in this step instead; 0 is the start of n1");
   }
 
   int run(const Streams& streams) override {
+    if (!wants_debugger_ && !step_.empty()) throw UsageError("--step goes with --debug");
+    if (wants_debugger_ && trace_ == "-")
+      throw UsageError("--debug needs standard input for itself; accepted: the trace in a file");
     if (trace_.empty()) take_last_finding(streams);
     const OpenTrace trace = read_trace(trace_, property_, streams);
+    if (wants_debugger_) {
+      debug_step(trace, shown_name(trace_), step_, last_, streams);
+      return exit_holds;
+    }
     const node::ProgramSubject* const program = live_program(trace);
     Replay replay = scrutineer::replay(trace, true);
     if (program != nullptr && !replay.fault) ask_the_code(*program, trace, replay);
@@ -109,6 +120,8 @@ class ReplayCommand : public Command {
   std::string trace_;
   std::optional<LastFinding> last_;  // if the user has named no trace
   std::string property_;
+  std::string step_;
+  bool wants_debugger_ = false;
   bool is_json_ = false;
 };
 

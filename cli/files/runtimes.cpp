@@ -93,6 +93,10 @@ std::string build_go_package(const std::string& folder, const Deadline& deadline
   return run_rewriter("build", folder, deadline);
 }
 
+std::string build_go_package_to_debug(const std::string& folder) {
+  return run_rewriter("debug", folder, {});
+}
+
 std::string draft_go_adapter(const std::string& folder) {
   return run_rewriter("draft", folder, {});
 }

@@ -14,6 +14,8 @@ namespace scrutineer::cli {
 
 /// Returns the path of the node program for the package in this folder.
 [[nodiscard]] std::string build_go_package(const std::string& folder, const Deadline& deadline);
+/// The same with symbols, and with the user's code as it is written.
+[[nodiscard]] std::string build_go_package_to_debug(const std::string& folder);
 /// Returns the command that runs this adapter, if the user's Python has all that the runtime needs.
 [[nodiscard]] std::vector<std::string> python_command(const std::string& adapter,
                                                       const Deadline& deadline);

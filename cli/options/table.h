@@ -321,6 +321,9 @@ inline constexpr Option outlook{"--outlook", "", shown,
     "show how near the violation was at each step; this runs one search per step"};
 inline constexpr Option step{"--step", "N", shown,
     "ask about the state after this step; 0 is the initial state; default: the last step"};
+inline constexpr Option debug{"--debug", "", shown,
+    "open Delve or pdb on your own code, at the step that the report blames", nullptr,
+    {.excludes = "--json"}};
 inline constexpr Option from_time{"--from", "TIME", shown,
     "start the timeline at this time: 04:27:13, or with a date"};
 inline constexpr Option to_time{"--to", "TIME", shown, "end the timeline at this time"};

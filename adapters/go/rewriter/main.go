@@ -2,6 +2,7 @@
 // changed copy into a GOPATH of its own, and builds that. The user's tree is only read.
 //
 //	rewriter GO SOURCES build FOLDER     the node program of the package, which has an adapter
+//	rewriter GO SOURCES debug FOLDER     the same for a debugger
 //	rewriter GO SOURCES program FOLDER   package main as it is, for comparing it with the original
 //	rewriter GO SOURCES draft FOLDER     the text of an adapter
 //
@@ -48,10 +49,10 @@ func main() {
 		}
 	}()
 	if len(os.Args) != 5 {
-		fail("usage: rewriter GO SOURCES build|program|draft FOLDER")
+		fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
 	}
 	verb := os.Args[3]
-	w := openWorkspace(os.Args[1], os.Args[2], os.Args[4])
+	w := openWorkspace(os.Args[1], os.Args[2], os.Args[4], verb == "debug")
 	p := load(w)
 	answer := ""
 	if verb == "draft" {

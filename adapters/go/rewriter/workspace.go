@@ -32,6 +32,7 @@ type workspace struct {
 	lock      *os.File
 	inputs    hash.Hash // see note
 
+	isForDebugger    bool
 	hasOtherVersions bool                         // see listModule
 	standInNames     map[string]map[string]string // see standIns
 }
@@ -43,12 +44,13 @@ const day = 24 * time.Hour
 
 func digest(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content))[:16] }
 
-func openWorkspace(goCommand, sources, typed string) *workspace {
-	w := &workspace{goCommand: goCommand, sources: sources, typed: typed,
+func openWorkspace(goCommand, sources, typed string, isForDebugger bool) *workspace {
+	w := &workspace{goCommand: goCommand, sources: sources, typed: typed, isForDebugger: isForDebugger,
 		inputs: sha256.New(), standInNames: map[string]map[string]string{}}
 	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
 	prune(filepath.Dir(sources), 30*day, sources)
-	w.path = filepath.Join(sources, "packages", digest([]byte(w.folder+goCommand)))
+	w.path = filepath.Join(sources, "packages",
+		digest([]byte(fmt.Sprint(w.folder, goCommand, isForDebugger))))
 	prune(filepath.Dir(w.path), 7*day, w.path)
 	check(os.MkdirAll(filepath.Join(w.path, "programs"), 0o777))
 	w.lock = must(os.Open(w.path))
@@ -137,6 +139,24 @@ func (w *workspace) shown(file string) string {
 
 var conflictingLine = regexp.MustCompile(`([^/\s]+\.go:\d+):.*/standin/os"\.File`)
 
+// buildFlags keeps the variables of the rewritten packages for a debugger. To do so for all packages
+// would compile Go's library again.
+func (p *project) buildFlags() (flags []string) {
+	if !p.isForDebugger {
+		return []string{"-ldflags=-w"}
+	}
+	for _, one := range p.packages {
+		flag := "-gcflags=" + one.path + "="
+		for _, earlier := range p.flags { // only the last flag for a package counts
+			if strings.HasPrefix(earlier, flag) {
+				flag = earlier + " "
+			}
+		}
+		flags = append(flags, flag+"-N -l")
+	}
+	return flags
+}
+
 // build returns the program. Its name is its digest, since a running check may still start copies
 // of the one before.
 func (p *project) build(isProgram bool) string {
@@ -144,7 +164,7 @@ func (p *project) build(isProgram bool) string {
 	last, next := filepath.Join(p.path, "last"), filepath.Join(p.temporary, "next")
 	_ = os.Rename(last, next) // there may be none
 	rewrite(p, isProgram)
-	_, err := p.runInside("build", "-ldflags=-w", "-o", next, p.mainPath)
+	_, err := p.runInside("build", append(p.buildFlags(), "-o", next, p.mainPath)...)
 	line := conflictingLine.FindStringSubmatch(fmt.Sprint(err))
 	if line != nil && p.fileConflict == "" {
 		p.fileConflict = line[1]

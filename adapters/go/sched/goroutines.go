@@ -226,7 +226,9 @@ func Park(on *Mark) {
 		return
 	}
 	yielded <- struct{}{}
-	<-g.thread.wake
+	if <-g.thread.wake; isDebugged {
+		waitEnds()
+	}
 	if Live.isEnding {
 		panic(killed{})
 	}

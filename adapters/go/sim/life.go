@@ -57,7 +57,10 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 			storeCalls: map[string]*openStoreCall{}}
 		live.mount(r.disk)
 	}
-	l := live
+	l, isDebugged := live, r.Debug > 0 && !isReplay
+	if isDebugged {
+		defer sched.Debug(r.Debug == 1)()
+	}
 	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
 	begins := !l.hasBegun && (r.Type == "start" && !hasTicks() || r.Name == "begin")
 	sched.BeginStep(begins, sched.Way{Choice: r.Choice, FurtherChoice: r.furtherChoice,
@@ -71,7 +74,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	} else if hasTicks() && !begins {
 		l.prepareStep()
 	}
-	sched.SetVerbose(watches)
+	sched.SetVerbose(watches || isDebugged)
 	if watches = watches && r.Type != "start"; watches {
 		l.watchView()
 		sched.Watch()

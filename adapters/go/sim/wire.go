@@ -33,6 +33,7 @@ type request struct {
 	Taken                       []int
 	Replay, Explain, Digest     bool
 	Stay                        bool
+	Debug                       int // see cli/launch/debugger.h
 	Seed                        int64
 	Now                         *int64 // microseconds of real time
 
@@ -116,6 +117,9 @@ func serve(p *program) {
 		}
 		_, _ = out.Write(p.answer(r)) // Flush repeats the error
 		_ = out.WriteByte('\n')
+		if r.Debug == 1 { // the step has run no code
+			sched.Debug(true)()
+		}
 		// Requests may come ahead, and then one write carries many answers. But after a long silence
 		// Scrutineer takes the node for hung.
 		if in.Buffered() == 0 || time.Since(flushed) > 50*time.Millisecond {

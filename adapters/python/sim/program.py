@@ -1,6 +1,7 @@
 """`sim.main`: describes the program to Scrutineer, and serves it."""
 import dis
 import gc
+import os
 import re
 import sys
 import warnings
@@ -84,15 +85,25 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     Clock.configure(seconds_of(hello["tick"]) if store else HOUR_S, store is None, round_up)
     Calls.store, Life.may_exit = store, may_exit
     coverage.end_imports()
-    serve(Server(hello, Adapter(start, store, leave_out, list(own))))
+    adapter = Adapter(start, store, leave_out, list(own))
+    if folder := os.environ.get("SCRUTINEER_DEBUG"):
+        from .debugger import Debugger  # pdb takes long to import
+        debugger = Debugger(hello, adapter, folder)
+        seclude()
+        debugger.run()
+    serve(Server(hello, adapter))
 
 
-def serve(server: Server) -> NoReturn:
+def seclude() -> None:
     warnings.simplefilter("ignore")  # a dropped node leaves coroutines that never ran
     sys.unraisablehook = lambda _: None
     gc.disable()
     gc.freeze()
     patches.close_the_world()
+
+
+def serve(server: Server) -> NoReturn:
+    seclude()
     # wire.serve has the loop of requests, but no parameter for its server.
     setattr(wire, "WireServer", lambda *_, **__: server)
     unused: Any = None
