@@ -13,6 +13,7 @@ import (
 
 type life struct {
 	Node
+	start      *request
 	disk       any  // as the start got it
 	isFirst    bool // the start got no disk
 	addresses  []string
@@ -54,7 +55,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		sched.Restart()
 		sched.Node = r.node
 		live = &life{services: map[string]any{}, ports: map[int]*Port{},
-			storeCalls: map[string]*openStoreCall{}}
+			storeCalls: map[string]*openStoreCall{}, start: r}
 		live.mount(r.disk)
 	}
 	l, isDebugged := live, r.Debug > 0 && !isReplay
@@ -70,6 +71,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		return nil
 	} else if r.Type == "tick" {
 		l.tick()
+		p.refuseStillCluster()
 		return nil
 	} else if hasTicks() && !begins {
 		l.prepareStep()
@@ -95,6 +97,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		l.refuse(r.Name)
 	default:
 		l.take(r.Name)
+		p.refuseStillCluster()
 	}
 	if sched.Settle(); isRefusal(r.Name) {
 		sched.Live.Choices, sched.Live.FurtherChoices = 0, 0
@@ -106,6 +109,10 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 	} else if sched.Live.Failure != "" && p.explains {
 		sched.Live.Trail = []string{sched.Live.Failure}
 		sched.Explain(sched.Live.Failure)
+	}
+	if begins && l.isFirst && p.isClusterUntried() {
+		p.tryCluster()
+		return p.apply(r, isReplay, watches)
 	}
 	return handler
 }
