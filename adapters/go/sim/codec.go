@@ -32,6 +32,8 @@ type field struct {
 
 var fieldLists = map[reflect.Type][]field{}
 
+var wholeTypes = map[reflect.Type]bool{} // see SendWhole
+
 func encodesItself(t reflect.Type) bool {
 	has := func(name string) bool {
 		_, is := reflect.PointerTo(t).MethodByName(name)
@@ -47,12 +49,15 @@ func fieldsOf(t reflect.Type) []field {
 	if isKnown {
 		return all
 	}
-	isWhole := encodesItself(t)
+	isWhole := encodesItself(t) || wholeTypes[t]
 	for i := 0; i < t.NumField(); i++ {
 		f := t.Field(i)
 		kind := f.Type.Kind()
 		isRuntime := strings.HasPrefix(f.Type.PkgPath(), "scrutineer/standin/")
 		isData := kind != reflect.Chan && kind != reflect.Func && !sched.IsCache(t, f.Name)
+		if wholeTypes[t] && (f.Name == "service" || f.Name == "error" || f.Name == "in_reply_to") {
+			f.Name += "_" // a body has members of our own with these names
+		}
 		if f.Name != "_" && isData && !isRuntime {
 			all = append(all, field{i, f.Name, string(appendKey(nil, f.Name)),
 				f.IsExported() || isWhole, strings.EqualFold(f.Name, "term")})

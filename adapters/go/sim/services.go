@@ -26,7 +26,12 @@ func (l *life) callBody(peer int, method string, args any, kind string) []byte {
 }
 
 func (l *life) call(peer int, method string, args, reply any, d decoder) error {
-	m, err := l.exchange(context.Background(), peer, l.callBody(peer, method, args, ""))
+	return l.callUntil(context.Background(), peer, method, args, reply, d)
+}
+
+func (l *life) callUntil(ctx context.Context, peer int, method string, args, reply any, d decoder,
+) error {
+	m, err := l.exchange(ctx, peer, l.callBody(peer, method, args, ""))
 	if err != nil {
 		return err
 	} else if text, hasFailed := m.members["error"]; hasFailed {

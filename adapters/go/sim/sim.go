@@ -5,6 +5,7 @@
 package sim
 
 import (
+	"context"
 	"fmt"
 	"reflect"
 	"runtime"
@@ -105,6 +106,11 @@ func Call(peer int, method string, args, reply any) error {
 	return live.call(peer, method, args, reply, decoder{})
 }
 
+// CallContext is a Call that also ends with its context, as a call by HTTP or gRPC does.
+func CallContext(ctx context.Context, peer int, method string, args, reply any) error {
+	return live.callUntil(ctx, peer, method, args, reply, decoder{})
+}
+
 // Send is a call without a reply. It returns at once, and the message may be lost, late or repeated.
 // The handler has the usual form or takes only the arguments; its results go nowhere.
 func Send(peer int, method string, args any) {
@@ -118,6 +124,23 @@ func Send(peer int, method string, args any) {
 	live.send(peer, body, what)
 }
 
+// SendWhole lets messages carry the private fields of this struct too, as a channel would. Call it
+// before Main.
+func SendWhole[Message any]() {
+	t := reflect.TypeOf((*Message)(nil)).Elem()
+	if !sched.IsLoading() || t.Kind() != reflect.Struct {
+		sched.Refuse("call sim.SendWhole before sim.Main, and with the type of a struct")
+	}
+	wholeTypes[t] = true
+	delete(fieldLists, t)
+}
+
+// Copy returns a deep copy with the private fields, as a disk would keep it.
+func Copy[T any](value T) (copied T) {
+	decoder{isDisk: true}.into(&copied, parse(encode(nil, reflect.ValueOf(&value), true)))
+	return copied
+}
+
 // Replace lets `replacement` run in the place of a function, or of a method such as (*Peer).Send.
 // It is the way round a transport or a store that the adapter cannot pass in. Call it in `start`;
 // or before Main, if an init function calls the original.
@@ -125,7 +148,7 @@ func Replace[F any](original, replacement F) {
 	sched.Refuse("sim.Replace must be called directly, with the name of a function or a method")
 }
 
-// FillIn marks what `scrutineer init go` could not guess. No check runs while one is left.
+// FillIn marks what `scrutineer init go` could not guess. A run that reaches one is refused.
 func FillIn[T any](what string) (value T) {
 	sched.Refuse("the adapter is a draft; in the place of this sim.FillIn, put " + what)
 	return value
