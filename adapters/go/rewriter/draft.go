@@ -1,214 +1,232 @@
-// Drafts an adapter from the types of a package. It goes by names and shapes, and leaves a
-// sim.FillIn wherever it has no good guess.
+// Drafts an adapter from the types of a package. It goes by names and shapes. A comment marks each
+// guess, and a sim.FillIn stands wherever there is no good one.
+//
+// This file puts the text together. The drafter writes its own names with a dollar sign, as in
+// $node, and gives them their final spelling last, so that none hides a name of the package.
 
 package main
 
 import (
 	"fmt"
 	"go/format"
+	"go/parser"
 	"go/token"
 	"go/types"
+	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
 )
 
+const adapterFile = "scrutineer.go"
+
 type drafter struct {
-	*project
-	scope   *types.Scope
-	node    *types.Named
-	imports map[string]bool
-	lines   []string // of the start function
-	disk    string
+	*outline
+	node      *types.Named
+	isModest  bool // it guesses no arguments
+	firstID   int  // the id of n1, if ids are numbers
+	knowsSelf bool // an argument has given the node its id
+
+	imports      map[string]string // names by path; the text may not use them all
+	taken        map[string]bool   // our own names
+	making       map[string]bool   // the types whose values are under way
+	lines        []string          // of the start function
+	declarations []string
+	disks        []draftedDisk
+	inbox        inbox
 }
+
+var patterns = map[string]*regexp.Regexp{}
 
 func matches(pattern, name string) bool {
-	return regexp.MustCompile("(?i)^(" + pattern + ")$").MatchString(name)
+	if patterns[pattern] == nil {
+		patterns[pattern] = regexp.MustCompile("(?i)^(" + pattern + ")$")
+	}
+	return patterns[pattern].MatchString(name)
 }
 
-func isBasic(t types.Type, kind types.BasicInfo) bool {
-	basic, ok := t.Underlying().(*types.Basic)
-	return ok && basic.Info()&kind != 0
+func commas(parts []string) string { return strings.Join(parts, ", ") }
+
+func capital(name string) string {
+	letters := []rune(name)
+	return strings.ToUpper(string(letters[:1])) + string(letters[1:])
 }
 
-func (d *drafter) typeText(t types.Type) string { return types.TypeString(t, d.qualifier) }
+func guess(format string, values ...any) string {
+	return "// guess: " + fmt.Sprintf(format, values...)
+}
+
+func (d *drafter) say(format string, values ...any) {
+	d.lines = append(d.lines, fmt.Sprintf(format, values...))
+}
+
+func (d *drafter) guess(format string, values ...any) { d.say("%s", guess(format, values...)) }
+
+func (d *drafter) declare(format string, values ...any) {
+	d.declarations = append(d.declarations, fmt.Sprintf(format, values...))
+}
+
+func unique(name string, taken map[string]bool) string {
+	free := name
+	for k := 2; taken[free] || token.IsKeyword(free) || types.Universe.Lookup(free) != nil; k++ {
+		free = fmt.Sprint(name, k)
+	}
+	taken[free] = true
+	return free
+}
+
+func (d *drafter) fresh(name string) string { return "$" + unique(name, d.taken) }
+
+// use imports a package, and returns its name in the draft.
+func (d *drafter) use(importPath, name string) string {
+	if d.imports[importPath] == "" {
+		if d.taken[name] || d.root.types.Scope().Lookup(name) != nil {
+			name += "pkg"
+		}
+		d.imports[importPath] = unique(name, d.taken)
+	}
+	return d.imports[importPath]
+}
+
+func (d *drafter) standard(importPath string) string {
+	return d.use(importPath, path.Base(importPath))
+}
 
 func (d *drafter) qualifier(other *types.Package) string {
 	if other == d.root.types {
 		return ""
 	}
 	// A relative import has to be written as the package's own files write it.
-	path := other.Path()
+	importPath := other.Path()
 	for written := range d.root.ImportMap {
-		if d.resolve(d.root, written) == path {
-			path = written
+		if d.resolve(d.root, written) == other.Path() {
+			importPath = written
 		}
 	}
-	d.imports[path] = true
-	return other.Name()
+	return d.use(importPath, other.Name())
+}
+
+func (d *drafter) typeText(t types.Type) string { return types.TypeString(t, d.qualifier) }
+
+func (d *drafter) nameText(o types.Object) string {
+	return strings.TrimPrefix(d.qualifier(o.Pkg())+"."+o.Name(), ".")
 }
 
 func (d *drafter) fillIn(t types.Type, what string) string {
 	return fmt.Sprintf("sim.FillIn[%s](%q)", d.typeText(t), what)
 }
 
-// callMethod returns a method like Client.Call of net/rpc; nil if the type has none.
-func callMethod(t types.Type) *types.Func {
-	return method(t, func(name string, s *types.Signature) bool {
-		return name == "Call" && s.Params().Len() == 3 && s.Results().Len() == 1 &&
-			types.IsInterface(s.Params().At(1).Type()) && is[*types.Pointer](t)
+// unwritten is the body of a function for which there is no guess.
+func unwritten(what string) string { return fmt.Sprintf("panic(sim.FillIn[string](%q))", what) }
+
+var (
+	ownName         = regexp.MustCompile(`\$[\pL\d_]+`)
+	commentOrString = regexp.MustCompile(`"(\\.|[^"\\\n])*"|//.*`)
+)
+
+func (d *drafter) withFinalNames(text string) string {
+	return ownName.ReplaceAllStringFunc(text, func(marked string) string {
+		name := marked[1:]
+		for d.root.types.Scope().Lookup(name) != nil {
+			name = "the" + capital(name)
+		}
+		return name
 	})
 }
 
-func (d *drafter) ends(list *types.Slice, call *types.Func) string {
-	end, result := d.typeText(list.Elem()), call.Type().(*types.Signature).Results().At(0).Type()
-	answer := "sim.Call(peerOf[end], method, args, reply)"
-	if isBasic(result, types.IsBoolean) {
-		answer += " == nil"
+func (d *drafter) importClause(body string) string {
+	code := commentOrString.ReplaceAllString(body, "")
+	var lines []string
+	for _, importPath := range sortedKeys(d.imports) {
+		name := d.imports[importPath]
+		if !regexp.MustCompile(`([^\w.]|\.\.\.)` + name + `\.`).MatchString(code) {
+			continue
+		} else if name == path.Base(importPath) {
+			name = ""
+		}
+		lines = append(lines, fmt.Sprintf("%s %q", name, importPath))
 	}
-	d.lines = append(d.lines,
-		fmt.Sprintf("ends, peerOf := make([]%s, h.N), map[%s]int{}", end, end),
-		fmt.Sprintf("for i := range ends {\nends[i] = new(%s)\npeerOf[ends[i]] = i\n}", end[1:]),
-		fmt.Sprintf("sim.Replace((%s).Call, func(end %s, method string, args, reply any) %v {",
-			end, end, result),
-		"return "+answer, "})")
-	return "ends"
+	if len(lines) == 1 {
+		return "import " + lines[0]
+	}
+	return "import (\n" + strings.Join(lines, "\n") + "\n)"
 }
 
-func (d *drafter) argument(parameter *types.Var) string {
-	t, name := parameter.Type(), parameter.Name()
-	isSelf := matches("me|self|(my|node|server)?_?(id|index|name|addr|address)", name)
-	switch u := t.Underlying().(type) {
-	case *types.Basic:
-		if isSelf && t == types.Typ[types.Int] {
-			return "h.Me"
-		} else if isSelf && t == types.Typ[types.String] {
-			return "sim.Address(h.Me)"
-		}
-	case *types.Chan:
-		if u.Dir() == types.RecvOnly {
-			return d.fillIn(t, "the argument "+name+", which the node waits for")
-		}
-		return fmt.Sprintf("make(chan %s, 100)", d.typeText(u.Elem()))
-	case *types.Slice:
-		isOfPeers := matches("(peer|other).*", name)
-		if call := callMethod(u.Elem()); call != nil && !strings.Contains(t.String(), "net/rpc") {
-			return d.ends(u, call)
-		} else if isOfPeers && u.Elem() == types.Typ[types.Int] {
-			return "h.Peers"
-		} else if isOfPeers && u.Elem() == types.Typ[types.String] {
-			return "h.PeerAddresses()"
-		}
-	case *types.Pointer:
-		f := constructor(d.scope, t, false)
-		if f != nil && matches(".*(persist|stor|disk).*", name) && d.disk == "" {
-			d.disk = "disk"
-			d.lines = append(d.lines, "disk := "+f.Name()+"()", "h.Load(disk)")
-			return d.disk
-		}
+func draftText(o *outline, isModest bool) string {
+	d := &drafter{outline: o, isModest: isModest, imports: map[string]string{simPath: "sim"},
+		taken: map[string]bool{}, making: map[string]bool{}}
+	for _, name := range strings.Fields("sim h i t in to node inbox request reply err answer " +
+		"result entries disks simInbox") {
+		d.taken[name] = true
 	}
-	return d.fillIn(t, "the argument "+name)
-}
-
-// hasServer says whether the nodes talk HTTP or gRPC. HTTP beside net/rpc mostly carries that.
-func (d *drafter) hasServer() bool {
-	imported := map[string]bool{}
-	for _, one := range d.packages {
-		for _, path := range one.Imports {
-			imported[withoutVendor(path)] = true
-		}
-	}
-	return imported[grpcPath] || imported["net/http"] && !imported["net/rpc"]
-}
-
-// runMain lets the program wire its own server, and catches the node at its constructor.
-func (d *drafter) runMain() {
-	pointer := types.NewPointer(d.node)
-	d.lines = append(d.lines, "var node "+d.typeText(pointer))
-	if f := constructor(d.scope, pointer, true); f == nil || !d.isVisible(f) {
-		d.lines = append(d.lines, "node = "+d.fillIn(pointer, "the node that main makes"))
-	} else {
-		parameters, arguments, results := signatureText(f.Type().(*types.Signature), d.qualifier)
-		values := "node"
-		for i := range results[1:] {
-			values += fmt.Sprint(", result", i+1)
-			results[i+1] = fmt.Sprint("result", i+1, " ", results[i+1])
-		}
-		d.lines = append(d.lines, fmt.Sprintf("sim.Replace(%s, func(%s) (_ %s) {\n%s = %[1]s(%[5]s)\n"+
-			"return %[4]s\n})", d.nameText(f), parameters, strings.Join(results, ", "), values,
-			arguments))
-	}
-	d.imports["os"] = true
-	d.lines = append(d.lines, "os.Args = sim.FillIn[[]string](\"the command line of a node at "+
-		"sim.Address(h.Me), with h.PeerAddresses()\")", "go main()")
-}
-
-func (d *drafter) makeNode() {
-	pointer := types.NewPointer(d.node)
-	f := constructor(d.scope, pointer, true)
-	if f == nil {
-		d.lines = append(d.lines, "node := "+d.fillIn(pointer, "node h.Me, whose peers are h.Peers"))
-	} else {
-		s := f.Type().(*types.Signature)
-		var arguments []string
-		for i := 0; i < s.Params().Len() && !(s.Variadic() && i == s.Params().Len()-1); i++ {
-			arguments = append(arguments, d.argument(s.Params().At(i)))
-		}
-		d.lines = append(d.lines, fmt.Sprintf("node%s := %s(%s)",
-			strings.Repeat(", _", s.Results().Len()-1), f.Name(), strings.Join(arguments, ", ")))
-	}
-	if d.hasServer() {
-		d.lines = append(d.lines,
-			`go sim.FillIn[func()]("what serves the node at sim.Address(h.Me)")()`)
-	} else if method(pointer, func(name string, s *types.Signature) bool {
-		return token.IsExported(name) && s.Params().Len() == 2 &&
-			is[*types.Pointer](s.Params().At(1).Type())
-	}) != nil {
-		d.lines = append(d.lines, "sim.Register(node)")
-	}
-	if run := method(pointer, func(name string, s *types.Signature) bool {
-		return matches("start|run|serve", name) && token.IsExported(name) &&
-			s.Params().Len() == 0
-	}); run != nil {
-		d.lines = append(d.lines, "go node."+run.Name()+"()")
-	}
-}
-
-func draft(p *project) string {
-	d := &drafter{project: p, scope: p.root.types.Scope(), imports: map[string]bool{simPath: true}}
-	runsMain := p.root.Name == "main" && d.hasServer()
-	best := d.findNode(d.scope, 0)
-	for _, one := range p.packages {
-		if runsMain {
-			best = d.findNode(one.types.Scope(), best)
-		}
-	}
-	if d.node == nil {
-		fail("%s has no struct with methods and a term or a role; accepted: the package of the "+
-			"election itself. docs/ordinary-go.md shows an adapter to write by hand", p.typed)
-	}
-	if runsMain {
+	d.findNode()
+	d.guess("the node is a %s", d.node.Obj().Name())
+	if d.runsMain() {
 		d.runMain()
 	} else {
-		d.makeNode()
+		d.makeAndStartNode()
 	}
-	members := "View: func() sim.Object {\n" + d.view() + "\n},\n"
-	if d.disk != "" {
-		members += "Disk: func() any { return disk },\n"
-	} else {
-		members += "// Files survive a crash. For another store, add Disk, and read it with h.Load.\n"
+	members := d.viewAndWrite() + d.diskMember()
+	body := d.withFinalNames(fmt.Sprintf("func $scrutineer() {\n%ssim.Main(%q, "+
+		"func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{\n%s}\n})\n}\n\n%s\n", d.wholeMessages(),
+		filepath.Base(d.folder), strings.Join(d.lines, "\n"), members,
+		strings.Join(d.declarations, "\n\n")))
+	return fmt.Sprintf("//go:build %s\n\npackage %s\n\n%s\n\n%s", buildTag, d.root.Name,
+		d.importClause(body), body)
+}
+
+// problemIn type-checks a copy of the project with the draft in it. It returns "" if all is well.
+func (p *project) problemIn(draft string) (problem failure) {
+	defer func() {
+		cause := recover()
+		if problem, _ = cause.(failure); problem == "" && cause != nil {
+			panic(cause)
+		}
+	}()
+	trial := *p
+	trial.packages = nil
+	for _, one := range p.packages {
+		source, listed := *one, *one.listedPackage
+		source.listedPackage = &listed
+		trial.packages, trial.root = append(trial.packages, &source), &source
 	}
-	var imports []string
-	for _, path := range sortedKeys(d.imports) {
-		imports = append(imports, fmt.Sprintf("%q", path))
+	parsed := must(parser.ParseFile(p.fset, filepath.Join(p.folder, adapterFile), draft, 0))
+	trial.root.files = append(trial.root.files, parsed)
+	for _, spec := range parsed.Imports {
+		imported := strings.Trim(spec.Path.Value, `"`)
+		if p.resolve(p.root, imported) == simPath && imported != simPath {
+			p.listed[imported] = &listedPackage{path: imported, Standard: true}
+		}
+		trial.root.Imports = append(trial.root.Imports, imported)
 	}
-	clause := "import " + imports[0]
-	if len(imports) > 1 {
-		clause = "import (\n" + strings.Join(imports, "\n") + "\n)"
+	trial.typeCheck()
+	return ""
+}
+
+// adapterText returns a draft that compiles. No list of shapes is complete, so the type checker has
+// the last word.
+func adapterText(p *project) string {
+	o := newOutline(p)
+	text := draftText(o, false)
+	if problem := p.problemIn(text); problem != "" {
+		first, _, _ := strings.Cut(string(problem), "\n")
+		_, cause, _ := strings.Cut(first, ": ")
+		text = draftText(o, true) + "\n// A draft with more guesses did not compile: " + cause + "\n"
+		if p.problemIn(text) != "" {
+			fail("no draft for %s compiles (%s); docs/ordinary-go.md shows an adapter to write by hand",
+				p.typed, cause)
+		}
 	}
-	text := fmt.Sprintf("//go:build %s\n\npackage %s\n\n%s\n\nfunc scrutineer() {\n"+
-		"sim.Main(%q, func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{%s}\n})\n}\n", buildTag,
-		p.root.Name, clause, filepath.Base(d.folder), strings.Join(d.lines, "\n"),
-		strings.Replace(strings.TrimSuffix(members, ",\n"), "},\nDisk", "}, Disk", 1))
 	return string(must(format.Source([]byte(text))))
+}
+
+// draft returns the adapter, a form feed, and the settings for an editor. The first part is empty
+// if the package has its adapter.
+func draft(p *project) string {
+	text := ""
+	if _, err := os.Lstat(filepath.Join(p.folder, adapterFile)); err != nil {
+		text = adapterText(p)
+	}
+	return text + "\f" + p.editorSettings()
 }
