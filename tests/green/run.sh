@@ -12,6 +12,7 @@ case $3 in
   gates | stores) need_python redis fakeredis lupa ;;
   python_option) need_python redis fakeredis lupa loguru structlog ;;
   debug) need_python && need_package delve && need_package golang-go ;;
+  drafts) need_tools gofmt gopls && need_python ;;
   *) need_python ;;
 esac
 export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../adapters/python"

@@ -316,7 +316,8 @@ func (d *drafter) record(name string, t types.Type, who string) string {
 		return config
 	}
 	isSettings := who != self || matches(".*(conf|opt|setting|param|info).*", typeNameOf(t))
-	if !isSettings || d.constructors(named) != nil && who != self {
+	isClosed := firstOf(fieldsIn(t), (*types.Var).Exported) == nil
+	if !isSettings || d.constructors(named) != nil && (who != self || isClosed) {
 		if made := d.constructed(name, named, who); made != "" {
 			return pointerAs(t, types.NewPointer(named), made)
 		}
