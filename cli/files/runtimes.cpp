@@ -13,6 +13,7 @@
 #include "cli/files/result_cache.h"
 #include "cli/files/templates.h"
 #include "cli/system/errors.h"
+#include "explorer/activity.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "model/user_text.h"
@@ -71,6 +72,8 @@ nlohmann::json tool_answer(const std::string& name, const std::vector<std::strin
 
 std::string run_rewriter(const std::string& verb, const std::string& folder,
                          const Deadline& deadline) {
+  const Activity building(
+      [&] { return (verb == "draft" ? "reading " : "building ") + printable(folder); });
   const fs::path script = unpacked("go", go_sources()) / "rewriter/run";
   return tool_answer("the rewriter of Go", {"/bin/sh", script, verb, folder}, deadline);
 }

@@ -63,7 +63,7 @@ class Keeping(ProjectCase):
         test = " and self.voted_for in (None, src):"
         self.edit("election.py", test, ":  # any")
         self.keep_trace(*program, "--max-term", 1, "--property", "election_safety",
-                        more=f'node = ["{sys.executable}", "election/adapter.py"]')
+                        more='python = "election/adapter.py"')
         self.gate(3, AT_ONCE)
         self.edit("election.py", "RequestVote", "Canvass")
         self.assertNotIn(AT_ONCE, self.gate(3, "violated: election_safety"))
@@ -79,7 +79,7 @@ class Keeping(ProjectCase):
         self.edit("adapter.py", '"saves": True', '"saves": False')
         self.keep_trace(*program, "--max-term", 1, *sets(max_crashes=1), "--property",
                         "election_safety",
-                        more=f'node = ["{sys.executable}", "election/adapter.py"]')
+                        more='python = "election/adapter.py"')
         with open(self.root / "gate.toml", "a") as gate:  # these must not weaken the run
             gate.write('[defaults]\nmax_crashes = 0\nproperties = ["no_panic"]\n')
         self.gate(3, AT_ONCE)

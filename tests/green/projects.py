@@ -1,10 +1,11 @@
 """Copies of the examples outside the checkout, as a user's own projects."""
 import pathlib
 import shutil
+import sys
 import tempfile
 import unittest
 
-from running import ROOT, python, run
+from running import ROOT, run
 
 INCIDENT = ROOT / "examples" / "go" / "incident"
 NODES = ROOT / "examples" / "nodes"
@@ -23,7 +24,7 @@ class ProjectCase(unittest.TestCase):
         shutil.rmtree(self.root / "election", ignore_errors=True)
         shutil.copytree(example, self.root / "election")
         if example.parent == NODES:
-            return python("election/adapter.py")
+            return ["--python", "election/adapter.py"]
         shutil.copy(INCIDENT / "go.mod", self.root)
         return ["--go", "election"]
 
@@ -33,4 +34,4 @@ class ProjectCase(unittest.TestCase):
         file.write_text(file.read_text().replace(old, new))
 
     def scrutineer(self, *words, **variables):
-        return run(*words, cwd=self.root, PYTHONDONTWRITEBYTECODE="1", **variables)
+        return run(*words, cwd=self.root, PYTHON=sys.executable, **variables)

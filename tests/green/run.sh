@@ -13,6 +13,9 @@ case $3 in
   python_option) need_python redis fakeredis lupa loguru structlog ;;
   debug) need_python && need_package delve && need_package golang-go ;;
   drafts) need_tools gofmt gopls && need_python ;;
+  keeping) need_python pytest ;;
+  source) need_tools chromium && need_python redis fakeredis lupa ;;
+  workflow) need_tools git cpack shellcheck && need_python yaml ;;
   *) need_python ;;
 esac
 export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../adapters/python"

@@ -6,6 +6,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 import termios
 import unittest
 
@@ -18,7 +19,7 @@ class Terminal(ProjectCase):
         termios.tcsetwinsize(other, (24, 100))
         self.process = subprocess.Popen(
             [os.environ["SCRUTINEER"], *words], cwd=self.root, stdout=other, stderr=other,
-            env={**os.environ, "NO_COLOR": "1", **variables})
+            env={**os.environ, "NO_COLOR": "1", "PYTHON": sys.executable, **variables})
         os.close(other)
         self.addCleanup(os.close, self.terminal)
         self.addCleanup(self.process.wait)
