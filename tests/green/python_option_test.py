@@ -34,7 +34,8 @@ class Project(unittest.TestCase):
 
     def test_a_service_runs_unchanged_and_each_bug_is_found(self):
         self.draft("service.py", (HERE / "python_option/service.py").read_text())
-        check = [*CHECK, *sets(memory=1), "--property", "single_leader", "--property", "no_panic"]
+        check = [*CHECK, *sets(memory=1, max_delay=0), "--property", "single_leader",
+                 "--property", "no_panic"]
         expect(self.call(*check, "--full", BUG="watch"), 1, "VIOLATED: single_leader",
                "loguru: n1 leads", "logging: n1 leads", "structlog: it leads")
         expect(self.call(*check, BUG="deadline"), 1, "VIOLATED: single_leader")

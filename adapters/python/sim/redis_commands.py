@@ -61,7 +61,9 @@ def engine() -> Any:
         import fakeredis
     except ImportError as error:
         raise SystemExit(f"sim.redis: {error}; install fakeredis and lupa") from None
-    pool = fakeredis.FakeStrictRedis(server=fakeredis.FakeServer()).connection_pool
+    # A new redis-py asks for RESP3, whose replies have other shapes.
+    options = {"protocol": 2} if redis.VERSION[0] >= 5 else {}
+    pool = fakeredis.FakeStrictRedis(server=fakeredis.FakeServer(), **options).connection_pool
     connections = pool.make_connection(), pool.make_connection()
     for connection in connections:
         connection.connect()

@@ -123,10 +123,11 @@ class Transactions(stores_test.Case):
         self.node.begin("p = redis.Redis().pipeline()\nfor _ in 1, 2:\n"
                         "    try: p.watch('a'); p.multi(); p.incr('a').execute()\n"
                         "    except redis.WatchError: seen.append('again')")
+        taken = [one["number"] for one in self.node.last["tokens"]]
         self.node.reply(self.store.serve(self.node.last["send"][0]["body"]))
         late = self.node.last["send"][0]["body"]
         self.serve("SET", "a", "5")
-        self.assertEqual(self.node.reply(None, taken=[0])["view"]["seen"], ["'again'"])
+        self.assertEqual(self.node.reply(None, taken=taken)["view"]["seen"], ["'again'"])
         self.store.serve(self.node.last["send"][0]["body"])
         self.assertIsNone(self.store.serve(late)["value"])
 
