@@ -48,10 +48,7 @@ class ReplayCommand : public Command {
       throw UsageError("--debug needs standard input for itself; accepted: the trace in a file");
     if (trace_.empty()) take_last_finding(streams);
     const OpenTrace trace = read_trace(trace_, property_, streams);
-    if (wants_debugger_) {
-      debug_step(trace, shown_name(trace_), step_, last_, streams);
-      return exit_holds;
-    }
+    if (wants_debugger_) return debug_step(trace, shown_name(trace_), step_, last_, streams);
     const node::ProgramSubject* const program = live_program(trace);
     Replay replay = scrutineer::replay(trace, true);
     if (program != nullptr && !replay.fault) ask_the_code(*program, trace, replay);

@@ -17,6 +17,7 @@
 #include <unistd.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/subject/exit_status.h"
 #include "cli/files/output.h"
 #include "cli/files/runtimes.h"
 #include "cli/files/templates.h"
@@ -179,8 +180,8 @@ void warn_of_departure(node::Run run, std::size_t step, node::Program& program, 
 
 }  // namespace
 
-void debug_step(const OpenTrace& trace, const std::string& name, const std::string& step,
-                const std::optional<LastFinding>& last, const Streams& streams) {
+int debug_step(const OpenTrace& trace, const std::string& name, const std::string& step,
+               const std::optional<LastFinding>& last, const Streams& streams) {
   if (trace.node_program == nullptr) {
     throw UsageError(fmt::format(
         "--debug needs a trace of your own code, and {} is of a model; 'explore' steps through it",
@@ -221,10 +222,11 @@ void debug_step(const OpenTrace& trace, const std::string& name, const std::stri
                              stop.step, trace.length(), action)
               << std::flush;
   run_on_terminal(words);
+  if (is_terminated()) return exit_signal_base + SIGTERM;
   std::string outcome;
   std::ifstream(folder.path() + "/outcome") >> outcome;
   if (outcome == "0") throw UsageError(idle);
-  if (!outcome.empty()) return;
+  if (!outcome.empty()) return exit_holds;
   throw ConfigurationError(
       is_go ? fmt::format("Delve did not reach the step; if it is too old, {}", delve_advice)
             : "the program ended before pdb reached the step");

@@ -20,10 +20,10 @@
 
 namespace scrutineer::cli {
 
-/// Returns when the user leaves the debugger. `name` is that of the trace, and `step` the value of
-/// --step, if any. `last` is set if the trace is the last finding. Throws UsageError,
-/// ConfigurationError and OutputError.
-void debug_step(const OpenTrace& trace, const std::string& name, const std::string& step,
-                const std::optional<LastFinding>& last, const Streams& streams);
+/// Returns the exit status once the user has left the debugger. `name` is that of the trace, and
+/// `step` the value of --step, if any. `last` is set if the trace is the last finding. Throws
+/// UsageError, ConfigurationError and OutputError.
+int debug_step(const OpenTrace& trace, const std::string& name, const std::string& step,
+               const std::optional<LastFinding>& last, const Streams& streams);
 
 }  // namespace scrutineer::cli

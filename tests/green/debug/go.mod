@@ -1,0 +1,3 @@
+module voter
+
+go 1.19
