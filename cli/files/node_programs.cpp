@@ -231,7 +231,11 @@ int end_unready(const Limits& limits, const std::string& json, const Streams& st
   (json == "-" ? streams.err : streams.out)
       << fmt::format("INCOMPLETE: {} before the node program was ready; nothing is proved\n",
                      stop_text(outcome, limits));
-  if (!json.empty()) write_text(json, report_json(check, outcome), streams);
+  if (json == "-") {
+    streams.out << report_json(check, outcome);
+  } else if (!json.empty()) {
+    write_file(json, report_json(check, outcome));
+  }
   return exit_incomplete;
 }
 

@@ -45,8 +45,9 @@ const day = 24 * time.Hour
 func digest(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content))[:16] }
 
 func openWorkspace(goCommand, sources, typed string, isForDebugger bool) *workspace {
-	w := &workspace{goCommand: goCommand, sources: sources, typed: typed, isForDebugger: isForDebugger,
-		inputs: sha256.New(), standInNames: map[string]map[string]string{}}
+	w := &workspace{goCommand: goCommand, sources: sources, typed: typed,
+		isForDebugger: isForDebugger, inputs: sha256.New(),
+		standInNames: map[string]map[string]string{}}
 	w.folder = must(filepath.EvalSymlinks(must(filepath.Abs(typed))))
 	prune(filepath.Dir(sources), 30*day, sources)
 	w.path = filepath.Join(sources, "packages",
@@ -139,8 +140,8 @@ func (w *workspace) shown(file string) string {
 
 var conflictingLine = regexp.MustCompile(`([^/\s]+\.go:\d+):.*/standin/os"\.File`)
 
-// buildFlags keeps the variables of the rewritten packages for a debugger. To do so for all packages
-// would compile Go's library again.
+// buildFlags keeps the variables of the rewritten packages for a debugger. To do so for all
+// packages would compile Go's library again.
 func (p *project) buildFlags() (flags []string) {
 	if !p.isForDebugger {
 		return []string{"-ldflags=-w"}
