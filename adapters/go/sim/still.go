@@ -82,12 +82,26 @@ var (
 	isTryingCluster bool
 )
 
-// isClusterUntried says whether tryCluster is due after this first start. A program without a role
-// may only be asked about its start.
+// A member of the user's own may be there for a question about the start alone.
+func showsOnlyElection(v view) bool {
+	if v.role == "" {
+		return false
+	}
+	for name := range parse([]byte(v.text)).(map[string]any) {
+		switch name {
+		case "role", "term", "voted_for", "leader", "log", "log_start", "commit", "members":
+		default:
+			return false
+		}
+	}
+	return true
+}
+
+// isClusterUntried says whether tryCluster is due after this first start.
 func (p *program) isClusterUntried() bool {
 	_, isKnown := stillClusters[clusterShape{p.servers, p.settings}]
 	return !isKnown && !isTryingCluster && !sched.IsTimeReal() && live.isStill() &&
-		live.view().role != ""
+		showsOnlyElection(live.view())
 }
 
 // tryCluster leaves the node as it was before the request that begins it.
