@@ -169,8 +169,18 @@ class InitCommand final : public Command {
  private:
   int draft_for_go(std::ostream& out) const {
     const std::filesystem::path file = std::filesystem::path(code_) / "scrutineer.go";
-    require_free(file, "init");  // before Go takes its time
-    return write_draft({file, draft_go_adapter(code_)}, "sim.FillIn", code_, out);
+    GoDraft draft;
+    try {
+      draft = draft_go_adapter(code_);
+    } catch (const ConfigurationError&) {
+      require_free(file, "init");  // an adapter that does not compile must not hide this cause
+      throw;
+    }
+    // Each machine needs its own setting, so a colleague gets it although the adapter exists.
+    out << "For completion in the adapter, give gopls this setting in your editor:\n  "
+        << draft.gopls_setting << "\n\n"
+        << std::flush;
+    return write_draft({file, draft.text}, "sim.FillIn", code_, out);
   }
 
   int draft_for_python(std::ostream& out) const {

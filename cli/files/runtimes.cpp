@@ -100,8 +100,10 @@ std::string build_go_package_to_debug(const std::string& folder) {
   return run_rewriter("debug", folder, {});
 }
 
-std::string draft_go_adapter(const std::string& folder) {
-  return run_rewriter("draft", folder, {});
+GoDraft draft_go_adapter(const std::string& folder) {
+  const std::string answer = run_rewriter("draft", folder, {});
+  const std::size_t end = answer.rfind('\f');
+  return {answer.substr(0, end), answer.substr(end + 1)};
 }
 
 std::vector<std::string> python_command(const std::string& adapter, const Deadline& deadline) {

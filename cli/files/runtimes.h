@@ -26,8 +26,11 @@ struct AdapterDraft {
   std::string text;
 };
 [[nodiscard]] AdapterDraft draft_python_adapter(const std::string& file);
-/// Returns only the text, since Go's adapter lies in the package's folder.
-[[nodiscard]] std::string draft_go_adapter(const std::string& folder);
+struct GoDraft {
+  std::string text;
+  std::string gopls_setting;  // with which an editor resolves the adapter's import
+};
+[[nodiscard]] GoDraft draft_go_adapter(const std::string& folder);
 
 /// Returns the program that a variable of the environment names, or else the usual one.
 [[nodiscard]] std::string chosen_tool(const char* variable, const char* usual);

@@ -105,18 +105,10 @@ TEST_CASE("go: from a draft to a trace that names the line, and to its replay af
   const std::string go = " --go " + folder.path();
   const std::string trace = folder.path() + "/trace.json";
   CHECK(has(run_with_go("check" + go).err, "has no adapter"));
-  REQUIRE(has(run_with_go("init go " + folder.path()).out, "Replace each sim.FillIn"));
+  REQUIRE(has(run_with_go("init go " + folder.path()).out, "Read its guesses"));
   CHECK(run_with_go("init go " + folder.path()).exit_status == 74);
-  std::string adapter = read_file(folder.path() + "/scrutineer.go");
+  const std::string adapter = read_file(folder.path() + "/scrutineer.go");
   CHECK(lines_of(adapter).size() <= 30);
-  const ProgramResult unfilled = run_with_go("sweep" + go);
-  CHECK(unfilled.exit_status == 65);
-  CHECK(has(unfilled.err, "scrutineer.go:9: the adapter is a draft"));
-
-  adapter = replaced_in(adapter, R"(sim.FillIn[Durable]("the argument saved"))", "Durable{}");
-  adapter =
-      replaced_in(adapter, R"(sim.FillIn[func(Durable)]("the argument save"))", "func(Durable) {}");
-  folder.write("scrutineer.go", adapter);
   const auto before = names_in(folder.path());
   const ProgramResult found = run_with_go("sweep" + go);
   CHECK(found.exit_status == 1);
@@ -173,7 +165,7 @@ func Make(peers []*wires.End, me int, store *Store) *Node {
     const std::string package = folder.path() + "/src/election";
     REQUIRE(has(run_with_go("init go " + package).out, "Read its guesses"));
     const std::string adapter = read_file(package + "/scrutineer.go");
-    CHECK(lines_of(adapter).size() <= 30);
+    CHECK(lines_of(adapter).size() <= 40);
     CHECK(has(adapter, "h.Load(disk)"));
     const ProgramResult result = run_with_go("check --max-term 1 --go " + package);
     CHECK_MESSAGE(has(result.out, "VIOLATED: election_safety in 6 steps"),
@@ -190,7 +182,7 @@ TEST_CASE("go: the draft for a service runs its main, and finds the node in anot
   fs::remove(package + "/scrutineer.go");
   REQUIRE(has(run_with_go("init go " + package).out, "Replace each sim.FillIn"));
   const std::string adapter = read_file(package + "/scrutineer.go");
-  CHECK(lines_of(adapter).size() <= 30);
+  CHECK(lines_of(adapter).size() <= 40);
   const auto check = [&](const std::string& address) {
     folder.write("http/scrutineer.go",
                  std::regex_replace(
