@@ -85,7 +85,7 @@ bool save_last_finding(const Story& story, const std::vector<std::string>& progr
 
 LastFinding last_finding(const Streams& streams) {
   const auto all = findings_by_time();
-  if (all.empty()) throw UsageError("TRACE is required, since no sweep has saved a finding");
+  if (all.empty()) throw UsageError("missing: TRACE; no sweep has saved a finding");
   std::error_code error;
   const bool is_own = fs::exists(own_findings_folder() / saved_sweep, error);
   const fs::path folder = is_own ? own_findings_folder() : all.rbegin()->second;

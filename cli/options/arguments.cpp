@@ -1,6 +1,7 @@
 #include "cli/options/arguments.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -15,6 +16,17 @@
 
 namespace scrutineer::cli {
 namespace {
+
+// The library lists the options that one excludes by their addresses, so its help would vary.
+struct SteadyFormatter final : CLI::Formatter {
+  std::string make_option_opts(const CLI::Option* option) const override {
+    std::string text = Formatter::make_option_opts(option);
+    std::set<std::string> names;
+    for (const CLI::Option* other : option->get_excludes()) names.insert(other->get_name());
+    if (names.size() < 2) return text;
+    return fmt::format("{}: {}", text.substr(0, text.rfind(':')), fmt::join(names, " "));
+  }
+};
 
 constexpr CommandHelp program_help = {
     .name = "",
@@ -80,6 +92,7 @@ void declare_option(CLI::App& app, const BoundOption& bound) {
   for (const char* other : {row.rules.excludes, row.rules.also_excludes}) {
     if (other != nullptr) declared->excludes(app.get_option(other));
   }
+  if (row.rules.also_excludes != nullptr) app.formatter(std::make_shared<SteadyFormatter>());
 }
 
 void declare_commands(CLI::App& app, const Commands& commands) {

@@ -77,7 +77,7 @@ func (d *drafter) value(name string, t types.Type, who string) string {
 	if saved := d.savedState(t); saved != "" {
 		return saved
 	} else if !d.isOurs(t) {
-		return d.libraryValue(name, t)
+		return d.foreignValue(name, t)
 	} else if d.isTransport(name, t, who != self) {
 		return d.transport(name, t, who)
 	}
@@ -123,7 +123,7 @@ func (d *drafter) duration(name string) string {
 	return fmt.Sprintf("%d * %s.Millisecond", milliseconds(name), d.standard("time"))
 }
 
-func (d *drafter) libraryValue(name string, t types.Type) string {
+func (d *drafter) foreignValue(name string, t types.Type) string {
 	switch t.String() {
 	case "time.Duration":
 		return d.duration(name)
