@@ -34,7 +34,7 @@ std::string replaced_in(std::string text, const std::string& old, const std::str
 
 TEST_CASE("go: a sweep finds a race, and says that it needs a delay") {
   if (!has_tool("go")) return;
-  const ProgramResult result = run_with_go("sweep --time-limit 10m --go " + late_arguments);
+  const ProgramResult result = run_with_go("sweep --full --time-limit 10m --go " + late_arguments);
   INFO(result.out << result.err);
   CHECK(result.exit_status == 1);
   CHECK(has(result.out, "needs        a delay\n"));
@@ -94,7 +94,8 @@ TEST_CASE("go: the undo of idle replies changes no verdict and no length") {
 TEST_CASE("go: a question about progress switches the undo off") {
   if (!has_tool("go")) return;
   const ProgramResult result = run_with_go(
-      "possible --servers 2 --max-term 1 --reaches 'a.role == \"leader\"' --go " + late_arguments);
+      "possible --full --servers 2 --max-term 1 --reaches 'a.role == \"leader\"' --go " +
+      late_arguments);
   CHECK_MESSAGE(has(result.out, "undo false"), result.out << result.err);
 }
 
@@ -110,12 +111,12 @@ TEST_CASE("go: from a draft to a trace that names the line, and to its replay af
   const std::string adapter = read_file(folder.path() + "/scrutineer.go");
   CHECK(lines_of(adapter).size() <= 30);
   const auto before = names_in(folder.path());
-  const ProgramResult found = run_with_go("sweep" + go);
+  const ProgramResult found = run_with_go("sweep --full" + go);
   CHECK(found.exit_status == 1);
   CHECK(names_in(folder.path()) == before);
   CHECK(run_shell("cd '" + folder.path() + "' && go vet .").exit_status == 0);
   REQUIRE(run_with_go("check --max-term 1 --trace " + trace + go).exit_status == 1);
-  for (const std::string& report : {found.out, run_with_go("show " + trace).out}) {
+  for (const std::string& report : {found.out, run_with_go("show --full " + trace).out}) {
     INFO(report);
     CHECK(has(report, "woken by the timer of node.go:64 (50ms)"));
     CHECK(has(report, "n.role = Leader (node.go:142)"));

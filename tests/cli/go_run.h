@@ -44,10 +44,11 @@ inline const std::string& odd_program() {
   return path;
 }
 
+// With --full, since the tests read what the runtime notes and assumes.
 inline ProgramResult check_odd(const std::string& name, const std::string& options,
                                int servers = 1) {
-  return run_with_go(fmt::format("check --node '{}' --progress none --servers {} {}", odd_program(),
-                                 servers, options),
+  return run_with_go(fmt::format("check --node '{}' --progress none --full --servers {} {}",
+                                 odd_program(), servers, options),
                      fmt::format("ODD='{}'", name));
 }
 

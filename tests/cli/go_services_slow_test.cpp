@@ -132,10 +132,10 @@ TEST_CASE("go: the undo keeps the crash points of a reply, and a call may fail a
 
 TEST_CASE("go: a sweep with a loss of power tries crashes, though nothing is ever synced") {
   if (!has_tool("go")) return;
-  expect(
-      run_with_go(R"(sweep --go tests/go/odd --holds 'a.seen ~= "<>none"' --set power_loss=true)",
-                  "ODD=renames"),
-      1, {"needs        a crash", "a loss of power drops all data"});
+  expect(run_with_go(
+             R"(sweep --full --go tests/go/odd --holds 'a.seen ~= "<>none"' --set power_loss=true)",
+             "ODD=renames"),
+         1, {"needs        a crash", "a loss of power drops all data"});
 }
 
 TEST_CASE("go: a time stamp in a message leaves the search an end, and gets a remark") {

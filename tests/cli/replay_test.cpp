@@ -140,9 +140,9 @@ TEST_CASE("cli: a file that contradicts itself is rejected after its steps, exit
            {"\"description\": \"", "\"description\": \"\\n"},
            {"\"persist_vote\": true", "\"persist_vote\": false"}}) {
     const std::string said = replayed(from, to);
-    CHECK(said.starts_with("scrutineer: standard input: /digest is '"));
-    CHECK(said.ends_with(
-        "': the file was changed after it was written, or an earlier version wrote it\n"));
+    CHECK(
+        said.starts_with("scrutineer: standard input: the file was changed after it was written"));
+    CHECK(said.ends_with(": /digest does not match the rest\n"));
   }
 }
 

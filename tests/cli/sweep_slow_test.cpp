@@ -131,7 +131,8 @@ TEST_CASE("sweep: a gate is strict, and fails for what no rung has tested") {
 }
 
 TEST_CASE("sweep: queues get more room, and the report names what is fixed") {
-  const ProgramResult result = sweep_node("searched.py queue 3", "--servers 2 --set network=fifo");
+  const ProgramResult result =
+      sweep_node("searched.py queue 3", "--full --servers 2 --set network=fifo");
   CHECK(result.exit_status == 1);
   CHECK(has(result.out, "--set max_queue=4"));
   CHECK(has(result.out, "fixed        max_cuts 0, network fifo"));

@@ -161,8 +161,17 @@ inline std::string reader_line(const std::string& command, const std::string& fr
 class ReaderFolder : public TemporaryFolder {
  public:
   ReaderFolder() {
-    std::filesystem::create_directory_symlink(SCRUTINEER_SOURCE_DIR "/examples",
-                                              path() + "/examples");
+    namespace fs = std::filesystem;
+    const fs::path examples = path() + "/examples";
+    fs::create_directory(examples);
+    for (const auto& one : fs::directory_iterator(SCRUTINEER_SOURCE_DIR "/examples")) {
+      // A report names Go's files by their real place, which has to lie below this folder.
+      if (one.path().filename() == "go") {
+        fs::copy(one, examples / "go", fs::copy_options::recursive);
+      } else {
+        fs::create_symlink(one, examples / one.path().filename());
+      }
+    }
   }
 
   [[nodiscard]] ProgramResult run(const std::string& command) const {

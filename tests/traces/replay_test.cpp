@@ -82,7 +82,6 @@ TEST_CASE("replay: a behaviour that does not prove its claim is told as such") {
 
 TEST_CASE("replay: the model comes before what the file says of itself") {
   Json trace = document_of("split-brain");
-  const std::string digest = trace["digest"];
   trace["steps"][1]["action"]["text"] = "Timeout(n3)";
   CHECK(replay_text(replay_of(trace.dump())).starts_with("step 2: /steps/1/action/text is"));
   trace["steps"][1]["state"]["servers"][0]["up"] = false;
@@ -92,9 +91,8 @@ TEST_CASE("replay: the model comes before what the file says of itself") {
   const Replay result = replay_of(trace.dump());
   REQUIRE(result.fault);
   CHECK(result.fault->kind == ReplayFaultKind::contradiction);
-  CHECK(result.fault->text.starts_with("/digest is '" + digest + "'; accepted: '"));
-  CHECK(result.fault->text.ends_with(
-      "': the file was changed after it was written, or an earlier version wrote it"));
+  CHECK(result.fault->text.starts_with("the file was changed"));
+  CHECK(result.fault->text.ends_with(": /digest does not match the rest"));
 }
 
 }  // namespace scrutineer::test

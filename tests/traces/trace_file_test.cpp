@@ -174,8 +174,8 @@ TEST_CASE("trace file: a wrong member is told with its pointer and what is accep
       {"", "is empty; accepted: a trace"}};
   for (const auto& [text, expected] : no_objects) CHECK(reason(text) == expected);
   CHECK(reason(with("/variant", "splt-brain")).ends_with("did you mean 'split-brain'?"));
-  CHECK(reason(with("/variant", "mine.toml")).starts_with("/digest is"));
-  CHECK(reason(with("/digest", "0")).starts_with("/digest is '0'; accepted: '"));
+  CHECK(reason(with("/variant", "mine.toml")).starts_with("the file was changed"));
+  CHECK(reason(with("/digest", "0")).starts_with("the file was changed"));
   CHECK(reason(split_brain()) == "a trace");
 }
 
