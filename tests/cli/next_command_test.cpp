@@ -67,7 +67,8 @@ TEST_CASE("next command: larger bounds follow a proof, and a hunt follows a limi
           .out;
   CHECK(run_in(folder, paused.substr(paused.rfind("scrutineer resume"))).exit_status == 2);
   CHECK(next("simulate split-brain").starts_with("scrutineer simulate split-brain --seed "));
-  CHECK(run_in(folder, next("sweep split-brain")).exit_status == 1);
+  CHECK(run_in(folder, next("sweep split-brain")).exit_status == 0);
+  CHECK(has(read_file(folder.path() + "/trace-2.html"), "<h2>Why</h2>"));
 }
 
 TEST_CASE("next command: --quiet prints the two lines of the verdict, whole and alone") {

@@ -36,7 +36,7 @@ class Drafts(unittest.TestCase):
 
     def draft(self):
         self.init = run("init", "go", self.folder)
-        expect(self.init, 0, "its guesses")
+        expect(self.init, 0, "then check it")
         self.assertEqual(self.tool("gofmt", "-l", "scrutineer.go"), "")
         return (self.folder / "scrutineer.go").read_text()
 
@@ -111,7 +111,7 @@ class Drafts(unittest.TestCase):
         self.draft()
         start = "go theNode.Run(context.Background())"
         self.change("scrutineer.go", start, f"if h.Me == 2 {{ {start} }}")
-        expect(self.check("--holds", 'a.role ~= "Leader"'), 1, "n3 becomes Leader")
+        expect(self.check("--holds", 'a.role ~= "Leader"'), 1, "step 3, n3 in")
         expect(self.check("--servers", 2), 3)
         self.change("scrutineer.go", "h.Me == 2", "time.NewTimer(time.Second) == nil")
         expect(self.check(), 65, STILL)
