@@ -86,7 +86,7 @@ class Events(unittest.TestCase):
         expect(check("status 1", "--full", MAY_EXIT=place), 0, "an exit is meant if it has", place)
         expect(check("fatal", MAY_EXIT="lease"), 0)
         expect(check("fatal", MAY_EXIT=place), 1, "lost the lease")
-        expect(check("panic", MAY_EXIT=""), 0, "each exit is meant")
+        expect(check("panic", "--full", MAY_EXIT=""), 0, "each exit is meant")
 
     def test_a_codec_runs(self):
         expect(check("codec", servers=2), 1)
