@@ -57,7 +57,7 @@ class SuiteReader {
   Suite read() {
     Suite suite;
     suite.file = path_;
-    require_keys(table_, {"title", "about", "questions", "defaults", "run"}, {}, "a suite");
+    require_keys(table_, keys_of_suite, {}, "a suite");
     suite.title = text_of(table_, "title");
     suite.about = text_of(table_, "about");
     questions_ = read_questions(path_, table_);

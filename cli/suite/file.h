@@ -17,6 +17,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -28,6 +29,10 @@
 #include "cli/suite/kept_trace.h"
 
 namespace scrutineer::cli {
+
+/// The keys at the top of a suite's file.
+inline const std::vector<std::string_view> keys_of_suite = {"title", "about", "questions",
+                                                            "defaults", "run"};
 
 /// Reads the file, and the settings files it names (from its own folder). Throws
 /// ConfigurationError with file, line, key and the accepted values.

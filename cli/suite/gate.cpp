@@ -1,8 +1,8 @@
 #include "cli/suite/gate.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <sstream>
 #include <vector>
 
@@ -13,6 +13,7 @@
 #include "cli/files/input.h"
 #include "cli/files/output.h"
 #include "cli/files/toml_file.h"
+#include "cli/suite/file.h"
 #include "cli/suite/kept_trace.h"
 #include "cli/suite/writing.h"
 #include "cli/system/errors.h"
@@ -60,9 +61,8 @@ void require_gate(const std::string& path) {
     throw UsageError(fmt::format(
         "--add-to-suite is '{}'; accepted: a file, since the trace goes beside it", path));
   const toml::table suite = gate_table(path);
-  static const std::set<std::string_view> keys = {"title", "about", "questions", "defaults", "run"};
   for (const auto& [key, node] : suite) {
-    if (keys.contains(key.str())) continue;
+    if (std::ranges::count(keys_of_suite, key.str()) > 0) continue;
     reject_node(
         path, node,
         fmt::format(
