@@ -167,7 +167,7 @@ function(add_entry name)
   set(cost 1)
   if(name IN_LIST longest)
     set(cost 300)
-  elseif(name MATCHES "^(oracle|go|green|nodes|released)/|_slow$|package")
+  elseif(name MATCHES "^(oracle|go|green|clients|nodes|released)/|_slow$|package")
     set(cost 100)
   endif()
   # A filter that matches no case fails: doctest itself would call that a success.
@@ -226,11 +226,13 @@ foreach(name first unit linters library_linters loops reuse programs standins in
   add_entry(go/${name} ${here}/go/run.sh
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()
-file(GLOB green_tests CONFIGURE_DEPENDS RELATIVE ${here}/green green/*_test.py)
-foreach(file ${green_tests})
-  string(REPLACE _test.py "" name ${file})
-  add_entry(green/${name} ${here}/green/run.sh
-    $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
+foreach(folder green clients)
+  file(GLOB files CONFIGURE_DEPENDS RELATIVE ${here}/${folder} ${folder}/*_test.py)
+  foreach(file ${files})
+    string(REPLACE _test.py "" name ${file})
+    add_entry(${folder}/${name} ${here}/${folder}/run.sh
+      $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
+  endforeach()
 endforeach()
 # With an empty cache, each would compile Go's library at the same time.
 set_tests_properties(released/checkpoints released/files PROPERTIES DEPENDS go/first)

@@ -26,7 +26,7 @@ type analysis struct {
 func analyse(p *project) *analysis {
 	a := &analysis{p, map[*types.Package]bool{}, map[types.Object]bool{},
 		map[types.Object]*ast.BlockStmt{}, map[types.Object]bool{}, map[token.Pos]bool{},
-		map[types.Object]bool{}, false, nil}
+		map[types.Object]bool{}, p.client.name != "", nil}
 	for _, one := range p.packages {
 		a.isSource[one.types] = true
 		for _, file := range one.files {
@@ -290,7 +290,9 @@ var waitingNames = map[string]string{
 	"net/rpc": " Call Accept ",
 	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
 		"Do Get Head Post PostForm RoundTrip ",
-	simPath: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire SetFenced ",
+	simPath: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire SetFenced " +
+		"Ask Pick WaitFor ",
+	"scrutineer/sched": " AnyTicks Sleep ",
 }
 
 // A loop may be a busy wait unless its condition reads what its last clause counts.

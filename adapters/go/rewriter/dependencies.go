@@ -8,9 +8,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -41,9 +39,8 @@ var (
 )
 
 func (p *project) copyDependency(one *listedPackage) {
-	for _, name := range append(one.GoFiles, one.CgoFiles...) {
-		text := string(must(os.ReadFile(filepath.Join(one.Dir, name))))
-		text = importComment.ReplaceAllString(text, "$1")
+	for _, f := range one.sources {
+		text := importComment.ReplaceAllString(f.text, "$1")
 		one.startsGoroutines = one.startsGoroutines || goStatement.MatchString(text)
 		for written, meant := range one.ImportMap { // such as a path with /v2 in a GOPATH
 			if other := p.listed[meant]; other != nil && other.path == withoutVendor(meant) {
@@ -53,7 +50,7 @@ func (p *project) copyDependency(one *listedPackage) {
 		if importsSystem.MatchString(text) {
 			text = withoutSystem(text, withoutVendor(one.path))
 		}
-		p.write(one.path, name, []byte(text))
+		p.write(one.path, f.name, []byte(text))
 	}
 }
 

@@ -100,7 +100,7 @@ func (d *drafter) qualifier(other *types.Package) string {
 	// A relative import has to be written as the package's own files write it.
 	importPath := other.Path()
 	for written := range d.root.ImportMap {
-		if d.resolve(d.root, written) == other.Path() {
+		if d.resolve(d.root.listedPackage, written) == other.Path() {
 			importPath = written
 		}
 	}
@@ -184,21 +184,17 @@ func (p *project) problemIn(draft string) (problem failure) {
 			panic(cause)
 		}
 	}()
+	defer func(imports []string) { p.root.Imports = imports }(p.root.Imports)
 	trial := *p
 	trial.packages = nil
 	for _, one := range p.packages {
-		source, listed := *one, *one.listedPackage
-		source.listedPackage = &listed
+		source := *one
 		trial.packages, trial.root = append(trial.packages, &source), &source
 	}
 	parsed := must(parser.ParseFile(p.fset, filepath.Join(p.folder, adapterFile), draft, 0))
 	trial.root.files = append(trial.root.files, parsed)
 	for _, spec := range parsed.Imports {
-		imported := strings.Trim(spec.Path.Value, `"`)
-		if p.resolve(p.root, imported) == simPath && imported != simPath {
-			p.listed[imported] = &listedPackage{path: imported, Standard: true}
-		}
-		trial.root.Imports = append(trial.root.Imports, imported)
+		p.root.Imports = append(p.root.Imports, strings.Trim(spec.Path.Value, `"`))
 	}
 	trial.typeCheck()
 	return ""

@@ -22,11 +22,22 @@ func (a *analysis) isDuration(e ast.Expr) bool {
 func (a *analysis) durations() string {
 	found := map[string]bool{}
 	for e, known := range a.info.Types {
-		if a.usesStore && known.Value != nil && a.isDuration(e) {
+		if a.usesStore && known.Value != nil && a.isDuration(e) && !a.isInClient(e.Pos()) {
 			found[known.Value.ExactString()] = true
 		}
 	}
 	return strings.Join(sortedKeys(found), ", ")
+}
+
+// isInClient says whether this place is in the client library, whose many constants and checks of
+// its settings say nothing about the user's times.
+func (a *analysis) isInClient(at token.Pos) bool {
+	for _, one := range a.packages {
+		if one.files[0].Pos() <= at && at <= one.files[len(one.files)-1].End() {
+			return matchesAny(one.path, a.client.rewritten)
+		}
+	}
+	return false
 }
 
 // comparedDurations lets the runtime see both sides of a comparison. It returns "" for any other

@@ -272,7 +272,9 @@ func (r *rewriter) identifier(name *ast.Ident) string {
 }
 
 func (r *rewriter) selector(n *ast.SelectorExpr) string {
-	if wrapped := r.wrappedReceiver(n); wrapped != "" {
+	if field := r.refusedField(n); field != "" {
+		return field
+	} else if wrapped := r.wrappedReceiver(n); wrapped != "" {
 		return wrapped + r.raw(n.X.End(), n.End())
 	} else if group := r.groupReceiver(n); group != "" {
 		return group + r.raw(n.X.End(), n.End())

@@ -6,7 +6,6 @@ package main
 import (
 	"fmt"
 	"go/ast"
-	"go/build"
 	"go/parser"
 	"go/token"
 	"go/types"
@@ -29,12 +28,9 @@ func (w *workspace) standIns(importPath string) map[string]string {
 		return names
 	}
 	names = map[string]string{}
-	folder := filepath.Join(w.sources, "src", standInPath, importPath)
-	context := build.Default
-	context.BuildTags = []string{buildTag}
-	listed, _ := context.ImportDir(folder, 0) // most packages have none
+	listed := w.runtimeFolder(standInPath + importPath)
 	for _, name := range listed.GoFiles {
-		file := must(parser.ParseFile(token.NewFileSet(), filepath.Join(folder, name), nil, 0))
+		file := must(parser.ParseFile(token.NewFileSet(), filepath.Join(listed.Dir, name), nil, 0))
 		for declared := range file.Scope.Objects {
 			if ast.IsExported(declared) {
 				names[declared] = name
@@ -165,15 +161,39 @@ func (r *rewriter) refusal(f *types.Func) string {
 	}
 	signature := f.Type().(*types.Signature)
 	// The stand-in of gRPC runs the interceptors, and ignores the other functions that it gets.
-	if r.isStandard(path) || loggers.Has(path, false) || path == grpcPath {
+	if r.isStandard(path) || loggers.Has(path, false) || path == grpcPath ||
+		isBelow(path, clientsPath) {
 		return ""
 	}
 	if has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
-		has[*types.Signature](signature.Params()) && r.listed[path].startsGoroutines {
+		has[*types.Signature](signature.Params()) && r.listed[path].startsGoroutines &&
+			r.client.patches[path] == "" {
 		return fmt.Sprintf("%s.%s is not supported: its package has channels or goroutines of its "+
 			"own; add %s %s to the adapter", f.Pkg().Name(), name, rewriteDirective, withoutVendor(path))
 	}
 	return ""
+}
+
+// refusedByClient says why only the client library may use this name; it is empty if anybody may.
+func (r *rewriter) refusedByClient(o types.Object) string {
+	if r.client.refused == nil || o == nil || o.Pkg() == nil || r.client.refused[keyOf(o)] == "" ||
+		r.isInClient(r.position) {
+		return ""
+	}
+	return nameOf(o) + " is not supported: " + r.client.refused[keyOf(o)]
+}
+
+// refusedField returns the text for such a field; else "".
+func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
+	field, _ := r.info.Uses[n.Sel].(*types.Var)
+	if field == nil || !field.IsField() || r.refusedByClient(field) == "" {
+		return ""
+	}
+	format := "__s.RefusedValue(%s.%s, %q)"
+	if r.info.Types[n].Addressable() {
+		format = "(*__s.RefusedValue(&%s.%s, %q))"
+	}
+	return fmt.Sprintf(format, r.text(n.X), field.Name(), r.refusedByClient(field))
 }
 
 // reference returns the text for a name that is not local. `plain` writes it as it stands.
@@ -198,6 +218,8 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 	f, isFunction := o.(*types.Func)
 	text := ""
 	switch {
+	case isFunction && r.refusedByClient(o) != "":
+		text = fmt.Sprintf("__s.Refused(%s, %q)", plain(), r.refusedByClient(o))
 	case r.isSource[o.Pkg()]:
 		text = plain()
 	case isGlobal && r.hasStandIn(path, o.Name()):

@@ -26,7 +26,12 @@ type listedPackage struct {
 
 	path             string // in the workspace
 	version          int    // of the language; see versionOf
+	sources          []sourceFile
 	startsGoroutines bool
+	isRewritten      bool
+	// It is rewritten, or imports such a package. What the compiler exports of it would bring a second
+	// copy of the rewritten types.
+	needsSource bool
 }
 
 // Asked for all fields, Go would read every file to tell which packages are stale.

@@ -1,17 +1,14 @@
-// Decides which packages to rewrite, and reads and type-checks those.
+// Decides which packages to rewrite, and parses those.
 
 package main
 
 import (
 	"fmt"
 	"go/ast"
-	"go/importer"
 	"go/parser"
 	"go/scanner"
 	"go/token"
 	"go/types"
-	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -44,6 +41,7 @@ type project struct {
 	listed   map[string]*listedPackage
 	packages []*sourcePackage // each after those that it imports
 	root     *sourcePackage
+	client   client          // whose store the adapter uses; empty if none
 	foreign  map[string]bool // imports beyond the standard library that run as they are
 	mainPath string
 	coverage coverage
@@ -57,14 +55,10 @@ func isSim(importPath string) bool { return importPath == simPath || importPath 
 // These start goroutines or wait, on behalf of their callers.
 var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
 
-func namedPackages(root *listedPackage) []string {
+func namedPackages(rootText string) (named []string) {
 	directive := regexp.MustCompile(`(?m)^` + rewriteDirective + ` +(\S+)`)
-	var named []string
-	for _, name := range root.GoFiles {
-		text := must(os.ReadFile(filepath.Join(root.Dir, name)))
-		for _, match := range directive.FindAllSubmatch(text, -1) {
-			named = append(named, string(match[1]))
-		}
+	for _, match := range directive.FindAllStringSubmatch(rootText, -1) {
+		named = append(named, match[1])
 	}
 	return named
 }
@@ -91,7 +85,9 @@ func isLocal(p *listedPackage) bool { return strings.HasPrefix(p.ImportPath, "_/
 
 // In a GOPATH, the user's own code has no host in its path, or lies in the root's repository.
 func isOwn(p, root *listedPackage) bool {
-	if root.Module != nil {
+	if isBelow(p.ImportPath, clientsPath) {
+		return false
+	} else if root.Module != nil {
 		return p.Module != nil && p.Module.Path == root.Module.Path
 	}
 	parts := strings.Split(root.ImportPath+"//", "/")
@@ -106,22 +102,19 @@ func load(w *workspace) *project {
 		listed: map[string]*listedPackage{}, foreign: map[string]bool{}}
 	all := w.listPackages()
 	root := all[len(all)-1]
-	named := namedPackages(root)
+	rootText := ""
+	for _, f := range readFiles(root) {
+		rootText += f.text + "\n"
+	}
+	named, isMet := namedPackages(rootText), map[string]bool{}
 	p.layOut(all)
-	rewritten, isMet := map[string]bool{}, map[string]bool{}
-	for _, one := range all {
-		if one.Standard {
-			continue
-		}
-		isRewritten := isOwn(one, root) || isBelowAny(one.ImportPath, append(named, alwaysRewritten...))
+	p.chooseClient(rootText)
+	for _, one := range p.needed(root, named) {
 		for _, top := range named {
 			isMet[top] = isMet[top] || isBelow(one.ImportPath, top)
 		}
-		for _, imported := range one.Imports {
-			isRewritten = isRewritten || rewritten[imported]
-		}
-		rewritten[one.ImportPath] = isRewritten
-		if p.add(one, isRewritten); isOwn(one, root) && !loggers.Has(one.path, true) {
+		p.add(one, isOwn(one, root) || isBelowAny(one.ImportPath, named) || p.mustRewrite(one))
+		if isOwn(one, root) && !loggers.Has(one.path, true) {
 			p.packages[len(p.packages)-1].isOwn = true
 		}
 	}
@@ -132,6 +125,27 @@ func load(w *workspace) *project {
 	}
 	p.root = p.packages[len(p.packages)-1]
 	return p
+}
+
+// mustRewrite decides on a dependency that the adapter does not name. One that imports a rewritten
+// package would mix real channels and timers with ours.
+func (p *project) mustRewrite(one *listedPackage) bool {
+	if isBelowAny(one.ImportPath, alwaysRewritten) || matchesAny(one.path, p.client.rewritten) {
+		return true
+	}
+	stays := matchesAny(one.path, p.client.asItIs) || isBelow(one.path, clientsPath)
+	return !stays && p.importsAny(one, func(other *listedPackage) bool {
+		return other.isRewritten || matchesAny(other.path, p.client.spreads)
+	})
+}
+
+func (p *project) importsAny(one *listedPackage, isMeant func(*listedPackage) bool) bool {
+	for _, imported := range one.Imports {
+		if other := p.listed[imported]; other != nil && isMeant(other) {
+			return true
+		}
+	}
+	return false
 }
 
 // layOut gives each package its path in the workspace. A vendored package leaves its vendor folder
@@ -158,6 +172,9 @@ func (p *project) add(one *listedPackage, isRewritten bool) {
 	p.chooseLanguage(one)
 	p.note(one.path, fmt.Sprint(one.version, isRewritten))
 	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
+	one.isRewritten = isRewritten
+	one.needsSource = isRewritten ||
+		p.importsAny(one, func(other *listedPackage) bool { return other.needsSource })
 	if !isRewritten {
 		p.copyFiles(one, one.CFiles)
 		p.copyDependency(one)
@@ -176,9 +193,8 @@ func (p *project) add(one *listedPackage, isRewritten bool) {
 	if one.Dir == p.folder {
 		source.shortFolder = ""
 	}
-	for _, name := range one.GoFiles {
-		name = filepath.Join(one.Dir, name)
-		text := must(os.ReadFile(name))
+	for _, f := range one.sources {
+		name, text := f.origin, []byte(f.text)
 		p.note(name, digest(text))
 		file, err := parser.ParseFile(p.fset, name, text, parser.ParseComments)
 		if list, ok := err.(scanner.ErrorList); ok {
@@ -199,70 +215,14 @@ func (p *project) place(position token.Position) string {
 }
 
 // resolve returns the path in the workspace of what a package imports.
-func (p *project) resolve(from *sourcePackage, importPath string) string {
+func (p *project) resolve(from *listedPackage, importPath string) string {
 	if mapped, ok := from.ImportMap[importPath]; ok {
 		importPath = mapped
 	}
 	if one := p.listed[importPath]; one != nil {
 		return one.path
+	} else if isSim(importPath) {
+		return simPath
 	}
-	return simPath
-}
-
-type importerFunc func(string) (*types.Package, error)
-
-func (f importerFunc) Import(importPath string) (*types.Package, error) { return f(importPath) }
-
-// compiledPackages reads what the compiler has exported of the packages that stay as they are.
-func (p *project) compiledPackages() types.Importer {
-	words := []string{"-export", "-f", "{{.ImportPath}} {{.Export}}", simPath}
-	isSource := map[string]bool{}
-	for _, one := range p.packages {
-		isSource[one.path] = true
-		for _, imported := range one.Imports {
-			if resolved := p.resolve(one, imported); !isSource[resolved] {
-				words = append(words, resolved)
-				if listed := p.listed[imported]; listed != nil && !listed.Standard {
-					p.foreign[withoutVendor(resolved)] = true
-				}
-			}
-		}
-	}
-	exports := map[string]string{}
-	for _, line := range strings.Split(string(must(p.runInside("list", words...))), "\n") {
-		importPath, file, _ := strings.Cut(line, " ")
-		exports[importPath] = file
-	}
-	return importer.ForCompiler(p.fset, "gc", func(importPath string) (io.ReadCloser, error) {
-		return os.Open(exports[importPath])
-	})
-}
-
-func (p *project) typeCheck() { p.typeCheckWith(p.compiledPackages()) }
-
-func (p *project) typeCheckWith(compiled types.Importer) {
-	p.info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{},
-		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
-		Implicits: map[ast.Node]types.Object{}, Selections: map[*ast.SelectorExpr]*types.Selection{}}
-	checked := map[string]*types.Package{}
-	for _, one := range p.packages {
-		var problems []string
-		config := types.Config{
-			Importer: importerFunc(func(importPath string) (*types.Package, error) {
-				if importPath = p.resolve(one, importPath); checked[importPath] != nil {
-					return checked[importPath], nil
-				}
-				return compiled.Import(importPath)
-			}),
-			Error: func(err error) {
-				if problem, ok := err.(types.Error); ok && len(problems) < 10 {
-					problems = append(problems, p.place(p.fset.Position(problem.Pos))+": "+problem.Msg)
-				}
-			}}
-		one.types, _ = config.Check(one.path, p.fset, one.files, p.info)
-		if problems != nil {
-			fail("%s", strings.Join(problems, "\n"))
-		}
-		checked[one.path], one.initOrder = one.types, append(one.initOrder, p.info.InitOrder...)
-	}
+	return importPath // only a patch imports it
 }

@@ -84,7 +84,7 @@ func rewrite(p *project, isProgram bool) {
 		r.source, r.sites = one, nil
 		steps := &initialisation{values: map[ast.Expr]string{}}
 		for i, parsed := range one.files {
-			p.write(one.path, one.GoFiles[i], []byte(r.fileText(parsed, steps)))
+			p.write(one.path, one.sources[i].name, []byte(r.fileText(parsed, steps)))
 		}
 		p.write(one.path, "zz_scrutineer_methods.go", []byte(r.forwarders()))
 		text := r.packageText(steps)
@@ -192,7 +192,7 @@ func (r *rewriter) packageName() string {
 }
 
 func (r *rewriter) importPath(spec *ast.ImportSpec) string {
-	return r.resolve(r.source, must(strconv.Unquote(spec.Path.Value)))
+	return r.resolve(r.source.listedPackage, must(strconv.Unquote(spec.Path.Value)))
 }
 
 func (r *rewriter) importsText(parsed *ast.File) string {

@@ -144,8 +144,10 @@ func (s *stage) project(folder string, setting scene, code string) *project {
 	for name, text := range map[string]string{"node.go": code, "cast.go": others} {
 		check(os.WriteFile(filepath.Join(folder, name), []byte(text), 0o666))
 	}
-	p.add(&listedPackage{Dir: folder, ImportPath: "example", path: "example", Name: "main",
-		GoFiles: []string{"node.go", "cast.go"}, version: setting.goMod}, true)
+	one := &listedPackage{Dir: folder, ImportPath: "example", path: "example", Name: "main",
+		GoFiles: []string{"node.go", "cast.go"}, version: setting.goMod}
+	p.read(one, true)
+	p.add(one, true)
 	p.root = p.packages[0]
 	p.root.isOwn = setting.isOwn
 	return p

@@ -105,7 +105,7 @@ func (d *dumper) agingNumber(v reflect.Value, n int64, unit time.Duration) {
 	})
 	if d.survey != nil && Tick%unit != 0 {
 		d.survey.Refusal = fmt.Sprintf("the time in %s counts in units of %v, so it cannot follow "+
-			"ticks of %v; give sim.UseStore a Tick of whole units", d.lastKey(), unit, Tick)
+			"ticks of %v; give %s a Tick of whole units", d.lastKey(), unit, Tick, StoreCall)
 	}
 }
 

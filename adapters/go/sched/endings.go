@@ -123,6 +123,8 @@ func Recovered(cause any) any {
 		panic(cause)
 	} else if err, ok := cause.(*runtime.TypeAssertionError); ok && isGap(err.Error()) {
 		abort(err.Error())
+	} else if text, ok := cause.(string); ok && isGap(text) {
+		abort(text)
 	}
 	return cause
 }
@@ -131,7 +133,10 @@ func isGap(text string) bool { return gapIn(text) != "" }
 
 // gapIn returns a refusal if the simulation has caused these last words.
 func gapIn(text string) string {
+	_, hollow, isHollow := strings.Cut(text, "(left out of the build) ") // see rewriter/hollow.go
 	switch {
+	case isHollow:
+		return hollow
 	case strings.Contains(text, "interface conversion: net.") &&
 		(strings.Contains(text, ", not *net.") || strings.Contains(text, ": missing method ")):
 		return "a listener or a connection has only the methods of its interface here; put another " +

@@ -28,7 +28,13 @@ func Refused[F any](f F, why string) F {
 	return instead(f, func([]reflect.Value) { Refuse(why) })
 }
 
-// Guarded does so inside a dependency. While Go initialises it, the function merely fails.
+// RefusedValue stands around a field whose value we make up.
+func RefusedValue[T any](value T, why string) T {
+	Refuse(why)
+	return value
+}
+
+// Guarded is Refused inside a dependency. While Go initialises it, the function merely fails.
 func Guarded[F any](f F, why string) F {
 	if me == loader || !ownGoroutines[realGoroutine()] {
 		return f

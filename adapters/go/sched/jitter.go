@@ -84,11 +84,8 @@ func (d Draw) jitter(end float64, isInteger bool) float64 {
 	}
 	if isInteger && !isWhole(step) && step < 1e6 {
 		d.RefuseJitter(fmt.Sprintf("moves in steps of %v", time.Duration(unit)))
-	} else if count > valuesMax {
-		Refuse(fmt.Sprintf("this jitter has %.0f whole ticks; accepted: up to %d. Give sim.UseStore "+
-			"a longer Tick, or give the code a shorter jitter", count, valuesMax))
 	}
-	value := float64(chooseValue(int(count))) * step
+	value := float64(chooseTick(count)) * step
 	if Watching {
 		drew(fmt.Sprintf("a jitter of %v", time.Duration(math.Round(value*unit))))
 	}
@@ -96,6 +93,28 @@ func (d Draw) jitter(end float64, isInteger bool) float64 {
 		return math.Round(value)
 	}
 	return value
+}
+
+func chooseTick(count float64) int {
+	if count > valuesMax {
+		Refuse(fmt.Sprintf("this jitter has %.0f whole ticks; accepted: up to %d. Give %s a longer "+
+			"Tick, or give the code a shorter jitter", count, valuesMax, StoreCall))
+	}
+	return chooseValue(int(count))
+}
+
+// AnyTicks stands for the jitter of a client library, whose factor the user cannot choose. It
+// returns each whole tick from `least` to `most` in some run.
+func AnyTicks(least, most time.Duration) time.Duration {
+	first, last := (least+Tick-1)/Tick, most/Tick
+	if first > last {
+		RequireWholeTicks("this jitter begins at", least)
+	}
+	length := (first + time.Duration(chooseTick(float64(last-first+1)))) * Tick
+	if Watching {
+		drew(fmt.Sprintf("a wait of %v", length))
+	}
+	return length
 }
 
 func refuseSpan(what string, nanoseconds float64) {

@@ -143,7 +143,7 @@ func (g *Goroutine) mayWake() bool {
 		return true
 	}
 	if g.on != nil {
-		return g.on.dump == dumps
+		return g.on.dump == dumps || g.on == &inputs
 	}
 	for _, one := range g.cases {
 		if c := one.channel; c != nil && (c.dump == dumps || c.owner != nil) {

@@ -122,7 +122,8 @@ func (s *shape) addFields() {
 	}
 	for i := 0; i < t.NumField() && !isOpaque(t.PkgPath()); i++ {
 		f := t.Field(i)
-		isLeftOut := LeftOut[f.Name] || LeftOut[t.Name()+"."+f.Name] || IsCache(t, f.Name)
+		isLeftOut := LeftOut[f.Name] || LeftOut[t.Name()+"."+f.Name] || IsCache(t, f.Name) ||
+			LeftOut[t.PkgPath()+"."+t.Name()+"."+f.Name]
 		if f.Name == "_" || f.Tag == `state:"-"` || isLeftOut {
 			continue
 		}

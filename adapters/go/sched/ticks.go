@@ -17,6 +17,9 @@ const LongestTimer = time.Hour
 // Tick is the length of a tick; 0 if the node has no store.
 var Tick time.Duration
 
+// StoreCall is the call in the adapter that has chosen the Tick.
+var StoreCall = "sim.UseStore"
+
 // RequireWholeTicks refuses a duration that would have to be rounded.
 func RequireWholeTicks(what string, length time.Duration) {
 	if Tick > 0 && length%Tick != 0 {
@@ -25,7 +28,7 @@ func RequireWholeTicks(what string, length time.Duration) {
 }
 
 func notWholeTicks(what string, length time.Duration) string {
-	advice := "give sim.UseStore a Tick that divides it"
+	advice := "give " + StoreCall + " a Tick that divides it"
 	if length%time.Millisecond != 0 { // no Tick does
 		advice = "give the code a length of whole ticks, or use sim.Replace"
 	}

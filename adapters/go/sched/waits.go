@@ -27,6 +27,14 @@ func Await(on *Mark, what string) {
 	g.awaits = ""
 }
 
+// AwaitInput waits until an input of this name wakes the goroutine, or the channel is closed.
+func AwaitInput(name string, done <-chan struct{}) {
+	me.WakeAt(done)
+	Await(&inputs, "the input "+name)
+}
+
+var inputs Mark
+
 // Waits returns a text such as "node.go:31 waits for its timer (50ms)" for the goroutines that
 // stand in the user's code.
 func Waits() []string {

@@ -29,6 +29,7 @@ func (p *program) assumptions() []string {
 			"it decides nothing how the sum of a duration and a time stamp older than "+
 				sched.Memory.String()+" compares with a later stamp, once both are that old",
 			"the store takes each call in one step, never loses a write, and drops a key on time")
+		all = append(all, played.Assumes...)
 	} else {
 		all = append(all, "but for max_preemptions, a goroutine runs until it waits, a handler's "+
 			"first sleep takes no time, and time passes until the node sends or its view changes",

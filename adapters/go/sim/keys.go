@@ -1,20 +1,13 @@
-// The store itself, which is the service of the wire. It runs none of the user's code.
+// The Backend of sim.UseStore.
 
 package sim
 
 import (
 	"encoding/json"
-	"regexp"
 	"sort"
-	"strings"
 	"time"
 
 	"scrutineer/sched"
-)
-
-const (
-	storeName = "store"
-	theStore  = -1 // in the place of a node's number
 )
 
 type storeCall struct {
@@ -48,30 +41,18 @@ type keyStore struct {
 	WriteTerm int64  `json:"write_term,omitempty"` // the grant of the last protected write
 }
 
-func (s *keyStore) answer(r *request) []byte {
-	answer := Object{}
-	switch r.Type {
-	case "start":
-		answer["renews"] = false
-	case "tick":
-		s.tick()
-	case "deliver":
-		var call storeCall
-		if err := json.Unmarshal(r.Body, &call); err != nil {
-			panic(err)
-		}
-		before, term := s.Keys[call.Key], s.Term
-		answer["send"] = []Object{{"dest": r.Src, "body": s.serve(r.Src, call)}}
-		if s.Term == term && s.hasRenewed(call, before) {
-			answer["renews"] = true
-		}
+func newKeyStore() Backend { return &keyStore{Keys: map[string]storedValue{}} }
+
+func (s *keyStore) State() any { return s }
+
+func (s *keyStore) Serve(src string, body []byte) (reply any, renews bool) {
+	var call storeCall
+	if err := json.Unmarshal(body, &call); err != nil {
+		panic(err)
 	}
-	if r.Replay {
-		return []byte("{}")
-	}
-	answer["state"], answer["view"] = s, s.view()
-	text, _ := json.Marshal(answer) // texts and numbers
-	return text
+	before, term := s.Keys[call.Key], s.Term
+	reply = s.serve(src, call)
+	return reply, s.Term == term && s.hasRenewed(call, before)
 }
 
 // hasRenewed says whether the call has given a lease more time. Without fencing, any key with a ttl
@@ -88,7 +69,7 @@ func (s *keyStore) hasRenewed(call storeCall, before storedValue) bool {
 
 // A key is gone at the very tick at which its ttl ends. One tick more would hide a client that
 // trusts its lease for too long.
-func (s *keyStore) tick() {
+func (s *keyStore) Tick() {
 	for key, stored := range s.Keys {
 		if stored.TicksLeft == 1 {
 			s.remove(key)
@@ -154,10 +135,7 @@ func (s *keyStore) write(src string, call storeCall) {
 	}
 }
 
-var notInNames = regexp.MustCompile(`^[^A-Za-z]+|[^A-Za-z0-9]+`)
-
-// view names each key so that a question can read it: /locks/leader becomes locks_leader.
-func (s *keyStore) view() Object {
+func (s *keyStore) View() Object {
 	view := Object{}
 	if storeOptions.hasFencing() {
 		view["term"], view["write_term"] = s.Term, s.WriteTerm
@@ -168,13 +146,7 @@ func (s *keyStore) view() Object {
 	}
 	sort.Strings(keys)
 	for _, key := range keys {
-		name := strings.Trim(notInNames.ReplaceAllString(key, "_"), "_")
-		for name == "" || name == "term" || name == "write_term" || view[name] != nil {
-			name = "key_" + name
-		}
-		if view[name] = s.Keys[key].Value; s.Keys[key].TicksLeft > 0 {
-			view[name+"_ttl"] = s.Keys[key].TicksLeft
-		}
+		ShowKey(view, key, s.Keys[key].Value, s.Keys[key].TicksLeft)
 	}
 	return view
 }

@@ -24,6 +24,8 @@ type life struct {
 	hasBegun   bool                      // beside a store, a node begins at any time after its start
 	storeCalls map[string]*openStoreCall // by name
 	grants     grants
+	picks      []*pick
+	kept       map[string]any // see Kept
 
 	// Of the current step.
 	sent        []sentMessage
@@ -41,7 +43,7 @@ type written struct {
 }
 
 // A program that runs alone is one node on this machine.
-var live = &life{services: map[string]any{}, ports: map[int]*Port{},
+var live = &life{services: map[string]any{}, ports: map[int]*Port{}, kept: map[string]any{},
 	addresses: []string{"127.0.0.1:40000"}}
 
 var (
@@ -55,7 +57,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		sched.Restart()
 		sched.Node = r.node
 		live = &life{services: map[string]any{}, ports: map[int]*Port{},
-			storeCalls: map[string]*openStoreCall{}, start: r}
+			storeCalls: map[string]*openStoreCall{}, kept: map[string]any{}, start: r}
 		live.mount(r.disk)
 	}
 	l, isDebugged := live, r.Debug > 0 && !isReplay
@@ -91,6 +93,8 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		l.takeStoreReply(r.Call, r.Body)
 	case r.Type == "deliver":
 		handler = l.deliver(r.node, r.message)
+	case l.pickWith(r.Name) != nil:
+		l.pickWith(r.Name).take(r.Name)
 	case strings.HasPrefix(r.Name, "(SIG"):
 		sched.Raise(strings.Trim(r.Name, "()"))
 	case isRefusal(r.Name):
@@ -133,6 +137,9 @@ func (p *program) begin(node int) {
 	if storeOptions.hasFencing() {
 		sched.Roots = append(sched.Roots, sched.Global{Name: grantsKey, Address: &l.grants})
 	}
+	if hasTicks() && played.Name != ownStore {
+		sched.Roots = append(sched.Roots, sched.Global{Name: "(client)", Address: &l.kept})
+	}
 	hasStarted := false
 	g := sched.Spawn(starts, func() {
 		sched.Initialise()
@@ -159,7 +166,7 @@ func (p *program) begin(node int) {
 func (p *program) inputs(v view) []string {
 	all := []string{"timeout"}
 	if hasTicks() {
-		all = []string{}
+		all = live.pickInputs(false)
 	} else if v.leads() {
 		all[0] = "heartbeat"
 	}

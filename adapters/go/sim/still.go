@@ -18,7 +18,7 @@ const stillCluster = "no node ever sends or waits for a timer, so no election ca
 func (l *life) isStill() bool {
 	s := sched.Live
 	if s.IsOver() || l.View == nil || sched.AwaitedSignals() != nil ||
-		len(l.sent)+len(s.Held)+s.Choices+s.FurtherChoices+s.Dials > 0 {
+		len(l.sent)+len(l.picks)+len(s.Held)+s.Choices+s.FurtherChoices+s.Dials > 0 {
 		return false
 	}
 	for _, t := range sched.Timers() {

@@ -21,7 +21,7 @@ func hasTicks() bool { return sched.Tick > 0 }
 func usualMemory() (longest time.Duration) {
 	const ticksMax = 30
 	for _, length := range sched.Build.Durations {
-		if length > longest && length <= ticksMax*sched.Tick {
+		if length > longest && length <= ticksMax*sched.Tick && !played.Remembers {
 			longest = length
 		}
 	}
@@ -74,7 +74,7 @@ func tickText() string {
 
 // dueInputs returns what a node does at once, unless it pauses.
 func dueInputs(survey *sched.Survey) []string {
-	all := []string{}
+	all := live.pickInputs(true)
 	for i := range survey.Due {
 		all = append(all, numbered("wake", i))
 	}
@@ -163,7 +163,7 @@ func memoryIsTooShort(survey *sched.Survey) string {
 	for _, one := range survey.Old {
 		names = append(sched.Without(names, one.Name), one.Name)
 	}
-	advice := "give sim.UseStore a longer Memory"
+	advice := "give " + sched.StoreCall + " a longer Memory"
 	if ticks := longerMemory(); ticks > 0 {
 		advice = fmt.Sprintf("try --set memory=%d", ticks)
 	}

@@ -62,6 +62,7 @@ type settings struct {
 	MaxHandlers int  `json:"max_handlers"`
 	MaxWrites   int  `json:"max_writes"`
 	Memory      int
+	text        string // has the adapter's own too
 }
 
 // A description is what an answer says of the node itself.
@@ -81,7 +82,7 @@ type program struct {
 	servers  int
 	settings settings
 	explains bool
-	store    *keyStore // nil while the program plays a node
+	store    Backend // nil while the program plays a node
 
 	history []*request // since the start, without the steps that were taken back
 	way     uint64     // its hash
@@ -184,22 +185,27 @@ func (p *program) hello(r *request) []byte {
 		delete(declared, "undo")
 		p.declareTime(declared)
 	}
-	if r.Settings != nil {
+	if takeOwnSettings(declared, r.Settings); r.Settings != nil {
 		if err := json.Unmarshal(r.Settings, &p.settings); err != nil {
 			panic(err)
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
 	p.firstChoices, p.given = map[uint64]int{}, nil
+	p.settings.text = string(r.Settings)
 	p.takeTimeAndChance(r)
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
-		"assumes": p.assumptions(), "hides": []string{"in_reply_to", "service"},
+		"assumes": p.assumptions(),
+		"hides":   append([]string{"in_reply_to", "service"}, played.Hides...),
 		"edition": edition, "coverage": "go", "events": true, "waits": true, "digests": true}
 	if hasTicks() {
 		usual := Object{"servers": 2}
 		if storeOptions.hasFencing() {
 			usual["max_term"] = 3 // a late release hurts only the third holder
+		}
+		for key, value := range played.Usual {
+			usual[key] = value
 		}
 		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), usual
 	} else {
@@ -225,11 +231,11 @@ func (p *program) answer(r *request) []byte {
 	if r.Type == "start" {
 		p.history, p.way, p.exactHistory, p.isAhead = p.history[:0], 0, []*request{}, false
 		if live.calls, p.store = nil, nil; r.Node == storeName {
-			p.store = &keyStore{Keys: map[string]storedValue{}}
+			p.store = played.NewBackend()
 		}
 	}
 	if p.store != nil {
-		return p.store.answer(r)
+		return answerAsStore(p.store, r)
 	}
 	if r.Stay {
 		return p.answerAndStay(r)

@@ -1,0 +1,75 @@
+// The texts from which the packages are built.
+
+package main
+
+import (
+	"go/parser"
+	"os"
+	"path/filepath"
+	"strconv"
+)
+
+type sourceFile struct{ name, origin, text string }
+
+func readFiles(one *listedPackage) (all []sourceFile) {
+	for _, name := range append(one.GoFiles[:len(one.GoFiles):len(one.GoFiles)], one.CgoFiles...) {
+		origin := filepath.Join(one.Dir, name)
+		all = append(all, sourceFile{name, origin, string(must(os.ReadFile(origin)))})
+	}
+	return all
+}
+
+// read gives the package its texts, with the changes that the client asks for.
+func (p *project) read(one *listedPackage, staysWhole bool) {
+	isChanged, hollow := false, p.client.hollow
+	for _, f := range readFiles(one) {
+		if !staysWhole && matchesAny(one.path+"/"+f.name, p.client.dropped) {
+			isChanged = true
+			continue
+		} else if !staysWhole && hollow != nil && hollow(one.path, f.name) != "" {
+			f.text, isChanged = hollowed(f, hollow(one.path, f.name), func(written string) string {
+				return p.listed[p.resolve(one, written)].Name
+			}), true
+		}
+		one.sources = append(one.sources, f)
+	}
+	if folder := p.client.patches[one.path]; folder != "" {
+		one.sources, isChanged = p.patched(one.sources, folder), true
+	}
+	if isChanged {
+		imports := map[string]bool{}
+		for _, f := range one.sources {
+			for _, spec := range f.parsed(parser.ImportsOnly).Imports {
+				imports[p.resolve(one, must(strconv.Unquote(spec.Path.Value)))] = true
+			}
+		}
+		one.Imports = sortedKeys(imports)
+	}
+}
+
+// needed reads the packages beyond Go's library that the root still imports, and forgets the
+// others. Each comes after its imports.
+func (p *project) needed(root *listedPackage, named []string) (all []*listedPackage) {
+	isMet := map[*listedPackage]bool{nil: true}
+	var visit func(importPath string)
+	visit = func(importPath string) {
+		if p.listed[importPath] == nil && isBelow(importPath, clientsPath) {
+			p.listed[importPath] = p.runtimeFolder(importPath)
+		}
+		if one := p.listed[importPath]; !isMet[one] && !one.Standard {
+			isMet[one] = true
+			p.read(one, isOwn(one, root) || isBelowAny(one.path, named))
+			for _, imported := range one.Imports {
+				visit(imported)
+			}
+			all = append(all, one)
+		}
+	}
+	visit(root.ImportPath)
+	for importPath, one := range p.listed {
+		if !isMet[one] && !one.Standard {
+			delete(p.listed, importPath)
+		}
+	}
+	return all
+}
