@@ -322,6 +322,9 @@ func (d *dumper) words(text string) {
 		d.put(`""`)
 		return
 	}
+	if Live.madeUp != nil {
+		text = withoutMadeUp(text)
+	}
 	if d.survey != nil && HasStamp(text) {
 		d.survey.Refusal = "the text in " + d.lastKey() + " has a time stamp, which cannot age " +
 			"there; keep a time.Time, or name the field in sim.Main to leave it out"

@@ -36,6 +36,8 @@ type Life struct {
 	replacements map[string]any
 	listeners    []listener
 	real         *realTime // nil before real time
+	madeUp       []*MadeUp
+	versions     int // how many it has made up
 	tickets      int
 	isEnding     bool
 	hasSucceeded bool // the exit has the status 0

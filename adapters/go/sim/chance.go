@@ -74,6 +74,7 @@ func (l *life) tick() {
 		}
 	}
 	sched.Live.Now += sched.Tick
+	l.fitMemory(sched.Tick)
 }
 
 // sendUnsent comes first in the next step. The input `send` does nothing else.

@@ -107,6 +107,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		sched.Live.Choices, sched.Live.FurtherChoices = 0, 0
 	}
 	l.endDiskStep()
+	l.fitMemory(0)
 	sched.EndStep(len(l.addresses) - 1)
 	if sched.SetVerbose(false); watches {
 		sched.Live.Trail = sched.Unwatch()

@@ -1,0 +1,135 @@
+//go:build scrutineer
+
+// The node's side: it turns each new bit into a made-up version and date.
+
+package kubernetes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	coordination "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"scrutineer/sched"
+	"scrutineer/sim"
+	simcontext "scrutineer/standin/context"
+)
+
+func init() {
+	const spec = "k8s.io/api/coordination/v1.LeaseSpec."
+	const lock = "k8s.io/client-go/tools/leaderelection/resourcelock.LeaderElectionRecord."
+	sched.Accompany[runtime.Scheme]()
+	sim.Offer(sim.Client{
+		Name:       "Kubernetes",
+		NewBackend: func() sim.Backend { return backend{} },
+		Prepare:    prepare,
+		Remembers:  true,
+		Hides:      []string{"name", "bit", "version", "labels", "annotations"},
+		// The rewriter refuses all code but client-go's that uses these.
+		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
+			lock + "AcquireTime", lock + "RenewTime", lock + "LeaderTransitions"},
+		Assumes: []string{
+			"the code only asks whether a Lease's version or raw record equals the newest it has read",
+			"each write changes the version of a Lease, and its renewTime by a second or more",
+			"a stale version is refused, except that an orphan's may be accepted",
+			"client-go's rate limit and its own retries are part of a call's delay",
+			"nobody else changes or deletes a Lease, and events go nowhere"},
+	})
+}
+
+func prepare(options sim.StoreOptions) {
+	if options.Lease != "" {
+		sched.Refuse("a Lease of Kubernetes has no fencing; leave out Lease and Protected")
+	} else if options.Tick%time.Second != 0 {
+		sched.Refuse(fmt.Sprintf("the Tick is %v, but client-go tells renewals apart only by whole "+
+			"seconds; accepted: whole seconds", options.Tick))
+	}
+}
+
+// Leases stands for the Leases of one namespace.
+type Leases struct {
+	Namespace string
+	Timeout   time.Duration // of each call; 0 for none
+}
+
+// seen is what a node has last heard of one Lease.
+type seen struct {
+	bit, isAsking bool
+	version       sched.MadeUp
+}
+
+// Get reads a Lease.
+func (l Leases) Get(ctx context.Context, name string, options meta.GetOptions,
+) (*coordination.Lease, error) {
+	if options.ResourceVersion != "" {
+		sched.Refuse("a Get with a resourceVersion may return an old Lease, which the store lacks")
+	}
+	return l.ask(ctx, call{Type: "Get"}, name)
+}
+
+// Write takes the verb Create or Update.
+func (l Leases) Write(ctx context.Context, verb string, lease *coordination.Lease, dryRun []string,
+) (*coordination.Lease, error) {
+	if len(dryRun) > 0 || lease.Name == "" && lease.GenerateName != "" {
+		sched.Refuse("the store has no dry runs, and generates no names")
+	}
+	c := call{Type: verb, Version: "stale", record: record{lease.Spec.HolderIdentity,
+		lease.Spec.LeaseDurationSeconds, lease.Labels, lease.Annotations}}
+	if lease.ResourceVersion == "" {
+		c.Version = "none"
+	} else if lease.ResourceVersion == l.seen(lease.Name).version.Text {
+		c.Version = "last seen"
+	}
+	return l.ask(ctx, c, lease.Name)
+}
+
+func (l Leases) seen(name string) *seen { return sim.Kept[seen](l.Namespace + "/" + name) }
+
+// With an error it returns an empty Lease, as the real client does.
+func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lease, error) {
+	last, answer := l.seen(name), reply{}
+	if name == "" || l.Namespace == "" {
+		return &coordination.Lease{}, errors.New("a Lease needs a name and a namespace")
+	} else if last.isAsking {
+		sched.Refuse("a node makes two calls for one Lease at once; the store's versions allow one")
+	} else if l.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = simcontext.WithTimeout(ctx, l.Timeout)
+		defer cancel()
+	}
+	c.Name, c.Bit, last.isAsking = l.Namespace+"/"+name, last.bit, true
+	err := sim.Ask(ctx, c.Type, c, &answer)
+	if last.isAsking = false; err != nil {
+		return &coordination.Lease{}, err
+	} else if answer.Type != "OK" {
+		return &coordination.Lease{}, statusError(answer.Type, name)
+	}
+	if answer.Bit != last.bit || last.version.Text == "" {
+		last.bit = answer.Bit
+		last.version.Renew()
+	}
+	if answer.Seconds != nil {
+		sim.Remember(time.Duration(*answer.Seconds) * time.Second)
+	}
+	return &coordination.Lease{
+		ObjectMeta: meta.ObjectMeta{Namespace: l.Namespace, Name: name, Labels: answer.Labels,
+			Annotations: answer.Annotations, ResourceVersion: last.version.Text},
+		Spec: coordination.LeaseSpec{HolderIdentity: answer.Holder, LeaseDurationSeconds: answer.Seconds,
+			RenewTime: &meta.MicroTime{Time: last.version.Date}}}, nil
+}
+
+var codes = map[string]int32{"NotFound": http.StatusNotFound, "Conflict": http.StatusConflict,
+	"AlreadyExists": http.StatusConflict, "Invalid": http.StatusUnprocessableEntity,
+	"InternalError": http.StatusInternalServerError}
+
+func statusError(reason, name string) error {
+	return &apierrors.StatusError{ErrStatus: meta.Status{Status: meta.StatusFailure,
+		Code: codes[reason], Reason: meta.StatusReason(reason),
+		Message: fmt.Sprintf("the Lease %q: %s", name, reason)}}
+}

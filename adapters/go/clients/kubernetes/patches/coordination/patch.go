@@ -1,0 +1,76 @@
+//go:build scrutineer
+
+package v1
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	api "k8s.io/api/coordination/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	store "scrutineer/clients/kubernetes"
+	"scrutineer/sched"
+	"scrutineer/sim"
+)
+
+// noConnection gets the calls that playedLeases leaves to the real client.
+type noConnection struct {
+	rest.Interface
+	timeout time.Duration
+}
+
+func (noConnection) Verb(string) *rest.Request {
+	sched.Refuse("sim.UseKubernetes plays only Get, Create and Update of a Lease; put another " +
+		"function in the place of this one with sim.Replace")
+	return nil
+}
+
+func (c noConnection) Get() *rest.Request                  { return c.Verb("GET") }
+func (c noConnection) Put() *rest.Request                  { return c.Verb("PUT") }
+func (c noConnection) Post() *rest.Request                 { return c.Verb("POST") }
+func (c noConnection) Delete() *rest.Request               { return c.Verb("DELETE") }
+func (c noConnection) Patch(types.PatchType) *rest.Request { return c.Verb("PATCH") }
+
+func NewForConfig(c *rest.Config) (*CoordinationV1Client, error) {
+	sim.Require("Kubernetes")
+	return &CoordinationV1Client{noConnection{timeout: c.Timeout}}, nil
+}
+
+func NewForConfigAndClient(_ *rest.Config, h *http.Client) (*CoordinationV1Client, error) {
+	if h == nil {
+		h = http.DefaultClient
+	}
+	return NewForConfig(&rest.Config{Timeout: h.Timeout})
+}
+
+type playedLeases struct {
+	LeaseInterface `state:"-"`
+	store          store.Leases
+}
+
+func (c *CoordinationV1Client) Leases(namespace string) LeaseInterface {
+	connection, isOurs := c.restClient.(noConnection)
+	if !isOurs {
+		sched.Refuse("this client does not come from NewForConfig, so it would dial a real server")
+	}
+	return playedLeases{c.real_Leases(namespace),
+		store.Leases{Namespace: namespace, Timeout: connection.timeout}}
+}
+
+func (l playedLeases) Get(ctx context.Context, name string, o meta.GetOptions) (*api.Lease, error) {
+	return l.store.Get(ctx, name, o)
+}
+
+func (l playedLeases) Create(ctx context.Context, lease *api.Lease, o meta.CreateOptions,
+) (*api.Lease, error) {
+	return l.store.Write(ctx, "Create", lease, o.DryRun)
+}
+
+func (l playedLeases) Update(ctx context.Context, lease *api.Lease, o meta.UpdateOptions,
+) (*api.Lease, error) {
+	return l.store.Write(ctx, "Update", lease, o.DryRun)
+}

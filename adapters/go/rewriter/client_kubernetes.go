@@ -1,0 +1,64 @@
+// client-go. The cut is at LeaseInterface, so the real LeaseLock and all timers of the election run.
+
+package main
+
+import (
+	"path"
+	"strings"
+)
+
+const (
+	clientGo     = "k8s.io/client-go/"
+	machinery    = "k8s.io/apimachinery/pkg/"
+	leaseClient  = clientGo + "kubernetes/typed/coordination/v1"
+	leaseTypes   = "k8s.io/api/coordination/v1"
+	resourceLock = clientGo + "tools/leaderelection/resourcelock"
+)
+
+func init() {
+	const madeUp = "the store keeps neither the times of a Lease nor its count of transitions; " +
+		"elect with package leaderelection, or replace this function with sim.Replace"
+	clients = append(clients, &client{
+		name:   "Kubernetes",
+		sign:   clientGo + "tools/leaderelection",
+		asItIs: []string{"k8s.io/...", "sigs.k8s.io/..."},
+		hollow: beyondLeases,
+		// It alone imports the informers of all resources.
+		dropped: []string{clientGo + "tools/leaderelection/leasecandidate.go"},
+		rewritten: []string{clientGo + "tools/leaderelection/...", clientGo + "util/retry",
+			machinery + "util/wait", "k8s.io/utils/clock",
+			"sigs.k8s.io/controller-runtime/pkg/manager/signals"},
+		patches: map[string]string{
+			clientGo + "kubernetes":               "kubernetes/patches/clientset",
+			clientGo + "kubernetes/typed/core/v1": "kubernetes/patches/core",
+			clientGo + "rest":                     "kubernetes/patches/rest",
+			clientGo + "tools/clientcmd":          "kubernetes/patches/clientcmd",
+			clientGo + "tools/leaderelection":     "kubernetes/patches/leaderelection",
+			clientGo + "tools/record":             "kubernetes/patches/record",
+			leaseClient:                           "kubernetes/patches/coordination",
+			machinery + "util/runtime":            "kubernetes/patches/runtime",
+			machinery + "util/wait":               "kubernetes/patches/wait",
+		},
+		refused: map[string]string{
+			leaseTypes + ".AcquireTime": madeUp, resourceLock + ".AcquireTime": madeUp,
+			leaseTypes + ".RenewTime": madeUp, resourceLock + ".RenewTime": madeUp,
+			leaseTypes + ".LeaseTransitions": madeUp, resourceLock + ".LeaderTransitions": madeUp,
+		},
+	})
+}
+
+func beyondLeases(importPath, file string) string {
+	isGenerated := file == "generated.pb.go" || strings.HasPrefix(file, "zz_generated.") &&
+		importPath != "k8s.io/api/core/v1"
+	switch {
+	case importPath == leaseClient || importPath == leaseTypes:
+		return ""
+	case isBelow(importPath, "k8s.io/api") && isGenerated,
+		matchesAny(importPath, []string{clientGo + "kubernetes/typed/...", clientGo + "informers/...",
+			clientGo + "listers/...", clientGo + "applyconfigurations/...", clientGo + "discovery/...",
+			clientGo + "openapi/...", clientGo + "dynamic/..."}):
+		return "sim.UseKubernetes plays only Leases, and this needs " + path.Join(importPath, file) +
+			"; put another function in the place of the caller with sim.Replace"
+	}
+	return ""
+}
