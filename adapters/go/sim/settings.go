@@ -38,7 +38,7 @@ func Setting[T int | bool | string](name string, usual T, sentence string, choic
 		}
 	}}
 	return func() T {
-		if sched.IsLoading() { // --set would have no effect
+		if sched.AdapterFile == "" { // before Main, --set would have no effect
 			sched.Refuse(fmt.Sprintf("the setting %q has no value before sim.Main; read it in the "+
 				"function that makes a node", name))
 		}
