@@ -3,7 +3,6 @@
 package main
 
 import (
-	"path"
 	"strings"
 )
 
@@ -19,10 +18,15 @@ func init() {
 	const madeUp = "the store keeps neither the times of a Lease nor its count of transitions; " +
 		"elect with package leaderelection, or replace this function with sim.Replace"
 	clients = append(clients, &client{
-		name:   "Kubernetes",
-		sign:   clientGo + "tools/leaderelection",
-		asItIs: []string{"k8s.io/...", "sigs.k8s.io/..."},
-		hollow: beyondLeases,
+		name:      "Kubernetes",
+		sign:      clientGo + "tools/leaderelection",
+		asItIs:    []string{"k8s.io/...", "sigs.k8s.io/..."},
+		hollow:    beyondLeases,
+		generated: append([]string{"k8s.io/api/...", clientGo + "kubernetes/scheme"}, otherClients...),
+		spare: func(importPath, file string) bool {
+			return isEncoder(file) || isBelow(importPath, clientGo+"applyconfigurations") &&
+				!strings.HasSuffix(importPath, "/coordination/v1")
+		},
 		// It alone imports the informers of all resources.
 		dropped: []string{clientGo + "tools/leaderelection/leasecandidate.go"},
 		rewritten: []string{clientGo + "tools/leaderelection/...", clientGo + "util/retry",
@@ -47,18 +51,25 @@ func init() {
 	})
 }
 
+var otherClients = []string{clientGo + "kubernetes/typed/...", clientGo + "informers/...",
+	clientGo + "listers/...", clientGo + "applyconfigurations/...", clientGo + "discovery/...",
+	clientGo + "openapi/...", clientGo + "dynamic/...", "github.com/google/gnostic-models/...",
+	"github.com/google/gnostic/..."}
+
+func isEncoder(file string) bool {
+	return hasName("generated.pb.go types_swagger_doc_generated.go zz_generated.model_name.go "+
+		"zz_generated.prerelease-lifecycle.go", file)
+}
+
 func beyondLeases(importPath, file string) string {
-	isGenerated := file == "generated.pb.go" || strings.HasPrefix(file, "zz_generated.") &&
-		importPath != "k8s.io/api/core/v1"
-	switch {
-	case importPath == leaseClient || importPath == leaseTypes:
-		return ""
-	case isBelow(importPath, "k8s.io/api") && isGenerated,
-		matchesAny(importPath, []string{clientGo + "kubernetes/typed/...", clientGo + "informers/...",
-			clientGo + "listers/...", clientGo + "applyconfigurations/...", clientGo + "discovery/...",
-			clientGo + "openapi/...", clientGo + "dynamic/..."}):
-		return "sim.UseKubernetes plays only Leases, and this needs " + path.Join(importPath, file) +
-			"; put another function in the place of the caller with sim.Replace"
+	isHollow := matchesAny(importPath, otherClients) && !strings.HasSuffix(file, ".pb.go")
+	if isBelow(importPath, "k8s.io/api") {
+		isHollow = isEncoder(file) ||
+			file == "zz_generated.deepcopy.go" && importPath != "k8s.io/api/core/v1"
 	}
-	return ""
+	if !isHollow || importPath == leaseClient || importPath == leaseTypes {
+		return ""
+	}
+	return "sim.UseKubernetes plays only Leases, and this needs " + importPath +
+		"; put another function in the place of this one with sim.Replace"
 }

@@ -24,6 +24,9 @@ type client struct {
 	asItIs []string // even if it imports a rewritten package
 	// hollow says why the functions of a file are refused; "" if they are not. See hollow.go.
 	hollow func(importPath, file string) string
+	// A spare file loses its functions altogether if only `generated` packages import its package.
+	generated []string
+	spare     func(importPath, file string) bool
 	// dropped has files that only cost time, as "import/path/file.go".
 	dropped []string
 
@@ -69,6 +72,9 @@ func (p *project) chooseClient(adapters string) {
 				strings.Join(sortedKeys(c.patches), ", "))
 		}
 		p.client = *c
+	}
+	for _, pattern := range p.client.asItIs { // a third of the compiler's time
+		p.flags = append(p.flags, "-gcflags="+pattern+"=-l -dwarf=false")
 	}
 	if p.client.needs != nil {
 		for _, one := range p.client.needs(p) {

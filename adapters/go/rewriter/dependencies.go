@@ -33,15 +33,18 @@ var guarded = map[string]string{
 var (
 	// Only a GOPATH enforces such a comment.
 	importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
-	goStatement   = regexp.MustCompile(`(?m)(^|[{;])\s*go [\w.]+\(|\.AfterFunc\(`)
+	goStatement   = regexp.MustCompile(`(^|[{;])\s*go [\w.]+\(`)
 	// Most files have none of these, and parsing takes long.
 	importsSystem = regexp.MustCompile(`"(os|io/ioutil|net|net/http|crypto/rand)"`)
 )
 
 func (p *project) copyDependency(one *listedPackage) {
 	for _, f := range one.sources {
-		text := importComment.ReplaceAllString(f.text, "$1")
-		one.startsGoroutines = one.startsGoroutines || goStatement.MatchString(text)
+		text := f.text
+		if strings.Contains(text, `// import "`) {
+			text = importComment.ReplaceAllString(text, "$1")
+		}
+		one.startsGoroutines = one.startsGoroutines || startsGoroutine(text)
 		for written, meant := range one.ImportMap { // such as a path with /v2 in a GOPATH
 			if other := p.listed[meant]; other != nil && other.path == withoutVendor(meant) {
 				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.path))
@@ -52,6 +55,16 @@ func (p *project) copyDependency(one *listedPackage) {
 		}
 		p.write(one.path, f.name, []byte(text))
 	}
+}
+
+// The pattern alone would take seconds for a large library.
+func startsGoroutine(text string) bool {
+	for _, line := range strings.Split(text, "\n") {
+		if strings.Contains(line, "go ") && goStatement.MatchString(line) {
+			return true
+		}
+	}
+	return strings.Contains(text, ".AfterFunc(")
 }
 
 // withoutSystem keeps every line in its place.

@@ -48,7 +48,8 @@ func (a *analysis) isInClient(at token.Pos) bool {
 //	=> use(__s.Compared(d) < __s.Compared(time.Second))
 func (r *rewriter) comparedDurations(n *ast.BinaryExpr) string {
 	isOrder := n.Op == token.LSS || n.Op == token.LEQ || n.Op == token.GTR || n.Op == token.GEQ
-	if !r.usesStore || !isOrder || r.info.Types[n].Value != nil || !r.isDuration(n.X) {
+	if !r.usesStore || !isOrder || r.info.Types[n].Value != nil || !r.isDuration(n.X) ||
+		r.isInClient(n.Pos()) {
 		return ""
 	}
 	return r.splice(n, func(side ast.Node) string {

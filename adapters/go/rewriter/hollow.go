@@ -6,60 +6,103 @@ package main
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
+	"sort"
 	"strconv"
 	"strings"
 )
+
+// unseen, as the reason of a hollow file, removes its functions: no code can name them.
+const unseen = "(unseen)"
+
+type hollowing struct {
+	functions map[string]*ast.FuncDecl // that the initialisation does not call
+	isUsed    map[string]bool          // names of imports
+	edits     map[ast.Node]string
+}
+
+// visit walks what stays.
+func (h *hollowing) visit(n ast.Node) bool {
+	if _, isGone := h.edits[n]; isGone {
+		return false
+	} else if selector, ok := n.(*ast.SelectorExpr); ok {
+		if x, ok := selector.X.(*ast.Ident); ok {
+			h.isUsed[x.Name] = true
+		}
+	}
+	return true
+}
+
+// keepCalled walks code that runs at the initialisation.
+func (h *hollowing) keepCalled(n ast.Node) bool {
+	if name, ok := n.(*ast.Ident); ok && h.functions[name.Name] != nil {
+		called := h.functions[name.Name]
+		delete(h.functions, name.Name)
+		ast.Inspect(called.Body, h.keepCalled)
+	}
+	return true
+}
+
+// Go compiles all methods of a generic type for each struct that embeds it.
+func embedsGeneric(spec *ast.TypeSpec) bool {
+	t, ok := spec.Type.(*ast.StructType)
+	if !ok || spec.Name.IsExported() || len(t.Fields.List) == 0 {
+		return false
+	}
+	first := t.Fields.List[0]
+	return first.Names == nil && strings.HasSuffix(types.ExprString(first.Type), "]")
+}
 
 // hollowed keeps what the file's initialisation calls, and drops the imports that only the other
 // functions have used. It adds none, so a change of the runtime does not compile the file again.
 func hollowed(f sourceFile, why string, nameOfPackage func(importPath string) string) string {
 	parsed := f.parsed(0)
-	kept := map[*ast.FuncDecl]bool{}
-	isUsed, functions := map[string]bool{"_": true, ".": true}, map[string]*ast.FuncDecl{}
+	h := hollowing{map[string]*ast.FuncDecl{}, map[string]bool{"_": true, ".": true},
+		map[ast.Node]string{}}
 	for _, one := range functionsIn(parsed) {
-		kept[one], functions[declaredName(one)] = false, one
+		h.functions[declaredName(one)] = one
 	}
-	var visit func(ast.Node) bool
-	visit = func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.FuncDecl:
-			if ast.Inspect(n.Type, visit); n.Name.Name == "init" {
-				ast.Inspect(n.Body, visit)
-			}
-			return false
-		case *ast.SelectorExpr:
-			if x, ok := n.X.(*ast.Ident); ok {
-				isUsed[x.Name] = true
-				return false
-			}
-		case *ast.Ident:
-			if called := functions[n.Name]; called != nil && !kept[called] {
-				kept[called] = true
-				ast.Inspect(called.Body, visit)
-			}
+	ast.Inspect(parsed, func(n ast.Node) bool {
+		function, isFunction := n.(*ast.FuncDecl)
+		if _, isValue := n.(*ast.ValueSpec); isValue || isFunction && function.Name.Name == "init" {
+			ast.Inspect(n, h.keepCalled)
+		} else if spec, ok := n.(*ast.TypeSpec); ok && embedsGeneric(spec) {
+			h.edits[spec.Type] = "struct{}"
 		}
-		return true
+		return !isFunction
+	})
+	for _, one := range h.functions {
+		if why == unseen {
+			h.edits[one] = ""
+		} else {
+			h.edits[one.Body] = fmt.Sprintf("{ panic(%q) }", "(left out of the build) "+why)
+		}
 	}
-	ast.Inspect(parsed, visit)
-	var text strings.Builder
-	done := 0
-	put := func(n ast.Node, instead string) {
-		text.WriteString(f.text[done:n.Pos()-1] + instead)
-		done = int(n.End() - 1)
-	}
+	ast.Inspect(parsed, h.visit)
 	for _, spec := range parsed.Imports {
 		name := nameOfPackage(must(strconv.Unquote(spec.Path.Value)))
 		if spec.Name != nil {
 			name = spec.Name.Name
 		}
-		if !isUsed[name] {
-			put(spec, `_ "unsafe"`)
+		if !h.isUsed[name] {
+			h.edits[spec] = `_ "unsafe"`
 		}
 	}
-	for _, one := range functionsIn(parsed) {
-		if !kept[one] {
-			put(one.Body, fmt.Sprintf("{ panic(%q) }", "(left out of the build) "+why))
-		}
+	return edited(f.text, h.edits)
+}
+
+// edited takes nodes of sourceFile.parsed that do not overlap.
+func edited(text string, edits map[ast.Node]string) string {
+	var nodes []ast.Node
+	for n := range edits {
+		nodes = append(nodes, n)
 	}
-	return text.String() + f.text[done:]
+	sort.Slice(nodes, func(i, j int) bool { return nodes[i].Pos() < nodes[j].Pos() })
+	var all strings.Builder
+	done := 0
+	for _, n := range nodes {
+		all.WriteString(text[done:n.Pos()-1] + edits[n])
+		done = int(n.End() - 1)
+	}
+	return all.String() + text[done:]
 }

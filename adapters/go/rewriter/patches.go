@@ -32,7 +32,8 @@ func (f sourceFile) fits(library []sourceFile) bool {
 
 // The offset of a position in the text is one less.
 func (f sourceFile) parsed(mode parser.Mode) *ast.File {
-	return must(parser.ParseFile(token.NewFileSet(), f.origin, f.text, mode|parser.SkipObjectResolution))
+	mode |= parser.SkipObjectResolution
+	return must(parser.ParseFile(token.NewFileSet(), f.origin, f.text, mode))
 }
 
 func functionsIn(parsed *ast.File) (all []*ast.FuncDecl) {
@@ -58,13 +59,14 @@ func (p *project) patched(library []sourceFile, folder string) []sourceFile {
 		patch.name = "zz_scrutineer_" + patch.name
 		patches = append(patches, patch)
 	}
-	for i := range library {
-		one, functions := &library[i], functionsIn(library[i].parsed(0))
-		for k := len(functions) - 1; k >= 0; k-- {
-			if at := functions[k].Name.Pos() - 1; isReplaced[declaredName(functions[k])] {
-				one.text = one.text[:at] + "real_" + one.text[at:]
+	for i, one := range library {
+		names := map[ast.Node]string{}
+		for _, f := range functionsIn(one.parsed(0)) {
+			if isReplaced[declaredName(f)] {
+				names[f.Name] = "real_" + f.Name.Name
 			}
 		}
+		library[i].text = edited(one.text, names)
 	}
 	return append(library, patches...)
 }

@@ -21,17 +21,9 @@ func readFiles(one *listedPackage) (all []sourceFile) {
 
 // read gives the package its texts, with the changes that the client asks for.
 func (p *project) read(one *listedPackage, staysWhole bool) {
-	isChanged, hollow := false, p.client.hollow
-	for _, f := range readFiles(one) {
-		if !staysWhole && matchesAny(one.path+"/"+f.name, p.client.dropped) {
-			isChanged = true
-			continue
-		} else if !staysWhole && hollow != nil && hollow(one.path, f.name) != "" {
-			f.text, isChanged = hollowed(f, hollow(one.path, f.name), func(written string) string {
-				return p.listed[p.resolve(one, written)].Name
-			}), true
-		}
-		one.sources = append(one.sources, f)
+	isChanged := false
+	if one.sources = readFiles(one); !staysWhole {
+		isChanged = p.trim(one)
 	}
 	if folder := p.client.patches[one.path]; folder != "" {
 		one.sources, isChanged = p.patched(one.sources, folder), true
@@ -45,6 +37,41 @@ func (p *project) read(one *listedPackage, staysWhole bool) {
 		}
 		one.Imports = sortedKeys(imports)
 	}
+}
+
+// trim drops and hollows files, and says whether there were any.
+func (p *project) trim(one *listedPackage) (isChanged bool) {
+	c, all := p.client, one.sources
+	one.sources = nil
+	isUnseen := c.spare != nil && !p.isSeen(one)
+	for _, f := range all {
+		if matchesAny(one.path+"/"+f.name, c.dropped) {
+			isChanged = true
+			continue
+		} else if c.hollow != nil && c.hollow(one.path, f.name) != "" {
+			why := c.hollow(one.path, f.name)
+			if isUnseen && c.spare(one.path, f.name) {
+				why = unseen
+			}
+			f.text, isChanged = hollowed(f, why, func(written string) string {
+				return p.listed[p.resolve(one, written)].Name
+			}), true
+		}
+		one.sources = append(one.sources, f)
+	}
+	return isChanged
+}
+
+// isSeen says whether a package has an importer beside the library's generated code.
+func (p *project) isSeen(one *listedPackage) bool {
+	for _, other := range p.listed {
+		for _, imported := range other.Imports {
+			if imported == one.ImportPath && !matchesAny(other.path, p.client.generated) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // needed reads the packages beyond Go's library that the root still imports, and forgets the

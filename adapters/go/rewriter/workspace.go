@@ -96,6 +96,9 @@ func (w *workspace) run(folder string, environment []string, words ...string) ([
 	if os.Getenv("CGO_ENABLED") == "" {
 		command.Env = append(command.Env, "CGO_ENABLED=0")
 	}
+	if os.Getenv("GOGC") == "" {
+		command.Env = append(command.Env, "GOGC=400") // the compiler is a quarter faster
+	}
 	command.Env = append(command.Env, environment...)
 	var complaint bytes.Buffer
 	command.Stderr = &complaint

@@ -17,6 +17,9 @@ var (
 	LeftOut = map[string]bool{}
 	// IsClockExact says whether the state has the time that each timer has left.
 	IsClockExact bool
+	// ForgetsLengths says that a timer has only the time that it has left, which is all that counts
+	// with ticks. Stored checkpoints of sim.UseStore have its length too.
+	ForgetsLengths bool
 	// HasMetUnsafePointer is set by a dump, which cannot follow such a pointer.
 	HasMetUnsafePointer bool
 
@@ -244,7 +247,10 @@ func (d *dumper) timer(t *Timer) {
 		return
 	}
 	var room [96]byte
-	text := appendDuration(append(append(room[:0], t.Site.Where...), ' '), t.Length)
+	text := append(room[:0], t.Site.Where...)
+	if t.repeats || !ForgetsLengths {
+		text = appendDuration(append(text, ' '), t.Length)
+	}
 	if Tick > 0 {
 		text = append(append(text, ", "...), d.timeLeft(t)...)
 	} else if IsClockExact {

@@ -89,7 +89,7 @@ func use(name string, options StoreOptions) {
 			options.Lease, options.Protected))
 	}
 	played, storeOptions = client, options
-	sched.Tick, sched.StoreCall = options.Tick, "sim.Use"+name
+	sched.Tick, sched.StoreCall, sched.ForgetsLengths = options.Tick, "sim.Use"+name, name != ownStore
 	if sched.Memory = options.Memory; options.Memory == 0 {
 		sched.Memory = usualMemory()
 	}

@@ -17,6 +17,8 @@ import (
 	"scrutineer/sim"
 )
 
+func init() { sched.Accompany[rest.Config]("Timeout") }
+
 // noConnection gets the calls that playedLeases leaves to the real client.
 type noConnection struct {
 	rest.Interface
