@@ -75,6 +75,7 @@ type Goroutine struct {
 	cases       []*Case
 	chosen      int
 	sleep       *Timer
+	isIdle      func() bool // see IdlesWhile
 
 	turns, polls              int // since it last waited
 	isResting, isDone, isDead bool

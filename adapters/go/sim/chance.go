@@ -74,6 +74,7 @@ func (l *life) tick() {
 		}
 	}
 	sched.Live.Now += sched.Tick
+	sched.Outside(sched.SkipIdleRounds)
 	l.fitMemory(sched.Tick)
 }
 

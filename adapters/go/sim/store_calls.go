@@ -43,11 +43,15 @@ func refuseStampForStore(text string) {
 	}
 }
 
+// CallLetters has, by verb, a letter that sets the names of a client's background calls apart.
+// Otherwise the order in which two open calls have begun would tell states apart.
+var CallLetters = map[string]string{}
+
 // A call takes the lowest free name, so the names repeat. Scrutineer then gives up the abandoned
 // call that had this name.
-func (l *life) freeCallName() string {
+func (l *life) freeCallName(verb string) string {
 	for k := 1; ; k++ {
-		if name := "c" + strconv.Itoa(k); l.storeCalls[name] == nil {
+		if name := "c" + CallLetters[verb] + strconv.Itoa(k); l.storeCalls[name] == nil {
 			return name
 		}
 	}
@@ -57,7 +61,7 @@ func (l *life) askStore(ctx context.Context, verb string, body []byte, reply any
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	name, g := l.freeCallName(), sched.Me()
+	name, g := l.freeCallName(verb), sched.Me()
 	c := &openStoreCall{goroutine: g}
 	l.storeCalls[name], g.Calls = c, verb+" at the store as "+name
 	what := ""
