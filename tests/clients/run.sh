@@ -21,5 +21,6 @@ if ! go=$("$here/../go/toolchain.sh" 26 "$2/toolchains"); then
 fi
 PATH=$(dirname "$go"):$PATH
 (cd "$here/../../examples/go/${3%%_*}" && go mod download)
-export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../green:$here/../../adapters/python"
+export SCRUTINEER="$1" XDG_CACHE_HOME="$2"
+export PYTHONPATH="$here/../green:$here/../nodes/sim:$here/../../adapters/python"
 exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"

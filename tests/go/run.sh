@@ -105,7 +105,7 @@ case $entry in
     ;;
   linters)
     need_tools gofmt
-    gofmt -l adapters/go examples/go tests/go tests/green bench >"$work/unformatted"
+    gofmt -l adapters/go examples/go tests/go tests/green tests/clients bench >"$work/unformatted"
     if grep . "$work/unformatted"; then exit 1; fi
     for module in adapters/go examples/go/incident tests/go/programs; do
       (cd $module && go vet ./...)
@@ -120,6 +120,7 @@ case $entry in
     need_library go.uber.org/zap golang-go.uber-zap-dev
     # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
     own_folder
+    rm -r "$own/src/scrutineer/standin/k8s.io" # tests/clients has its library
     cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
       tests/go/libraries tests/go/leases tests/go/versions bench/slow_proof "$own/src"
     cp -R tests/green/events/library "$own/src"

@@ -29,8 +29,8 @@ func (a *analysis) durations() string {
 	return strings.Join(sortedKeys(found), ", ")
 }
 
-// isInClient says whether this place is in the client library, whose many constants and checks of
-// its settings say nothing about the user's times.
+// isInClient says whether this place is in the client library, whose constants, comparisons and
+// variables mean nothing to the user.
 func (a *analysis) isInClient(at token.Pos) bool {
 	for _, one := range a.packages {
 		if one.files[0].Pos() <= at && at <= one.files[len(one.files)-1].End() {

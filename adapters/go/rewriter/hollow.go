@@ -4,7 +4,6 @@
 package main
 
 import (
-	"fmt"
 	"go/ast"
 	"go/types"
 	"sort"
@@ -54,7 +53,7 @@ func embedsGeneric(spec *ast.TypeSpec) bool {
 }
 
 // hollowed keeps what the file's initialisation calls, and drops the imports that only the other
-// functions have used. It adds none, so a change of the runtime does not compile the file again.
+// functions have used.
 func hollowed(f sourceFile, why string, nameOfPackage func(importPath string) string) string {
 	parsed := f.parsed(0)
 	h := hollowing{map[string]*ast.FuncDecl{}, map[string]bool{"_": true, ".": true},
@@ -75,7 +74,7 @@ func hollowed(f sourceFile, why string, nameOfPackage func(importPath string) st
 		if why == unseen {
 			h.edits[one] = ""
 		} else {
-			h.edits[one.Body] = fmt.Sprintf("{ panic(%q) }", "(left out of the build) "+why)
+			h.edits[one.Body] = "{ " + refusing(why) + " }"
 		}
 	}
 	ast.Inspect(parsed, h.visit)

@@ -28,7 +28,7 @@ func (p *project) read(one *listedPackage, staysWhole bool) {
 	if folder := p.client.patches[one.path]; folder != "" {
 		one.sources, isChanged = p.patched(one.sources, folder), true
 	}
-	if isChanged {
+	if p.refuseDials(one); isChanged {
 		imports := map[string]bool{}
 		for _, f := range one.sources {
 			for _, spec := range f.parsed(parser.ImportsOnly).Imports {

@@ -39,7 +39,7 @@ func (r *rewriter) afterWrites(n ast.Stmt) string {
 			hook = "WroteCaptured"
 		}
 	}
-	if shown == nil || r.isInAdapter(n) {
+	if shown == nil || r.isInAdapter(n) || r.isInClient(n.Pos()) {
 		return ""
 	}
 	reader := "func() __s.Values { return __s.Values{" + strings.Join(values, ", ") + "} }"

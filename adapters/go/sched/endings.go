@@ -133,10 +133,10 @@ func isGap(text string) bool { return gapIn(text) != "" }
 
 // gapIn returns a refusal if the simulation has caused these last words.
 func gapIn(text string) string {
-	_, hollow, isHollow := strings.Cut(text, "(left out of the build) ") // see rewriter/hollow.go
+	_, why, isUnplayed := strings.Cut(text, "(not played) ") // see rewriter/unplayed.go
 	switch {
-	case isHollow:
-		return hollow
+	case isUnplayed:
+		return why
 	case strings.Contains(text, "interface conversion: net.") &&
 		(strings.Contains(text, ", not *net.") || strings.Contains(text, ": missing method ")):
 		return "a listener or a connection has only the methods of its interface here; put another " +

@@ -112,7 +112,7 @@ func AnyTicks(least, most time.Duration) time.Duration {
 	}
 	length := (first + time.Duration(chooseTick(float64(last-first+1)))) * Tick
 	if Watching {
-		drew(fmt.Sprintf("a wait of %v", length))
+		DidHere(fmt.Sprintf("draws a wait of %v", length), ChangesState)
 	}
 	return length
 }

@@ -51,6 +51,19 @@ func DidHere(fact, changes string) string {
 	return fact
 }
 
+// Enters is for a callback of the user's whose beginning changes the view.
+func Enters(callback any, fact string) {
+	if !Watching {
+		return
+	}
+	f, deed := runtime.FuncForPC(reflect.ValueOf(callback).Pointer()), Deed{Text: fact, Quiet: true}
+	Outside(func() { _, deed.Changes = AfterWrite() })
+	Did(fact)
+	if deed.File, deed.Line = f.FileLine(f.Entry()); packageOf(deed.File) != nil {
+		Live.Deeds = append(Live.Deeds, deed)
+	}
+}
+
 // drew is Did for a random number that a reader would not expect.
 func drew(fact string) {
 	fact = "draws " + fact + " (" + Caller() + ")"

@@ -17,6 +17,7 @@ type leading struct {
 func Lead(ctx context.Context, work func(context.Context)) {
 	l := Kept[leading]("leading")
 	l.running++
+	sched.Enters(work, "OnStartedLeading begins")
 	work(ctx)
 	if l.running--; ctx.Err() == nil {
 		l.left = ctx

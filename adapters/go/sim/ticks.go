@@ -45,37 +45,6 @@ func (p *program) takeMemory() {
 	sched.Memory = chosenMemory
 }
 
-// A recall is the memory that a client's side needs.
-type recall struct {
-	lease time.Duration
-	// For how long the node has had open calls. The code judges a lease by the time from before them.
-	busy time.Duration
-}
-
-// Remember is for the packages below scrutineer/clients. The node's state then tells ages apart for
-// as long as this lease lasts.
-func Remember(lease time.Duration) {
-	if r := Kept[recall]("memory"); lease > r.lease {
-		r.lease = time.Duration(inTicks(lease)) * sched.Tick
-	}
-}
-
-// fitMemory comes after each step, in which so much time has passed.
-func (l *life) fitMemory(passed time.Duration) {
-	sched.Memory = chosenMemory
-	r, _ := l.kept["memory"].(*recall)
-	if r == nil {
-		return
-	} else if len(l.storeCalls) == 0 {
-		r.busy = 0
-	} else if r.busy < r.lease {
-		r.busy += passed
-	}
-	if r.lease+r.busy > chosenMemory {
-		sched.Memory = r.lease + r.busy
-	}
-}
-
 // longerMemory returns the ticks to try next: the code's next constant, or twice as many. It
 // returns 0 where the code more likely depends on every age.
 func longerMemory() int {

@@ -27,7 +27,8 @@ from .scheduler import Scheduler, pick
 from .state import DATE, make_opaque
 from .store import Calls
 
-CODES = {"OK": 200, "NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Timeout": 504}
+CODES = {"OK": 200, "NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Invalid": 422,
+         "InternalError": 500, "Timeout": 504}
 HOLDER = re.compile(r'holder_?identity\\*": \\*"([^"\\]+)', re.IGNORECASE)
 ANY_DATE = re.compile(DATE + r"|\(made-up date \d+\)")
 LEFT_OUT = "(date)"
@@ -57,12 +58,9 @@ class Store(store.Store):
 
     def serve(self, src: str, body: Json) -> Json:
         found = self.data.get(body["name"])
-        if (found is None) != (body["type"] == "Create"):
-            return {"type": "AlreadyExists" if found else "NotFound"}
-        if body.get("version") == "stale" or (body.get("version") == "last seen"
-                                              and found["bits"].get(src) != body["bit"]):
-            return {"type": "Conflict"}
-        renews = body["type"] == "Replace" and is_renewal(found["record"], body["record"])
+        if reason := objection(found, src, body):
+            return {"type": reason}
+        renews = bool(found and "record" in body and is_renewal(found["record"], body["record"]))
         if body["type"] != "Read":
             found = self.data[body["name"]] = {"record": body["record"], "bits": {}}
         return {"type": "OK", "holder": holder_in(found["record"]), "record": found["record"],
@@ -71,6 +69,23 @@ class Store(store.Store):
     def view(self) -> Json:
         holders = (holder_in(found["record"]) for _, found in sorted(self.data.items()))
         return {"holder": next(filter(None, holders), None)}
+
+
+def objection(found: Json | None, src: str, call: Json) -> str | None:
+    """Unlike that of a ConfigMap, the Replace of a Lease needs a version, or creates the Lease."""
+    verb, version, spec = call["type"], call.get("version"), call.get("record", {}).get("spec")
+    if not found and verb != "Create" and not spec:
+        return "NotFound"
+    if found and verb == "Replace":
+        if version == "none" and spec:
+            return "Invalid"
+        if version == "stale" or version == "last seen" and found["bits"].get(src) != call["bit"]:
+            return "Conflict"
+    if spec and isinstance(seconds := spec["lease_duration_seconds"], int) and seconds <= 0:
+        return "Invalid"
+    if verb == "Create" and version:
+        return "InternalError"
+    return "AlreadyExists" if verb == "Create" and found else None
 
 
 def holder_in(record: Json) -> str | None:
@@ -152,8 +167,9 @@ def exchange(request: Json, timeout: Any) -> Json:
     if reply["type"] != "OK":
         error = ApiException(CODES[reply["type"]], http.HTTPStatus(CODES[reply["type"]]).phrase)
         error.headers = {"Content-Type": "application/json"}
+        reason = {} if reply["type"] == "InternalError" else {"reason": reply["type"]}
         error.body = json.dumps({"kind": "Status", "status": "Failure", "code": error.status,
-                                 "reason": reply["type"], "message": error.reason})
+                                 **reason, "message": error.reason})
         raise error
     return reply
 
@@ -170,8 +186,8 @@ def access(verb: str, kind: str, namespace: str, name: str, body: Any, options: 
         record = record_of(kind, body)
         request["record"] = with_texts(record, lambda text: ANY_DATE.sub(LEFT_OUT, text))
         request["holder"] = holder_in(record)
-    if verb == "Replace":
-        version = member(member(body, "metadata"), "resource_version")
+    version = member(member(body, "metadata"), "resource_version")
+    if verb == "Replace" or version:
         is_newest = version == seen["version"]
         request["version"] = "none" if not version else "last seen" if is_newest else "stale"
     reply = exchange(request, options.get("_request_timeout"))

@@ -8,10 +8,11 @@ FOLDER = Path(__file__).resolve().parent
 
 
 class Player:
-    """One process of a program in this folder. It plays one party at a time."""
+    """One process of a script in this folder, or of a built program. It plays one party at a time."""
 
     def __init__(self, script, *arguments):
-        self.process = subprocess.Popen([sys.executable, "-B", FOLDER / script, *arguments],
+        python = [sys.executable, "-B"] if str(script).endswith(".py") else []
+        self.process = subprocess.Popen([*python, FOLDER / script, *arguments],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.last = {}
 

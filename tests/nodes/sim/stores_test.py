@@ -229,8 +229,11 @@ except kubernetes.client.ApiException as error:
         lease = "'ns', {'metadata': {'name': 'lock'}, 'spec': {'holderIdentity': me}})"
         self.assertFalse(self.renews(api + "create_namespaced_lease(" + lease))
         self.assertFalse(self.renews(api + "read_namespaced_lease('lock', 'ns')"))
-        self.assertTrue(self.renews(api + "replace_namespaced_lease('lock', " + lease))
-        self.assertFalse(self.renews(api + "replace_namespaced_lease('lock', " + lease, "n2"))
+        replace = (f"lease = {api}read_namespaced_lease('lock', 'ns')\n"
+                   f"lease.spec.holder_identity = me\n"
+                   f"{api}replace_namespaced_lease('lock', 'ns', lease)")
+        self.assertTrue(self.renews(replace))
+        self.assertFalse(self.renews(replace, "n2"))
 
     def test_the_times_of_a_lease_travel(self):
         api = "api = kubernetes.client.CoordinationV1Api()\nnow = datetime.datetime.now()\n"

@@ -105,6 +105,10 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 	}
 	c.Name, c.Bit, last.isAsking = l.Namespace+"/"+name, last.bit, true
 	err := sim.Ask(ctx, c.Type, c, &answer)
+	if err == nil && c.Type == "Get" && sim.HasForgotten() {
+		sched.Abandon("a Get fails if the node's calls have taken longer than the lease")
+		err = sim.ErrLost
+	}
 	if last.isAsking = false; err != nil {
 		return &coordination.Lease{}, err
 	} else if answer.Type != "OK" {
@@ -129,7 +133,10 @@ var codes = map[string]int32{"NotFound": http.StatusNotFound, "Conflict": http.S
 	"InternalError": http.StatusInternalServerError}
 
 func statusError(reason, name string) error {
-	return &apierrors.StatusError{ErrStatus: meta.Status{Status: meta.StatusFailure,
-		Code: codes[reason], Reason: meta.StatusReason(reason),
-		Message: fmt.Sprintf("the Lease %q: %s", name, reason)}}
+	status := meta.Status{Status: meta.StatusFailure, Code: codes[reason],
+		Message: fmt.Sprintf("the Lease %q: %s", name, reason)}
+	if reason != "InternalError" { // the server names no reason for it
+		status.Reason = meta.StatusReason(reason)
+	}
+	return &apierrors.StatusError{ErrStatus: status}
 }

@@ -9,7 +9,7 @@ import "context"
 
 func HandleCrash(...func(interface{})) {
 	if !ReallyCrash {
-		panic("(left out of the build) ReallyCrash is false, but HandleCrash recovers nothing here")
+		panic("(not played) ReallyCrash is false, but HandleCrash recovers nothing here")
 	}
 }
 

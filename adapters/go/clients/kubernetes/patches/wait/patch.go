@@ -3,13 +3,39 @@
 package wait
 
 import (
+	"context"
 	"time"
 
 	"scrutineer/sched"
 )
 
+// The loop that has got the lease draws one more wait, and never takes it. That draw would be a step
+// between the store's reply and the leader's callback.
+var isLastDraw bool
+
+func noteEnd(done <-chan struct{}, drawsNext bool) {
+	select {
+	case <-done:
+		isLastDraw = drawsNext
+	default:
+	}
+}
+
+func JitterUntil(f func(), period time.Duration, factor float64, slides bool, done <-chan struct{}) {
+	real_JitterUntil(func() { f(); noteEnd(done, slides && factor > 0) }, period, factor, slides, done)
+}
+
+func JitterUntilWithContext(ctx context.Context, f func(context.Context), period time.Duration,
+	factor float64, slides bool) {
+	round := func(ctx context.Context) { f(ctx); noteEnd(ctx.Done(), slides && factor > 0) }
+	real_JitterUntilWithContext(ctx, round, period, factor, slides)
+}
+
 func Jitter(least time.Duration, factor float64) time.Duration {
-	if factor <= 0 {
+	if isLastDraw {
+		isLastDraw = false
+		return least
+	} else if factor <= 0 {
 		factor = 1
 	}
 	return sched.AnyTicks(least, least+time.Duration(factor*float64(least)))
