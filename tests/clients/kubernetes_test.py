@@ -65,7 +65,7 @@ class Cases(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         take(CASES)
-        expect(run("check", "--go", PROJECT, *sets(lease=2)), 64, "lease", "3 to 60")
+        expect(run("check", "--go", PROJECT, *sets(lease=2)), 65, "lease", "3 to 60")
         cls.program = shutil.copy(workspace() / "last", PROJECT / "node")
 
     def check(self, case, *words, **settings):

@@ -18,9 +18,11 @@ func init() {
 	const madeUp = "the store keeps neither the times of a Lease nor its count of transitions; " +
 		"elect with package leaderelection, or replace this function with sim.Replace"
 	clients = append(clients, &client{
-		name:      "Kubernetes",
-		sign:      clientGo + "tools/leaderelection",
-		asItIs:    []string{"k8s.io/...", "sigs.k8s.io/..."},
+		name: "Kubernetes",
+		sign: clientGo + "tools/leaderelection",
+		asItIs: []string{"k8s.io/...", "sigs.k8s.io/...", "golang.org/x/net/...",
+			"golang.org/x/text/...", "google.golang.org/protobuf/...", "go.yaml.in/...",
+			"github.com/google/gnostic-models/..."},
 		hollow:    beyondLeases,
 		generated: append([]string{"k8s.io/api/...", clientGo + "kubernetes/scheme"}, otherClients...),
 		spare: func(importPath, file string) bool {
@@ -30,7 +32,7 @@ func init() {
 		// It alone imports the informers of all resources.
 		dropped: []string{clientGo + "tools/leaderelection/leasecandidate.go"},
 		rewritten: []string{clientGo + "tools/leaderelection/...", clientGo + "util/retry",
-			machinery + "util/wait", "k8s.io/utils/clock",
+			machinery + "util/wait", "k8s.io/utils/clock", clientGo + "util/workqueue",
 			"sigs.k8s.io/controller-runtime/pkg/manager/signals"},
 		patches: map[string]string{
 			clientGo + "kubernetes":               "kubernetes/patches/clientset",

@@ -6,6 +6,8 @@ package main
 import (
 	"go/ast"
 	"go/types"
+	"os"
+	"path/filepath"
 	"sort"
 	"strconv"
 	"strings"
@@ -50,6 +52,18 @@ func embedsGeneric(spec *ast.TypeSpec) bool {
 	}
 	first := t.Fields.List[0]
 	return first.Names == nil && strings.HasSuffix(types.ExprString(first.Type), "]")
+}
+
+// hollowText keeps its results, since parsing would be most of the work after an edit.
+func (p *project) hollowText(one *listedPackage, f sourceFile, why string) string {
+	kept := filepath.Join(p.path, "copies", digest([]byte(why+f.text)))
+	if text, err := os.ReadFile(kept); err == nil {
+		return string(text)
+	}
+	text := hollowed(f, why, func(path string) string { return p.listed[p.resolve(one, path)].Name })
+	check(os.MkdirAll(filepath.Dir(kept), 0o777))
+	p.writeWhole(kept, text)
+	return text
 }
 
 // hollowed keeps what the file's initialisation calls, and drops the imports that only the other

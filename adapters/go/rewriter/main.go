@@ -20,6 +20,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"runtime/debug"
 )
 
 // A failure is a panic whose text is for the user.
@@ -51,6 +52,7 @@ func main() {
 	if len(os.Args) != 5 {
 		fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
 	}
+	debug.SetGCPercent(400)
 	verb := os.Args[3]
 	w := openWorkspace(os.Args[1], os.Args[2], os.Args[4], verb == "debug")
 	p := load(w)

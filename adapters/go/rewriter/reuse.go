@@ -35,9 +35,7 @@ func (p *project) program(isProgram bool) string {
 	if _, err := os.Stat(program); err != nil || fingerprint == "" || madeFrom != fingerprint {
 		p.typeCheck()
 		program = p.build(isProgram)
-		whole := filepath.Join(p.temporary, "made-from")
-		check(os.WriteFile(whole, []byte(fingerprint+" "+program), 0o666))
-		check(os.Rename(whole, record))
+		p.writeWhole(record, fingerprint+" "+program)
 	}
 	prune(filepath.Dir(program), 7*day, program)
 	return program

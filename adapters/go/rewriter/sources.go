@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"os"
 	"path/filepath"
+	"sort"
 	"strconv"
 )
 
@@ -53,9 +54,7 @@ func (p *project) trim(one *listedPackage) (isChanged bool) {
 			if isUnseen && c.spare(one.path, f.name) {
 				why = unseen
 			}
-			f.text, isChanged = hollowed(f, why, func(written string) string {
-				return p.listed[p.resolve(one, written)].Name
-			}), true
+			f.text, isChanged = p.hollowText(one, f, why), true
 		}
 		one.sources = append(one.sources, f)
 	}
@@ -98,5 +97,16 @@ func (p *project) needed(root *listedPackage, named []string) (all []*listedPack
 			delete(p.listed, importPath)
 		}
 	}
+	if p.client.name == "" { // stored traces depend on this order
+		return all
+	}
+	// The rewriter numbers the places of all packages in a row. With the user's packages last, an edit
+	// changes no text of the library.
+	isLate := map[*listedPackage]bool{}
+	for _, one := range all {
+		isLate[one] = isOwn(one, root) ||
+			p.importsAny(one, func(other *listedPackage) bool { return isLate[other] })
+	}
+	sort.SliceStable(all, func(i, j int) bool { return !isLate[all[i]] && isLate[all[j]] })
 	return all
 }

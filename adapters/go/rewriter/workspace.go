@@ -124,6 +124,13 @@ func (w *workspace) write(importPath, name string, content []byte) {
 	check(os.WriteFile(file, content, 0o666))
 }
 
+// writeWhole is for a file that a later build trusts, even if this one is killed.
+func (w *workspace) writeWhole(file, text string) {
+	part := filepath.Join(w.temporary, "part")
+	check(os.WriteFile(part, []byte(text), 0o666))
+	check(os.Rename(part, file))
+}
+
 func (w *workspace) copyFiles(p *listedPackage, lists ...[]string) {
 	for _, list := range lists {
 		for _, name := range list {
