@@ -66,7 +66,7 @@ func TakeSurvey() *Survey {
 	return surveyor.survey
 }
 
-var surveyor dumper // keeps its buffers, since each step of a replay takes a survey
+var surveyor = dumper{isQuick: true} // keeps its buffers
 
 // timeLeft does not say for how long a timer is overdue, since due timers fire in any order.
 func (d *dumper) timeLeft(t *Timer) string {

@@ -14,8 +14,9 @@ import (
 type life struct {
 	Node
 	start      *request
-	disk       any  // as the start got it
-	isFirst    bool // the start got no disk
+	way        uint64 // a hash of its requests, with the present one
+	disk       any    // as the start got it
+	isFirst    bool   // the start got no disk
 	addresses  []string
 	services   map[string]any
 	ports      map[int]*Port
@@ -65,6 +66,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		defer sched.Debug(r.Debug == 1)()
 	}
 	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
+	l.way = mixed(r.after(l.way), uint64(r.Choice)<<32|uint64(r.furtherChoice))
 	begins := !l.hasBegun && (r.Type == "start" && !hasTicks() || r.Name == "begin")
 	sched.BeginStep(begins, sched.Way{Choice: r.Choice, FurtherChoice: r.furtherChoice,
 		Fault: r.Fail, FaultAt: r.At, CountsFaults: !isReplay})

@@ -129,7 +129,12 @@ func (p *program) describeTime(v view, survey *sched.Survey) {
 // prepareStep comes before any code runs.
 func (l *life) prepareStep() {
 	l.sendUnsent()
-	survey := sched.TakeSurvey()
+	var survey *sched.Survey
+	if l.isReplay && l.start.hash != 0 { // the runtime's own requests have no hash
+		survey = sched.SurveyInReplay(l.way)
+	} else {
+		survey = sched.TakeSurvey()
+	}
 	if l.due = survey.Due; l.isTrial {
 		survey.MakeYoungest()
 	} else {

@@ -193,6 +193,7 @@ func (p *program) hello(r *request) []byte {
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
 	p.firstChoices, p.given = map[uint64]int{}, nil
 	p.settings.text = string(r.Settings)
+	sched.ForgetSurveys()
 	p.takeTimeAndChance(r)
 	disk.LosesPower, sched.IsClockExact = p.settings.PowerLoss, p.settings.Clock == "exact"
 	answer := Object{"version": 1, "name": p.name, "sentence": "ordinary Go", "settings": declared,
