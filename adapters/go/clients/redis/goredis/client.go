@@ -1,0 +1,128 @@
+//go:build scrutineer
+
+// A patch for go-redis, which runs as it is. Its commands, their parsers and the user's hooks stay;
+// the connections give way to package link. Our own names begin with sim, to keep them apart.
+
+package redis
+
+import (
+	"bytes"
+	"context"
+	"reflect"
+	"strconv"
+	"strings"
+
+	_ "scrutineer/clients/redis/engine"
+	"scrutineer/clients/redis/link"
+	"scrutineer/clients/redis/store"
+	"scrutineer/sched"
+)
+
+func init() {
+	link.KeepOnly[Client]("baseClient", "hooksMixin", "hooks", "ctx")
+	link.KeepOnly[baseClient]("opt", "connPool", "hooksMixin")
+	link.KeepOnly[Options]("Addr", "DB", "Protocol", "MaxRetries", "MinRetryBackoff",
+		"MaxRetryBackoff", "ReadTimeout", "ContextTimeoutEnabled")
+	link.KeepOnly[Script]("hash")
+}
+
+type simPool struct {
+	simPooler `state:"-"` // nil, since nothing asks for a connection
+	pool      *link.Pool
+	session   *link.Session
+}
+
+func simBase(given *Options) *baseClient {
+	for _, name := range []string{"OnConnect", "Limiter", "ClientSideCache", "ClientSideCacheConfig"} {
+		if field := reflect.ValueOf(given).Elem().FieldByName(name); field.IsValid() && !field.IsZero() {
+			sched.Refuse("go-redis's option " + name + " is not supported, since the client has no " +
+				"connections; let the adapter make a client without it")
+		}
+	}
+	options := given.clone()
+	options.Addr = "127.0.0.1:6379" // init would look up a name
+	options.init()
+	if options.Addr = given.Addr; given.Addr == "" {
+		options.Addr = "localhost:6379"
+	}
+	return &baseClient{opt: options, connPool: &simPool{pool: link.Begin()}}
+}
+
+func (c *baseClient) simPool() *simPool {
+	p, isOurs := c.connPool.(*simPool)
+	if !isOurs {
+		sched.Refuse("a single connection of go-redis is not supported; use the client itself, or " +
+			store.Replace)
+	}
+	return p
+}
+
+func (c *baseClient) Close() error {
+	p := c.simPool()
+	err := p.pool.Closed
+	if p.session == nil {
+		p.pool.Closed = ErrClosed
+	}
+	return err
+}
+
+func (c *Client) Watch(ctx context.Context, body func(*Tx) error, keys ...string) error {
+	var open *Tx
+	return link.InSession([]any{ctx, body, &open}, func(s *link.Session) error {
+		return c.real_Watch(ctx, func(tx *Tx) error {
+			if open, tx.connPool = tx, (&simPool{pool: c.simPool().pool, session: s}); len(keys) > 0 {
+				s.Result = tx.Watch(ctx, keys...).Err()
+			}
+			if s.Result == nil {
+				s.Result = body(tx)
+			}
+			return s.Result
+		})
+	})
+}
+
+func (c *baseClient) process(ctx context.Context, cmd Cmder) error {
+	return c.simRun(ctx, []Cmder{cmd}, false)
+}
+
+func (c *baseClient) processPipeline(ctx context.Context, cmds []Cmder) error {
+	return c.simRun(ctx, cmds, false)
+}
+
+func (c *baseClient) processTxPipeline(ctx context.Context, cmds []Cmder) error {
+	return c.simRun(ctx, cmds[1:len(cmds)-1], true) // without MULTI and EXEC
+}
+
+func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, isAtomic bool) error {
+	replies, err := c.simReplies(ctx, cmds, isAtomic)
+	if err == nil && len(replies) < len(cmds) {
+		err = TxFailedErr
+	}
+	if err != nil {
+		setCmdsErr(cmds, err)
+		return err
+	}
+	for i, cmd := range cmds {
+		simReader.Reset(strings.NewReader(replies[i]))
+		cmd.SetErr(cmd.readReply(simReader))
+	}
+	return cmdsFirstErr(cmds)
+}
+
+func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, isAtomic bool) ([]string, error) {
+	sched.Admit()
+	var commands []store.Command
+	for _, cmd := range cmds {
+		var written bytes.Buffer
+		if err := writeCmd(simWriter(&written), cmd); err != nil {
+			return nil, err
+		}
+		_, isUntyped := cmd.(*Cmd)
+		commands = append(commands, link.Command(written.String(), isUntyped && c.opt.simHasRESP3()))
+	}
+	o, p := c.opt, c.simPool()
+	exchange := link.Exchange{Context: ctx, Pool: p.pool, Session: p.session, Heeds: o.simHeeds(),
+		Server: o.Addr + "/" + strconv.Itoa(o.DB), Timeout: o.ReadTimeout, Retries: o.MaxRetries,
+		MinBackoff: o.MinRetryBackoff, MaxBackoff: o.MaxRetryBackoff}
+	return exchange.Run(commands, isAtomic)
+}

@@ -1,0 +1,43 @@
+//go:build scrutineer
+
+// These are patches, so that a call through an interface or from NewUniversalClient is refused too.
+
+package redis
+
+import (
+	"scrutineer/clients/redis/store"
+	"scrutineer/sched"
+)
+
+func simOneServer[T any](what string) *T {
+	sched.Refuse(what + " is not supported: the store is one server, which never fails over; let " +
+		"the adapter pass in redis.NewClient, or give the code one address")
+	return nil
+}
+
+func NewClusterClient(*ClusterOptions) *ClusterClient {
+	return simOneServer[ClusterClient]("a cluster of Redis")
+}
+
+func NewRing(*RingOptions) *Ring { return simOneServer[Ring]("a ring of Redis") }
+
+func NewFailoverClient(*FailoverOptions) *Client { return simOneServer[Client]("Redis Sentinel") }
+
+func NewFailoverClusterClient(*FailoverOptions) *ClusterClient {
+	return simOneServer[ClusterClient]("Redis Sentinel")
+}
+
+func NewSentinelClient(*Options) *SentinelClient {
+	return simOneServer[SentinelClient]("Redis Sentinel")
+}
+
+func (*Client) pubSub() *PubSub {
+	sched.Refuse("a subscription of Redis is not supported: the store never sends by itself; " +
+		store.Replace)
+	return nil
+}
+
+func (*Client) PoolStats() *PoolStats {
+	sched.Refuse("PoolStats is not supported, since the client has no connections; " + store.Replace)
+	return nil
+}

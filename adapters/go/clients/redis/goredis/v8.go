@@ -1,0 +1,26 @@
+//go:build scrutineer
+
+//scrutineer:if "github.com/go-redis/redis/v8/internal
+
+package redis
+
+import (
+	"context"
+
+	"github.com/go-redis/redis/v8/internal/pool"
+	"github.com/go-redis/redis/v8/internal/proto"
+
+	"scrutineer/clients/redis/link"
+)
+
+type simPooler = pool.Pooler
+
+var simReader, simWriter = proto.NewReader(nil), proto.NewWriter
+
+func NewClient(options *Options) *Client {
+	return (&Client{baseClient: simBase(options)}).WithContext(context.Background())
+}
+
+func (*Options) simHeeds() link.Heeds { return link.HeedsAll }
+
+func (*Options) simHasRESP3() bool { return false }

@@ -1,0 +1,34 @@
+//go:build scrutineer
+
+//scrutineer:if timeoutFactor
+
+// A patch for redsync, whose usual times are small fractions of the expiry. No Tick that a search
+// can afford divides them.
+
+package redsync
+
+import (
+	"time"
+
+	"scrutineer/clients/redis/link"
+)
+
+func (r *Redsync) NewMutex(name string, options ...Option) *Mutex {
+	m := r.real_NewMutex(name, append([]Option{WithRetryDelayFunc(simDelay)}, options...)...)
+	expiry := float64(m.expiry)
+	// At each tick, now is before the rounded end exactly if it is before the true one.
+	validity := link.RoundedUp("redsync's validity", m.expiry-time.Duration(expiry*m.driftFactor))
+	timeout := link.RoundedUp("redsync's timeout", time.Duration(expiry*m.timeoutFactor))
+	// redsync cuts off the half nanosecond, and with it the error of the division.
+	m.driftFactor = (float64(m.expiry-validity) + 0.5) / expiry
+	m.timeoutFactor = (float64(timeout) + 0.5) / expiry
+	return m
+}
+
+func simDelay(int) time.Duration {
+	return link.AnyWait(minRetryDelayMilliSec*time.Millisecond, maxRetryDelayMilliSec*time.Millisecond)
+}
+
+func WithRetryDelay(delay time.Duration) Option {
+	return WithRetryDelayFunc(func(int) time.Duration { return link.AnyWait(delay, delay) })
+}

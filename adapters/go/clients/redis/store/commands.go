@@ -1,0 +1,100 @@
+// The commands that the store plays. A test compares each with a real redis-server.
+
+package store
+
+import "strings"
+
+// Played has the commands on keys, which a script may call too.
+var Played = setOf(`DBSIZE ECHO FLUSHALL FLUSHDB KEYS PING PUBLISH SCAN
+	DEL EXISTS EXPIRE PERSIST PEXPIRE PTTL RENAME RENAMENX TTL TYPE UNLINK
+	APPEND BITCOUNT DECR DECRBY GET GETBIT GETDEL GETEX GETRANGE GETSET INCR INCRBY INCRBYFLOAT MGET
+	MSET MSETNX PSETEX SET SETBIT SETEX SETNX SETRANGE STRLEN
+	HDEL HEXISTS HGET HGETALL HINCRBY HINCRBYFLOAT HKEYS HLEN HMGET HMSET HSCAN HSET HSETNX HSTRLEN
+	HVALS
+	LINDEX LINSERT LLEN LMOVE LPOP LPUSH LPUSHX LRANGE LREM LSET LTRIM RPOP RPOPLPUSH RPUSH RPUSHX
+	SADD SCARD SDIFF SDIFFSTORE SINTER SINTERSTORE SISMEMBER SMEMBERS SMISMEMBER SMOVE SREM SSCAN
+	SUNION SUNIONSTORE
+	ZADD ZCARD ZCOUNT ZINCRBY ZRANGE ZRANGEBYSCORE ZRANK ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE
+	ZREVRANGE ZREVRANGEBYSCORE ZREVRANK ZSCAN ZSCORE`)
+
+var (
+	blocking = setOf("BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN WAIT WAITAOF")
+	dated    = setOf("EXPIREAT EXPIRETIME PEXPIREAT PEXPIRETIME TIME")
+	// These write to their first key, if it exists, even where they leave it as it was.
+	rewriting = setOf(`APPEND DECRBY GETSET HINCRBY HINCRBYFLOAT HMSET HSET INCRBY INCRBYFLOAT LMOVE
+		LSET LTRIM PSETEX RPOPLPUSH SDIFFSTORE SETEX SINTERSTORE SUNIONSTORE`)
+)
+
+func setOf(names string) map[string]bool {
+	set := map[string]bool{}
+	for _, name := range strings.Fields(names) {
+		set[name] = true
+	}
+	return set
+}
+
+// Replace is the way on for what the store lacks.
+const Replace = "put another function in the place of its caller with sim.Replace"
+
+// HasOption looks at the arguments after the key, and after the value of SET.
+func (c Command) HasOption(options ...string) bool {
+	for i, word := range c.Args {
+		for _, option := range options {
+			if (i > 1 || i == 1 && c.Name != "SET") && strings.EqualFold(word, option) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Refusal says why the store does not play a command on keys; it is empty if it does.
+func (c Command) Refusal() string {
+	why := ""
+	switch {
+	case dated[c.Name] || (c.Name == "SET" || c.Name == "GETEX") && c.HasOption("EXAT", "PXAT"):
+		why = "needs the server's date, but the store only counts down; give the key a ttl, or "
+	case blocking[c.Name]:
+		why = "blocks, but the store answers each call at once; "
+	case !Played[c.Name]:
+		why = "is not supported: the store has the usual commands for strings, hashes, lists and " +
+			"sets, EVAL, and go-redis's Watch and TxPipeline; "
+	default:
+		return ""
+	}
+	return "the Redis command " + c.Name + " " + why + Replace
+}
+
+// rewrites says whether a command that has succeeded, and has left an existing key as it was, still
+// counts as a write to it.
+func (c Command) rewrites(key string, reply any) bool {
+	switch {
+	case c.Name == "MSET":
+		for i := 0; i < len(c.Args); i += 2 {
+			if c.Args[i] == key {
+				return true
+			}
+		}
+	case c.Name == "RENAME":
+		return c.Args[1] == key && c.Args[0] != key
+	case len(c.Args) > 0 && c.Args[0] == key:
+		return rewriting[c.Name] || c.Name == "SET" && !c.HasOption("NX") ||
+			c.Name == "SETRANGE" && c.Args[2] != "" || c.givesTime(reply)
+	}
+	return false
+}
+
+// givesTime says whether a command that has succeeded has set the ttl of its key.
+func (c Command) givesTime(reply any) bool {
+	switch c.Name {
+	case "EXPIRE", "PEXPIRE":
+		return reply == int64(1)
+	case "SET", "GETEX":
+		hasWritten := reply != nil
+		if c.HasOption("GET") && !c.HasOption("XX") { // the reply is the old value
+			hasWritten = reply == nil || !c.HasOption("NX")
+		}
+		return hasWritten && c.HasOption("EX", "PX")
+	}
+	return c.Name == "SETEX" || c.Name == "PSETEX"
+}
