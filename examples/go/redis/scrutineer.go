@@ -10,8 +10,7 @@ import (
 )
 
 func scrutineer() {
-	// The code compares its stamps only with now, so a short Memory saves states.
-	sim.UseRedis(sim.StoreOptions{Memory: time.Second})
+	sim.UseRedis(sim.StoreOptions{})
 	lock := sim.Setting("lock", "redislock", "the kind of lock", "redislock", "redsync", "setnx")
 	ttl := sim.Setting("ttl", 4, "the seconds for which the key lasts", 1, 60)
 	retries := sim.Setting("retries", true, "go-redis repeats a failed command, as by default")

@@ -4,9 +4,6 @@ Each round sends the real server a few commands for each of many keys, and then 
 more than a tick. Expiries last up to three ticks, so the wait must stay below one and a half.
 """
 import random
-import socket
-import subprocess
-import tempfile
 import time
 import unittest
 
@@ -14,6 +11,7 @@ import redis
 from redis.lock import Lock
 
 from player import Player
+from redis_cases import port_of_new_server
 
 TICK_MS = 250
 KEYS = 40
@@ -69,16 +67,7 @@ def fake_replies(store, plan):
 
 
 def start_server(case):
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
-    folder = case.enterContext(tempfile.TemporaryDirectory())
-    server = case.enterContext(subprocess.Popen(
-        ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--dir",
-         folder], stdout=subprocess.PIPE, text=True))
-    case.addCleanup(server.terminate)
-    case.assertTrue(any("Ready to accept" in line for line in server.stdout))
-    client = redis.Redis("127.0.0.1", port, decode_responses=True)
+    client = redis.Redis("127.0.0.1", port_of_new_server(case), decode_responses=True)
     client.response_callbacks.clear()
     case.addCleanup(client.close)
     return client

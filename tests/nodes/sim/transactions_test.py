@@ -9,7 +9,7 @@ import redis.asyncio
 
 import stores_test
 from expiry_test import start_server
-from real_redis_test import FIRST, FORMS, KEYS, command_of
+from redis_cases import FIRST, FORMS, KEYS, command_of
 
 ROUNDS = 2
 IDLE_WRITES = ("SADD set a, SETBIT text 1 1, SMOVE set set a, LTRIM list 0 2, SET text a, DEL none,"

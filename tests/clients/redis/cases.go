@@ -1,0 +1,140 @@
+// Package elector has small clients, most with one mistake or one thing that is refused.
+package elector
+
+import (
+	"context"
+	"time"
+
+	"github.com/go-redsync/redsync/v4"
+	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
+	"github.com/redis/go-redis/v9"
+)
+
+const key, ttl = "locks:leader", 2 * time.Second
+
+var ctx = context.Background()
+
+type node struct {
+	redis.UniversalClient
+	name  string
+	until time.Time
+}
+
+func clientOf(addresses ...string) redis.UniversalClient {
+	return redis.NewUniversalClient(&redis.UniversalOptions{Addrs: addresses, MaxRetries: 1})
+}
+
+// elects leads for a ttl from the start of each attempt that succeeds.
+func elects(attempt func(*node) bool) func(*node) {
+	return func(n *node) {
+		for ; ; time.Sleep(time.Second) {
+			until := time.Now().Add(ttl)
+			if !attempt(n) {
+				until = time.Time{}
+			}
+			n.until = until
+		}
+	}
+}
+
+func (n *node) takes() bool  { return n.SetNX(ctx, key, n.name, ttl).Val() }
+func (n *node) owns() bool   { return n.Get(ctx, key).Val() == n.name }
+func (n *node) isFree() bool { return n.Get(ctx, key).Err() == redis.Nil }
+
+func (n *node) runs(script string) bool {
+	return redis.NewScript(script).Run(ctx, n, []string{key}, n.name).Err() == nil
+}
+
+func (n *node) takesWatching(watched string) bool {
+	return n.Watch(ctx, func(tx *redis.Tx) error {
+		if tx.Get(ctx, key).Err() != redis.Nil {
+			return redis.TxFailedErr
+		}
+		_, err := tx.TxPipelined(ctx, func(p redis.Pipeliner) error {
+			return p.Set(ctx, key, n.name, ttl).Err()
+		})
+		return err
+	}, watched) == nil
+}
+
+func (n *node) takesIn(p redis.Pipeliner) bool {
+	found := p.Exists(ctx, key)
+	p.SetNX(ctx, key, n.name, ttl)
+	_, err := p.Exec(ctx)
+	return err == nil && found.Val() == 0
+}
+
+func (n *node) locks(options ...redsync.Option) {
+	for locker := redsync.New(goredis.NewPool(n)); ; time.Sleep(2 * ttl) {
+		if m := locker.NewMutex(key, append(options, redsync.WithExpiry(ttl))...); m.Lock() == nil {
+			n.until = m.Until()
+		}
+	}
+}
+
+var cases = map[string]func(*node){
+	"sound": elects(func(n *node) bool {
+		return n.runs(`return (redis.call("get", KEYS[1]) or ARGV[1]) == ARGV[1] and
+			redis.call("set", KEYS[1], ARGV[1], "ex", 2)`)
+	}),
+	"watch":       elects(func(n *node) bool { return n.takesWatching(key) }),
+	"transaction": elects(func(n *node) bool { return n.takesIn(n.TxPipeline()) }),
+	"redsync":     func(n *node) { n.locks(redsync.WithTries(2)) },
+
+	"wrong_watch": elects(func(n *node) bool { return n.takesWatching("other") }),
+	"pipeline":    elects(func(n *node) bool { return n.takesIn(n.Pipeline()) }),
+	"only_error":  elects(func(n *node) bool { return n.SetNX(ctx, key, 1, ttl).Err() == nil }),
+	"get_then_set": elects(func(n *node) bool {
+		return n.isFree() && n.Set(ctx, key, n.name, ttl).Err() == nil
+	}),
+	"get_then_expire": elects(func(n *node) bool {
+		return n.takes() || n.owns() && n.Expire(ctx, key, ttl).Val()
+	}),
+	"zero_is_true": elects(func(n *node) bool {
+		return n.runs(`return redis.call("setnx", KEYS[1], 1) and redis.call("expire", KEYS[1], 2)`)
+	}),
+	// Only go-redis's second attempt can delete the key of another node.
+	"repeated_delete": func(n *node) {
+		if n.name != "n1:7000" {
+			elects((*node).takes)(n)
+		} else if n.takes() {
+			n.Del(ctx, key)
+			elects((*node).takes)(n)
+		}
+	},
+	"trusts_ttl": func(n *node) {
+		if n.takes() {
+			time.Sleep(time.Second)
+			left := n.TTL(ctx, key).Val()
+			n.until = time.Now().Add(left)
+		}
+	},
+	"expires_later": elects(func(n *node) bool {
+		return n.SetNX(ctx, key, n.name, 0).Val() && n.Expire(ctx, key, ttl).Val()
+	}),
+	"gives_up": elects(func(n *node) bool {
+		isTaken, err := n.SetNX(ctx, key, n.name, ttl).Result()
+		if err != nil {
+			select {}
+		}
+		return isTaken
+	}),
+
+	"subscribe":   func(n *node) { n.Subscribe(ctx, key) },
+	"block":       func(n *node) { n.BLPop(ctx, 0, key) },
+	"time":        func(n *node) { n.Time(ctx) },
+	"date":        func(n *node) { n.SetArgs(ctx, key, 1, redis.SetArgs{ExpireAt: time.Now()}) },
+	"stamp":       func(n *node) { n.Set(ctx, key, time.Now(), ttl) },
+	"odd_ttl":     func(n *node) { n.Set(ctx, key, 1, ttl*3/4) },
+	"option":      func(n *node) { n.Do(ctx, "set", key, 1, "sometimes") },
+	"multi":       func(n *node) { n.Do(ctx, "multi") },
+	"script_time": func(n *node) { n.runs(`redis.pcall("time")`) },
+	"random":      func(n *node) { n.runs(`return math.random(2)`) },
+	"cluster":     func(n *node) { clientOf("a:6379", "b:6379") },
+	"sentinel":    func(n *node) { redis.NewFailoverClient(&redis.FailoverOptions{}) },
+	"ring":        func(n *node) { redis.NewRing(&redis.RingOptions{}) },
+	"own_server":  func(n *node) { clientOf(n.name).Ping(ctx) },
+	"on_connect":  func(n *node) { redis.NewClient(&redis.Options{OnConnect: greet}) },
+}
+
+func greet(context.Context, *redis.Conn) error { return nil }

@@ -1,0 +1,60 @@
+// Plays the rounds against the server at the address in its argument.
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"regexp"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"example.com/elector/probe"
+)
+
+// A word in a command says what happens to its reply.
+var (
+	faults  = regexp.MustCompile(`(lost|once|mute|slow)_\w+`)
+	hasLost = map[string]bool{}
+)
+
+type faulty struct {
+	net.Conn
+	word, fault string
+}
+
+func (c *faulty) Write(bytes []byte) (int, error) {
+	if c.word, c.fault = string(faults.Find(bytes)), ""; c.word != "" {
+		c.fault = c.word[:4]
+	}
+	return c.Conn.Write(bytes)
+}
+
+func (c *faulty) Read(bytes []byte) (int, error) {
+	if c.fault == "slow" {
+		c.fault = ""
+		time.Sleep(2 * time.Second)
+	}
+	count, err := c.Conn.Read(bytes)
+	if c.fault == "mute" {
+		return 0, os.ErrDeadlineExceeded
+	} else if c.fault == "lost" || c.fault == "once" && !hasLost[c.word] {
+		hasLost[c.word] = true
+		return 0, io.EOF
+	}
+	return count, err
+}
+
+func main() {
+	options := redis.Options{Addr: os.Args[1], ReadTimeout: 20 * time.Second,
+		Dialer: func(_ context.Context, network, address string) (net.Conn, error) {
+			c, err := net.Dial(network, address)
+			return &faulty{Conn: c}, err
+		}}
+	for _, steps := range probe.Rounds() {
+		fmt.Println(probe.Play(options, steps))
+	}
+}

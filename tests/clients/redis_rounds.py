@@ -1,0 +1,109 @@
+"""The steps that redis/probe plays against a real server and in a node, and the node's driver."""
+import json
+import random
+import re
+import sys
+
+from running import ROOT
+
+sys.path.append(str(ROOT / "tests/nodes/sim"))
+import redis_cases as shared  # noqa: E402
+from player import Player  # noqa: E402
+
+# A real server does not wait, but takes 100 s off each key. The store gets ticks instead.
+LATER = ["EVAL", "for _, key in ipairs(redis.call('keys', '*')) do local left = redis.call('pttl', "
+         "key) if left > 0 then redis.call('pexpire', key, left - 100000) end end", "0"]
+# The engine has these, and Python's store has not.
+MORE_FORMS = [form.split() for form in (
+    "ZADD K GT|LT -|CH N V", "ZADD K INCR N V", "ZRANGE K N N -|BYSCORE -|REV", "BITCOUNT K N N",
+    "SCAN 0 COUNT 100 TYPE string|hash", "GETRANGE K N N")]
+MORE_SCRIPTS = ["""local t = cjson.decode('{"a":[1,"x"],"b":true}') return {t.a, t.b, t.c}""",
+                "return {tonumber('12'), tonumber('x') == nil, tonumber('010'), 7 % -2, '3' + 1}, 2"]
+REFUSED_SCRIPTS = ("{pcall(", "'a', nil)", "error('mine')", "bit.band", "'none')) > 1")
+ASSUMED_SCRIPTS = ("0.1)", "2^53")  # they differ only in how Lua writes a number
+# See redis/probe/real for the words that lose a reply. A count shows how often a command has run.
+FAULTS = [line.split() for line in """
+SET once_a 1 NX, INCR once_b, RPUSH a lost_a, LLEN a, RPUSH a mute_a, LLEN a,
+retries -1 RPUSH a lost_a, LLEN a, retries 1 RPUSH a mute_a, LLEN a,
+pipeline b ECHO once_c, pipeline b ECHO lost_a, transaction b ECHO lost_a, GET b,
+inside none RPUSH a lost_a, LLEN a, pipeline hash GET none, transaction hash INCR b,
+transaction b GET none, inside b INCR b, inside b UNWATCH, watched b SET other 1,
+ended - INCR b, GET b, deadline - ECHO slow_a, deadline enabled ECHO slow_a,
+cancel enabled ECHO slow_a""".split(",")]
+
+
+def expiries(chance):
+    forms = [form for form in shared.FORMS if {"T", "T000"} & set(form) or form[0] == "PERSIST"]
+    steps = []
+    for form in forms:
+        command = [word for word in shared.command_of(form, chance) if word not in ("GT", "LT")]
+        steps += [command, *[LATER] * chance.randrange(2), ["PTTL", command[1]]]
+    return steps
+
+
+def watches(seed):
+    chance, steps = random.Random(seed), []
+    for command in shared.commands_for(seed):
+        key = chance.choice([word for word in command if word in shared.KEYS] or shared.KEYS)
+        # The second time, many commands leave the key as it is.
+        steps += [["watched", key, *command]] * (1 if command[-1] in ("GT", "LT") else 2)
+    return steps
+
+
+def rounds(count):
+    """Returns each list of steps by its name."""
+    found = {"faults": FAULTS, "methods": [["methods"]],
+             "watched expiry": [LATER, ["watched", "string", *LATER], ["watched", "text", *LATER]]}
+    for seed in range(count):
+        chance = random.Random(seed)
+        found[f"commands {seed}"] = shared.commands_for(seed)
+        found[f"watches {seed}"] = watches(seed)
+        found[f"more {seed}"] = [*(shared.command_of(form, chance) for form in MORE_FORMS),
+                                 *expiries(chance)]
+    for script in shared.SCRIPTS + MORE_SCRIPTS:
+        if not any(part in script for part in ASSUMED_SCRIPTS):
+            found[script] = shared.commands_around(script)
+    return {name: shared.FIRST + steps + shared.ENDS for name, steps in found.items()}
+
+
+def essence(step, value):
+    """The store sorts the fields of a hash."""
+    if isinstance(value, list) and re.search("HGETALL|HKEYS|HVALS", " ".join(step).upper()):
+        return sorted(value)
+    return shared.essence(step[0], value)
+
+
+class Party(Player):
+    interpreter = ()
+
+
+def reply_of(store, call):
+    if call.get("script") != LATER[1]:
+        return store.serve(call)
+    store.tick(100)
+    return {"type": "Reply", "value": None}
+
+
+def play(node, store, number):
+    """Returns the results of a round, or the text of a refusal."""
+    node.hello(round=number)
+    node.start()
+    store.start("store")
+    answer, lost = node.input("begin"), set()
+    late, ticks_left = None, None
+    while "unsupported" not in answer and not answer["view"]["seen"]:
+        if answer.get("send"):
+            call = answer["send"][0]["body"]
+            late = reply_of(store, call)
+            word, fault = re.search(r"(lost|once|mute|slow)_\w+|$", str(call)).group(0, 1)
+            ticks_left = {"mute": 100, "slow": 2}.get(fault, 0)
+            if fault == "lost" or fault == "once" and word not in lost:
+                late = None
+                lost.add(word)
+        if answer["due"] and ticks_left != 0:
+            answer = node.input(answer["due"][0])
+        elif ticks_left == 0:
+            answer, ticks_left = node.reply(late), None
+        else:
+            answer, ticks_left = node.tick(), ticks_left - 1
+    return answer.get("unsupported") or json.loads(answer["view"]["seen"])

@@ -1,0 +1,151 @@
+"""go-redis: the example, the comparison with a real server, users' mistakes, and refusals."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+import redis_rounds
+from redis_rounds import Party, shared
+from running import ROOT, expect, result_of, run, sets
+
+EXAMPLE = ROOT / "examples/go/redis"
+# Each folder compiles go-redis anew, so all tests take turns in one.
+WORK = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve() / "redis"
+INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
+           "github.com/yuin/gopher-lua@v1.1.1")
+TESTS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
+ROUNDS = redis_rounds.rounds(4 * shared.ROUNDS if TESTS_ALL else shared.ROUNDS)
+REFUSALS = {
+    "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
+    "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
+    "stamp": "a time stamp goes to Redis", "odd_ttl": "a ttl of 1.5s", "option": "syntax error",
+    "random": "the store lacks math.random", "cluster": "a cluster", "sentinel": "Sentinel",
+    "ring": "a ring", "own_server": "an earlier call went to n", "on_connect": "option OnConnect"}
+
+
+def go(*words):
+    return subprocess.run(["go", *words], cwd=WORK, env={**os.environ, "CGO_ENABLED": "0"},
+                          stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+def lay_out(folder):
+    shutil.rmtree(WORK, ignore_errors=True)
+    shutil.copytree(folder, WORK)
+    for name in ("go.mod", "go.sum"):
+        shutil.copy(EXAMPLE / name, WORK)
+    go(*INSTALL.split()[1:])
+
+
+class Example(unittest.TestCase):
+    def setUp(self):
+        lay_out(EXAMPLE)
+
+    def test_the_suite(self):
+        self.assertLessEqual(len((EXAMPLE / "scrutineer.go").read_text().splitlines()), 30)
+        expect(run("suite", WORK / "suite.toml"), 0)
+
+    def test_a_missing_miniredis_is_named(self):
+        adapter = (WORK / "scrutineer.go").rename(WORK / "adapter")
+        go("mod", "vendor")
+        adapter.rename(WORK / "scrutineer.go")
+        with tempfile.TemporaryDirectory() as empty:
+            expect(run("check", "--go", WORK, GOMODCACHE=empty, GOFLAGS=""), 65, INSTALL)
+
+
+class Current(unittest.TestCase):
+    modules = ()
+
+    @classmethod
+    def setUpClass(cls):
+        lay_out(ROOT / "tests/clients/redis")
+        (WORK / "probe/rounds.json").write_text(json.dumps(list(ROUNDS.values())))
+        if cls.modules:
+            path = cls.modules[0].split("@")[0]
+            for file in WORK.rglob("*.go"):
+                file.write_text(file.read_text().replace("github.com/redis/go-redis/v9", path)
+                                .replace("goredis/v9", "goredis" + path[-3:]))
+            go("get", *cls.modules)
+        report = json.dumps(result_of("check", "--go", WORK, *sets(max_delay=0, max_failures=0)))
+        found = re.search("the program is <(.*?)>", report)
+        assert found, report
+        cls.program = found[1]
+
+    def check(self, case, *words, **settings):
+        return run("check", "--node", f"'{self.program}'", "--threads", 1, *words,
+                   *sets(case=case, **{"max_delay": 0, "max_failures": 0, **settings}))
+
+    def test_each_command_is_compared(self):
+        text = (ROOT / "adapters/go/clients/redis/store/commands.go").read_text()
+        self.assertEqual(set(re.search("Played = setOf.`(.*?)`", text, re.S)[1].split()),
+                         {form[0] for form in shared.FORMS})
+
+    def test_a_real_server_gives_the_same_results(self):
+        lines = go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
+                   f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
+        node, store = Party(self.program), Party(self.program)
+        self.addCleanup(node.close)
+        self.addCleanup(store.close)
+        store.hello()
+        for number, (name, line) in enumerate(zip(ROUNDS, lines, strict=True), 1):
+            with self.subTest(name):
+                results = redis_rounds.play(node, store, number)
+                if any(part in name for part in redis_rounds.REFUSED_SCRIPTS):
+                    self.assertIn("the script of Redis", results)
+                    continue
+                self.assertIsInstance(results, list)
+                for step, *both in zip(ROUNDS[name], results, json.loads(line), strict=True):
+                    self.assertEqual(*(redis_rounds.essence(step, one) for one in both), step)
+
+    def test_sound_clients_hold(self):
+        for case in ("sound", "watch", "transaction", "redsync"):
+            with self.subTest(case):
+                done = self.check(case, max_failures=1)
+                expect(done, 0, "HOLDS", "handover")
+                self.assertEqual("renew" in done.stdout, case != "sound", done.stdout)
+        expect(done, 0, "redsync's validity of 1.98s counts as 2s")
+
+    def test_a_question_reads_the_keys(self):
+        expect(self.check("sound", "--holds", 'a.role ~= "leader" or store.locks_leader_ttl > 0'), 0)
+        expect(self.check("sound", "--holds", 'store.locks_leader ~= "n2:7000"'), 1)
+
+    def test_mistakes_are_found(self):
+        for case in ("wrong_watch", "pipeline", "only_error", "get_then_set", "get_then_expire",
+                     "zero_is_true", "trusts_ttl"):
+            with self.subTest(case):
+                done = self.check(case, max_delay=int(case == "get_then_expire"))
+                expect(done, 1, "VIOLATED: single_leader")
+
+    def test_a_repeated_command_is_found(self):
+        expect(self.check("repeated_delete"), 0)
+        expect(self.check("repeated_delete", max_failures=1), 1, "VIOLATED: single_leader")
+
+    def test_recovery(self):
+        # After one lost reply, the second SET NX finds the key, so nobody gives it a ttl.
+        for case, failures, status in (("sound", 2, 0), ("redsync", 2, 0), ("expires_later", 1, 1),
+                                       ("gives_up", 2, 1)):
+            with self.subTest(case):
+                expect(self.check(case, "--property", "recovers", "--situations", 50,
+                                  max_failures=failures), status, "recovers")
+
+    def test_refusals_name_the_line(self):
+        for case, text in REFUSALS.items():
+            with self.subTest(case):
+                expect(self.check(case), 65, "cases.go:", text)
+        expect(run("check", "--node", f"'{self.program}'", LEASE="a", PROTECTED="b"), 65,
+               "takes no Lease and Protected")
+
+
+if TESTS_ALL:
+    class Version8(Current):
+        modules = ("github.com/go-redis/redis/v8@v8.11.5", "github.com/go-redsync/redsync/v4@v4.8.1")
+
+    class EarlyVersion9(Current):
+        modules = ("github.com/redis/go-redis/v9@v9.0.5", "github.com/go-redsync/redsync/v4@v4.8.1")
+
+
+if __name__ == "__main__":
+    unittest.main()
