@@ -2,13 +2,8 @@
 import json
 import random
 import re
-import sys
 
-from running import ROOT
-
-sys.path.append(str(ROOT / "tests/nodes/sim"))
-import redis_cases as shared  # noqa: E402
-from player import Player  # noqa: E402
+import redis_cases as shared
 
 # A real server does not wait, but takes 100 s off each key. The store gets ticks instead.
 LATER = ["EVAL", "for _, key in ipairs(redis.call('keys', '*')) do local left = redis.call('pttl', "
@@ -18,7 +13,7 @@ MORE_FORMS = [form.split() for form in (
     "ZADD K GT|LT -|CH N V", "ZADD K INCR N V", "ZRANGE K N N -|BYSCORE -|REV", "BITCOUNT K N N",
     "SCAN 0 COUNT 100 TYPE string|hash", "GETRANGE K N N")]
 MORE_SCRIPTS = ["""local t = cjson.decode('{"a":[1,"x"],"b":true}') return {t.a, t.b, t.c}""",
-                "return {tonumber('12'), tonumber('x') == nil, tonumber('010'), 7 % -2, '3' + 1}, 2"]
+                "return {tonumber('12'), not tonumber('x'), tonumber('010'), 7 % -2, '3' + 1}, 2"]
 REFUSED_SCRIPTS = ("{pcall(", "'a', nil)", "error('mine')", "bit.band", "'none')) > 1")
 ASSUMED_SCRIPTS = ("0.1)", "2^53")  # they differ only in how Lua writes a number
 # See redis/probe/real for the words that lose a reply. A count shows how often a command has run.
@@ -71,10 +66,6 @@ def essence(step, value):
     if isinstance(value, list) and re.search("HGETALL|HKEYS|HVALS", " ".join(step).upper()):
         return sorted(value)
     return shared.essence(step[0], value)
-
-
-class Party(Player):
-    interpreter = ()
 
 
 def reply_of(store, call):

@@ -8,8 +8,9 @@ import subprocess
 import tempfile
 import unittest
 
+import redis_cases as shared
 import redis_rounds
-from redis_rounds import Party, shared
+from player import Player
 from running import ROOT, expect, result_of, run, sets
 
 EXAMPLE = ROOT / "examples/go/redis"
@@ -17,6 +18,7 @@ EXAMPLE = ROOT / "examples/go/redis"
 WORK = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve() / "redis"
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
            "github.com/yuin/gopher-lua@v1.1.1")
+OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
 TESTS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
 ROUNDS = redis_rounds.rounds(4 * shared.ROUNDS if TESTS_ALL else shared.ROUNDS)
 REFUSALS = {
@@ -86,7 +88,7 @@ class Current(unittest.TestCase):
     def test_a_real_server_gives_the_same_results(self):
         lines = go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
                    f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
-        node, store = Party(self.program), Party(self.program)
+        node, store = Player(self.program), Player(self.program)
         self.addCleanup(node.close)
         self.addCleanup(store.close)
         store.hello()
@@ -103,13 +105,14 @@ class Current(unittest.TestCase):
     def test_sound_clients_hold(self):
         for case in ("sound", "watch", "transaction", "redsync"):
             with self.subTest(case):
-                done = self.check(case, max_failures=1)
+                done = self.check(case, max_failures=2 if case == "sound" else 1)
                 expect(done, 0, "HOLDS", "handover")
                 self.assertEqual("renew" in done.stdout, case != "sound", done.stdout)
         expect(done, 0, "redsync's validity of 1.98s counts as 2s")
 
     def test_a_question_reads_the_keys(self):
-        expect(self.check("sound", "--holds", 'a.role ~= "leader" or store.locks_leader_ttl > 0'), 0)
+        question = 'a.role ~= "leader" or store.locks_leader_ttl > 0'
+        expect(self.check("sound", "--holds", question), 0)
         expect(self.check("sound", "--holds", 'store.locks_leader ~= "n2:7000"'), 1)
 
     def test_mistakes_are_found(self):
@@ -141,10 +144,10 @@ class Current(unittest.TestCase):
 
 if TESTS_ALL:
     class Version8(Current):
-        modules = ("github.com/go-redis/redis/v8@v8.11.5", "github.com/go-redsync/redsync/v4@v4.8.1")
+        modules = ("github.com/go-redis/redis/v8@v8.11.5", OLD_REDSYNC)
 
     class EarlyVersion9(Current):
-        modules = ("github.com/redis/go-redis/v9@v9.0.5", "github.com/go-redsync/redsync/v4@v4.8.1")
+        modules = ("github.com/redis/go-redis/v9@v9.0.5", OLD_REDSYNC)
 
 
 if __name__ == "__main__":

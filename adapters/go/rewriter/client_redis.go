@@ -35,7 +35,7 @@ func init() {
 		// The hooks for telemetry would bring in all of OpenTelemetry.
 		asItIs: []string{goRedis8 + "/...", goRedis9 + "/...", "github.com/go-redis/redis/extra/...",
 			"github.com/redis/go-redis/extra/..."},
-		rewritten: []string{redsync + "/..."},
+		rewritten: []string{redsync + "/...", "github.com/bsm/redislock"},
 		spreads:   []string{goRedis8, goRedis9},
 		patches: map[string]string{goRedis8: "redis/goredis", goRedis9: "redis/goredis",
 			redsync: "redis/redsync"}})

@@ -5,7 +5,7 @@ package sched
 func AnyCase(cases ...string) int {
 	place := chooseValue(len(cases))
 	if Watching {
-		drew(cases[place])
+		DidHere("gets "+cases[place], ChangesState)
 	}
 	return place
 }

@@ -104,6 +104,7 @@ var cases = map[string]func(*node){
 	},
 	"trusts_ttl": func(n *node) {
 		if n.takes() {
+			n.until = time.Now().Add(ttl)
 			time.Sleep(time.Second)
 			left := n.TTL(ctx, key).Val()
 			n.until = time.Now().Add(left)

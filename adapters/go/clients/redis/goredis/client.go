@@ -27,7 +27,7 @@ func init() {
 }
 
 type simPool struct {
-	simPooler `state:"-"` // nil, since nothing asks for a connection
+	simPooler `state:"-"` // nil; it only supplies the methods
 	pool      *link.Pool
 	session   *link.Session
 }

@@ -5,6 +5,7 @@
 package redis
 
 import (
+	"context"
 	"reflect"
 
 	"github.com/redis/go-redis/v9/internal/pool"
@@ -16,6 +17,9 @@ import (
 type simPooler = pool.Pooler
 
 var simReader, simWriter = proto.NewReader(nil), proto.NewWriter
+
+// After a failed UNWATCH, go-redis asks for the connection to throw it away.
+func (*simPool) Get(context.Context) (*pool.Conn, error) { return nil, ErrClosed }
 
 func NewClient(options *Options) *Client {
 	c := &Client{baseClient: simBase(options)}

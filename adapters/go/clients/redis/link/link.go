@@ -68,6 +68,9 @@ func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []strin
 	}
 	if err == sim.ErrLost { // code may treat a net.Error otherwise
 		err = []error{io.EOF, errRefused}[sched.AnyCase("the error EOF", "a refused connection")]
+		if e.Session != nil {
+			e.Session.broken = err
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -85,8 +88,8 @@ func (e *Exchange) try() error {
 		return e.Pool.Closed
 	} else if s := e.Session; s != nil && s.broken != nil {
 		return s.broken
-	} else if err := e.Context.Err(); err != nil && (!e.Session.hasConnection() || e.Heeds == HeedsAll) {
-		return err // the pool looks at the context
+	} else if e.Context.Err() != nil && (!s.hasConnection() || e.Heeds == HeedsAll) {
+		return e.Context.Err() // the pool looks at the context
 	}
 	ctx, cancel, isDeadline := e.limited()
 	defer cancel()
