@@ -24,7 +24,7 @@ pipeline b ECHO once_c, pipeline b ECHO lost_a, transaction b ECHO lost_a, GET b
 inside none RPUSH a lost_a, LLEN a, pipeline hash GET none, transaction hash INCR b,
 transaction b GET none, inside b INCR b, inside b UNWATCH, watched b SET other 1,
 ended - INCR b, GET b, deadline - ECHO slow_a, deadline enabled ECHO slow_a,
-cancel enabled ECHO slow_a""".split(",")]
+cancel enabled ECHO slow_a, DEL string hash""".split(",")]
 
 
 def expiries(chance):
@@ -45,10 +45,11 @@ def watches(seed):
     return steps
 
 
-def rounds(count):
+def rounds(count, is_same_version):
     """Returns each list of steps by its name."""
-    found = {"faults": FAULTS, "methods": [["methods"]],
-             "watched expiry": [LATER, ["watched", "string", *LATER], ["watched", "text", *LATER]]}
+    found = {"watched expiry": [LATER, ["watched", "string", *LATER], ["watched", "text", *LATER]]}
+    if is_same_version:
+        found.update(faults=FAULTS, methods=[["methods"]])
     for seed in range(count):
         chance = random.Random(seed)
         found[f"commands {seed}"] = shared.commands_for(seed)

@@ -18,9 +18,10 @@ EXAMPLE = ROOT / "examples/go/redis"
 WORK = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve() / "redis"
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
            "github.com/yuin/gopher-lua@v1.1.1")
+VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
 TESTS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
-ROUNDS = redis_rounds.rounds(4 * shared.ROUNDS if TESTS_ALL else shared.ROUNDS)
+ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if TESTS_ALL else 1), TESTS_ALL)
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
     "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
@@ -40,6 +41,14 @@ def lay_out(folder):
     for name in ("go.mod", "go.sum"):
         shutil.copy(EXAMPLE / name, WORK)
     go(*INSTALL.split()[1:])
+
+
+def change_to(go_redis, *others):
+    path = go_redis.split("@")[0]
+    for file in WORK.rglob("*.go"):
+        file.write_text(file.read_text().replace("github.com/redis/go-redis/v9", path)
+                        .replace("goredis/v9", "goredis" + path[-3:]))
+    go("get", go_redis, *others)
 
 
 class Example(unittest.TestCase):
@@ -66,11 +75,7 @@ class Current(unittest.TestCase):
         lay_out(ROOT / "tests/clients/redis")
         (WORK / "probe/rounds.json").write_text(json.dumps(list(ROUNDS.values())))
         if cls.modules:
-            path = cls.modules[0].split("@")[0]
-            for file in WORK.rglob("*.go"):
-                file.write_text(file.read_text().replace("github.com/redis/go-redis/v9", path)
-                                .replace("goredis/v9", "goredis" + path[-3:]))
-            go("get", *cls.modules)
+            change_to(*cls.modules)
         report = json.dumps(result_of("check", "--go", WORK, *sets(max_delay=0, max_failures=0)))
         found = re.search("the program is <(.*?)>", report)
         assert found, report
@@ -86,6 +91,8 @@ class Current(unittest.TestCase):
                          {form[0] for form in shared.FORMS})
 
     def test_a_real_server_gives_the_same_results(self):
+        if not TESTS_ALL:  # the real side then compiles in a third of the time
+            change_to(VERSION_8)
         lines = go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
                    f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
         node, store = Player(self.program), Player(self.program)
@@ -124,7 +131,8 @@ class Current(unittest.TestCase):
 
     def test_a_repeated_command_is_found(self):
         expect(self.check("repeated_delete"), 0)
-        expect(self.check("repeated_delete", max_failures=1), 1, "VIOLATED: single_leader")
+        for case in ("repeated_delete", "backoff"):
+            expect(self.check(case, max_failures=1), 1, "VIOLATED: single_leader")
 
     def test_recovery(self):
         # After one lost reply, the second SET NX finds the key, so nobody gives it a ttl.
@@ -144,7 +152,7 @@ class Current(unittest.TestCase):
 
 if TESTS_ALL:
     class Version8(Current):
-        modules = ("github.com/go-redis/redis/v8@v8.11.5", OLD_REDSYNC)
+        modules = (VERSION_8, OLD_REDSYNC)
 
     class EarlyVersion9(Current):
         modules = ("github.com/redis/go-redis/v9@v9.0.5", OLD_REDSYNC)

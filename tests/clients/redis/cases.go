@@ -12,12 +12,15 @@ import (
 
 const key, ttl = "locks:leader", 2 * time.Second
 
-var ctx = context.Background()
+var (
+	ctx     = context.Background()
+	patient = redis.NewClient(&redis.Options{MinRetryBackoff: ttl / 4, MaxRetryBackoff: ttl})
+)
 
 type node struct {
-	redis.UniversalClient
-	name  string
-	until time.Time
+	client redis.UniversalClient
+	name   string
+	until  time.Time
 }
 
 func clientOf(addresses ...string) redis.UniversalClient {
@@ -37,16 +40,21 @@ func elects(attempt func(*node) bool) func(*node) {
 	}
 }
 
-func (n *node) takes() bool  { return n.SetNX(ctx, key, n.name, ttl).Val() }
-func (n *node) owns() bool   { return n.Get(ctx, key).Val() == n.name }
-func (n *node) isFree() bool { return n.Get(ctx, key).Err() == redis.Nil }
+func (n *node) takes() bool  { return n.client.SetNX(ctx, key, n.name, ttl).Val() }
+func (n *node) owns() bool   { return n.client.Get(ctx, key).Val() == n.name }
+func (n *node) isFree() bool { return n.client.Get(ctx, key).Err() == redis.Nil }
 
 func (n *node) runs(script string) bool {
-	return redis.NewScript(script).Run(ctx, n, []string{key}, n.name).Err() == nil
+	return redis.NewScript(script).Run(ctx, n.client, []string{key}, n.name).Err() == nil
+}
+
+func (n *node) takesOrRenews() bool {
+	return n.runs(`return (redis.call("get", KEYS[1]) or ARGV[1]) == ARGV[1] and
+		redis.call("set", KEYS[1], ARGV[1], "ex", 2)`)
 }
 
 func (n *node) takesWatching(watched string) bool {
-	return n.Watch(ctx, func(tx *redis.Tx) error {
+	return n.client.Watch(ctx, func(tx *redis.Tx) error {
 		if tx.Get(ctx, key).Err() != redis.Nil {
 			return redis.TxFailedErr
 		}
@@ -65,7 +73,7 @@ func (n *node) takesIn(p redis.Pipeliner) bool {
 }
 
 func (n *node) locks(options ...redsync.Option) {
-	for locker := redsync.New(goredis.NewPool(n)); ; time.Sleep(2 * ttl) {
+	for locker := redsync.New(goredis.NewPool(n.client)); ; time.Sleep(2 * ttl) {
 		if m := locker.NewMutex(key, append(options, redsync.WithExpiry(ttl))...); m.Lock() == nil {
 			n.until = m.Until()
 		}
@@ -73,22 +81,19 @@ func (n *node) locks(options ...redsync.Option) {
 }
 
 var cases = map[string]func(*node){
-	"sound": elects(func(n *node) bool {
-		return n.runs(`return (redis.call("get", KEYS[1]) or ARGV[1]) == ARGV[1] and
-			redis.call("set", KEYS[1], ARGV[1], "ex", 2)`)
-	}),
+	"sound":       elects((*node).takesOrRenews),
 	"watch":       elects(func(n *node) bool { return n.takesWatching(key) }),
-	"transaction": elects(func(n *node) bool { return n.takesIn(n.TxPipeline()) }),
+	"transaction": elects(func(n *node) bool { return n.takesIn(n.client.TxPipeline()) }),
 	"redsync":     func(n *node) { n.locks(redsync.WithTries(2)) },
 
 	"wrong_watch": elects(func(n *node) bool { return n.takesWatching("other") }),
-	"pipeline":    elects(func(n *node) bool { return n.takesIn(n.Pipeline()) }),
-	"only_error":  elects(func(n *node) bool { return n.SetNX(ctx, key, 1, ttl).Err() == nil }),
+	"pipeline":    elects(func(n *node) bool { return n.takesIn(n.client.Pipeline()) }),
+	"only_error":  elects(func(n *node) bool { return n.client.SetNX(ctx, key, 1, ttl).Err() == nil }),
 	"get_then_set": elects(func(n *node) bool {
-		return n.isFree() && n.Set(ctx, key, n.name, ttl).Err() == nil
+		return n.isFree() && n.client.Set(ctx, key, n.name, ttl).Err() == nil
 	}),
 	"get_then_expire": elects(func(n *node) bool {
-		return n.takes() || n.owns() && n.Expire(ctx, key, ttl).Val()
+		return n.takes() || n.owns() && n.client.Expire(ctx, key, ttl).Val()
 	}),
 	"zero_is_true": elects(func(n *node) bool {
 		return n.runs(`return redis.call("setnx", KEYS[1], 1) and redis.call("expire", KEYS[1], 2)`)
@@ -98,37 +103,44 @@ var cases = map[string]func(*node){
 		if n.name != "n1:7000" {
 			elects((*node).takes)(n)
 		} else if n.takes() {
-			n.Del(ctx, key)
+			n.client.Del(ctx, key)
 			elects((*node).takes)(n)
 		}
+	},
+	// It leads until a renewal has failed, which a long backoff puts off.
+	"backoff": func(n *node) {
+		for n.client = patient; n.takesOrRenews(); time.Sleep(time.Second) {
+			n.until = time.Now().Add(2 * ttl)
+		}
+		n.until = time.Time{}
 	},
 	"trusts_ttl": func(n *node) {
 		if n.takes() {
 			n.until = time.Now().Add(ttl)
 			time.Sleep(time.Second)
-			left := n.TTL(ctx, key).Val()
+			left := n.client.TTL(ctx, key).Val()
 			n.until = time.Now().Add(left)
 		}
 	},
 	"expires_later": elects(func(n *node) bool {
-		return n.SetNX(ctx, key, n.name, 0).Val() && n.Expire(ctx, key, ttl).Val()
+		return n.client.SetNX(ctx, key, n.name, 0).Val() && n.client.Expire(ctx, key, ttl).Val()
 	}),
 	"gives_up": elects(func(n *node) bool {
-		isTaken, err := n.SetNX(ctx, key, n.name, ttl).Result()
+		isTaken, err := n.client.SetNX(ctx, key, n.name, ttl).Result()
 		if err != nil {
 			select {}
 		}
 		return isTaken
 	}),
 
-	"subscribe":   func(n *node) { n.Subscribe(ctx, key) },
-	"block":       func(n *node) { n.BLPop(ctx, 0, key) },
-	"time":        func(n *node) { n.Time(ctx) },
-	"date":        func(n *node) { n.SetArgs(ctx, key, 1, redis.SetArgs{ExpireAt: time.Now()}) },
-	"stamp":       func(n *node) { n.Set(ctx, key, time.Now(), ttl) },
-	"odd_ttl":     func(n *node) { n.Set(ctx, key, 1, ttl*3/4) },
-	"option":      func(n *node) { n.Do(ctx, "set", key, 1, "sometimes") },
-	"multi":       func(n *node) { n.Do(ctx, "multi") },
+	"subscribe":   func(n *node) { n.client.Subscribe(ctx, key) },
+	"block":       func(n *node) { n.client.BLPop(ctx, 0, key) },
+	"time":        func(n *node) { n.client.Time(ctx) },
+	"date":        func(n *node) { n.client.Do(ctx, "set", key, 1, "exat", time.Now().Unix()) },
+	"stamp":       func(n *node) { n.client.Set(ctx, key, time.Now(), ttl) },
+	"odd_ttl":     func(n *node) { n.client.Set(ctx, key, 1, ttl*3/4) },
+	"option":      func(n *node) { n.client.Do(ctx, "set", key, 1, "sometimes") },
+	"multi":       func(n *node) { n.client.Do(ctx, "multi") },
 	"script_time": func(n *node) { n.runs(`redis.pcall("time")`) },
 	"random":      func(n *node) { n.runs(`return math.random(2)`) },
 	"cluster":     func(n *node) { clientOf("a:6379", "b:6379") },

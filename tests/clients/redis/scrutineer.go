@@ -29,7 +29,7 @@ func scrutineer() {
 			go func() { seen = probe.Play(redis.Options{ReadTimeout: 20 * time.Second}, steps) }()
 			return sim.Node{View: func() sim.Object { return sim.Object{"seen": seen} }}
 		}
-		n := &node{name: sim.Address(h.Me), UniversalClient: clientOf("redis:6379")}
+		n := &node{name: sim.Address(h.Me), client: clientOf("redis:6379")}
 		go cases[name()](n)
 		return sim.Node{View: func() sim.Object {
 			return sim.Object{"role": time.Now().Before(n.until)}

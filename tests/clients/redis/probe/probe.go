@@ -67,7 +67,7 @@ func plain(value any) any {
 		} else if errors.Is(v, io.EOF) {
 			return "EOF"
 		} else if v != context.DeadlineExceeded && errors.As(v, &ofNetwork) && ofNetwork.Timeout() {
-			return "timeout"
+			return []any{"timeout", errors.Is(v, context.DeadlineExceeded)}
 		}
 		return map[string]string{"error": v.Error()}
 	}

@@ -109,7 +109,8 @@ func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, isAtomic bool) er
 	return cmdsFirstErr(cmds)
 }
 
-func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, isAtomic bool) ([]string, error) {
+func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, isAtomic bool,
+) ([]string, error) {
 	sched.Admit()
 	var commands []store.Command
 	for _, cmd := range cmds {

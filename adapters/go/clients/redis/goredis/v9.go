@@ -12,11 +12,21 @@ import (
 	"github.com/redis/go-redis/v9/internal/proto"
 
 	"scrutineer/clients/redis/link"
+	"scrutineer/sched"
 )
 
 type simPooler = pool.Pooler
 
 var simReader, simWriter = proto.NewReader(nil), proto.NewWriter
+
+var _, simNamesDeadline = reflect.TypeOf((*pool.Conn)(nil)).Elem().FieldByName("deadlineReader")
+
+// Each step writes the state, and these hooks are the same in each client.
+func init() {
+	for _, field := range []string{"hooksMixin.initial", "hooksState.initial", "hooks.dial"} {
+		sched.LeftOut["github.com/redis/go-redis/v9."+field] = true
+	}
+}
 
 // After a failed UNWATCH, go-redis asks for the connection to throw it away.
 func (*simPool) Get(context.Context) (*pool.Conn, error) { return nil, ErrClosed }
@@ -28,10 +38,12 @@ func NewClient(options *Options) *Client {
 }
 
 func (o *Options) simHeeds() link.Heeds {
-	if o.ContextTimeoutEnabled && o.ReadTimeout >= 0 {
-		return link.HeedsDeadline
+	if !o.ContextTimeoutEnabled || o.ReadTimeout < 0 {
+		return link.HeedsNothing
+	} else if simNamesDeadline {
+		return link.NamesDeadline
 	}
-	return link.HeedsNothing
+	return link.HeedsDeadline
 }
 
 func (o *Options) simHasRESP3() bool {

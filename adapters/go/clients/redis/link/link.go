@@ -5,6 +5,7 @@ package link
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -23,6 +24,7 @@ type Heeds int
 const (
 	HeedsNothing Heeds = iota
 	HeedsDeadline
+	NamesDeadline // the same, but the error is a deadlineError
 	HeedsAll
 )
 
@@ -52,6 +54,16 @@ var (
 	errRefused = &net.OpError{Op: "dial", Net: "tcp",
 		Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
 )
+
+// To errors.Is, a deadlineError is both the timeout and the end of the context. It equals neither.
+type deadlineError struct {
+	*net.OpError
+	end error
+}
+
+func (d deadlineError) Error() string     { return fmt.Sprint(d.end, ": ", d.OpError) }
+func (d deadlineError) Is(err error) bool { return err == d.end }
+func (d deadlineError) Unwrap() error     { return d.OpError }
 
 // Run returns the replies in RESP; none if a watch has stopped the transaction.
 func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []string, err error) {
@@ -112,15 +124,15 @@ func (e *Exchange) limited() (_ context.Context, cancel func(), isDeadline bool)
 	}
 	if e.Heeds == HeedsAll {
 		ctx = e.Context
-	} else if deadline, hasOne := e.Context.Deadline(); hasOne && e.Heeds == HeedsDeadline {
+	} else if deadline, hasOne := e.Context.Deadline(); hasOne && e.Heeds != HeedsNothing {
 		if left := deadline.Sub(sched.Now()); left <= 0 { // its timer is due
-			ctx, limit = e.Context, 0
+			ctx, limit, isDeadline = e.Context, 0, true
 		} else if limit == 0 || left <= limit {
 			limit, isDeadline = left, true
 		}
 	}
 	if limit == 0 {
-		return ctx, func() {}, false
+		return ctx, func() {}, isDeadline
 	}
 	ctx, cancel = timed.WithTimeout(ctx, limit)
 	return ctx, cancel, isDeadline
@@ -130,6 +142,9 @@ func (e *Exchange) failure(err error, isDeadline bool) error {
 	if err != sim.ErrLost && (e.Heeds != HeedsAll || e.Context.Err() == nil) {
 		if err = errTimeout; isDeadline { // both timers are one moment
 			sleep(e.Context)
+		}
+		if isDeadline && e.Heeds == NamesDeadline {
+			err = deadlineError{errTimeout, e.Context.Err()}
 		}
 	}
 	if e.Session != nil {

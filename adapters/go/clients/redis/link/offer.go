@@ -13,7 +13,8 @@ func init() {
 	sim.Offer(sim.Client{Name: "Redis", NewBackend: store.New, Prepare: refuseFencing,
 		Hides: []string{"script", "server", "rounds", "slot", "watch", "extends"},
 		LeaveOut: []string{"github.com/go-redsync/redsync/v4/redis.Script.Src", // it has a hash
-			"github.com/bsm/redislock.Client.tmp"}, // would keep the last token in use
+			"scrutineer/clients/redis/store.Command.Script", // so has this
+			"github.com/bsm/redislock.Client.tmp"},          // would keep the last token in use
 		Assumes: []string{
 			"an address of Redis means the same server at all nodes; go-redis always has a free " +
 				"connection, and its dialer and handshake never run",

@@ -17,7 +17,7 @@ type Command struct {
 	Name   string   `json:"type"`
 	Calls  string   `json:"calls,omitempty"` // the commands of the script, for the reader of a trace
 	Args   []string `json:"args,omitempty"`
-	Script string   `json:"script,omitempty" state:"-"`
+	Script string   `json:"script,omitempty"`
 	Digest string   `json:"-"` // stands for the script in the state
 }
 

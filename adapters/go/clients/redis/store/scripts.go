@@ -10,7 +10,7 @@ import (
 )
 
 // The prelude shares its line with the script's first, so errors name the right lines. Without
-// pcall, no script can hide an error. Redis drops all results but the first, and so does the engine.
+// pcall, no script can hide an error.
 var prelude = strings.Join(strings.Fields(`do
 	local function lacks(name)
 		local function fail() error("the store lacks " .. name, 2) end

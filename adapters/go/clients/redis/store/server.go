@@ -29,7 +29,7 @@ func New() sim.Backend { return &server{Keys: map[string]entry{}, Watches: map[s
 
 func (s *server) State() any { return s }
 
-// Redis keeps a key at its last instant. There that is a millisecond; here it would be a whole tick.
+// Redis keeps a key at its last instant. There that is a millisecond; here it would be a tick.
 func (s *server) Tick() {
 	tick, kept := sched.Tick.Milliseconds(), map[string]entry{}
 	for key, one := range s.Keys {

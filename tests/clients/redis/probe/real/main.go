@@ -24,6 +24,7 @@ var (
 type faulty struct {
 	net.Conn
 	word, fault string
+	broken      error // go-redis may read again
 }
 
 func (c *faulty) Write(bytes []byte) (int, error) {
@@ -34,18 +35,21 @@ func (c *faulty) Write(bytes []byte) (int, error) {
 }
 
 func (c *faulty) Read(bytes []byte) (int, error) {
-	if c.fault == "slow" {
+	if c.broken != nil {
+		return 0, c.broken
+	} else if c.fault == "slow" {
 		c.fault = ""
 		time.Sleep(2 * time.Second)
 	}
 	count, err := c.Conn.Read(bytes)
 	if c.fault == "mute" {
-		return 0, os.ErrDeadlineExceeded
+		c.broken = os.ErrDeadlineExceeded
 	} else if c.fault == "lost" || c.fault == "once" && !hasLost[c.word] {
-		hasLost[c.word] = true
-		return 0, io.EOF
+		hasLost[c.word], c.broken = true, io.EOF
+	} else {
+		return count, err
 	}
-	return count, err
+	return 0, c.broken
 }
 
 func main() {
