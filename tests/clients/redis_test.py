@@ -136,8 +136,9 @@ class Current(unittest.TestCase):
 
     def test_recovery(self):
         # After one lost reply, the second SET NX finds the key, so nobody gives it a ttl.
-        for case, failures, status in (("sound", 2, 0), ("redsync", 2, 0), ("expires_later", 1, 1),
-                                       ("gives_up", 2, 1)):
+        for case, failures, status in (("sound", 2, 0),
+                                       ("usual_tries" if TESTS_ALL else "redsync", 2, 0),
+                                       ("expires_later", 1, 1), ("gives_up", 2, 1)):
             with self.subTest(case):
                 expect(self.check(case, "--property", "recovers", "--situations", 50,
                                   max_failures=failures), status, "recovers")

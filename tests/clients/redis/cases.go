@@ -85,10 +85,13 @@ var cases = map[string]func(*node){
 	"watch":       elects(func(n *node) bool { return n.takesWatching(key) }),
 	"transaction": elects(func(n *node) bool { return n.takesIn(n.client.TxPipeline()) }),
 	"redsync":     func(n *node) { n.locks(redsync.WithTries(2)) },
+	"usual_tries": func(n *node) { n.locks() },
 
 	"wrong_watch": elects(func(n *node) bool { return n.takesWatching("other") }),
 	"pipeline":    elects(func(n *node) bool { return n.takesIn(n.client.Pipeline()) }),
-	"only_error":  elects(func(n *node) bool { return n.client.SetNX(ctx, key, 1, ttl).Err() == nil }),
+	"only_error": elects(func(n *node) bool {
+		return n.client.SetNX(ctx, key, 1, ttl).Err() == nil
+	}),
 	"get_then_set": elects(func(n *node) bool {
 		return n.isFree() && n.client.Set(ctx, key, n.name, ttl).Err() == nil
 	}),

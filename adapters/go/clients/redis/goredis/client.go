@@ -33,8 +33,9 @@ type simPool struct {
 }
 
 func simBase(given *Options) *baseClient {
-	for _, name := range []string{"OnConnect", "Limiter", "ClientSideCache", "ClientSideCacheConfig"} {
-		if field := reflect.ValueOf(given).Elem().FieldByName(name); field.IsValid() && !field.IsZero() {
+	fields := reflect.ValueOf(given).Elem()
+	for _, name := range strings.Fields("OnConnect Limiter ClientSideCache ClientSideCacheConfig") {
+		if field := fields.FieldByName(name); field.IsValid() && !field.IsZero() {
 			sched.Refuse("go-redis's option " + name + " is not supported, since the client has no " +
 				"connections; let the adapter make a client without it")
 		}

@@ -26,7 +26,8 @@ func (r *Redsync) NewMutex(name string, options ...Option) *Mutex {
 }
 
 func simDelay(int) time.Duration {
-	return link.AnyWait(minRetryDelayMilliSec*time.Millisecond, maxRetryDelayMilliSec*time.Millisecond)
+	return link.AnyWait(minRetryDelayMilliSec*time.Millisecond,
+		maxRetryDelayMilliSec*time.Millisecond)
 }
 
 func WithRetryDelay(delay time.Duration) Option {
