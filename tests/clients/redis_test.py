@@ -59,6 +59,12 @@ class Example(unittest.TestCase):
         self.assertLessEqual(len((EXAMPLE / "scrutineer.go").read_text().splitlines()), 30)
         expect(run("suite", WORK / "suite.toml"), 0)
 
+    @unittest.skipUnless(TESTS_ALL, "it compiles go-redis once more")
+    def test_an_adapter_without_the_store_is_told_so(self):
+        adapter = WORK / "scrutineer.go"
+        adapter.write_text(adapter.read_text().replace("UseRedis", "UseStore"))
+        expect(run("check", "--go", WORK), 65, "locks.go:", "dials a real Redis; call sim.UseRedis")
+
     def test_a_missing_miniredis_is_named(self):
         adapter = (WORK / "scrutineer.go").rename(WORK / "adapter")
         go("mod", "vendor")
