@@ -5,6 +5,7 @@ package main
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"os"
 	"path/filepath"
@@ -13,7 +14,7 @@ import (
 	"strings"
 )
 
-// unseen, as the reason of a hollow file, removes its functions: no code can name them.
+// unseen, as the reason of a hollow file, removes its functions and variables: no code names them.
 const unseen = "(unseen)"
 
 type hollowing struct {
@@ -54,24 +55,8 @@ func embedsGeneric(spec *ast.TypeSpec) bool {
 	return first.Names == nil && strings.HasSuffix(types.ExprString(first.Type), "]")
 }
 
-// hollowText keeps its results, since parsing would be most of the work after an edit.
-func (p *project) hollowText(one *listedPackage, f sourceFile, why string) string {
-	kept := filepath.Join(p.path, "copies", digest([]byte(why+f.text)))
-	if text, err := os.ReadFile(kept); err == nil {
-		return string(text)
-	}
-	text := hollowed(f, why, func(path string) string { return p.listed[p.resolve(one, path)].Name })
-	check(os.MkdirAll(filepath.Dir(kept), 0o777))
-	p.writeWhole(kept, text)
-	return text
-}
-
-// hollowed keeps what the file's initialisation calls, and drops the imports that only the other
-// functions have used.
-func hollowed(f sourceFile, why string, nameOfPackage func(importPath string) string) string {
-	parsed := f.parsed(0)
-	h := hollowing{map[string]*ast.FuncDecl{}, map[string]bool{"_": true, ".": true},
-		map[ast.Node]string{}}
+// refuseCalls spares what the file's initialisation calls.
+func (h *hollowing) refuseCalls(parsed *ast.File, why string) {
 	for _, one := range functionsIn(parsed) {
 		h.functions[declaredName(one)] = one
 	}
@@ -85,11 +70,39 @@ func hollowed(f sourceFile, why string, nameOfPackage func(importPath string) st
 		return !isFunction
 	})
 	for _, one := range h.functions {
-		if why == unseen {
+		h.edits[one.Body] = "{ " + refusing(why) + " }"
+	}
+}
+
+func (h *hollowing) keepTypes(parsed *ast.File) {
+	for _, one := range parsed.Decls {
+		if group, ok := one.(*ast.GenDecl); !ok || group.Tok == token.VAR {
 			h.edits[one] = ""
-		} else {
-			h.edits[one.Body] = "{ " + refusing(why) + " }"
 		}
+	}
+}
+
+// hollowText keeps its results, since parsing would be most of the work after an edit.
+func (p *project) hollowText(one *listedPackage, f sourceFile, why string) string {
+	kept := filepath.Join(p.path, "copies", digest([]byte(why+f.text)))
+	if text, err := os.ReadFile(kept); err == nil {
+		return string(text)
+	}
+	text := hollowed(f, why, func(path string) string { return p.listed[p.resolve(one, path)].Name })
+	check(os.MkdirAll(filepath.Dir(kept), 0o777))
+	p.writeWhole(kept, text)
+	return text
+}
+
+// hollowed also drops the imports that are no longer used.
+func hollowed(f sourceFile, why string, nameOfPackage func(importPath string) string) string {
+	parsed := f.parsed(0)
+	h := hollowing{map[string]*ast.FuncDecl{}, map[string]bool{"_": true, ".": true},
+		map[ast.Node]string{}}
+	if why == unseen {
+		h.keepTypes(parsed)
+	} else {
+		h.refuseCalls(parsed, why)
 	}
 	ast.Inspect(parsed, h.visit)
 	for _, spec := range parsed.Imports {

@@ -26,6 +26,8 @@ var dialers = map[string]dialer{
 	"github.com/hashicorp/consul/api":   {"(*Client).doRequest", "Consul", ""},
 	"github.com/go-zookeeper/zk":        {"Connect", "ZooKeeper", ""},
 	"github.com/samuel/go-zookeeper/zk": {"Connect", "ZooKeeper", ""},
+
+	"sigs.k8s.io/controller-runtime/pkg/manager": {"New", "Kubernetes for its cache", ""},
 }
 
 // refusing returns a statement that the runtime takes for a refusal. It needs no import, so a change
