@@ -36,7 +36,7 @@ func choose(n int, site *Site) int {
 }
 
 func (g *Goroutine) choosesFurther() bool {
-	if g == outside || Live.number == 0 || Live.isEnding || g.repeatsIn == Live.number {
+	if g == outside || Live.number == 0 || Live.isEnding || g.repeatsIn == Live.number || g.Hurries {
 		return false
 	}
 	if g.enterStep(); countOf(g.site(), g.furtherVisits) >= visitsMax {

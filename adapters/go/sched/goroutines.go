@@ -64,6 +64,9 @@ type Goroutine struct {
 	step                  int     // of the visits
 	repeatsIn             int     // the step in which it is one of many runs of a timer's function
 
+	// Hurries is set by a client's patch around code that must not be delayed under its lock.
+	Hurries bool
+
 	// What it waits for.
 	isParked    bool
 	ticket      int // grows with the time at which it began to wait
