@@ -1,0 +1,84 @@
+// The counters of the property `fencing`.
+//
+// Each key at or below the adapter's Lease is a grant. They count from 1 in the order of their
+// making, which is the order in which etcd's elections and locks take turns. A reply tells a node
+// its latest grant whose turn has come, and the node's protected writes count for that one.
+
+package etcd
+
+import (
+	"strings"
+
+	"scrutineer/sim"
+)
+
+var options sim.StoreOptions
+
+func hasFencing() bool { return options.Lease != "" }
+
+func isProtected(key Text) bool {
+	return hasFencing() && strings.HasPrefix(string(key), options.Protected)
+}
+
+func isCandidate(key Text) bool {
+	folder := strings.TrimSuffix(options.Lease, "/") + "/"
+	return hasFencing() && !isProtected(key) && strings.HasPrefix(string(key)+"/", folder)
+}
+
+type grant struct {
+	Node string `json:"node"`
+	Key  Text   `json:"key,omitempty"` // "" once it has ended
+}
+
+type fence struct {
+	Grants    []grant `json:"grants,omitempty"`
+	WriteTerm int64   `json:"write_term,omitempty"`
+}
+
+// turnOf also counts a grant that has ended before its turn, since Campaign then succeeds too.
+func (f *fence) turnOf(node string) (latest int64) {
+	for i, one := range f.Grants {
+		if one.Node == node {
+			latest = int64(i + 1)
+		}
+		if one.Key != "" {
+			break
+		}
+	}
+	return latest
+}
+
+func (f *fence) end(key Text) {
+	for i := range f.Grants {
+		if f.Grants[i].Key == key {
+			f.Grants[i].Key = ""
+		}
+	}
+}
+
+func (f *fence) has(wanted grant) bool {
+	for _, one := range f.Grants {
+		if one == wanted {
+			return true
+		}
+	}
+	return false
+}
+
+// note takes the changes of one transaction, which may both take the lease and write under it.
+func (f *fence) note(node string, heard int64, changes []Entry) {
+	for _, one := range changes {
+		if own := (grant{node, one.Key}); !one.Exists() {
+			f.end(one.Key)
+		} else if isCandidate(one.Key) && !f.has(own) {
+			f.end(one.Key)
+			f.Grants = append(f.Grants, own)
+			heard = f.turnOf(node)
+		}
+	}
+	for _, one := range changes {
+		if isProtected(one.Key) {
+			f.WriteTerm = heard
+		}
+	}
+}

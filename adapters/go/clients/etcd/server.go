@@ -1,0 +1,141 @@
+// The store as Scrutineer sees it, and what keeps its states finite.
+
+package etcd
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"scrutineer/sched"
+	"scrutineer/sim"
+)
+
+// The client's loop of keep-alives looks at its clock this often.
+const usualTick = 500 * time.Millisecond
+
+var putsPerTerm, watchInterval func() int
+
+func init() {
+	const library = "go.etcd.io/etcd/client/v3."
+	sim.Offer(sim.Client{
+		Name:       "Etcd",
+		NewBackend: func() sim.Backend { return &server{Granted: map[string]int{}} },
+		Tick:       usualTick,
+		Prepare:    prepare,
+		Assumes: []string{
+			"etcd ends each lease on time, and those of one tick in the order of their ids",
+			"a failed call to etcd stands for one whose retries have failed too; the client's " +
+				"options for dialling, its interceptors and its password change nothing",
+			"while a keep-alive waits for its reply, no other for that lease reaches etcd",
+			"etcd's client gives up a lease a full second after its deadline, which is the latest",
+		},
+		Hides: []string{"grant", "end", "sort", "order", "limit", "count", "more", "replies",
+			"else", "brief"},
+		LeaveOut: []string{library + "Client.cfg", library + "cluster.remote",
+			library + "authClient.remote", library + "maintenance.remote", library + "maintenance.dial",
+			"google.golang.org/protobuf/internal/impl.MessageState.atomicMessageInfo"},
+	})
+}
+
+func prepare(chosen sim.StoreOptions) {
+	if options = chosen; time.Second%options.Tick != 0 {
+		sched.Refuse(fmt.Sprintf("the Tick is %v, but etcd's leases count in seconds; accepted: a "+
+			"Tick that divides a second, and with keep-alives one that divides %v", options.Tick,
+			usualTick))
+	}
+	sim.CallLetters["KeepAlive"] = "k"
+	putsPerTerm = sim.Setting("puts_per_term", 2,
+		"etcd takes one lease and so many revisions with a put for each term of max_term", 1, 100)
+	watchInterval = sim.Setting("watch_interval", 0,
+		"a watch asks etcd for events after at most so many ticks; 0: after any time", 0, 1000)
+}
+
+type server struct {
+	History history        `json:"history,omitempty"`
+	Leases  leases         `json:"leases,omitempty"`
+	Granted map[string]int `json:"granted"` // how many leases each node has got
+	Fence   fence          `json:"fence"`
+}
+
+func (s *server) State() any { return s }
+
+func (s *server) Serve(node string, body []byte) (_ any, renews bool) {
+	var call Call
+	if err := json.Unmarshal(body, &call); err != nil {
+		panic(err)
+	}
+	reply := Reply{Type: "Yes"}
+	switch call.Type {
+	case "Watch": // it only learns the revision
+	case "Poll":
+		if reply = s.History.poll(call); reply.Events != nil {
+			reply.Grant = s.Fence.turnOf(node)
+		}
+		return reply, false
+	case "Grant":
+		reply = s.grant(node, call.Lease, call.TTL)
+	case "KeepAlive":
+		reply, renews = s.keepAlive(call.Lease)
+	case "Revoke":
+		reply = s.revoke(call.Lease)
+	case "TimeToLive":
+		reply = s.timeToLive(call)
+	case "Leases":
+		reply.Leases = s.Leases.ids()
+	default:
+		reply = s.transact(node, call)
+	}
+	if reply.Error == "" && !call.Brief {
+		reply.Revision = s.History.revision()
+	}
+	return reply, renews
+}
+
+func (s *server) transact(node string, call Call) Reply {
+	if fault := call.flaw(operationsMax); fault != "" {
+		return fault.reply()
+	} else if writesTwice([]Call{call}) {
+		return WrittenTwice.reply()
+	}
+	t := transaction{s.History, s.History, s.Leases}
+	reply := t.run(call)
+	if reply.Error == "" {
+		s.Fence.note(node, call.Grant, t.now[len(t.before):])
+		s.History, reply.Grant = t.now, s.Fence.turnOf(node)
+	}
+	return reply
+}
+
+// term grows with all that has no end by itself, so max_term bounds it, and a report says when it
+// does. Code calculates with revisions and puts ids into keys, so neither can be used again.
+func (s *server) term() int {
+	granted, puts, last := 0, 0, int64(0)
+	for _, count := range s.Granted {
+		granted += count
+	}
+	for _, one := range s.History {
+		if one.Exists() && one.Modified > last {
+			puts, last = puts+1, one.Modified
+		}
+	}
+	return greatest(granted, len(s.Fence.Grants), (puts+putsPerTerm()-1)/putsPerTerm())
+}
+
+// View has the same members in all states, since Scrutineer begins its search anew for each new one.
+func (s *server) View() sim.Object {
+	view := sim.Object{"term": s.term(), "revision": s.History.revision()}
+	if hasFencing() {
+		view["write_term"] = s.Fence.WriteTerm
+	}
+	keys := map[Text]Text{}
+	for _, one := range s.History.in(everything) {
+		keys[one.Key] = one.Value
+	}
+	view["keys"] = keys
+	for node := 1; node <= sched.Nodes; node++ {
+		name := fmt.Sprint("n", node)
+		view[name+"_ttl"] = s.Leases.ticksLeftFor(name)
+	}
+	return view
+}
