@@ -122,7 +122,7 @@ func (s *server) term() int {
 	return greatest(granted, len(s.Fence.Grants), (puts+putsPerTerm()-1)/putsPerTerm())
 }
 
-// View has the same members in all states, since Scrutineer begins its search anew for each new one.
+// View has the same members in all states, since a search begins anew for each new one.
 func (s *server) View() sim.Object {
 	view := sim.Object{"term": s.term(), "revision": s.History.revision()}
 	if hasFencing() {

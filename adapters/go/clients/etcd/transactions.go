@@ -5,7 +5,7 @@ package etcd
 // etcd's default for --max-txn-ops.
 const operationsMax = 128
 
-// flaw returns what is wrong with a call whatever the store has, also in a branch that is not taken.
+// flaw returns what is wrong with a call whatever the store has, also in a branch not taken.
 func (c Call) flaw(room int) Fault {
 	switch {
 	case c.Type != "Txn" && c.Key == "":

@@ -88,8 +88,9 @@ func refuseCall(_ context.Context, method string, _, _ interface{}, _ *grpc.Clie
 }
 
 func (c *Client) getToken(context.Context) error { return nil }
-func (c *Client) SetEndpoints(all ...string)     { c.link().endpoints = all }
-func (c *Client) Endpoints() []string            { return append([]string{}, c.link().endpoints...) }
+
+func (c *Client) SetEndpoints(all ...string) { c.link().endpoints = all }
+func (c *Client) Endpoints() []string        { return append([]string{}, c.link().endpoints...) }
 
 func (c *Client) Close() error {
 	err := c.real_Close()

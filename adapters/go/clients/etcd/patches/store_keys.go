@@ -39,7 +39,9 @@ func (l *storeLink) Txn(ctx context.Context, r *pb.TxnRequest, _ ...grpc.CallOpt
 	return txnResponse(reply), err
 }
 
-func spanOf(key, end []byte) etcd.Span { return etcd.Span{Key: etcd.Text(key), End: etcd.Text(end)} }
+func spanOf(key, end []byte) etcd.Span {
+	return etcd.Span{Key: etcd.Text(key), End: etcd.Text(end)}
+}
 
 func rangeCall(r *pb.RangeRequest) etcd.Call {
 	if r.Serializable {

@@ -136,8 +136,8 @@ func (s *renewals) Recv() (*pb.LeaseKeepAliveResponse, error) {
 }
 
 // alignNextKeepAlive changes a time of which the library only asks whether it is past. A third of a
-// ttl is seldom whole ticks, but rounded down it is past at the same ticks. Once it is past, its age
-// does not matter. And a real clock moves on within a step, so a first keep-alive leaves at once.
+// ttl is seldom whole ticks, but rounded down it is past at the same ticks. Once it is past, its
+// age does not matter. A real clock moves on within a step, so a first keep-alive leaves at once.
 func (l *lessor) alignNextKeepAlive(id LeaseID) {
 	if ka := l.keepAlives[id]; ka == nil {
 		return

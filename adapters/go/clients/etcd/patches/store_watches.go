@@ -150,8 +150,8 @@ func (w *storeWatch) deliver(events []etcd.Event) {
 	if len(events) == 0 {
 		return
 	}
-	last := events[len(events)-1].Modified
-	if first := events[0].Modified; first < last && sim.Pick("watch_all", "watch_one") == "watch_one" {
+	first, last := events[0].Modified, events[len(events)-1].Modified
+	if first < last && sim.Pick("watch_all", "watch_one") == "watch_one" {
 		last = first
 	}
 	var response WatchResponse

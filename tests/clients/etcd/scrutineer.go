@@ -1,0 +1,35 @@
+//go:build scrutineer
+
+package main
+
+import (
+	"fmt"
+	"sort"
+
+	"scrutineer/sim"
+)
+
+func scrutineer() {
+	sim.UseEtcd(sim.StoreOptions{})
+	names := []string{"compare"}
+	for name := range new(node).cases() {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	chosen := sim.Setting("case", "compare", "what each node does", names...)
+	errs := sim.Setting("errs", false, "it makes its mistake")
+	seed := sim.Setting("calls", 0, "the seed of the calls to compare", 0, 1000)
+	sim.Main("etcd-cases", func(h sim.Host) sim.Node {
+		n := &node{Client: connect("etcd:2379"), name: fmt.Sprint("n", h.Me+1), errs: errs()}
+		if chosen() != "compare" {
+			go n.cases()[chosen()]()
+			return sim.Node{View: func() sim.Object { return sim.Object{"role": n.leads} }}
+		}
+		var said []string
+		go func() {
+			compare(n.Client, seed(), func(int64) {})
+			said = lines
+		}()
+		return sim.Node{View: func() sim.Object { return sim.Object{"role": false, "lines": said} }}
+	}, "lines")
+}

@@ -1,0 +1,123 @@
+"""etcd's clientv3: the example, users' mistakes, refusals, and the comparison with a real etcd."""
+import functools
+import os
+import shutil
+import subprocess
+import unittest
+
+import etcd_calls
+from kubernetes_test import CACHE, only_with_all
+from running import ROOT, expect, run, sets
+
+EXAMPLE = ROOT / "examples" / "go" / "etcd"
+CASES = ROOT / "tests" / "clients" / "etcd"
+# Go's cache goes by the path, so all tests take turns in one folder.
+PROJECT = CACHE / "etcd"
+RECOVERS = "--property", "recovers", "--situations", "100"
+
+
+def take(folder):
+    shutil.rmtree(PROJECT, ignore_errors=True)
+    shutil.copytree(folder, PROJECT)
+    for name in "go.mod", "go.sum":
+        shutil.copy(EXAMPLE / name, PROJECT)
+
+
+def go(*words):
+    subprocess.run(["go", *words], cwd=PROJECT, check=True)
+
+
+@functools.cache
+def cases(version=""):
+    """Returns the built program, with the example's version of the client or with another."""
+    take(CASES)
+    if version:
+        modules = "client", "client/pkg", "api"
+        go("get", *(f"go.etcd.io/etcd/{one}/v3@{version}" for one in modules))
+        go("list", "-mod=mod", ".")
+    expect(run("check", "--go", PROJECT, *sets(case="members")), 65, "MemberList is not supported")
+    marks = CACHE.glob("scrutineer/go/*/packages/*/src/example.com/worker")
+    built = max(marks, key=os.path.getmtime)
+    return shutil.copy(built.parents[2] / "last", CACHE / f"etcd-cases{version}")
+
+
+def check(case, *words, **settings):
+    return run("check", "--node", cases(), *words, *sets(case=case, **settings))
+
+
+class Example(unittest.TestCase):
+    def setUp(self):
+        take(EXAMPLE)
+
+    def test_the_suite(self):
+        self.assertLessEqual(len((EXAMPLE / "scrutineer.go").read_text().splitlines()), 30)
+        expect(run("suite", PROJECT / "suite.toml"), 0)
+
+    @only_with_all
+    def test_an_adapter_without_the_store_is_told_so(self):
+        adapter = PROJECT / "scrutineer.go"
+        adapter.write_text(adapter.read_text().replace("sim.UseEtcd", "// sim.UseEtcd"))
+        expect(run("check", "--go", PROJECT), 65, "worker.go:", "call sim.UseEtcd(")
+
+
+@only_with_all
+class Cases(unittest.TestCase):
+    def test_each_election_holds_and_its_mistake_does_not(self):
+        for case, step, settings in (
+                ("resign", "Txn", {"max_failures": 0}),
+                ("try_lock", "a call fails", {}),
+                ("require_leader", "etcd_leaderless", {}),
+                ("follow", "watch_too_old", {}),
+                ("follow_by_leader", "etcd_leaderless", {}),
+                ("take_over", "watch_all", {"max_failures": 0, "watch_interval": 1})):
+            with self.subTest(case):
+                settings = {"max_delay": 0, "max_failures": 1, **settings}
+                expect(check(case, **settings), 0, "HOLDS")
+                expect(check(case, errs="true", **settings), 1, "VIOLATED: single_leader", step)
+
+    def test_an_event_may_come_late_although_calls_are_quick(self):
+        expect(check("take_over", max_delay=0, max_failures=0), 1, "VIOLATED: single_leader")
+
+    def test_the_librarys_own_deadline_ends_a_session(self):
+        for ticks, status in (5, 3), (6, 0):  # a ttl of 2 s, and a second until it looks
+            expect(check("cut_off", "--property", "no_panic", "--reaches", 'a.role == "leader"',
+                         servers=1, max_delay=0, max_ticks=ticks), status)
+
+    def test_a_report_says_what_was_cut(self):
+        for case, text in (("puts", "max_term"), ("grants", "max_term"),
+                           ("stale", "a serializable read is never stale")):
+            with self.subTest(case):
+                done = check(case, "--property", "no_panic", max_failures=0)
+                self.assertRegex(" ".join(done.stdout.split()), f"remarks? .*{text}.* HOLDS")
+
+    def test_recovery(self):
+        expect(check("gives_up", *RECOVERS), 0, "recovered from 100 situations")
+        for case in "gives_up", "no_lease", "gap":
+            with self.subTest(case):
+                expect(check(case, *RECOVERS[:2], errs="true"), 1, "VIOLATED: recovers")
+
+    def test_what_is_not_played_is_refused(self):
+        for case, method in {"members": "MemberList", "status": "Status", "users": "UserList",
+                             "compact": "Compact", "progress": "RequestProgress"}.items():
+            with self.subTest(case):
+                expect(check(case), 65, "mistakes.go:", f"{method} is not supported", "sim.Replace")
+        expect(check("stamp"), 65, "mistakes.go:", "a time stamp goes to the store")
+
+
+@only_with_all
+class RealServer(unittest.TestCase):
+    def test_each_version_of_the_client_gets_its_answers_from_our_store(self):
+        take(CASES)
+        go("build", "-buildvcs=false", "-o", "plain")
+        real = [etcd_calls.real(PROJECT / "plain", seed) for seed in range(9)]
+        for text in ("event DELETE", "event PUT", "duplicate key", "future revision",
+                     "lease not found", "key not found", "after the expiry"):
+            self.assertIn(text, str(real))
+        for version, seeds in ("", len(real)), ("v3.6.18", 2), ("v3.5.21", 2):
+            for seed in range(seeds):
+                with self.subTest(version=version, seed=seed):
+                    self.assertEqual(real[seed], etcd_calls.played(cases(version), seed))
+
+
+if __name__ == "__main__":
+    unittest.main()
