@@ -1,13 +1,13 @@
 """etcd's clientv3: the example, users' mistakes, refusals, and the comparison with a real etcd."""
 import functools
-import os
+import re
 import shutil
 import subprocess
 import unittest
 
 import etcd_calls
 from kubernetes_test import CACHE, only_with_all
-from running import ROOT, expect, run, sets
+from running import ROOT, expect, result_of, run, sets
 
 EXAMPLE = ROOT / "examples" / "go" / "etcd"
 CASES = ROOT / "tests" / "clients" / "etcd"
@@ -35,14 +35,13 @@ def cases(version=""):
         modules = "client", "client/pkg", "api"
         go("get", *(f"go.etcd.io/etcd/{one}/v3@{version}" for one in modules))
         go("list", "-mod=mod", ".")
-    expect(run("check", "--go", PROJECT, *sets(case="members")), 65, "MemberList is not supported")
-    marks = CACHE.glob("scrutineer/go/*/packages/*/src/example.com/worker")
-    built = max(marks, key=os.path.getmtime)
-    return shutil.copy(built.parents[2] / "last", CACHE / f"etcd-cases{version}")
+    report = result_of("check", "--go", PROJECT, *sets(case="stale"))
+    [program] = set(re.findall("the program is <(.*?)>", str(report)))
+    return program
 
 
 def check(case, *words, **settings):
-    return run("check", "--node", cases(), *words, *sets(case=case, **settings))
+    return run("check", "--node", f"'{cases()}'", *words, *sets(case=case, **settings))
 
 
 class Example(unittest.TestCase):
@@ -82,6 +81,10 @@ class Cases(unittest.TestCase):
         for ticks, status in (5, 3), (6, 0):  # a ttl of 2 s, and a second until it looks
             expect(check("cut_off", "--property", "no_panic", "--reaches", 'a.role == "leader"',
                          servers=1, max_delay=0, max_ticks=ticks), status)
+
+    def test_races_and_crashes_run(self):
+        for bound in "max_preemptions", "max_crashes":
+            expect(check("resign", max_delay=0, max_failures=0, **{bound: 1}), 0, "HOLDS")
 
     def test_a_report_says_what_was_cut(self):
         for case, text in (("puts", "max_term"), ("grants", "max_term"),

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"sort"
 
 	"scrutineer/sim"
@@ -11,6 +12,7 @@ import (
 
 func scrutineer() {
 	sim.UseEtcd(sim.StoreOptions{})
+	sim.Assume("the program is <" + os.Args[0] + ">") // for the test, which also runs it directly
 	names := []string{"compare"}
 	for name := range new(node).cases() {
 		names = append(names, name)

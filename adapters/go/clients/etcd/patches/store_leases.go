@@ -158,8 +158,11 @@ func (l *lessor) KeepAlive(ctx context.Context, id LeaseID,
 	return responses, err
 }
 
+// A delay under the lock would put the time into the state before it is aligned.
 func (l *lessor) recvKeepAlive(response *pb.LeaseKeepAliveResponse) {
+	sched.Me().Hurries = true
 	l.real_recvKeepAlive(response)
+	sched.Me().Hurries = false
 	l.alignNextKeepAlive(LeaseID(response.ID))
 }
 
