@@ -227,6 +227,9 @@ func (c *caller) closeWatch() {
 			say("watch", r.Header.Revision)
 		}
 		for _, e := range r.Events {
+			if e.IsCreate() { // after a deletion in the same revision, etcd 3.4 has one and 3.7 has none
+				e.PrevKv = nil
+			}
 			say("event", e.Type, e.IsCreate(), r.Header.Revision >= e.Kv.ModRevision,
 				c.text(e.Kv, e.PrevKv))
 			if e.Kv.ModRevision >= last {
