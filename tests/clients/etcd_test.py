@@ -1,43 +1,24 @@
 """etcd's clientv3: the example, users' mistakes, refusals, and the comparison with a real etcd."""
 import functools
-import re
-import shutil
-import subprocess
 import unittest
 
 import etcd_calls
-from kubernetes_test import CACHE, only_with_all
-from running import ROOT, expect, result_of, run, sets
+from client_project import Project, only_with_all
+from running import expect, run, sets
 
-EXAMPLE = ROOT / "examples" / "go" / "etcd"
-CASES = ROOT / "tests" / "clients" / "etcd"
-# Go's cache goes by the path, so all tests take turns in one folder.
-PROJECT = CACHE / "etcd"
+PROJECT = Project("etcd")
 RECOVERS = "--property", "recovers", "--situations", "100"
-
-
-def take(folder):
-    shutil.rmtree(PROJECT, ignore_errors=True)
-    shutil.copytree(folder, PROJECT)
-    for name in "go.mod", "go.sum":
-        shutil.copy(EXAMPLE / name, PROJECT)
-
-
-def go(*words):
-    subprocess.run(["go", *words], cwd=PROJECT, check=True)
 
 
 @functools.cache
 def cases(version=""):
     """Returns the built program, with the example's version of the client or with another."""
-    take(CASES)
+    PROJECT.take(PROJECT.cases)
     if version:
         modules = "client", "client/pkg", "api"
-        go("get", *(f"go.etcd.io/etcd/{one}/v3@{version}" for one in modules))
-        go("list", "-mod=mod", ".")
-    report = result_of("check", "--go", PROJECT, *sets(case="stale"))
-    [program] = set(re.findall("the program is <(.*?)>", str(report)))
-    return program
+        PROJECT.go("get", *(f"go.etcd.io/etcd/{one}/v3@{version}" for one in modules))
+        PROJECT.go("list", "-mod=mod", ".")
+    return PROJECT.program(*sets(case="stale"))
 
 
 def check(case, *words, **settings):
@@ -46,17 +27,15 @@ def check(case, *words, **settings):
 
 class Example(unittest.TestCase):
     def setUp(self):
-        take(EXAMPLE)
+        PROJECT.take(PROJECT.example)
 
     def test_the_suite(self):
-        self.assertLessEqual(len((EXAMPLE / "scrutineer.go").read_text().splitlines()), 30)
-        expect(run("suite", PROJECT / "suite.toml"), 0)
+        PROJECT.expect_suite()
 
     @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
-        adapter = PROJECT / "scrutineer.go"
-        adapter.write_text(adapter.read_text().replace("sim.UseEtcd", "// sim.UseEtcd"))
-        expect(run("check", "--go", PROJECT), 65, "worker.go:", "call sim.UseEtcd(")
+        expect(PROJECT.check_with_adapter("sim.UseEtcd", "// sim.UseEtcd"),
+               65, "worker.go:", "call sim.UseEtcd(")
 
 
 @only_with_all
@@ -110,9 +89,9 @@ class Cases(unittest.TestCase):
 @only_with_all
 class RealServer(unittest.TestCase):
     def test_each_version_of_the_client_gets_its_answers_from_our_store(self):
-        take(CASES)
-        go("build", "-buildvcs=false", "-o", "plain")
-        real = [etcd_calls.real(PROJECT / "plain", seed) for seed in range(9)]
+        PROJECT.take(PROJECT.cases)
+        PROJECT.go("build", "-buildvcs=false", "-o", "plain")
+        real = [etcd_calls.real(PROJECT.folder / "plain", seed) for seed in range(9)]
         for text in ("event DELETE", "event PUT", "duplicate key", "future revision",
                      "lease not found", "key not found", "after the expiry"):
             self.assertIn(text, str(real))

@@ -3,70 +3,56 @@ import os
 import pathlib
 import shutil
 import subprocess
+import time
 import unittest
 
 import kubernetes_calls
+from client_project import CACHE, Project, only_with_all
 from player import Player
-from running import ROOT, expect, run, sets
+from running import expect, run, sets
 
-EXAMPLE = ROOT / "examples" / "go" / "kubernetes"
-CASES = ROOT / "tests" / "clients" / "kubernetes"
-CACHE = pathlib.Path(os.environ["XDG_CACHE_HOME"])
-# Go's cache goes by the path, so all tests take turns in one folder.
-PROJECT = CACHE / "kubernetes"
-ANSWERS = (CASES / "answers.txt").read_text().splitlines()
-only_with_all = unittest.skipUnless(os.environ.get("SCRUTINEER_TEST_ALL"), "needs test --all")
-
-
-def take(folder):
-    shutil.rmtree(PROJECT, ignore_errors=True)
-    shutil.copytree(folder, PROJECT)
-    for name in "go.mod", "go.sum":
-        shutil.copy(EXAMPLE / name, PROJECT)
-
-
-def workspace():
-    marks = CACHE.glob("scrutineer/go/*/packages/*/src/example.com/kubernetes")
-    return max(marks, key=lambda one: one.stat().st_mtime).parents[2]
+PROJECT = Project("kubernetes")
+ANSWERS = (PROJECT.cases / "answers.txt").read_text().splitlines()
 
 
 class Example(unittest.TestCase):
     def setUp(self):
-        take(EXAMPLE)
+        PROJECT.take(PROJECT.example)
 
-    def test_the_suite_passes_and_little_is_rewritten(self):
-        self.assertLessEqual(len((EXAMPLE / "scrutineer.go").read_text().splitlines()), 30)
-        expect(run("suite", PROJECT / "suite.toml"), 0)
-        rewritten = [one.parent.name for one in workspace().rglob("zz_scrutineer_generated.go")]
-        self.assertCountEqual(
-            rewritten, ["kubernetes", "leaderelection", "resourcelock", "wait", "clock", "rate"])
+    def test_the_suite(self):
+        PROJECT.expect_suite()
 
     @only_with_all
     def test_the_long_suite(self):
-        expect(run("suite", PROJECT / "long.toml"), 0)
+        expect(run("suite", PROJECT.folder / "long.toml"), 0)
 
     @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
-        adapter = PROJECT / "scrutineer.go"
-        adapter.write_text(adapter.read_text().replace("sim.UseKubernetes", "// sim.UseKubernetes"))
-        expect(run("check", "--go", PROJECT), 65, "main.go:", "call sim.UseKubernetes(")
+        expect(PROJECT.check_with_adapter("sim.UseKubernetes", "// sim.UseKubernetes"),
+               65, "main.go:", "call sim.UseKubernetes(")
 
     @only_with_all
     def test_pull_request_114872(self):
         for version, status, verdict in ("0.26.15", 1, "VIOLATED: single"), ("0.27.0", 0, "HOLDS"):
-            (PROJECT / "go.mod").write_text(
+            (PROJECT.folder / "go.mod").write_text(
                 f"module example.com/kubernetes\ngo 1.22\nrequire k8s.io/client-go v{version}\n")
-            subprocess.run(["go", "mod", "tidy"], cwd=PROJECT, check=True)
-            expect(run("check", "--go", PROJECT,
+            PROJECT.go("mod", "tidy")
+            expect(run("check", "--go", PROJECT.folder,
                        *sets(lease=4, deadline=2, retry=1, longer=2, max_delay=0)), status, verdict)
 
 
 class Cases(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        take(CASES)
-        expect(run("check", "--go", PROJECT, *sets(lease=2)), 65, "lease", "3 to 60")
-        cls.program = shutil.copy(workspace() / "last", PROJECT / "node")
+        PROJECT.take(PROJECT.cases)
+        # A build that is used again leaves no rewritten files.
+        (PROJECT.folder / "new.go").write_text(f"package main // {time.time()}\n")
+        cls.program = PROJECT.program(*sets(case="no_namespace"))
+
+    def test_little_is_rewritten(self):
+        marks = pathlib.Path(self.program).parents[1].rglob("zz_scrutineer_generated.go")
+        self.assertCountEqual([one.parent.name for one in marks],
+                              "kubernetes leaderelection resourcelock wait clock rate".split())
 
     def check(self, case, *words, **settings):
         return run("check", "--node", self.program, *words,
@@ -85,7 +71,7 @@ class Cases(unittest.TestCase):
         expect(self.check("no_namespace"), 3)
 
     def test_events_go_nowhere(self):
-        expect(self.check("events", max_failures=4), 0, "HOLDS")
+        expect(self.check("events", lease=3), 1, "VIOLATED: single_leader")
 
     def test_calls_may_take_any_time_unless_the_client_has_a_timeout(self):
         expect(self.check("plain", max_delay="any", max_failures=0), 1, "VIOLATED: single_leader")
@@ -113,7 +99,8 @@ class Cases(unittest.TestCase):
         return one
 
     def test_both_stores_answer_as_the_real_server_has(self):
-        for program, settings in (self.program, {"case": "calls"}), (CASES / "calls.py", {}):
+        for program, settings in ((self.program, {"case": "calls"}),
+                                  (PROJECT.cases / "calls.py", {})):
             store, *both = (self.player(program, **settings) for _ in range(3))
             nodes = dict(zip(("n1", "n2"), both))
             self.assertEqual(ANSWERS, kubernetes_calls.answers(

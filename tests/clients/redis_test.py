@@ -1,26 +1,20 @@
 """go-redis: the example, the comparison with a real server, users' mistakes, and refusals."""
 import json
-import os
-import pathlib
 import re
-import shutil
-import subprocess
 import tempfile
 import unittest
 
 import redis_cases as shared
 import redis_rounds
+from client_project import TESTS_ALL, Project, only_with_all
 from player import Player
-from running import ROOT, expect, result_of, run, sets
+from running import ROOT, expect, run, sets
 
-EXAMPLE = ROOT / "examples/go/redis"
-# Each folder compiles go-redis anew, so all tests take turns in one.
-WORK = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve() / "redis"
+PROJECT = Project("redis")
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
            "github.com/yuin/gopher-lua@v1.1.1")
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
-TESTS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
 ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if TESTS_ALL else 1), TESTS_ALL)
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
@@ -30,47 +24,38 @@ REFUSALS = {
     "ring": "a ring", "own_server": "an earlier call went to n", "on_connect": "option OnConnect"}
 
 
-def go(*words):
-    return subprocess.run(["go", *words], cwd=WORK, env={**os.environ, "CGO_ENABLED": "0"},
-                          stdout=subprocess.PIPE, text=True, check=True).stdout
-
-
-def lay_out(folder):
-    shutil.rmtree(WORK, ignore_errors=True)
-    shutil.copytree(folder, WORK)
-    for name in ("go.mod", "go.sum"):
-        shutil.copy(EXAMPLE / name, WORK)
-    go(*INSTALL.split()[1:])
+def setUpModule():
+    PROJECT.take(PROJECT.example)
+    PROJECT.go(*INSTALL.split()[1:])
 
 
 def change_to(go_redis, *others):
     path = go_redis.split("@")[0]
-    for file in WORK.rglob("*.go"):
+    for file in PROJECT.folder.rglob("*.go"):
         file.write_text(file.read_text().replace("github.com/redis/go-redis/v9", path)
                         .replace("goredis/v9", "goredis" + path[-3:]))
-    go("get", go_redis, *others)
+    PROJECT.go("get", go_redis, *others)
 
 
 class Example(unittest.TestCase):
     def setUp(self):
-        lay_out(EXAMPLE)
+        PROJECT.take(PROJECT.example)
 
     def test_the_suite(self):
-        self.assertLessEqual(len((EXAMPLE / "scrutineer.go").read_text().splitlines()), 30)
-        expect(run("suite", WORK / "suite.toml"), 0)
+        PROJECT.expect_suite()
 
-    @unittest.skipUnless(TESTS_ALL, "it compiles go-redis once more")
+    @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
-        adapter = WORK / "scrutineer.go"
-        adapter.write_text(adapter.read_text().replace("UseRedis", "UseStore"))
-        expect(run("check", "--go", WORK), 65, "locks.go:", "dials a real Redis; call sim.UseRedis")
+        expect(PROJECT.check_with_adapter("UseRedis", "UseStore"),
+               65, "locks.go:", "dials a real Redis; call sim.UseRedis")
 
     def test_a_missing_miniredis_is_named(self):
-        adapter = (WORK / "scrutineer.go").rename(WORK / "adapter")
-        go("mod", "vendor")
-        adapter.rename(WORK / "scrutineer.go")
+        adapter = (PROJECT.folder / "scrutineer.go").rename(PROJECT.folder / "adapter")
+        PROJECT.go("mod", "vendor")
+        adapter.rename(PROJECT.folder / "scrutineer.go")
         with tempfile.TemporaryDirectory() as empty:
-            expect(run("check", "--go", WORK, GOMODCACHE=empty, GOFLAGS=""), 65, INSTALL)
+            done = run("check", "--go", PROJECT.folder, GOMODCACHE=empty, GOFLAGS="")
+        expect(done, 65, INSTALL)
 
 
 class Current(unittest.TestCase):
@@ -78,14 +63,11 @@ class Current(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        lay_out(ROOT / "tests/clients/redis")
-        (WORK / "probe/rounds.json").write_text(json.dumps(list(ROUNDS.values())))
+        PROJECT.take(PROJECT.cases)
+        (PROJECT.folder / "probe/rounds.json").write_text(json.dumps(list(ROUNDS.values())))
         if cls.modules:
             change_to(*cls.modules)
-        report = json.dumps(result_of("check", "--go", WORK, *sets(max_delay=0, max_failures=0)))
-        found = re.search("the program is <(.*?)>", report)
-        assert found, report
-        cls.program = found[1]
+        cls.program = PROJECT.program(*sets(max_delay=0, max_failures=0))
 
     def check(self, case, *words, **settings):
         return run("check", "--node", f"'{self.program}'", "--threads", 1, *words,
@@ -99,8 +81,8 @@ class Current(unittest.TestCase):
     def test_a_real_server_gives_the_same_results(self):
         if not TESTS_ALL:  # the real side then compiles in a third of the time
             change_to(VERSION_8)
-        lines = go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
-                   f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
+        lines = PROJECT.go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
+                           f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
         node, store = Player(self.program), Player(self.program)
         self.addCleanup(node.close)
         self.addCleanup(store.close)

@@ -290,8 +290,8 @@ var waitingNames = map[string]string{
 	"net/rpc": " Call Accept ",
 	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
 		"Do Get Head Post PostForm RoundTrip ",
-	simPath: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire SetFenced " +
-		"Ask Pick WaitFor ",
+	simPath: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire " +
+		"SetFenced Ask Pick WaitFor ",
 	"scrutineer/sched": " AnyTicks Sleep ",
 }
 

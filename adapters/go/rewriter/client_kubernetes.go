@@ -1,4 +1,4 @@
-// client-go. The cut is at LeaseInterface, so the real LeaseLock and all timers of the election run.
+// client-go. The cut is at LeaseInterface, so the real LeaseLock and the election's timers run.
 
 package main
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// clientsPath has our side of each library. Its packages run as they are, unless a client names one.
+// clientsPath has our side of each library. Its packages run as they are, unless `rewritten`.
 const clientsPath = "scrutineer/clients"
 
 // A client describes a library. An import path stands for that package alone, and with /... for the

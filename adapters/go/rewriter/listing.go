@@ -29,8 +29,8 @@ type listedPackage struct {
 	sources          []sourceFile
 	startsGoroutines bool
 	isRewritten      bool
-	// It is rewritten, or imports such a package. What the compiler exports of it would bring a second
-	// copy of the rewritten types.
+	// It is rewritten, or imports such a package. What the compiler exports of it would bring a
+	// second copy of the rewritten types.
 	needsSource bool
 }
 

@@ -100,8 +100,8 @@ func (p *project) needed(root *listedPackage, named []string) (all []*listedPack
 	if p.client.name == "" { // stored traces depend on this order
 		return all
 	}
-	// The rewriter numbers the places of all packages in a row. With the user's packages last, an edit
-	// changes no text of the library.
+	// The rewriter numbers the places of all packages in a row. With the user's packages last, an
+	// edit changes no text of the library.
 	isLate := map[*listedPackage]bool{}
 	for _, one := range all {
 		isLate[one] = isOwn(one, root) ||

@@ -30,8 +30,8 @@ var dialers = map[string]dialer{
 	"sigs.k8s.io/controller-runtime/pkg/manager": {"New", "Kubernetes for its cache", ""},
 }
 
-// refusing returns a statement that the runtime takes for a refusal. It needs no import, so a change
-// of the runtime does not compile its package again.
+// refusing returns a statement that the runtime takes for a refusal. It needs no import, so a
+// change of the runtime does not compile its package again.
 func refusing(why string) string { return fmt.Sprintf("panic(%q)", "(not played) "+why) }
 
 func (d dialer) advice(played string) string {

@@ -104,7 +104,8 @@ func use(name string, options StoreOptions) {
 // Require refuses the call of a client unless the adapter has chosen its store.
 func Require(name string) {
 	if played.Name != name {
-		sched.Refuse(fmt.Sprintf("this needs %s; call sim.Use%[1]s(sim.StoreOptions{}) before sim.Main", name))
+		sched.Refuse("this needs " + name + "; call sim.Use" + name +
+			"(sim.StoreOptions{}) before sim.Main")
 	}
 }
 

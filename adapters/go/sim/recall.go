@@ -39,8 +39,8 @@ func (l *life) fitMemory(passed time.Duration) {
 	}
 }
 
-// HasForgotten says whether the node's calls have outlasted that lease. The state then lacks how old
-// its stamps were when they began.
+// HasForgotten says whether the node's calls have outlasted that lease. The state then lacks how
+// old its stamps were when they began.
 func HasForgotten() bool {
 	r := Kept[recall]("memory")
 	return r.lease > 0 && r.busy > r.lease

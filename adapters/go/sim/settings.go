@@ -17,7 +17,7 @@ type ownSetting struct {
 var ownSettings = map[string]ownSetting{}
 
 // Setting declares a setting for --set, --vary and suites. Call it before Main; a node calls the
-// result to get the value. A text needs `choices`, and a number may have its least and its greatest.
+// result to get the value. A text needs `choices`, and a number may have its least and greatest.
 func Setting[T int | bool | string](name string, usual T, sentence string, choices ...T) func() T {
 	if _, isTaken := ownSettings[name]; isTaken || !sched.IsLoading() {
 		sched.Refuse(fmt.Sprintf("call sim.Setting once for %q, before sim.Main", name))
@@ -52,7 +52,7 @@ func takeOwnSettings(declared Object, values json.RawMessage) {
 	_ = json.Unmarshal(values, &given) // the first hello has none
 	for name, one := range ownSettings {
 		if declared[name] != nil {
-			sched.Refuse(fmt.Sprintf("the runtime has a setting %q of its own; choose another name", name))
+			sched.Refuse(fmt.Sprintf("the runtime has a setting %q of its own; rename yours", name))
 		}
 		declared[name] = one.declaration
 		one.take(given[name])

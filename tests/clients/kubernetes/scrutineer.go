@@ -6,6 +6,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"sort"
 	"time"
 
@@ -107,6 +108,7 @@ func (e *election) run() {
 
 func scrutineer() {
 	sim.UseKubernetes(sim.StoreOptions{})
+	sim.Assume("the program is <" + os.Args[0] + ">")
 	names := []string{"calls"}
 	for name := range cases {
 		names = append(names, name)

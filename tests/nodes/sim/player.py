@@ -8,7 +8,7 @@ FOLDER = Path(__file__).resolve().parent
 
 
 class Player:
-    """One process of a script in this folder, or of a built program. It plays one party at a time."""
+    """One process of a built program, or of a script here. It plays one party at a time."""
 
     def __init__(self, script, *arguments):
         python = [sys.executable, "-B"] if str(script).endswith(".py") else []

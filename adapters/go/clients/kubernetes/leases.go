@@ -124,8 +124,8 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 	return &coordination.Lease{
 		ObjectMeta: meta.ObjectMeta{Namespace: l.Namespace, Name: name, Labels: answer.Labels,
 			Annotations: answer.Annotations, ResourceVersion: last.version.Text},
-		Spec: coordination.LeaseSpec{HolderIdentity: answer.Holder, LeaseDurationSeconds: answer.Seconds,
-			RenewTime: &meta.MicroTime{Time: last.version.Date}}}, nil
+		Spec: coordination.LeaseSpec{HolderIdentity: answer.Holder,
+			LeaseDurationSeconds: answer.Seconds, RenewTime: &meta.MicroTime{Time: last.version.Date}}}, nil
 }
 
 var codes = map[string]int32{"NotFound": http.StatusNotFound, "Conflict": http.StatusConflict,

@@ -13,5 +13,7 @@ func HandleCrash(...func(interface{})) {
 	}
 }
 
-func HandleCrashWithContext(context.Context, ...func(context.Context, interface{})) { HandleCrash() }
-func HandleCrashWithLogger(interface{}, ...func(context.Context, interface{}))      { HandleCrash() }
+type simHandler = func(context.Context, interface{})
+
+func HandleCrashWithContext(context.Context, ...simHandler) { HandleCrash() }
+func HandleCrashWithLogger(interface{}, ...simHandler)      { HandleCrash() }

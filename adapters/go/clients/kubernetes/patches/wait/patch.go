@@ -9,8 +9,8 @@ import (
 	"scrutineer/sched"
 )
 
-// The loop that has got the lease draws one more wait, and never takes it. That draw would be a step
-// between the store's reply and the leader's callback.
+// The loop that has got the lease draws one more wait, and never takes it. That draw would be a
+// step between the store's reply and the leader's callback.
 var isLastDraw bool
 
 func noteEnd(done <-chan struct{}, drawsNext bool) {
@@ -21,8 +21,10 @@ func noteEnd(done <-chan struct{}, drawsNext bool) {
 	}
 }
 
-func JitterUntil(f func(), period time.Duration, factor float64, slides bool, done <-chan struct{}) {
-	real_JitterUntil(func() { f(); noteEnd(done, slides && factor > 0) }, period, factor, slides, done)
+func JitterUntil(f func(), period time.Duration, factor float64, slides bool,
+	done <-chan struct{}) {
+	round := func() { f(); noteEnd(done, slides && factor > 0) }
+	real_JitterUntil(round, period, factor, slides, done)
 }
 
 func JitterUntilWithContext(ctx context.Context, f func(context.Context), period time.Duration,
@@ -35,6 +37,8 @@ func Jitter(least time.Duration, factor float64) time.Duration {
 	if isLastDraw {
 		isLastDraw = false
 		return least
+	} else if sched.Tick == 0 { // the adapter has no store
+		return real_Jitter(least, factor)
 	} else if factor <= 0 {
 		factor = 1
 	}
