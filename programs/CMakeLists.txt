@@ -2,6 +2,7 @@
 
 target_sources(scrutineer_nodes PRIVATE
   checked_program.cpp
+  directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
   properties/lease_properties.cpp properties/view_properties.cpp
   recovery/program_nodes.cpp recovery/timed_node.cpp
   rows/answers.cpp rows/chains.cpp rows/coverage.cpp rows/program.cpp rows/refusals.cpp
@@ -15,5 +16,5 @@ target_sources(scrutineer_nodes PRIVATE
 
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp
-  sweep/margin_section.cpp sweep/margins.cpp sweep/program_offer.cpp
+  sweep/estimates.cpp sweep/margin_section.cpp sweep/margins.cpp sweep/program_offer.cpp
   traces/departure.cpp traces/phrases.cpp)

@@ -45,7 +45,7 @@ std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> field
 
 // All settings that change the rules, but max_term. Checkpoints have a hash of it.
 std::string family_key(const Settings& values) {
-  std::string key;
+  std::string key = directed_runs_in(values) > 0 ? "directed " : "";
   for (const Setting& row : values.table()) {
     const bool is_idle =
         row.key == "max_term" || row.is_effort || (row.is_optional && values.get(row) == row.usual);
@@ -55,6 +55,11 @@ std::string family_key(const Settings& values) {
 }
 
 }  // namespace
+
+int directed_runs_in(const Settings& values) {
+  const Setting* const row = find_setting(values.table(), directed_runs_key);
+  return row != nullptr && row->is_effort ? values.get(*row) : 0;
+}
 
 CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
                                const std::set<std::string>& keys)
@@ -155,6 +160,12 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
     for_progress_[local_tokens] = 1;  // these searches need tables
   }
   add(spot_checks_setting());
+  if (environment_.has_service() && environment_.has_time()) {
+    Setting runs = integer_setting(directed_runs_key, 0, 1'000'000, 0,
+                                   "a hunt takes so many runs to the extremes of the bounds");
+    runs.is_effort = true;
+    add(std::move(runs));
+  }
   for (const std::string& key : keys) {
     if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));
     if (!key.starts_with(leave_out_prefix)) continue;
@@ -298,7 +309,10 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
     dialect.left_out.emplace(row.key.substr(leave_out_prefix.size()));
   }
   const std::string hello = hello_for(values);
-  std::shared_ptr<Program>& program = programs_[fmt::format("{}{}", hello, dialect.left_out)];
+  // Directed runs go far beyond the bounds of any proof, whose spot checks would test all their
+  // rows.
+  std::shared_ptr<Program>& program =
+      programs_[fmt::format("{}{}{}", hello, dialect.left_out, directed_runs_in(values) > 0)];
   if (program == nullptr) {
     program = is_live() ? std::make_shared<Program>(copies_, hello, dialect) : recorded_;
   }
@@ -317,6 +331,19 @@ std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, 
   return by_parts_[made->extent().parts] = made;
 }
 
+// A sweep directs runs within dozens of bounds on time, and one set of first walks serves them all.
+void CheckedProgram::share_words(const Settings& values, Family& family) {
+  Settings timeless = values;
+  for (const char* key : {"max_delay", "max_pause", "max_drift"})
+    timeless.set(setting_named(values.table(), key), 0);
+  const auto& first =
+      directed_words_.try_emplace(family_key(timeless), family.needed).first->second;
+  if (first == family.needed) return;
+  family.needed = first;
+  family.growth.try_emplace(values["max_term"]);
+  (void)learn_words(values);
+}
+
 std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool keeps_leaders) {
   const std::lock_guard lock(mutex_);
   Family& family = families_[family_key(values)];
@@ -325,6 +352,7 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool 
     family.growth.clear();
     family.rules.clear();
   }
+  if (is_live() && directed_runs_in(values) > 0) share_words(values, family);
   const int terms = values["max_term"];
   const std::pair key(terms, keeps_leaders);
   // Only the first of a family walks: later ones must keep its words, or states would not fit both.

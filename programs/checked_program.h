@@ -24,6 +24,10 @@ namespace scrutineer::node {
 /// What traces and checkpoints call every node program: no file may say what to start.
 inline constexpr std::string_view program_reference = "node program";
 inline constexpr std::string_view leave_out_prefix = "leave_out.";
+/// The setting that turns a hunt into directed runs (`directed/directed_hunt.h`).
+inline constexpr std::string_view directed_runs_key = "directed_runs";
+/// 0 if the program has no such setting, or one of its own by that name.
+[[nodiscard]] int directed_runs_in(const Settings& values);
 
 /// The requests of a run with their answers, in the order of its steps.
 using Run = std::vector<Exchange>;
@@ -127,6 +131,7 @@ class CheckedProgram {
                                                         bool keeps_leaders);
   [[nodiscard]] Growth walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
                             Family& family) const;
+  void share_words(const Settings& values, Family& family);
   void require_sensible(const Settings& values);
 
   std::shared_ptr<Copies> copies_;
@@ -149,6 +154,7 @@ class CheckedProgram {
   std::recursive_mutex mutex_;
   std::map<std::string, std::shared_ptr<Program>> programs_;  // by hello and what is left out
   std::map<std::string, Family> families_;
+  std::map<std::string, std::shared_ptr<NeededWords>> directed_words_;  // for all bounds on time
   std::map<unsigned, std::shared_ptr<const Rules>> by_parts_;
   std::shared_ptr<Program> recorded_;
   Vocabulary recorded_words_;

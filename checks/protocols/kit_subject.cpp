@@ -198,7 +198,6 @@ ReductionPlan KitSubject::plan(const Values& values, const PropertyChoice& choic
 
 // ---- searches
 
-// The search began at the end of `way`; its traces begin in the initial state.
 std::vector<CheckedProperty> KitSubject::with_traces(
     const served::Settings& searched, const Path<Model>& way,
     std::vector<PropertyOutcome<kit::ReadableModel>> found) const {

@@ -115,6 +115,10 @@ class KitSubject : public Subject {
       const served::Settings& here) const;
   /// Hears each counterexample before anybody else does, and may throw to reject it.
   virtual void confirm(const served::Settings& /*settings*/, const Trace& /*trace*/) const {}
+  /// The search began at the end of `way`; its traces begin in the initial state.
+  [[nodiscard]] std::vector<CheckedProperty> with_traces(
+      const served::Settings& searched, const Path<Model>& way,
+      std::vector<PropertyOutcome<kit::ReadableModel>> found) const;
 
  private:
   [[nodiscard]] std::unique_ptr<KitSubject> with(ServedProtocol protocol) const;
@@ -125,9 +129,6 @@ class KitSubject : public Subject {
                                                            const Values& values) const;
   [[nodiscard]] ReductionPlan derived_plan(const Values& values, const PropertyChoice& choice,
                                            const ReductionNames& asked) const;
-  [[nodiscard]] std::vector<CheckedProperty> with_traces(
-      const served::Settings& searched, const Path<Model>& way,
-      std::vector<PropertyOutcome<kit::ReadableModel>> found) const;
 
   Rulebook rulebook_;
   const OwnRepresentatives* representatives_;

@@ -49,8 +49,7 @@ std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
   }
   std::string end = stop_text(outcome, check.limits);
   if (outcome.stop == StopReason::exhausted) end = "the last width ended, so try check";
-  if (outcome.stop == StopReason::exhausted && check.properties.recovery() != nullptr)
-    end = "its walks have ended";
+  if (outcome.stop == StopReason::exhausted && outcome.widths.empty()) end = "its walks have ended";
   if (outcome.stop == StopReason::witnessed) end = "every witness was found";
   const std::string head =
       violated.empty()

@@ -118,7 +118,8 @@ Words next_after_search(const CheckArguments& arguments, const Check& check, Ver
     target.servers = target.max_term = "";
     std::erase_if(target.assignments, [](const std::string& one) {
       const std::string key = one.substr(0, one.find('='));
-      return key == "servers" || key == "max_term" || key == "max_crashes";
+      return key == "servers" || key == "max_term" || key == "max_crashes" ||
+             key == "directed_runs";
     });
     return asked_of("sweep", target, arguments.properties);
   }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
+#include "programs/directed/directed_hunt.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/recovery/program_nodes.h"
@@ -240,6 +241,16 @@ WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice&
   return outcome;
 }
 
+HuntOutcome ProgramSubject::direct_runs(const Values& values, const PropertyChoice& choice,
+                                        const SearchOptions& options) const {
+  const served::Settings here = rulebook()->configured(values, choice.names_and_witnesses());
+  const auto way = served::path_after(served::Model(here), start_);
+  DirectedHunt done(*program_, here, served::end_of(way), choice, options, options.deadline(),
+                    true);
+  done.outcome.properties = with_traces(here, way, std::move(done.found));
+  return std::move(done.outcome);
+}
+
 HuntOutcome ProgramSubject::hunt(const Values& values, const PropertyChoice& choice,
                                  const SearchOptions& options) const {
   const Deadline deadline = options.deadline();
@@ -248,7 +259,8 @@ HuntOutcome ProgramSubject::hunt(const Values& values, const PropertyChoice& cho
     SearchOptions left = options;
     left.limits.time_max = deadline.time_max();
     count_calls(values, left);
-    outcome = KitSubject::hunt(values, choice, left);
+    outcome = directed_runs_in(values) > 0 ? direct_runs(values, choice, left)
+                                           : KitSubject::hunt(values, choice, left);
   });
   return outcome;
 }

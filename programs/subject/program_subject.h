@@ -71,6 +71,8 @@ class ProgramSubject final : public served::KitSubject {
       const served::Settings& here) const override;
   void confirm(const served::Settings& here, const Trace& trace) const override;
 
+  [[nodiscard]] HuntOutcome direct_runs(const Values& values, const PropertyChoice& choice,
+                                        const SearchOptions& options) const;
   void count_calls(const Values& values, SearchOptions& options) const;
   [[nodiscard]] std::string fit_options(const Values& values, CheckOptions& options) const;
   [[nodiscard]] CheckOutcome search(const Values& values, const CheckOptions& options,

@@ -25,12 +25,15 @@ std::vector<std::string> MarginSection::margin_texts() const {
 }
 
 void MarginSection::add_to(Json& result, const sweep::Invocation& invocation) const {
+  const auto bound = [](std::optional<int> value) {
+    return !value ? Json() : *value == no_bound ? Json("any") : Json(*value);
+  };
   for (const Margin& one : margins) {
-    const Json held = !one.held ? Json() : *one.held == no_bound ? Json("any") : Json(*one.held);
     result["margins"].push_back(
         {{"setting", stored_key(invocation.settings, one.key)},
          {"varied", invocation.json_of(varied)},
-         {"holds", held},
+         {"holds", bound(one.held)},
+         {"estimate", bound(one.estimate)},
          {"text", one.text},
          {"command", one.finding ? Json(command_line_for(*one.finding, invocation)) : Json()}});
   }

@@ -12,7 +12,8 @@ namespace scrutineer::node {
 /// How far one bound may rise.
 struct Margin {
   std::string key;
-  std::optional<int> held = {};  // the greatest value that is proved; `no_bound` for any
+  std::optional<int> held = {};      // the greatest value that is proved; `no_bound` for any
+  std::optional<int> estimate = {};  // a greater one, at which directed runs have met no violation
   std::optional<sweep::Finding> finding = {};  // at the least value that is known to fail
   std::string text = {};  // "holds while a call takes at most 1 s; at 2 s, ..."
 };

@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "checks/sweep/scheduler.h"
+#include "programs/checked_program.h"
+#include "programs/sweep/estimates.h"
 #include "programs/sweep/margin_section.h"
 #include "traces/text/amounts.h"
 
@@ -32,6 +34,10 @@ constexpr double share_of_first = 0.8;
 constexpr double share_of_usual = 0.5;
 constexpr double share_of_event = 0.1;
 constexpr double share_of_bounded_side = 0.2;  // the margins of time are still to come
+constexpr double share_of_patience = 0.05;     // a search that takes longer calls for estimates
+constexpr double share_of_estimates = 0.3;
+constexpr double share_of_last_estimates = 0.6;  // no proof is to come
+constexpr double share_of_shortest = 0.1;        // where a directed run has fallen already
 // One bound on time may take so many times its even share.
 constexpr double shares_of_bound = 1.5;
 
@@ -65,20 +71,30 @@ std::string_view side_text(const Axis& axis) {
 }
 
 std::string fall_of(const Finding& finding) {
-  return fmt::format("{} is violated in {}", finding.property().name,
-                     steps_text(finding.property().length()));
+  return fmt::format("{} is violated in {}{}", finding.property().name,
+                     steps_text(finding.property().length()),
+                     finding.is_shortest ? "" : " or fewer");
 }
+
+std::string estimate_text(int runs) {
+  return fmt::format("estimate: no violation in {} runs", count_text(at(runs)));
+}
+
+// What stays true of one variation when the sweep begins again.
+struct Lasting {
+  bool has_finding = false;
+  std::optional<Estimates> estimates = {};  // nothing if the program allows none
+};
 
 class MarginSearch {
  public:
-  // `with_finding`: the variations that have a finding, perhaps from before a restart.
   MarginSearch(Scheduler& scheduler, Climb& climb, const Deadline& end,
-               const Environment& environment, std::set<Assignments>& with_finding)
+               const Environment& environment, Lasting& lasting)
       : scheduler_(scheduler),
         climb_(climb),
         end_(end),
         environment_(environment),
-        with_finding_(with_finding) {
+        lasting_(lasting) {
     for (const Axis& axis : climb.ladder.axes) {
       if (time_bound_of(axis) == nullptr) continue;
       time_axes_.push_back(&axis);
@@ -95,10 +111,10 @@ class MarginSearch {
       count(finding_at(asked));
       base_ = lowest_;
     }
-    if (search(base_, share_of_first) != Result::ended || !judge(base_)) return conclude(false);
+    if (!settles_base()) return only_estimate();
     const bool is_settled = is_bounded_ && base_ == asked;
     if (is_settled && holds(base_)) scheduler_.earn(climb_);
-    if (is_settled) raise_sides(base_);
+    if (is_settled) raise_sides();
     if (!is_bounded_) try_events();
     bool is_open = false;
     Rung held = base_;
@@ -109,10 +125,10 @@ class MarginSearch {
     if (!is_settled) {
       const Rung passing = combined(held, is_open);
       if (!is_open && holds(passing)) scheduler_.earn(climb_);
-      raise_sides(passing);
       base_ = passing;
+      raise_sides();
     }
-    conclude(is_bounded_ || !is_open);
+    conclude((is_bounded_ || !is_open) && !lacks_trace_);
   }
 
  private:
@@ -137,8 +153,20 @@ class MarginSearch {
   // Takes this share of the time that is left, at most. A rung is searched once.
   Result search(const Rung& rung, double share) {
     Row& row = climb_.row_at(rung);
-    if (row.status == Status::not_tried && time_left() > Seconds()) search_row(row, share);
-    if (row.status == Status::violated) return Result::violated;
+    const auto is_open = [&] {
+      return row.status < Status::violated && !row.proof && time_left() > Seconds();
+    };
+    if (row.status == Status::not_tried && is_open()) {
+      if (lasting_.estimates && estimated_from_ != base_) {
+        search_row(row, std::min(share, share_of_patience));
+        if (is_open()) estimate_before(rung);
+      }
+      const Rung* const fallen = fallen_within(rung);
+      if (is_open() && fallen == nullptr) search_row(row, share);
+      if (is_open() && fallen != nullptr && *fallen == rung)
+        search_row(row, std::min(share, share_of_shortest));
+    }
+    if (row.status == Status::violated || fallen_within(rung) != nullptr) return Result::violated;
     return row.proof ? Result::ended : Result::open;
   }
 
@@ -166,9 +194,78 @@ class MarginSearch {
     return true;
   }
 
+  // New processes have confirmed each directed violation, so it outlasts a refusal of the proof.
+  bool settles_base() try {
+    return search(base_, share_of_first) == Result::ended && judge(base_);
+  } catch (const kit::Refusal& refusal) {
+    const bool has_fallen = lasting_.estimates && !lasting_.estimates->violations().empty();
+    if (!has_fallen || is_bounded_ || !climb_.ladder.guessed.empty()) throw;
+    climb_.row_at(base_).refuse({"the lowest bounds", refusal.what()});
+    return false;
+  }
+
   [[nodiscard]] bool holds(const Rung& rung) const {
     const Row& row = climb_.row_at(rung);
     return row.is_judged() && row.proof->attempt.outcome.verdict == Verdict::holds;
+  }
+
+  // ---- estimates
+
+  // Only a proof of the user's own bounds can make the sweep green, so it keeps most of the time.
+  void estimate_before(const Rung& rung) {
+    if (!is_bounded_ || has_finding_ || rung != base_) return estimate(share_of_estimates);
+    lasting_.estimates->seek(base_, {}, {}, time_left() * share_of_patience);
+  }
+
+  [[nodiscard]] std::vector<const Axis*> without_margin(std::vector<const Axis*> axes) const {
+    std::erase_if(axes, [&](const Axis* one) {
+      return std::ranges::count(section_->margins, one->key(), &Margin::key) > 0;
+    });
+    return axes;
+  }
+
+  void estimate(double share) {
+    estimated_from_ = base_;
+    std::vector<Rung> others;
+    for (const Axis* axis : without_margin(sides())) others.push_back(with_side(base_, *axis));
+    const auto& found = lasting_.estimates->violations();
+    const bool is_news = found.empty() && !has_finding_ && !is_bounded_;
+    lasting_.estimates->seek(base_, others, without_margin(time_axes_), time_left() * share);
+    if (is_news && !found.empty() && !scheduler_.looks_further())
+      scheduler_.options.on_violation(found.begin()->second);
+  }
+
+  // The least rung within this one on which a directed run has fallen; null if there is none.
+  [[nodiscard]] const Rung* fallen_within(const Rung& rung) const {
+    if (!lasting_.estimates) return nullptr;
+    for (const auto& [fallen, hunt] : lasting_.estimates->violations()) {
+      if (rung.includes(fallen)) return &fallen;
+    }
+    return nullptr;
+  }
+
+  [[nodiscard]] int clean_runs(const Rung& rung) const {
+    return lasting_.estimates ? lasting_.estimates->clean_runs(rung) : 0;
+  }
+
+  // The base has no proof, so no larger rung would get one.
+  void only_estimate() {
+    if (!lasting_.estimates || violations_.contains(base_)) return;
+    if (time_left() > Seconds()) estimate(share_of_last_estimates);
+    if (fallen_within(base_) != nullptr) return count(finding_at(base_));
+    count_plain_bugs();
+    for (const Axis* axis : time_axes_) add_margin(*axis, std::nullopt, std::nullopt);
+    for (const Axis* axis : sides()) {
+      const Rung rung = with_side(base_, *axis);
+      add_side(rung, *axis, fallen_within(rung) != nullptr ? Result::violated : Result::open);
+    }
+  }
+
+  void count_plain_bugs() {
+    for (const Axis* axis : sides()) {
+      const Rung rung = with_side(base_, *axis);
+      if (fallen_within(rung) != nullptr) count(finding_at(rung, holds(base_) ? axis : nullptr));
+    }
   }
 
   // ---- findings
@@ -179,8 +276,12 @@ class MarginSearch {
   }
 
   // `raised`: the axis on which the value before this one holds, if there is one.
-  [[nodiscard]] Finding finding_at(const Rung& rung, const Axis* raised = nullptr) const {
-    Finding finding = Finding::of(violations_.at(rung), true);
+  [[nodiscard]] Finding finding_at(const Rung& outer, const Axis* raised = nullptr) {
+    const bool is_searched = violations_.contains(outer);
+    const Rung& rung = is_searched ? outer : *fallen_within(outer);
+    const auto& found = is_searched ? violations_ : lasting_.estimates->violations();
+    Finding finding = Finding::of(found.at(rung), is_searched);
+    climb_.row_at(rung).status = Status::violated;
     for (const Axis& axis : climb_.ladder.axes) {
       if (!rung.raises(axis)) continue;
       const TimeBound* const time = time_bound_of(axis);
@@ -194,7 +295,7 @@ class MarginSearch {
 
   void count(const Finding& finding) {
     has_finding_ = true;
-    if (!scheduler_.keeps_results() || !with_finding_.insert(climb_.ladder.varied).second) return;
+    if (!scheduler_.keeps_results() || std::exchange(lasting_.has_finding, true)) return;
     scheduler_.add_finding(finding);
   }
 
@@ -221,18 +322,50 @@ class MarginSearch {
     }
     if (!judge(base_.with(axis, ends))) ends = base_.place_on(axis);
     held = held.with(axis, ends);
-    Margin& margin = section_->margins.emplace_back(Margin{axis.key()});
+    return add_margin(axis, ends, fails);
+  }
+
+  [[nodiscard]] std::string limit_text(const Axis& axis, std::size_t place) const {
     const TimeBound& words = *time_bound_of(axis);
-    if (holds(base_.with(axis, ends))) margin.held = axis.values[ends];
-    margin.text = fmt::format(
-        "{} while {}", margin.held ? "holds" : "is not put to the test",
-        fmt::format(fmt::runtime(ends == any ? words.any : words.limit), amount_at(axis, ends)));
-    const bool is_known = ends == any || fails == ends + 1;
-    if (!is_known) margin.text += fmt::format("; {} is undecided", amount_at(axis, ends + 1));
-    if (!fails) return is_known;
-    margin.finding = finding_at(base_.with(axis, *fails), is_known ? &axis : nullptr);
-    margin.text += fmt::format("; at {}, {}", amount_at(axis, *fails), fall_of(*margin.finding));
-    if (!is_bounded_) count(*margin.finding);
+    return fmt::format(fmt::runtime(place == axis.last_place() ? words.any : words.limit),
+                       amount_at(axis, place));
+  }
+
+  // `ends`, `fails`: the greatest place whose search has ended, and the least whose search has met
+  // a violation. Returns whether the margin is known.
+  bool add_margin(const Axis& axis, std::optional<std::size_t> ends,
+                  std::optional<std::size_t> fails) {
+    const std::size_t open = ends ? *ends + 1 : base_.place_on(axis);
+    std::optional<std::size_t> clean;
+    for (std::size_t place = open; place < fails.value_or(axis.values.size()); ++place) {
+      if (fallen_within(base_.with(axis, place)) != nullptr) fails = place;
+      if (clean_runs(base_.with(axis, place)) > 0) clean = place;
+    }
+    const bool is_known = ends && (ends == axis.last_place() || fails == open);
+    Margin& margin = section_->margins.emplace_back(Margin{axis.key()});
+    std::vector<std::string> parts;
+    if (ends) {
+      if (holds(base_.with(axis, *ends))) margin.held = axis.values[*ends];
+      parts.push_back(fmt::format("{} while {}", margin.held ? "holds" : "is not put to the test",
+                                  limit_text(axis, *ends)));
+    }
+    if (clean) {
+      margin.estimate = axis.values[*clean];
+      parts.push_back(fmt::format("{} while {}",
+                                  estimate_text(clean_runs(base_.with(axis, *clean))),
+                                  limit_text(axis, *clean)));
+    }
+    const std::size_t next = clean ? *clean + 1 : open;
+    if (next < fails.value_or(axis.values.size())) {
+      parts.push_back(parts.empty() ? "is undecided while " + limit_text(axis, next)
+                                    : amount_at(axis, next) + " is undecided");
+    }
+    if (fails) {
+      margin.finding = finding_at(base_.with(axis, *fails), is_known ? &axis : nullptr);
+      parts.push_back(fmt::format("at {}, {}", amount_at(axis, *fails), fall_of(*margin.finding)));
+      if (!is_bounded_) count(*margin.finding);
+    }
+    margin.text = fmt::format("{}", fmt::join(parts, "; "));
     return is_known;
   }
 
@@ -265,22 +398,30 @@ class MarginSearch {
       const Rung rung = with_side(base_, *axis);
       if (search(rung, share_of_event) == Result::violated) count(finding_at(rung, axis));
     }
+    count_plain_bugs();
   }
 
   // A third server costs most, and comes last.
-  void raise_sides(const Rung& from) {
+  [[nodiscard]] std::vector<const Axis*> sides() const {
+    std::vector<const Axis*> all;
     for (const Axis& axis : climb_.ladder.other_axes()) {
-      if (time_bound_of(axis) == nullptr) raise_side(from, axis);
+      if (time_bound_of(axis) == nullptr) all.push_back(&axis);
     }
-    if (climb_.ladder.servers().values.size() > 1) raise_side(from, climb_.ladder.servers());
+    if (climb_.ladder.servers().values.size() > 1) all.push_back(&climb_.ladder.servers());
+    return all;
   }
 
-  void raise_side(const Rung& from, const Axis& axis) {
-    const Rung rung = with_side(from, axis);
-    const Result result = search(rung, is_bounded_ ? share_of_bounded_side : share_of_usual);
+  void raise_sides() {
+    for (const Axis* axis : sides()) {
+      const Rung rung = with_side(base_, *axis);
+      add_side(rung, *axis, search(rung, is_bounded_ ? share_of_bounded_side : share_of_usual));
+    }
+  }
+
+  void add_side(const Rung& rung, const Axis& axis, Result result) {
     Margin& margin = section_->margins.emplace_back(Margin{axis.key()});
     if (result == Result::violated) {
-      margin.finding = finding_at(rung, &axis);
+      margin.finding = finding_at(rung, climb_.row_at(base_).is_judged() ? &axis : nullptr);
       margin.text = fmt::format("with {}, {}", side_text(axis), fall_of(*margin.finding));
       spared_.emplace_back(margin.key, axis.text_at(0));
       count(*margin.finding);
@@ -289,6 +430,13 @@ class MarginSearch {
       margin.text = fmt::format("holds with {}", side_text(axis));
     } else {
       margin.text = fmt::format("is undecided with {}", side_text(axis));
+      lacks_trace_ |= lasting_.estimates && lasting_.estimates->falls_within(rung) > 0;
+      const bool is_alone = clean_runs(rung) == 0;
+      const int runs = clean_runs(is_alone ? with_side(lowest_, axis) : rung);
+      if (runs == 0 || lacks_trace_) return;
+      margin.estimate = rung.value_on(axis);
+      margin.text +=
+          "; " + estimate_text(runs) + (is_alone ? " without delay, pause or drift" : "");
     }
   }
 
@@ -328,12 +476,14 @@ class MarginSearch {
   Climb& climb_;
   const Deadline end_;
   const Environment& environment_;
-  std::set<Assignments>& with_finding_;
+  Lasting& lasting_;
   const Rung lowest_ = climb_.rows.front().rung;
   std::vector<const Axis*> time_axes_;
   bool is_bounded_ = false;  // the user has set a bound on time
   bool has_finding_ = false;
-  Rung base_ = lowest_;  // from which a bound rises
+  bool lacks_trace_ = false;  // of a violation that would count
+  Rung base_ = lowest_;       // from which a bound rises
+  std::optional<Rung> estimated_from_;
   std::map<Rung, sweep::Attempt> violations_;
   Assignments spared_;  // the other bounds that must not rise
   std::shared_ptr<MarginSection> section_ = std::make_shared<MarginSection>();
@@ -341,24 +491,35 @@ class MarginSearch {
 
 class Margins final : public sweep::Strategy {
  public:
-  explicit Margins(Environment environment) : environment_(std::move(environment)) {}
+  Margins(Environment environment, std::shared_ptr<CheckedProgram> program)
+      : environment_(std::move(environment)), program_(std::move(program)) {}
 
   [[nodiscard]] std::vector<sweep::Phase> phases() override {
     const auto seek = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
       has_sought_ = true;
-      MarginSearch(scheduler, climb, end, environment_, with_finding_).run();
+      run(scheduler, climb, end);
     };
     return {{end_of_margins, seek}};
   }
 
   // A finding of recovery comes before the margins.
   void look_further(Scheduler& scheduler, Climb& climb, const Deadline& end) override {
-    if (!has_sought_) MarginSearch(scheduler, climb, end, environment_, with_finding_).run();
+    if (!has_sought_) run(scheduler, climb, end);
   }
 
  private:
+  void run(Scheduler& scheduler, Climb& climb, const Deadline& end) {
+    Lasting& lasting = lasting_[climb.ladder.varied];
+    const bool can_direct = program_ != nullptr && environment_.has_time() &&
+                            find_setting(program_->own_settings(), directed_runs_key) == nullptr;
+    if (can_direct && !(lasting.estimates && lasting.estimates->fits(climb.ladder)))
+      lasting.estimates.emplace(program_, scheduler, climb.ladder);
+    MarginSearch(scheduler, climb, end, environment_, lasting).run();
+  }
+
   Environment environment_;
-  std::set<Assignments> with_finding_;
+  std::shared_ptr<CheckedProgram> program_;
+  std::map<Assignments, Lasting> lasting_;  // by variation
   bool has_sought_ = false;
 };
 
@@ -374,8 +535,9 @@ void add_time_axes(sweep::LadderMaker& maker, const Settings& usual) {
   }
 }
 
-std::shared_ptr<sweep::Strategy> margins(Environment environment) {
-  return std::make_shared<Margins>(std::move(environment));
+std::shared_ptr<sweep::Strategy> margins(Environment environment,
+                                         std::shared_ptr<CheckedProgram> program) {
+  return std::make_shared<Margins>(std::move(environment), std::move(program));
 }
 
 }  // namespace scrutineer::node

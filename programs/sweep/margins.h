@@ -6,6 +6,9 @@
 // the user's bounds if they hold, else from 0. The other faults and a third node follow one at a
 // time, within bounds on time that are known to hold.
 //
+// As soon as one search takes long, directed runs look at all bounds (`estimates.h`). The searches
+// then go on, and what they decide takes the place of an estimate.
+//
 // The first violation that counts becomes the finding: one within the user's bounds on time, or any
 // if the user has set none.
 #pragma once
@@ -18,6 +21,8 @@
 
 namespace scrutineer::node {
 
+class CheckedProgram;
+
 namespace time_faults {
 inline constexpr sweep::Fault slow_call = {"max_delay", "a slow call"};
 inline constexpr sweep::Fault pause = {"max_pause", "a pause"};
@@ -27,6 +32,8 @@ inline constexpr sweep::Fault slow_clock = {"max_drift", "a slow clock"};
 /// Adds an axis for each bound on time that is not varied: every number of ticks, and then `any`.
 void add_time_axes(sweep::LadderMaker& maker, const Settings& usual);
 
-[[nodiscard]] std::shared_ptr<sweep::Strategy> margins(Environment environment);
+/// Without a program there are no estimates.
+[[nodiscard]] std::shared_ptr<sweep::Strategy> margins(
+    Environment environment, std::shared_ptr<CheckedProgram> program = nullptr);
 
 }  // namespace scrutineer::node

@@ -88,6 +88,7 @@ class ProgramOffer : public sweep::Offer {
 
  protected:
   [[nodiscard]] CheckedProgram& program() const { return *program_; }
+  [[nodiscard]] const std::shared_ptr<CheckedProgram>& shared_program() const { return program_; }
 
   static void begin_ladder(Ladder& ladder) {
     ladder.needs_trial = true;
@@ -163,7 +164,7 @@ class LeaseOffer final : public ProgramOffer {
   using ProgramOffer::ProgramOffer;
 
   [[nodiscard]] sweep::Strategies strategies() const override {
-    return {margins(program().environment())};
+    return {margins(program().environment(), shared_program())};
   }
   [[nodiscard]] bool finds_margins() const override { return true; }
 

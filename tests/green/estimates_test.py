@@ -1,0 +1,75 @@
+"""Directed runs, and the estimates that a sweep makes of them for a long lease."""
+import pathlib
+import shlex
+import tempfile
+import unittest
+
+from running import HERE, ROOT, expect, python, result_of, run, sets
+
+SHORT = python(ROOT / "examples/nodes/lease/node.py")
+LONG = python(HERE / "estimates/long_lease.py")
+PUNCTUAL = {"servers": 2, "max_delay": 0, "max_pause": 0, "max_drift": 0}
+# With `hoards`, memory ends each exhaustive search. So no result depends on the clock.
+NO_PROOFS = ["--no-recovery", "--time-limit", "30m", "--max-memory", "24M", "--threads", 1]
+
+
+def search(command, program, *more, **settings):
+    return run(command, *program, "--property", "single_leader", *more,
+               *sets(**{**PUNCTUAL, **settings}))
+
+
+def sweep(**settings):
+    result = result_of("sweep", *LONG, *NO_PROOFS,
+                       *sets(hoards="true", servers=2, max_orphans=0, **settings))
+    return result, {one["setting"]: one for one in result["margins"]}
+
+
+class DirectedRuns(unittest.TestCase):
+    def test_they_fall_at_the_first_value_at_which_an_exhaustive_search_does(self):
+        flag = {"lease": 9, "deadline": 4, "jitter": 1}
+        for program, key, least, settings in (
+                (SHORT, "max_delay", 4, {"lease": 7, "deadline": 4, "count_from_reply": "true"}),
+                (SHORT, "max_delay", 2, {"blind_renew": "true"}),
+                (SHORT, "max_drift", 4, {"lease": 7, "deadline": 4, "retry": 2}),
+                (SHORT, "max_orphans", 1, {"stands_again": "true", "max_delay": "any"}),
+                (LONG, "max_delay", 5, flag), (LONG, "max_pause", 5, flag),
+                (LONG, "max_drift", 5, flag)):
+            with self.subTest(key=key, **settings):
+                below, at = ({**settings, key: value} for value in (least - 1, least))
+                expect(search("check", program, **below), 0)
+                expect(search("hunt", program, directed_runs=64, **below), 2, "nothing is proved")
+                expect(search("hunt", program, directed_runs=1024, **at), 1, "not proved shortest")
+
+    def test_their_trace_is_the_same_for_any_threads_and_can_be_replayed(self):
+        with tempfile.TemporaryDirectory() as folder:
+            traces = [pathlib.Path(folder, f"{threads}.json") for threads in (1, 3)]
+            for trace in traces:
+                expect(search("hunt", LONG, "--threads", trace.stem, "--trace", trace,
+                              directed_runs=256, max_pause="any"), 1)
+            self.assertEqual(traces[0].read_text(), traces[1].read_text())
+            expect(run("replay", traces[0], *LONG), 0, "single_leader is violated")
+
+
+class Sweeps(unittest.TestCase):
+    def test_a_plain_bug_is_the_finding_and_its_command_repeats_it(self):
+        result, margins = sweep(releases_early="true", max_crashes=0)
+        finding = result["findings"][0]
+        self.assertEqual((finding["needs"], finding["shortest"]), (["a signal"], False))
+        expect(run(*shlex.split(finding["command"])[1:]), 1, f"in {finding['length']} steps")
+        self.assertNotIn("passes_with", result)
+        self.assertIsNone(margins["max_signals"]["estimate"])
+
+    def test_estimates_are_not_green(self):
+        result, margins = sweep(max_delay=0, max_signals=0)
+        self.assertEqual(result["verdict"], "incomplete")
+        self.assertEqual({key: one["estimate"] for key, one in margins.items()},
+                         {"max_delay": 9, "max_pause": 9, "max_drift": 9, "max_crashes": 1})
+        for one in margins.values():
+            self.assertIsNone(one["holds"])
+            self.assertNotIn("holds", one["text"])
+        self.assertIn("at 10 s, single_leader is violated", margins["max_pause"]["text"])
+        expect(run(*shlex.split(margins["max_pause"]["command"])[1:]), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
