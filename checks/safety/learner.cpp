@@ -104,6 +104,7 @@ Learner::Knowledge& Learner::knowledge_of(const kit::Machine& machine) {
   if (knowledge.machine) return knowledge;
   if (has_other_states_) throw UnusableStates("the tables of the model have changed");
   if (knowledge.stored.empty()) {
+    if (options_.known != nullptr) knowledge.known = *options_.known;
     knowledge.known.add(machine.protocol(), machine.initial());
     (void)guess(machine, {machine.initial()}, threshold::guessed_states, knowledge);
   } else {
@@ -137,6 +138,10 @@ std::shared_ptr<const kit::Tables> Learner::learned_tables(const kit::Machine& m
     throw UnusableStates(std::string(machine.protocol().abilities().outside_source) +
                          " answers otherwise now");
   }
+  // A scout reaches new values by way of images. Without those ways the new values would have no
+  // images, and the next rounds no symmetry.
+  if (machine.protocol().has_opaque_service()) knowledge.known = known;
+  if (options_.known != nullptr) *options_.known = known;
   tell_checkpoint();
   return tables;
 }
@@ -247,6 +252,12 @@ Learner::Lesson Learner::learn_from(const kit::Tables& tables, std::uint64_t sta
   const bool has_grown = value_count(knowledge.known) > before;
   std::ranges::sort(seeds);
   seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
+  // What follows a new value depends on the other nodes' timers too, which novelty does not see.
+  if (scout && options_.guesses) {
+    (void)visit(machine, seeds, novelty_width_max,
+                std::min(states / threshold::searched_per_guessed, threshold::states_after_scout),
+                [&](const kit::World& world) { knowledge.known.add(machine.protocol(), world); });
+  }
   (void)guess(machine, seeds,
               threshold::guessed_states + threshold::guessed_per_seed * seeds.size() +
                   states / threshold::searched_per_guessed,

@@ -27,6 +27,8 @@ inline constexpr std::uint64_t guessed_per_seed = 4;
 inline constexpr std::uint64_t searched_per_guessed = 8;
 /// With an opaque service, a scout goes so many times as deep as the last round.
 inline constexpr std::uint32_t scout_factor = 3;
+/// After a scout, a search that keeps every state goes on from the seeds, for at most so many.
+inline constexpr std::uint64_t states_after_scout = 100'000;
 /// So many of its states are tried for symmetry.
 inline constexpr std::size_t symmetry_samples = 64;
 

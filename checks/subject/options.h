@@ -10,6 +10,9 @@
 namespace scrutineer {
 
 class Learner;
+namespace kit {
+struct Known;
+}
 
 struct CheckOptions {
   SearchOptions search;
@@ -30,6 +33,9 @@ struct CheckOptions {
   bool guesses = true;
   /// Whether a search may go on without tables where they are too large.
   bool may_lack_tables = true;
+  /// Learned tables begin with these values, and leave theirs here. For searches in a row whose
+  /// rules have the same values.
+  kit::Known* known = nullptr;
   /// Within a round of a check: who has its tables (`checks/safety/learner.h`).
   Learner* learner = nullptr;
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
+#include "model/packed/known.h"
 #include "programs/directed/directed_hunt.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
@@ -158,7 +159,7 @@ CheckOutcome ProgramSubject::cover(const Values& values, const PropertyChoice& c
 }
 
 // To remember who has led would multiply all states, and rule symmetry out. So a handover has a
-// search of its own, which ends at the first one.
+// search of its own, which ends at the first one. It need not learn the tables again.
 CheckOutcome ProgramSubject::check_in_stages(const Values& values, const PropertyChoice& choice,
                                              const CheckOptions& options,
                                              const ReductionNames& in_force) const {
@@ -169,11 +170,14 @@ CheckOutcome ProgramSubject::check_in_stages(const Values& values, const Propert
     return KitSubject::check(values, choice, options, in_force);
   }
   const auto begin = std::chrono::steady_clock::now();
-  CheckOutcome outcome = KitSubject::check(values, first, options, in_force);
+  kit::Known known_values;
+  CheckOptions both = options;
+  both.known = &known_values;
+  CheckOutcome outcome = KitSubject::check(values, first, both, in_force);
   CheckOutcome second;
   if (outcome.stop == StopReason::exhausted || outcome.stop == StopReason::witnessed ||
       outcome.stop == StopReason::constraint) {
-    CheckOptions left = options.left_since(begin);
+    CheckOptions left = both.left_since(begin);
     left.search.checkpoint = nullptr;
     left.graph_states_max.reset();
     PropertyChoice alone;
