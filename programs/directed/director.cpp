@@ -153,7 +153,10 @@ class Director::Performance {
 
   // What the victim still has on its way may harm the new leader, so the run goes on for a while.
   void note_leader(ServerId i) {
-    if (i == script_.victim) victim_led_at_ = now_;
+    if (i == script_.victim) {
+      victim_led_at_ = now_;
+      calls_as_leader_ = actors_[at(i)].calls_in_mood;
+    }
     if (i == script_.victim || !victim_led_at_ || std::exchange(has_changed_hands_, true)) return;
     director_.has_seen_handover_ = true;
     const Casting& rival = script_.nodes[at(i)];
@@ -172,9 +175,10 @@ class Director::Performance {
     if (has_resigned_) return;
     const Mood& last = moods(script_.victim).back();
     const bool is_cut_off = last.fails == Often::always && last.takes_effect == Often::never;
-    const int sort = is_cut_off ? last.spared : -1;
+    const int sort = is_cut_off ? last.spared : not_cut_off;
     auto& known = director_.near_misses_;
-    if (!known.contains(sort) || gap <= known[sort].gap) known[sort] = {gap, script_};
+    if (!known.contains(sort) || gap <= known[sort].gap)
+      known[sort] = {gap, calls_as_leader_, script_};
   }
 
   // ---- single steps; each function returns whether it has taken one
@@ -388,18 +392,25 @@ class Director::Performance {
   std::vector<int> cued_at_;  // by mood of the victim
   std::unordered_set<kit::Value> seen_, delivered_;
   int now_ = 0, lively_at_ = 0, victim_served_at_ = 0, ends_at_ = ticks_max;
-  int steps_in_tick_ = 0, longest_wait_ = 0;
+  int steps_in_tick_ = 0, longest_wait_ = 0, calls_as_leader_ = 0;
   std::optional<int> victim_led_at_, elected_at_;
   bool has_struck_ = false, has_resigned_ = false, has_changed_hands_ = false;
   bool is_forced_ = false;  // time cannot pass, so nothing is put off
 };
 
+Script Director::next_script(ScriptDice& dice) const {
+  if (played_ % 2 != 0 || near_misses_.empty()) return Script::drawn(dice, rules_.servers(), span_);
+  const auto& [sort, miss] =
+      *std::next(near_misses_.begin(), dice.below(static_cast<int>(near_misses_.size())));
+  // What a leader does as it gives up shows only if its calls get through again just then.
+  if (sort != not_cut_off && dice.one_in(5))
+    return miss.script.healed_after(miss.calls - dice.below(3));
+  return miss.script.varied(dice, rules_.servers(), span_);
+}
+
 void Director::play(FunctionRef<bool(const Steps&)> goes_on) {
   ScriptDice dice(0, played_++);
-  const int sorts = played_ % 2 == 0 ? static_cast<int>(near_misses_.size()) : 0;
-  Script script = sorts == 0 ? Script::drawn(dice, rules_.servers(), span_)
-                             : std::next(near_misses_.begin(), dice.below(sorts))
-                                   ->second.script.varied(dice, rules_.servers(), span_);
+  Script script = next_script(dice);
   Performance(*this, std::move(script), dice).run(goes_on);
 }
 

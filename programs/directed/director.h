@@ -34,9 +34,13 @@ class Director {
  private:
   class Performance;
   struct NearMiss {
-    int gap;  // the ticks without a leader
+    int gap;    // the ticks without a leader
+    int calls;  // that have ended in the victim's last mood while it has led
     Script script;
   };
+  static constexpr int not_cut_off = -1;  // a sort of near miss; the others are `Mood::spared`
+
+  [[nodiscard]] Script next_script(ScriptDice& dice) const;
 
   const kit::Machine& machine_;
   const Rules& rules_;
@@ -44,8 +48,8 @@ class Director {
   std::uint64_t played_ = 0;
   int span_ = 4;  // the most ticks from a victim's last served call to a healthy rival's lead
   bool has_seen_handover_ = false;
-  std::map<int, NearMiss>
-      near_misses_;  // one of each sort, so that a dead end does not get all runs
+  // One of each sort, so that a dead end does not get all runs.
+  std::map<int, NearMiss> near_misses_;
 };
 
 }  // namespace scrutineer::node

@@ -122,4 +122,14 @@ Script Script::varied(ScriptDice& dice, int servers, int span) const {
   return mixed;
 }
 
+Script Script::healed_after(int calls) const {
+  Script healed = *this;
+  std::vector<Mood>& moods = healed.nodes[at(victim)].moods;
+  moods.back().calls = calls;
+  for (Casting& node : healed.nodes) node.begin = {moods.size()};
+  healed.nodes[at(victim)].begin = {};
+  moods.emplace_back();
+  return healed;
+}
+
 }  // namespace scrutineer::node

@@ -66,6 +66,8 @@ struct Script {
   [[nodiscard]] static Script drawn(ScriptDice& dice, int servers, int span);
   /// This script with a few of its parts drawn anew.
   [[nodiscard]] Script varied(ScriptDice& dice, int servers, int span) const;
+  /// This script, but the victim's last mood ends after so many calls, and the rivals begin then.
+  [[nodiscard]] Script healed_after(int calls) const;
 
   ServerId victim = 1;
   std::array<Casting, servers_max + 1> nodes = {};

@@ -11,6 +11,8 @@ namespace scrutineer::node {
 std::string MarginSection::text() const {
   std::string text;
   for (const Margin& one : margins) text += fmt::format("margin       {}\n", one.text);
+  if (is_proof_refused)
+    text += "no proof     the node program was refused; --full has a note on why\n";
   if (passing.empty()) return text;
   text += "passes with ";
   for (const auto& [key, value] : passing) text += fmt::format(" --set {}={}", key, value);

@@ -25,6 +25,7 @@ struct MarginSection final : sweep::Section {
 
   sweep::Assignments varied;
   std::vector<Margin> margins;
+  bool is_proof_refused = false;
   sweep::Assignments passing;  // after a finding: bounds under which the sweep holds, if any
 };
 

@@ -40,6 +40,7 @@ constexpr double share_of_last_estimates = 0.6;  // no proof is to come
 constexpr double share_of_shortest = 0.1;        // where a directed run has fallen already
 // One bound on time may take so many times its even share.
 constexpr double shares_of_bound = 1.5;
+constexpr std::uint64_t states_of_long_lease = 100'000;
 
 struct TimeBound {
   const sweep::Fault* fault;
@@ -198,8 +199,11 @@ class MarginSearch {
   bool settles_base() try {
     return search(base_, share_of_first) == Result::ended && judge(base_);
   } catch (const kit::Refusal& refusal) {
-    const bool has_fallen = lasting_.estimates && !lasting_.estimates->violations().empty();
-    if (!has_fallen || is_bounded_ || !climb_.ladder.guessed.empty()) throw;
+    const bool is_long = estimated_from_ || climb_.row_at(base_).states > states_of_long_lease;
+    if (!lasting_.estimates || !is_long || is_bounded_ || !climb_.ladder.guessed.empty()) throw;
+    if (!estimated_from_) estimate(share_of_estimates);
+    if (lasting_.estimates->violations().empty()) throw;
+    section_->is_proof_refused = true;
     climb_.row_at(base_).refuse({"the lowest bounds", refusal.what()});
     return false;
   }
