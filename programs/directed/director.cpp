@@ -72,8 +72,9 @@ class Director::Performance {
 
   [[nodiscard]] bool is_over() const {
     const int stretch = director_.span_ + longest_wait_;
-    const bool is_long =
-        director_.has_seen_handover_ && now_ > cued_at_.back() + 3 * stretch + dull_ticks_max;
+    // The span may come from a leader that has given its lease back, so some runs do not trust it.
+    const bool trusts_span = director_.has_seen_handover_ && director_.played_ % 4 != 1;
+    const bool is_long = trusts_span && now_ > cued_at_.back() + 3 * stretch + dull_ticks_max;
     return is_long || now_ > std::min(ends_at_, lively_at_ + dull_ticks_max) ||
            steps_in_tick_ > steps_in_tick_max;
   }

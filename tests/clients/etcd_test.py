@@ -32,6 +32,10 @@ class Example(unittest.TestCase):
     def test_the_suite(self):
         PROJECT.expect_suite()
 
+    def test_directed_runs_outlast_a_long_session_although_leaders_resign(self):
+        expect(run("hunt", "--go", PROJECT.folder, "--property", "single_leader",
+                   *sets(ttl=30, max_delay=0, directed_runs=100)), 1, "VIOLATED: single_leader")
+
     @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
         expect(PROJECT.check_with_adapter("sim.UseEtcd", "// sim.UseEtcd"),
