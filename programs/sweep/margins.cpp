@@ -455,7 +455,9 @@ class MarginSearch {
     } else {
       climb_.reason = "some margins were not found in time";
     }
-    if (!has_finding_ || !holds(base_)) return;
+    // No bound on time mends a cluster that does not recover.
+    const bool is_stuck = scheduler_.searches.closed.contains(std::string(recovers_name));
+    if (!has_finding_ || !holds(base_) || is_stuck) return;
     Assignments& passing = section_->passing;
     for (const Axis* axis : time_axes_) {
       passing.emplace_back(axis->key(), axis->text_at(base_.place_on(*axis)));

@@ -47,7 +47,7 @@ class Cases(unittest.TestCase):
         PROJECT.take(PROJECT.cases)
         # A build that is used again leaves no rewritten files.
         (PROJECT.folder / "new.go").write_text(f"package main // {time.time()}\n")
-        cls.program = PROJECT.program(*sets(case="no_namespace"))
+        cls.program = PROJECT.program(*sets(case="own_lease", max_delay=0))
 
     def test_little_is_rewritten(self):
         marks = pathlib.Path(self.program).parents[1].rglob("zz_scrutineer_generated.go")
@@ -59,16 +59,13 @@ class Cases(unittest.TestCase):
                    *sets(**{"case": case, "max_delay": 0, **settings}))
 
     def test_mistakes_have_two_leaders(self):
-        for case in "same_identity", "own_lease", "deaf", "flag_stays":
+        for case in "same_identity", "pid", "own_lease", "deaf", "worker_stays", "flag_stays":
             with self.subTest(case):
                 expect(self.check(case), 1, "VIOLATED: single_leader")
 
     def test_a_callback_that_returns_at_once_leads_until_its_context_ends(self):
         expect(self.check("quick", max_failures=4), 0, "HOLDS")
-        expect(self.check("quick", lease=3), 1, "OnStartedLeading begins")
-
-    def test_an_election_that_nobody_wins_is_not_green(self):
-        expect(self.check("no_namespace"), 3)
+        expect(self.check("empty", lease=3), 1, "OnStartedLeading begins")
 
     def test_events_go_nowhere(self):
         expect(self.check("events", lease=3), 1, "VIOLATED: single_leader")
@@ -88,7 +85,8 @@ class Cases(unittest.TestCase):
     def test_what_is_not_played_is_refused(self):
         for case, text in {"pods": "plays only Leases", "delete": "only Get, Create and Update",
                            "renew_time": "RenewTime is not supported",
-                           "coordinated": "Coordinated"}.items():
+                           "coordinated": "Coordinated", "hasty": "RetryPeriod is 500ms",
+                           "no_namespace": 'the namespace ""'}.items():
             with self.subTest(case):
                 expect(self.check(case), 65, "scrutineer.go:", text)
 

@@ -131,6 +131,13 @@ class Current(unittest.TestCase):
                 expect(self.check(case, "--property", "recovers", "--situations", 50,
                                   max_failures=failures), status, "recovers")
 
+    @only_with_all
+    def test_no_bounds_pass_if_nobody_leads_again(self):
+        done = run("sweep", "--node", f"'{self.program}'", "--time-limit", "30s",
+                   *sets(case="gives_up", servers=2, max_orphans=0))
+        expect(done, 1, "recovers", "holds while")
+        self.assertNotIn("passes with", done.stdout)
+
     def test_refusals_name_the_line(self):
         for case, text in REFUSALS.items():
             with self.subTest(case):

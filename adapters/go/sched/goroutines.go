@@ -47,6 +47,7 @@ type Life struct {
 type Goroutine struct {
 	Calls  string // the call whose reply it waits for
 	Serves string // the call that it answers
+	Leads  bool   // it is a leader's callback, or such a goroutine has started it
 
 	// A fresh goroutine has not waited or locked since its birth or its last message. A delay here
 	// is the same as a delay of that event, unless it has touched what others change.
@@ -151,6 +152,7 @@ func Go(f func(), site *Site, variables ...any) {
 		f()
 	})
 	g.thread.enter().At(site, variables...)
+	g.Leads = me.Leads
 	me.handSharesTo(g)
 	if Watching {
 		Did("starts " + g.name())

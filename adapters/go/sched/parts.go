@@ -139,7 +139,7 @@ func (d *dumper) complete(one *part) {
 }
 
 func (g *Goroutine) mayWake() bool {
-	if g.Serves != "" || g.Calls != "" || g.lock != nil || g.waitsForTimer() {
+	if g.Leads || g.Serves != "" || g.Calls != "" || g.lock != nil || g.waitsForTimer() {
 		return true
 	}
 	if g.on != nil {

@@ -59,6 +59,8 @@ var (
 	Packages []Package
 	// Build is what the rewriter says of the whole program.
 	Build Facts
+	// IsInContainer says that each node is the first process of a container.
+	IsInContainer bool
 	// Verbose says whether anybody reads what the code prints.
 	Verbose bool
 	// Output is the process's standard output. The code has another file in its place.

@@ -166,6 +166,9 @@ func (d *dumper) head(g *Goroutine) {
 			d.note("delay", strconv.Itoa(i+1))
 		}
 	}
+	if g.Leads {
+		d.put(`"leads":true,`)
+	}
 	if g.birthStep == 0 {
 		d.put(`"since the start":true,`)
 	}

@@ -29,7 +29,7 @@ func RequireWholeTicks(what string, length time.Duration) {
 
 func notWholeTicks(what string, length time.Duration) string {
 	advice := "give " + StoreCall + " a Tick that divides it"
-	if length%time.Millisecond != 0 { // no Tick does
+	if length%time.Millisecond != 0 || length < Tick/100 { // no affordable Tick does
 		advice = "give the code a length of whole ticks, or use sim.Replace"
 	}
 	return fmt.Sprintf("%s %v, which is not a whole number of ticks of %v; %s", what, length, Tick,

@@ -8,28 +8,26 @@ import (
 	"scrutineer/sched"
 )
 
-type leading struct {
-	running int
-	left    context.Context // of the last callback that has returned
-}
-
-// Lead runs the callback that a client library calls in its leader.
+// Lead runs the callback for which a client library has started a goroutine in its leader. That
+// goroutine lasts at least as long as the context, since a callback may only set a flag.
 func Lead(ctx context.Context, work func(context.Context)) {
-	l := Kept[leading]("leading")
-	l.running++
+	sched.Me().Leads = true
 	sched.Enters(work, "OnStartedLeading begins")
-	work(ctx)
-	if l.running--; ctx.Err() == nil {
-		l.left = ctx
+	if work(ctx); ctx.Err() == nil {
+		sched.ParkUntil(ctx.Done())
 	}
 }
 
-// Leads is the "role" of a view beside UseKubernetes: OnStartedLeading runs, or it has returned and
-// its context has not ended.
+// Leads is the "role" of a view beside UseKubernetes. A node leads from OnStartedLeading
+// until the callback, its context and all goroutines that it has started have ended.
 func Leads() bool {
 	if played.Name != "Kubernetes" {
 		sched.Refuse("sim.Leads knows only client-go's callback; give the view your own flag")
 	}
-	l, _ := live.kept["leading"].(*leading)
-	return l != nil && (l.running > 0 || l.left != nil && l.left.Err() == nil)
+	for _, g := range sched.Goroutines() {
+		if g.Leads {
+			return true
+		}
+	}
+	return false
 }

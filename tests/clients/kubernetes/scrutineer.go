@@ -12,6 +12,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/scheme"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -52,7 +53,15 @@ var cases = map[string]func(*election){
 	"gives_up":      func(e *election) { e.givesUp = true },
 	"coordinated":   func(e *election) { e.Coordinated = true },
 	"deaf":          func(e *election) { e.work(func(context.Context) { select {} }) },
-	"quick":         func(e *election) { e.work(func(context.Context) {}) },
+	"empty":         func(e *election) { e.work(func(context.Context) {}) },
+	"pid":           func(e *election) { e.lock.LockConfig.Identity = fmt.Sprint(os.Getpid()) },
+	"hasty":         func(e *election) { e.RetryPeriod /= 2 },
+	"quick": func(e *election) {
+		e.work(func(ctx context.Context) { go wait.Until(func() {}, time.Second, ctx.Done()) })
+	},
+	"worker_stays": func(e *election) {
+		e.work(func(context.Context) { go wait.Until(func() {}, time.Second, wait.NeverStop) })
+	},
 	"flag_stays": func(e *election) {
 		leads := false
 		e.leads = func() bool { return leads }

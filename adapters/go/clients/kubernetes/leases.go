@@ -6,7 +6,6 @@ package kubernetes
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -15,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"scrutineer/sched"
 	"scrutineer/sim"
@@ -39,6 +39,7 @@ func init() {
 			"each write changes the version of a Lease, and its renewTime by a second or more",
 			"a stale version is refused, except that an orphan's may be accepted",
 			"client-go's rate limit and its own retries are part of a call's delay",
+			"where the view has sim.Leads, only OnStartedLeading and its goroutines do the leader's work",
 			"nobody else changes or deletes a Lease, and events go nowhere"},
 	})
 }
@@ -46,10 +47,8 @@ func init() {
 func prepare(options sim.StoreOptions) {
 	if options.Lease != "" {
 		sched.Refuse("a Lease of Kubernetes has no fencing; leave out Lease and Protected")
-	} else if options.Tick%time.Second != 0 {
-		sched.Refuse(fmt.Sprintf("the Tick is %v, but client-go tells renewals apart only by whole "+
-			"seconds; accepted: whole seconds", options.Tick))
 	}
+	sched.IsInContainer = true
 }
 
 // Leases stands for the Leases of one namespace.
@@ -94,8 +93,10 @@ func (l Leases) seen(name string) *seen { return sim.Kept[seen](l.Namespace + "/
 // With an error it returns an empty Lease, as the real client does.
 func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lease, error) {
 	last, answer := l.seen(name), reply{}
-	if name == "" || l.Namespace == "" {
-		return &coordination.Lease{}, errors.New("a Lease needs a name and a namespace")
+	if last.version.Text == "" && (validation.IsDNS1123Subdomain(name) != nil ||
+		validation.IsDNS1123Label(l.Namespace) != nil) {
+		sched.Refuse(fmt.Sprintf("the Lease is %q in the namespace %q; Kubernetes needs both, and "+
+			"takes only names like my-lock-1", name, l.Namespace))
 	} else if last.isAsking {
 		sched.Refuse("a node makes two calls for one Lease at once; the store's versions allow one")
 	} else if l.Timeout > 0 {

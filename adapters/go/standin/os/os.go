@@ -11,7 +11,12 @@ import (
 func Exit(status int) { sched.ExitWith(status) }
 
 // Copies of the program must answer alike.
-func Getpid() int { return 1000 + sched.Node }
+func Getpid() int {
+	if sched.IsInContainer {
+		return 1
+	}
+	return 1000 + sched.Node
+}
 
 func Hostname() (string, error) { return fmt.Sprint("n", sched.Node+1), nil }
 

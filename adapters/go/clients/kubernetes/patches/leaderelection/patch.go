@@ -5,6 +5,7 @@ package leaderelection
 import (
 	"context"
 	"reflect"
+	"time"
 
 	"scrutineer/sched"
 	"scrutineer/sim"
@@ -14,6 +15,9 @@ func NewLeaderElector(config LeaderElectionConfig) (*LeaderElector, error) {
 	sim.Require("Kubernetes")
 	if field := reflect.ValueOf(config).FieldByName("Coordinated"); field.IsValid() && field.Bool() {
 		sched.Refuse("in a Coordinated election the API server chooses the leader, which is not played")
+	} else if config.RetryPeriod > 0 && config.RetryPeriod < time.Second {
+		sched.Refuse("the RetryPeriod is " + config.RetryPeriod.String() + ", but client-go tells " +
+			"renewals apart only by whole seconds, which is not played; accepted: 1s or more")
 	}
 	sim.Remember(config.LeaseDuration)
 	if work := config.Callbacks.OnStartedLeading; work != nil {
