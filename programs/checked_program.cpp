@@ -417,12 +417,18 @@ bool CheckedProgram::learn_words(const Settings& values) {
 void CheckedProgram::with_all_words(const Settings& values, const SearchOptions& options,
                                     FunctionRef<void()> work) {
   const Program::Room room(*program_for(values), options.limits.memory_bytes_max);
+  const auto words_now = [&] {
+    const std::lock_guard lock(mutex_);
+    return families_[family_key(values)].words;
+  };
   for (;;) {
     require_unrefused(values);
+    const Vocabulary words = words_now();
     try {
       return work();
     } catch (const kit::RuleFault&) {
-      if (!learn_words(values)) throw;
+      // Another run of a suite may have learned the missing word meanwhile.
+      if (!learn_words(values) && words_now() == words) throw;
     }
     if (options.checkpoint != nullptr) options.checkpoint->begin_again();
   }

@@ -170,6 +170,7 @@ CheckOutcome ProgramSubject::check_in_stages(const Values& values, const Propert
     return KitSubject::check(values, choice, options, in_force);
   }
   const auto begin = std::chrono::steady_clock::now();
+  const auto first_rules = program_->rules(values);
   kit::Known known_values;
   CheckOptions both = options;
   both.known = &known_values;
@@ -178,6 +179,8 @@ CheckOutcome ProgramSubject::check_in_stages(const Values& values, const Propert
   if (outcome.stop == StopReason::exhausted || outcome.stop == StopReason::witnessed ||
       outcome.stop == StopReason::constraint) {
     CheckOptions left = both.left_since(begin);
+    // Another run of a suite may have brought new words, and with them other values.
+    if (program_->rules(values) != first_rules) left.known = nullptr;
     left.search.checkpoint = nullptr;
     left.graph_states_max.reset();
     PropertyChoice alone;

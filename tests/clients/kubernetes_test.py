@@ -51,8 +51,8 @@ class Cases(unittest.TestCase):
 
     def test_little_is_rewritten(self):
         marks = pathlib.Path(self.program).parents[1].rglob("zz_scrutineer_generated.go")
-        self.assertCountEqual([one.parent.name for one in marks],
-                              "kubernetes leaderelection resourcelock wait clock rate".split())
+        self.assertEqual(" ".join(sorted(one.parent.name for one in marks)),
+                         "clock kubernetes leaderelection rate resourcelock wait workqueue")
 
     def check(self, case, *words, **settings):
         return run("check", "--node", self.program, *words,
@@ -65,7 +65,7 @@ class Cases(unittest.TestCase):
 
     def test_a_callback_that_returns_at_once_leads_until_its_context_ends(self):
         expect(self.check("quick", max_failures=4), 0, "HOLDS")
-        expect(self.check("empty", lease=3), 1, "OnStartedLeading begins")
+        expect(self.check("empty", "--full", lease=3), 1, "OnStartedLeading begins")
 
     def test_events_go_nowhere(self):
         expect(self.check("events", lease=3), 1, "VIOLATED: single_leader")

@@ -21,10 +21,10 @@ func scrutineer() {
     trust := sim.Setting("trust", 1, "seconds for which a node leads", 1, 9)
     // more
     sim.Main("settings", func(h sim.Host) sim.Node {
-        leads := false
+        leads, ctx := false, context.Background()
         go func() {
-            for sim.WaitFor(context.TODO(), "stand") {
-                leads, _ = store.SetIfAbsent(context.TODO(), "lock", "taken", 2*time.Second)
+            for sim.WaitFor(ctx, "stand") {
+                leads, _ = store.SetIfAbsent(ctx, "lock", "taken", 2*time.Second)
                 time.Sleep(time.Duration(trust()) * time.Second)
                 leads = false
             }

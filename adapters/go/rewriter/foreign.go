@@ -184,6 +184,10 @@ func (r *rewriter) refusedByClient(o types.Object) string {
 }
 
 // refusedField returns the text for such a field; else "".
+//
+//	(term is refused)
+//	work(n.term + node{}.term)
+//	=> (*__s.RefusedValue(&n.term, "term is not ...")) + __s.RefusedValue(node{}.term, ...)
 func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
 	field, _ := r.info.Uses[n.Sel].(*types.Var)
 	if field == nil || !field.IsField() || r.refusedByClient(field) == "" {

@@ -43,6 +43,7 @@ type scene struct {
 	goMod, toolchain    int // minor versions; they do not follow the Go that runs the test
 	adapter             string
 	isOwn, isDependency bool
+	refused             map[string]string
 	hasNewRand          bool
 }
 
@@ -51,6 +52,7 @@ var conditions = map[string]func(*scene){
 	"(go.mod 1.22, Go 1.19)": func(s *scene) { s.toolchain = 19 },
 	"(beside a store)":       func(s *scene) { s.adapter = "sim.UseStore(sim.StoreOptions{})" },
 	"(work is replaced)":     func(s *scene) { s.adapter = "sim.Replace(work, nil)" },
+	"(term is refused)":      func(s *scene) { s.refused = map[string]string{"example.term": "why"} },
 	"(in a dependency)":      func(s *scene) { s.isDependency = true },
 	"(math/rand/v2)":         func(s *scene) { s.hasNewRand = true },
 	// Only the user's own code has them. They would crowd the other examples.
@@ -148,7 +150,7 @@ func (s *stage) project(folder string, setting scene, code string) *project {
 		GoFiles: []string{"node.go", "cast.go"}, version: setting.goMod}
 	p.read(one, true)
 	p.add(one, true)
-	p.root = p.packages[0]
+	p.root, p.client.refused = p.packages[0], setting.refused
 	p.root.isOwn = setting.isOwn
 	return p
 }

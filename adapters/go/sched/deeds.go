@@ -119,9 +119,10 @@ func isOwn(file string) bool {
 
 func shortName(file string) string { return packageOf(file).ShortFolder + path.Base(file) }
 
+const linesMax = 3
+
 // linesText returns "node.go:57, called from vote.go:41".
 func linesText(lines []SourceLine) string {
-	const linesMax = 3
 	var texts []string
 	for k := 0; k < len(lines) && k < linesMax; k++ {
 		texts = append(texts, shortName(lines[k].File)+":"+strconv.Itoa(lines[k].Line))

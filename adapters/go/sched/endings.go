@@ -150,7 +150,7 @@ func gapIn(text string) string {
 
 func (l *Life) fail(why string, mayBeMeant bool) {
 	if gap := gapIn(why); gap != "" {
-		l.Unsupported = Callers() + ": " + gap
+		l.Unsupported = callersWithOwn() + ": " + gap
 		return
 	}
 	noteDeed(why)
@@ -161,7 +161,7 @@ func (l *Life) fail(why string, mayBeMeant bool) {
 
 // Refuse ends the life because the code needs something that we do not simulate.
 func Refuse(what string) {
-	if where := Callers(); where != "" {
+	if where := callersWithOwn(); where != "" {
 		what = where + ": " + what
 	}
 	stop(what, func(text string) { Live.Unsupported = text })

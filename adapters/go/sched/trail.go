@@ -164,6 +164,20 @@ func Caller() string { return strings.SplitN(Callers(), ",", 2)[0] }
 // Callers returns the innermost lines of the user's code: "node.go:57, called from vote.go:41".
 func Callers() string { return linesText(stack()) }
 
+// callersWithOwn skips calls inside a library if the user's own line would not be among the first.
+func callersWithOwn() string {
+	lines := stack()
+	for k, one := range lines {
+		if isOwn(one.File) || one.File == AdapterFile {
+			if k >= linesMax {
+				lines = append(lines[:1], lines[k:]...)
+			}
+			break
+		}
+	}
+	return linesText(lines)
+}
+
 // packageOf returns nil unless the file is rewritten.
 func packageOf(file string) *Package {
 	for i := range Packages {

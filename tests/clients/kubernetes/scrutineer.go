@@ -91,7 +91,8 @@ var cases = map[string]func(*election){
 	},
 	"renew_time": func(e *election) {
 		go func() {
-			lease, _ := e.lock.Client.Leases("default").Get(context.TODO(), "other", meta.GetOptions{})
+			leases := e.lock.Client.Leases("default")
+			lease, _ := leases.Get(context.Background(), "other", meta.GetOptions{})
 			fmt.Println(time.Since(lease.Spec.RenewTime.Time))
 		}()
 	},
