@@ -79,6 +79,11 @@ class Director::Performance {
            steps_in_tick_ > steps_in_tick_max;
   }
 
+  template <class T>
+  static void rotate_by_chance(std::vector<T>& all, ScriptDice& dice) {
+    std::rotate(all.begin(), all.begin() + dice.below(static_cast<int>(all.size())), all.end());
+  }
+
   // ---- after each step
 
   void take_stock() {
@@ -278,9 +283,7 @@ class Director::Performance {
     std::ranges::stable_sort(due, {}, [](std::string_view name) { return name.size(); });
     const Casting::Jitter jitter = script_.nodes[at(i)].jitter;
     if (jitter == Casting::Jitter::most) std::ranges::reverse(due);
-    if (jitter == Casting::Jitter::any)
-      std::ranges::rotate(due,
-                          due.begin() + actors_[at(i)].dice.below(static_cast<int>(due.size())));
+    if (jitter == Casting::Jitter::any) rotate_by_chance(due, actors_[at(i)].dice);
     return std::ranges::any_of(due, [&](std::string_view name) {
       return !is_put_off(i, ways_of(i, Act::input, 0, name)) && give(i, name);
     });
@@ -373,8 +376,7 @@ class Director::Performance {
   }
 
   bool step() {
-    if (script_.order == Script::Order::any)
-      std::ranges::rotate(order_, order_.begin() + dice_.below(rules_.servers()));
+    if (script_.order == Script::Order::any) rotate_by_chance(order_, dice_);
     is_forced_ = false;
     if (strike() || std::ranges::any_of(order_, [&](ServerId i) { return act(i); })) return true;
     if (deliver() || tick()) return true;

@@ -164,16 +164,16 @@ func Caller() string { return strings.SplitN(Callers(), ",", 2)[0] }
 // Callers returns the innermost lines of the user's code: "node.go:57, called from vote.go:41".
 func Callers() string { return linesText(stack()) }
 
-// callersWithOwn skips calls inside a library if the user's own line would not be among the first.
+// callersWithOwn adds the user's own line if the innermost ones are all inside a library.
 func callersWithOwn() string {
 	lines := stack()
 	for k, one := range lines {
-		if isOwn(one.File) || one.File == AdapterFile {
-			if k >= linesMax {
-				lines = append(lines[:1], lines[k:]...)
-			}
+		if !isOwn(one.File) && one.File != AdapterFile {
+			continue
+		} else if k < linesMax {
 			break
 		}
+		return linesText(lines) + ", below " + linesText(lines[k:k+1])
 	}
 	return linesText(lines)
 }
