@@ -57,7 +57,8 @@ func (p *project) chooseClient(adapters string) {
 		return regexp.MustCompile(`(?m)^[^/\n]*\bsim\.Use` + name + `\(`).MatchString(adapters)
 	}
 	for _, c := range clients {
-		if !uses(c.name) && (p.listed[c.sign] == nil || uses(`\w+`)) {
+		isImplied := p.listed[c.sign] != nil && p.client.name == "" && !uses(`\w+`)
+		if !uses(c.name) && !isImplied {
 			continue
 		}
 		isImported := false
@@ -73,7 +74,7 @@ func (p *project) chooseClient(adapters string) {
 		}
 		p.client = *c
 	}
-	for _, pattern := range p.client.asItIs { // a third of the compiler's time
+	for _, pattern := range p.client.asItIs { // they hardly run, so they should compile quickly
 		p.flags = append(p.flags, "-gcflags="+pattern+"=-l -dwarf=false")
 	}
 	if p.client.needs != nil {

@@ -97,7 +97,7 @@ func (w *workspace) run(folder string, environment []string, words ...string) ([
 		command.Env = append(command.Env, "CGO_ENABLED=0")
 	}
 	if os.Getenv("GOGC") == "" {
-		command.Env = append(command.Env, "GOGC=400") // the compiler is a quarter faster
+		command.Env = append(command.Env, "GOGC=400") // the compiler makes much garbage
 	}
 	command.Env = append(command.Env, environment...)
 	var complaint bytes.Buffer
