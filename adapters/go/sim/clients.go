@@ -23,12 +23,14 @@ type StoreOptions struct {
 	Lease, Protected string
 }
 
-func (o StoreOptions) hasFencing() bool { return o.Lease != "" }
+// HasFencing says whether the options switch that property on.
+func (o StoreOptions) HasFencing() bool { return o.Lease != "" }
 
-func (o StoreOptions) isLease(key string) bool { return o.hasFencing() && key == o.Lease }
+func (o StoreOptions) isLease(key string) bool { return o.HasFencing() && key == o.Lease }
 
-func (o StoreOptions) protects(key string) bool {
-	return o.hasFencing() && strings.HasPrefix(key, o.Protected)
+// Protects says whether only the holder of the Lease may write this key.
+func (o StoreOptions) Protects(key string) bool {
+	return o.HasFencing() && strings.HasPrefix(key, o.Protected)
 }
 
 // UseKubernetes plays the API server for client-go's Leases. Call it before Main.
@@ -49,7 +51,6 @@ type Client struct {
 	Assumes    []string
 	Hides      []string // members of calls and replies that a trace's table omits
 	LeaveOut   []string // fields, as "import/path.Type.field"
-	Usual      Object   // defaults of Scrutineer's settings
 	Remembers  bool     // it calls Remember, so the code's constants need not set the Memory
 }
 
@@ -84,7 +85,7 @@ func use(name string, options StoreOptions) {
 			options.Memory, tick))
 	case (options.Lease == "") != (options.Protected == ""):
 		sched.Refuse("fencing needs both Lease and Protected; name both keys, or neither")
-	case options.protects(options.Lease):
+	case options.Protects(options.Lease):
 		sched.Refuse(fmt.Sprintf("the Lease %q begins with Protected; accepted: a key outside %q",
 			options.Lease, options.Protected))
 	}

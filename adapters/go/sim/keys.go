@@ -61,7 +61,7 @@ func (s *keyStore) hasRenewed(call storeCall, before storedValue) bool {
 	after := s.Keys[call.Key]
 	if before.TicksLeft == 0 || after.TicksLeft <= before.TicksLeft {
 		return false
-	} else if storeOptions.hasFencing() {
+	} else if storeOptions.HasFencing() {
 		return storeOptions.isLease(call.Key)
 	}
 	return after.Value == before.Value || call.Type == "CompareAndSet"
@@ -121,7 +121,7 @@ func (s *keyStore) write(src string, call storeCall) {
 	if call.Type == "SetFenced" {
 		s.Token = call.Token
 	}
-	if storeOptions.protects(call.Key) {
+	if storeOptions.Protects(call.Key) {
 		s.WriteTerm = call.Grant
 	}
 	if call.Type == "Expire" {
@@ -137,7 +137,7 @@ func (s *keyStore) write(src string, call storeCall) {
 
 func (s *keyStore) View() Object {
 	view := Object{}
-	if storeOptions.hasFencing() {
+	if storeOptions.HasFencing() {
 		view["term"], view["write_term"] = s.Term, s.WriteTerm
 	}
 	keys := make([]string, 0, len(s.Keys))

@@ -137,7 +137,7 @@ func (p *program) begin(node int) {
 		{Name: "Write", Address: &l.Write}, {Name: "(services)", Address: &l.services},
 		{Name: "(ports)", Address: &l.ports}, {Name: filesKey, Address: &disk.Root},
 		{Name: "(written)", Address: &l.written}}
-	if storeOptions.hasFencing() {
+	if storeOptions.HasFencing() {
 		sched.Roots = append(sched.Roots, sched.Global{Name: grantsKey, Address: &l.grants})
 	}
 	if hasTicks() && played.Name != ownStore {

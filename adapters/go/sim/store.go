@@ -127,7 +127,7 @@ func (l *life) bodyFor(call storeCall, ttl time.Duration) []byte {
 	if sched.RequireWholeTicks("the ttl is", ttl); ttl > 0 {
 		call.TTL = ttl.String()
 	}
-	if storeOptions.protects(call.Key) && call.Type != "Get" {
+	if storeOptions.Protects(call.Key) && call.Type != "Get" {
 		call.Grant = l.grants.behind(call)
 	}
 	body, _ := json.Marshal(call) // texts and numbers

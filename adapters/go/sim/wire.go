@@ -202,11 +202,8 @@ func (p *program) hello(r *request) []byte {
 		"edition": edition, "coverage": "go", "events": true, "waits": true, "digests": true}
 	if hasTicks() {
 		usual := Object{"servers": 2}
-		if storeOptions.hasFencing() {
+		if storeOptions.HasFencing() {
 			usual["max_term"] = 3 // a late release hurts only the third holder
-		}
-		for key, value := range played.Usual {
-			usual[key] = value
 		}
 		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), usual
 	} else {

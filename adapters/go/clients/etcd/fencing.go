@@ -14,15 +14,11 @@ import (
 
 var options sim.StoreOptions
 
-func hasFencing() bool { return options.Lease != "" }
-
-func isProtected(key Text) bool {
-	return hasFencing() && strings.HasPrefix(string(key), options.Protected)
-}
+func isProtected(key Text) bool { return options.Protects(string(key)) }
 
 func isCandidate(key Text) bool {
 	folder := strings.TrimSuffix(options.Lease, "/") + "/"
-	return hasFencing() && !isProtected(key) && strings.HasPrefix(string(key)+"/", folder)
+	return options.HasFencing() && !isProtected(key) && strings.HasPrefix(string(key)+"/", folder)
 }
 
 type grant struct {

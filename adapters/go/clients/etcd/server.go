@@ -126,7 +126,7 @@ func (s *server) term() int {
 // View has the same members in all states, since a search begins anew for each new one.
 func (s *server) View() sim.Object {
 	view := sim.Object{"term": s.term(), "revision": s.History.revision()}
-	if hasFencing() {
+	if options.HasFencing() {
 		view["write_term"] = s.Fence.WriteTerm
 	}
 	keys := map[Text]Text{}
