@@ -1,11 +1,14 @@
 // A proof that no later term brings the goal about, where terms can rise for ever.
 //
-// Idea: the terms of a state stay as they are, and of all later terms a node or a message keeps
-// only their order. A turn is then taken with every way in which the later terms of its node and
-// its message can lie among each other. Each node gets the set of all that it may become, and every
-// message that is ever sent may arrive at any time, again and again. These sets are finite, and
-// hold more than can really happen. If no choice from them has the goal, nothing that can follow
-// has it.
+// 1. The terms of the situation stay exact. Of all later terms, a node or a message keeps only
+//    their order within itself.
+// 2. Each node gets the set of all local states that it may reach. Every message that is ever sent
+//    may arrive at any time, again and again. A turn is taken with every way in which the later
+//    terms of its node and its message can lie among each other, as far as any rule looks ahead.
+// 3. These sets are finite, and hold all that can really follow. If no choice of one local state
+//    per node has the goal, however their later terms lie, the situation is a trap.
+//
+// The sets hold more than can happen, so they never show a way to the goal.
 //
 // Rejected: classes of whole states (`term_classes.h`). Where messages take any time, a candidate
 // leaves a request behind in each term, so no gap is ever far.

@@ -4,6 +4,45 @@
 // A plain state stands for its class. A step that narrows a far gap is a fork
 // (`explorer/graph/forked_graph.h`): the gap may be near then, or still far. The plain state itself
 // takes the step to the narrowest end.
+//
+// Proof. Sort all terms of a state: term 0, and the terms in nodes, entries, services and messages.
+// A gap of W or more between neighbours is *far*. A class keeps the order of the terms and the
+// width of each near gap; with `turn_of`, also each term modulo the number of servers. Lowering all
+// terms is the special case of the first gap.
+//
+// The premise is that no rule tells two states of a class apart. The program takes each turn of
+// each class again with each far gap wider, by as much as any rule is seen to look ahead. It
+// compares the results, who hears whom, and the goal. If anything differs, it starts again with a
+// greater W. Beyond 6 far gaps decide nothing, or the program refuses the rules. W begins at 2, and
+// at 1 below every term that is somebody's latest. A goal is tried with every width, up to term 20,
+// only in the first 500 classes.
+//
+// So a step leads from all states of a class into one class, with one exception. A step that enters
+// a far gap from below narrows it, and the rest may be near or still far. Such a step is a *fork*,
+// with an end for each width. Every real run is a path among the classes, but a path through a fork
+// may be no real run. This cuts both ways:
+//
+// - Claim: no fair loop. Condition: none among all ends of all forks. That is enough because an
+//   endless real run would stay in a component of the finite graph.
+// - Claim: a way to settle. Condition: each end of each fork on it has one. That is enough because
+//   the real run takes one of the ends.
+// - Claim: a way to settle on which a node catches up. Condition: each fork raises a node's term,
+//   and its far end leads to another fork of this kind. Between these forks no term falls, and no
+//   node begins a term above all others. That is enough because a real gap is finite, so the real
+//   run leaves by a near end.
+// - Claim: a fair loop. Condition: a real round that ends in its own class, with no gap narrower.
+//   That is enough because by the premise the same steps are possible again, and widen the same
+//   gaps.
+// - Claim: no way out, under `chance`. Condition: no end of any fork leads out. That is enough
+//   because the loop is closed under all steps of the classes.
+//
+// Whatever lies between these claims is *undecided*. For example, let n1 rise W + 2 terms and n2
+// then W + 1, and let n2 lead if it draws level. One end of a fork has n2 level, but the real n2
+// never is. Nor does n2 catch up, because its rises come to an end.
+//
+// The judge replays a round whose gaps grow with real terms, ten times or until term 20. The search
+// with far gaps runs only if the search within `max_lag` met that bound and found no loop. While
+// failures go on, the bound stays, because messages for a server that is down would pile up.
 #pragma once
 
 #include <cstddef>

@@ -6,7 +6,7 @@
 //
 // The latest term of a node, a service or a message is *live*. A gap up to the least live term is
 // *old*: nobody goes on from its lower end, so it can be narrower than the others.
-// `docs/soundness.md` has the argument.
+// `checks/liveness/term_classes.h` has the argument.
 #pragma once
 
 #include <array>

@@ -74,7 +74,23 @@ class DeadMessages {
 // the other networks there are no facts: where a message is delivered once, two do more than one.
 // Where terms are relative, a message also has to be covered once all terms are lowered, and by one
 // of its sender that is no younger: loops are asked whether each message arrives in the end.
-// `docs/soundness.md` has the proofs.
+//
+// Proof. Call two states *alike* if they differ only in their messages, and each message of one is
+// covered by a message of the other. Consider a step of one of them:
+//
+// - A delivery does nothing, or the covering message does the same in the other state. Both
+//   messages stay in flight. The receiver can now reach no more local states than before, so what
+//   was covered stays covered. The sent messages are equivalent.
+// - Any other step reads no message, and is enabled in both states. A failing link removes a
+//   message together with those that it covers.
+//
+// So the next states are alike again, or the step did nothing, which is condition 3 of
+// `docs/soundness.md`. The representative keeps the uncovered messages, and the first of any that
+// cover each other. The proof works for any equivalence of sent messages that meets the condition
+// above, not only for the greatest.
+//
+// Facts matters most with logs: without it, Raft with 3 servers, 3 terms and one entry has over 170
+// times as many representatives.
 //
 // Rejected: rules that an author writes down (Raft's election has such, which know even more: see
 // model/raft/reduction/messages.h); comparing local states too, which takes the tables to a second

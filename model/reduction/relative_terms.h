@@ -7,8 +7,26 @@
 // protocol file that compares a term with a number is refused like any other.
 //
 // What became history is forgotten, so this is for questions that do not read it.
-// `docs/soundness.md` has the proof. Rejected: keeping old messages apart; a network that
-// duplicates would then never be in the same state twice.
+//
+// Proof. Let L lower every term by one, and map messages of terms 2 and 1 to term 1. The tables
+// reach two terms beyond the allowed distance, and are closed under L. For every event, and every
+// local state whose terms are at least 2:
+//
+// 1. No term falls below 2. So a message of term 1 stays older than every server.
+// 2. L commutes with the step where the terms are at least 3, including everything that is sent.
+//    This covers both messages that L merges, so no rule can tell how old an old message is.
+// 3. L does not change who hears whom.
+//
+// A refusal names the row that fails. By 2 and 3, each step of a state has a counterpart in its
+// lowered state, and the converse holds too. In the duplicating network, two old messages that
+// became one can do no more than one. So L is a bisimulation, and so are its powers.
+//
+// A step may be missing in the last term; one that does something must still satisfy 2. A log entry
+// of term 2 prevents the lowering. Because tables have a last term and runs do not, a message
+// counts as dead or covered only if it stays so after L.
+//
+// Rejected: keeping old messages apart; a network that duplicates would then never be in the same
+// state twice.
 #pragma once
 
 #include <cstdint>

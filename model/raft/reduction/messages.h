@@ -17,17 +17,40 @@ namespace scrutineer::raft {
 // Idea. A message is dead if its delivery does nothing now and will do nothing in any later state.
 // Dropping it then changes no behaviour: the delivery was a step that led nowhere. (Dead-variable
 // reduction, as in Bozga, Fernandez and Ghirvu, "State Space Reduction Based on Live Variables
-// Analysis", SAS 1999, here for single messages and derived from the guards in force.) What dies:
-//   - a vote of a term that its candidate has left, or that it has counted, or any vote for a
-//     candidate that can no longer reach a quorum, whatever will still arrive;
-//   - a denial, and a refused heartbeat, whose term its receiver has reached;
-//   - a *probe* whose sender has reached the last term.
-// A probe is a request or a heartbeat that can do one thing only: make its receiver answer with a
-// higher term than the asker's. A stale request is a probe, hence not dead: its refusal carries
-// news. There is nothing to tell to a server in the last term, nor to one that ignores replies.
+// Analysis", SAS 1999, here for single messages and derived from the guards in force.)
 //
-// All rules rest on terms that never fall. `Premises` says which guards break which rule, and
-// `docs/soundness.md` has the proofs.
+// Dropping a dead message keeps a state in its class: its delivery was a step within the class, and
+// no other step reads it. The same goes for gathered votes that will never count. These are dead:
+//
+// - A vote of term t for i, if old votes die, and i is beyond t or is not a candidate in t. Server
+//   i will never run in t again, because a timeout raises the term. If voters are a set, a vote
+//   that i has already counted is dead too.
+// - A denial or rejection whose term is not above its receiver's. It could only have carried that
+//   term. (If denials count as votes, they live as long as votes do.)
+// - The votes of a hopeless candidate i, if votes are a number. Consider the servers whose vote i
+//   has counted, whose vote is in flight, or who may still grant a request in flight. This set only
+//   shrinks, because i sent its requests once. If it is smaller than a quorum, all votes for i are
+//   dead. If votes are not firm, the set includes every server in i's term with i's request in
+//   flight.
+// - The gathered votes of a former candidate in the last term, if `clear_votes` is off. No
+//   candidacy follows.
+//
+// A stale *request* is not dead: refusing it still tells the sender a higher term. It is a probe.
+// These messages from i to j are probes:
+//
+// - a request or heartbeat of a term below j's;
+// - a request of j's term, if j has voted for another server and votes are firm. The denial carries
+//   a term that i already has;
+// - a heartbeat of j's term if j follows, provided that followers stay followers and heartbeats
+//   keep votes;
+// - a request that can only repeat j's vote for i, if that vote is dead, or is in flight and can
+//   never be consumed or lost.
+//
+// A probe is dead if its sender is in the last term, or if replies do nothing. If denials count as
+// votes, it is dead only when its sender will not run again.
+//
+// All rules need terms that never fall. `Premises` and "Assumptions" in `docs/soundness.md` define
+// the other conditions, such as "votes are firm".
 //
 // Rejected: finding dead messages by enumerating what a receiver may become (a table a message,
 // thousands of times slower to build, and it does not see that a candidacy is hopeless).
@@ -102,7 +125,37 @@ class DeadParts {
 // whom each server voted for, hence the name.
 //
 // All of it rests on terms that never fall and on dead parts being gone. `Premises` says which
-// guards break which rule; `docs/soundness.md` has the proofs.
+// guards break which rule.
+//
+// The proof takes each kind of message in turn. *News* is a denial or rejection that can still tell
+// its receiver a higher term.
+//
+// Probes. All probes from i to j have the same effect, and share a link, so they are lost and
+// delivered alike.
+//
+// - In the duplicating network one probe does the work of many. Even that one is dropped if a live
+//   request or heartbeat from i to j is in flight. That message becomes a probe once j's term
+//   exceeds i's, and stays in flight just as long.
+// - In the at-most-once network the number of probes matters. A heartbeat that its sender may still
+//   repeat is not counted: repeating it does nothing while it is in flight, and adds a probe
+//   otherwise.
+//
+// The representative holds canonical messages for these probes, chosen from the terms and roles of
+// i and j alone. They may never have been sent, but they neither obtain nor repeat a vote.
+//
+// News. Once i has received news of a term, all news up to that term is dead. So one message per
+// term and link is enough, and one per term while no link can fail. In the duplicating network, a
+// heartbeat of a higher term t replaces the news of t. Its delivery is enabled at the same times,
+// and leads to the same state.
+//
+// Votes for a candidate i are merged if votes are a number and no link can fail. Let G be the
+// servers that have voted for i, and R those that may still grant a request in flight. Nobody
+// outside R will send another vote. So i's election depends on three things: how many votes it has
+// counted, how many voters are in G but not R, and which members of R are in G. If the votes in
+// flight already complete a quorum, only the first number matters.
+//
+// *No link can fail* means that none has failed and no cuts remain. This stays true. Until then,
+// only messages on the same link are merged.
 //
 // Rejected: counting probes up to the number of terms they can still tell (delivered at most once,
 // a wasted probe leads to a state that the equivalent one reaches in no single step).

@@ -94,11 +94,17 @@ class NormalFormWriter {
 // is of term 1 there: a message that is older than every server is refused by all of them, however
 // old it is, and of a duplicating network it does not matter how many there are.
 //
-// Who led a term that is over for everybody is forgotten. No server can come to lead it any more,
-// so no property of one state, or of one step, falls by it.
+// Two states that become equal behave alike:
+// - Rules only compare, copy and increment terms. So each step of one state has a counterpart in
+//   the other.
+// - A message older than every server is refused, however old it is, and the answer carries the
+//   receiver's term. In the duplicating network a second one adds nothing. (Without
+//   `check_vote_term` an old vote counts, but again whatever its term.)
+// - The leaders of a term that all servers have left are forgotten. Terms only rise, so a second
+//   leader must appear while the first is still remembered. The program refuses properties that ask
+//   about older leaders.
 //
-// `docs/soundness.md` has the proof. Rejected: lowering to term 1, where an old message would need
-// a term of 0, which none has.
+// Rejected: lowering to term 1, where an old message would need a term of 0, which none has.
 
 using kit::least_relative_term;
 

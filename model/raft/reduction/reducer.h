@@ -4,7 +4,7 @@
 //
 // What stands around the election goes with it (`symmetry.h`).
 //
-// Each has an essay above its code; `docs/soundness.md` proves them. The first works on the words
+// Each has an essay above its code, which includes its proof. The first works on the words
 // of a state; the others on its `NormalForm`, which is then written as a state.
 #pragma once
 

@@ -36,7 +36,7 @@ struct PropertyNeeds {
 //
 // Each premise is a sentence about every reachable behaviour of the configuration. A guard that is
 // switched off makes one of them false, and with it the rules that rest on it. No reduction looks
-// at a guard itself: the derivation is here, in one place (`docs/soundness.md` has the proofs).
+// at a guard itself: the derivation is here, in one place (`docs/soundness.md` lists the guards).
 
 struct Premises {
   explicit Premises(const Settings& settings);

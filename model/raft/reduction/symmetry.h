@@ -10,11 +10,17 @@
 // others) need no order; where there are others, every order of them is tried and the least state
 // taken.
 //
+// The rules name no server, and a renumbering maps the initial state to itself. An *orbit* is all
+// renumberings of a state, and they all get the same representative. Dead parts and facts put their
+// messages back in the chosen order. Without `count_voters_once`, the vote counter is stored as a
+// set whose members no rule reads.
+//
 // Any order is sound, because any renumbering leads to a state of the same orbit: a collision of
 // two colours costs a better merge, never a wrong one.
 //
 // Rejected: trying all N! renumberings of each state (5,040 for 7 servers), and more rounds of
-// refinement (servers that one round leaves alike are nearly always twins).
+// refinement (servers that one round leaves alike are nearly always twins). A table of all
+// renumberings would not fit a cache, and most states need only one or two.
 #pragma once
 
 #include <array>
@@ -74,8 +80,12 @@ class Symmetry {
 // It sees of the election who is up, who leads, in which term, and who was elected: visible
 // variables, which dead parts and facts leave alone. So they are sound around it as well. Symmetry
 // renumbers it too: all that it has to do with servers are belongings of single ones (a lease, the
-// lock, writes on their way), which join their colours. (`docs/soundness.md` has the proof. What
-// `remove-peer` does is not covered: it switches all of them off.)
+// lock, writes on their way), which join their colours.
+//
+// So mitigations take the same steps beside a state and beside its representative. `Repair` sends
+// nothing, and its effect depends only on visible variables. `RemovePeer` makes quorums differ
+// between servers, and the proofs need equal quorums. So `max_removals` above 0 switches all three
+// reductions off.
 //
 // What a server has itself (its lease) is a part of its local state, and in `ServerPart`.
 
