@@ -4,6 +4,9 @@
 // one shift and one mask. A group goes into the first word with room (first fit), which wastes
 // little because the groups of a model are alike. Widths follow from the greatest value of each
 // field.
+//
+// Rejected: mixed-radix packing. With whole bits a successor costs a few mask operations, and the
+// visited set saves more by omitting the bits that a position implies.
 #pragma once
 
 #include <bit>

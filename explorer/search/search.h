@@ -8,6 +8,35 @@
 // `explorer/search/round.h` has the parallel part, `store/` the visited set and the levels,
 // `explorer/search/search_checkpoint.h` what is written down of a search, `shortest_path.h` the way
 // to a finding, `tests/explorer/reference_search.h` a plain search with the same answers.
+//
+// 1. Rounds. The search expands a level in rounds. In each round, workers expand slabs of the
+//    frontier in parallel.
+// 2. Sleep sets. Without reductions, three quarters of all steps only repeat others in another
+//    order. The search counts those steps but does not take them. No state, count or order changes;
+//    `explorer/search/sleep_sets.h` has the proof, and `--no-sleep-sets` takes every step. Without
+//    sleep sets, or with crashes, a small filter drops successors that were generated a moment ago.
+// 3. Representatives. If reductions are on, each successor is replaced by its representative.
+// 4. Keys. A state of up to 82 bits is its own key. A wider state is *folded*: dictionaries number
+//    the values of its parts, and three such numbers form the key. That takes some 60 bits for a
+//    state of 600.
+// 5. The visited set. An invertible function mixes each key, and six of its bits select a *shard*.
+//    One worker owns each shard and inserts its keys in slab order. A slot stores only the bits
+//    that its position does not imply. Folding and mixing lose nothing, so two states are never
+//    confused.
+// 6. Levels. New states are appended to a log in the order of generation. The log can move to disk.
+//    There are no parent pointers; each round notes where its new states begin.
+// 7. Paths. After a violation the search walks back through the levels, and keeps the states on
+//    shortest paths. It then walks forward over real steps, counts the paths and picks the tidiest.
+//
+// Checkpoints are written between rounds. They hold the log, the position, the counters and the
+// findings.
+//
+// Ranks take the slabs in turn. Each successor travels to the rank that owns its hash, which
+// answers with one bit whether it is new. A new state travels once more, to the rank that will
+// expand it. Every rank builds the same tables by itself.
+//
+// Levels stay in the order of discovery, because sleep sets and the filter of recent states rely on
+// it.
 #pragma once
 
 #include <algorithm>

@@ -3,6 +3,10 @@
 // Handlers run on the state as it is: no table, no packing, no reduction. So it is slow and plain,
 // and what a search finds can be held against it. The meaning of the network and
 // of faults is that of Election.tla (`Receive`, `Carry`, `Crash`, `Restart`, `Partition`).
+//
+// Calls. With `network = rpc` the kit keeps no list of open calls. A protocol that abandons a call
+// names the request in its reply, and the caller's handler checks that. So every step still reads
+// one node and one message, which sleep sets and symmetry need.
 #pragma once
 
 #include <algorithm>

@@ -6,6 +6,13 @@
 //
 // What is not here is not the protocol's: the network, partitions, who is down, and how often any
 // of that may happen (`bounds.h`). What only some protocols can do is in `abilities.h`.
+//
+// Terms are plain numbers. A special type could promise that rules only compare terms, but only in
+// C++, and it would miss a crash that resets the term. So `model/reduction/relative_terms.h` checks
+// the tables instead.
+//
+// For protocols of the kit, only `checks/safety/packed_check.cpp` instantiates the search: for
+// numbered states, and for four widths of packed state, so that copies and comparisons unroll.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,22 @@
 // The values that learned tables cover: local states, states of services, messages and marks.
+//
+// `checks/safety/learner.h` chooses the values that the tables cover:
+//
+// 1. It takes the *closure*, in which every local state meets every message, if that has at most
+//    `Protocol::turns_max` rows. A sample of the rows shows early that it has more. The learner
+//    also gives up a closure with eight times the local states of a finished guess.
+// 2. Otherwise a search by novelty, the one behind `hunt` (`checks/safety/novelty.h`), *guesses*
+//    which values runs reach. Rows that lead elsewhere are marked.
+// 3. A search that meets a marked row ends with that level. The learner adds the row's result,
+//    guesses on from there, and begins the next *round*. It adds renamed values while the rules
+//    look symmetric. For a program with a store, a *scout* first searches far past the marked rows,
+//    so that one round learns what many levels lack. The search for `handover` begins with all
+//    these values.
+// 4. If the tables still do not fit, the search runs the handlers on numbered states
+//    (`model/packed/numbered_model.h`).
+//
+// `checks/safety/thresholds.h` has the numbers that end each stage. All pairs of known values get a
+// row. A checkpoint stores the known values.
 #pragma once
 
 #include <array>

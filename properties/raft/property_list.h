@@ -1,5 +1,18 @@
 // The properties of Raft, as three lists: `election.cpp`, `mitigations.cpp` and `logs.cpp`. A new
 // property is one more entry there. `premises.cpp` has what must happen for each to say anything.
+//
+// A property's entry has a name, a kind, a sentence, a source, a premise from `premises.cpp`, a
+// function of a `WorldView`, and the variables that the function reads. The search trusts the
+// entry:
+//
+// - List *every* variable. The search caches the function's answers by their values, and skips a
+//   step invariant on steps that change none of them.
+// - A property that looks at messages lists `"message"` and sets `reads_messages = true`.
+// - A property that singles out a server sets `is_symmetric = false`.
+// - A step invariant may only compare each server with that server's earlier state.
+//
+// Its proof in words is a function in `traces/proofs/`, with a line in `ready.cpp`. It reads a
+// `Timeline`, so every protocol with the same members gets it.
 #pragma once
 
 #include <array>
