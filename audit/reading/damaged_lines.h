@@ -1,4 +1,16 @@
 // Logs that were damaged on their way to us: reversed, wrapped, or cut off.
+//
+// A line is about elections if it contains its format's words for one, even when the rest is cut
+// off. The audit cannot use that line if it matches no rule or lacks its server's name; if it is
+// binary, cut off, invalid JSON, or several messages in one; or if it reaches 1 MiB, nests JSON
+// more than 100 deep, or has 8 wrappings. Nor may the line end the file with a number or name and
+// no line end, because `term 1` may be the start of `term 12`.
+//
+// The newest file of a rotation may be empty. A file without lines about elections cannot be
+// checked unless some line lists the members. A compressed file may have several members or frames,
+// skippable frames and trailing zeros.
+//
+// A reversed log that spans under three seconds, with whole seconds only, is not recognised.
 #pragma once
 
 #include <cstddef>

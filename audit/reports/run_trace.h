@@ -9,6 +9,10 @@
 // and again and that nobody votes for. So the trace has only the terms in which somebody got the
 // vote of another server or made a leader step down, and of these the last ones; its description
 // says which ones they are.
+//
+// The trace leaves out the replicated logs, and what happened before all log files had begun. It
+// ends early if only a log comparison, or a server without a log file, explains a line; standard
+// error names that line. There is no trace for more than 7 servers, or without an election.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,27 @@
 // What the logs prove, property by property: violated, with the lines; satisfied, with what that
 // rests on; or neither, with what the logs lack. Nothing is satisfied because nobody looked.
+//
+// Indirect evidence. A win counts from its first line: "election won" is enough, even if the log
+// ends before "entering leader state". A heartbeat, entries, a snapshot or a handover with sender
+// and term prove who led that term. A request for votes, or a refusal that names the vote held,
+// proves a vote. Stepping down, or other work of a leader, proves that the server led. "We have a
+// leader" and a heartbeat timeout prove who led, but not in which term. "Duplicate requestVote" and
+// C-Raft's `current_term` prove the server's term.
+//
+// The logs cannot be checked if a server acts as a leader in the middle of its log without a line
+// of its win, or if such evidence returns to an earlier term. A leader that won before its log
+// begins is listed; if no line gives its term, it cannot be compared with other leaders.
+//
+// Missing logs. The audit still judges the other logs, and whether the missing server could have
+// done what they need. A log that only mentions elections, such as one of warnings, may lack a win
+// too. A term "had no leader" only if the logs of all servers cover it, from its first candidacy to
+// a later term.
+//
+// Restarts. A server is assumed to have kept its disk until its log turns out shorter than before.
+// It counts as removed if some earlier list of members lacks it. etcd logs a step before it saves
+// it, so a killed server may rightly forget its last second. If no other server saw the lost steps,
+// the logs cannot be checked. They are illegal only if the step must have been saved: the server
+// kept logging after that second, and more than a minute before its next start.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,25 @@
 // The folder of a check's checkpoints, as its user is told of it.
+//
+// Files. `checkpoint.json` has the check, a digest of its closure or the values of its learned
+// tables, the position and checksums. `states` has the states in the order of discovery, and only
+// grows; `states-b` alternates with it when a check is searched again. The process that uses the
+// folder locks `lock`. Further ranks have `states.1`, `lock.1` and so on. The byte order is fixed.
+//
+// A checkpoint pauses the search, appends the new states, syncs them to disk, and then replaces
+// `checkpoint.json`. So the folder always holds one whole checkpoint.
+//
+// `resume` verifies every byte, against accidents but not tampering, and rebuilds the visited set.
+// It compares the digest and finds the first 16,384 states again; for `settle` it expands a sample
+// again. It then evaluates every invariant and reachable property on all stored states, so a later
+// version may check more properties. It starts afresh for format 1; for other tables, states, steps
+// or reductions; for a new step invariant, which has not seen the stored steps; and for another
+// build with learned tables or a user's C++ functions.
+//
+// The program also refuses `--checkpoint` with a folder that is not empty, a later format, results
+// written into the folder, and a limit on states or memory below what the checkpoint holds. If the
+// folder is moved, the program keeps writing to it and reports its new place. If the folder or one
+// of its files is deleted, the report says that the checkpoint is lost. The program never writes
+// into a new folder of the same name.
 #pragma once
 
 #include <cstdint>

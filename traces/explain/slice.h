@@ -13,6 +13,9 @@
 // slice is of this violation as it came about. Without that the fewest steps sometimes tell another
 // story (a message that arrived too late in this trace decides in the slice), and the reader would
 // find steps of the proof among those that are not needed.
+//
+// No single needed step can be dropped, unless a very long trace exhausts the budget of 200,000
+// replayed steps.
 #pragma once
 
 #include <cstddef>

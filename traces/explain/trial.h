@@ -4,6 +4,12 @@
 // behaviour that decides the property, a guard is blamed only if the schedule fails with the guard
 // put right. Schedules are lists of actions and not of states, because leaving a step out changes
 // every later state in whatever that step wrote.
+//
+// A replay with a guard switched on skips a step that is no longer enabled. If a message no longer
+// exists, it delivers what was sent instead, such as a denial for a vote. With mitigations, the
+// blame can also go to `max_drift`, `lease_from`, `fencing`, `repair_rule` and `max_removals`. A
+// missed tick is then replayed as a noticed one, and a forbidden repair as an allowed one. Among
+// several blamed guards, the contrast uses the one whose first difference comes last.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,22 @@
 // The one list of the forms in which a trace is told. A new format is a file beside this one and a
 // line in the list.
+//
+// itf has the variables of `docs/spec/Election.tla`, with `varTypes` in Apalache's notation. It
+// uses `#bigint`, `#set`, `#map` and `#tup`, sorted, and no null. Each state's `#meta` has the
+// action, messages and properties; the trace's `#meta` has the settings and the verdict.
+// Mitigations add `lock`, `store`, `operator` and variables such as `leaseLeft`.
+//
+// shiviz gives partitions and ticks to the host `network`. The contrast is a second execution,
+// which ShiViz can compare with the first.
+//
+// mermaid draws each arrow where the message arrives. A cross ends a lost message, and dotted
+// arrows are still in flight.
+//
+// html opens at the violation; Home and End go to the first and last step. Each step has what it
+// changed in a node program's `state` and `disk`, and the program's log lines. The page prints, and
+// works without scripts. Hiding a server needs CSS `:has()` (Firefox 121).
+//
+// tlc has `counterexample`, with `state` and `action`, and `vars`. All source positions are 0.
 #pragma once
 
 #include <algorithm>

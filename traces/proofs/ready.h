@@ -1,4 +1,9 @@
 // The proofs of the ready properties, for every protocol: facts, then the clash.
+//
+// A proof has at most five sentences. It reads members and deliveries, never the names of messages:
+// a message is a vote if its sender had voted for the receiver. Only the built-in Raft tells which
+// votes a server has counted. A user's property with a ready name and another meaning gets a proof
+// by causes instead.
 #pragma once
 
 #include "traces/proofs/timeline.h"

@@ -1,5 +1,10 @@
 // One escaper for each format, so that a user's text stays text. `printable` serves terminals and
 // plain lines, and the JSON library serves JSON. Bytes that are not UTF-8 become U+FFFD.
+//
+// The terminal, messages, baselines and ShiViz escape control characters, as `\n` and `\x1b`.
+// Markdown, Mermaid, Graphviz and SARIF also escape all markup, and a code fence is longer than any
+// inside it. HTML, SVG, JUnit and GraphML use `markup_text`. In JSON, ITF and TLC, sentences read
+// back unchanged, and names keep the terminal's escapes.
 #pragma once
 
 #include <string>

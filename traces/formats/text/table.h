@@ -13,6 +13,10 @@
 // The words of a lane shrink with the room: words, letters, letters over several lines, and at last
 // the action on a line of its own. A lane without letters shows what changed, in two lines at most.
 // Its second line may run across the lanes beside it, because most steps change only one.
+//
+// The last row adds the members that the property reads. Beyond 90 characters, a node program's
+// message loses its longest members that have one value in the whole trace. Flags and the member
+// `reply` always stay, and a long string is cut.
 #pragma once
 
 #include <cstddef>
