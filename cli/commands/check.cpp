@@ -44,7 +44,7 @@ namespace {
 
 constexpr CommandHelp check_help = {
     .name = "check",
-    .summary = "Check a variant, a settings file, a protocol file or your own code",
+    .summary = "Check your code or a model within bounds that you choose",
     .examples = R"(
   {0} check --continue --trace found.json
   {0} check my.toml --json result.json --time-limit 10m

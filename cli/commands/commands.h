@@ -9,22 +9,22 @@
 // In the order of --help, each with its heading there.
 // clang-format off
 #define SCRUTINEER_COMMANDS(COMMAND) \
-  COMMAND(check, "Check code or a model") \
-  COMMAND(sweep, "Check code or a model") \
-  COMMAND(init, "Check code or a model") \
-  COMMAND(list, "Check code or a model") \
-  COMMAND(show, "Read a trace") \
-  COMMAND(replay, "Read a trace") \
-  COMMAND(why_not, "Read a trace") \
-  COMMAND(explore, "Read a trace") \
-  COMMAND(possible, "Ask about progress") \
-  COMMAND(settle, "Ask about progress") \
+  COMMAND(init, "Start here") \
+  COMMAND(sweep, "Start here") \
+  COMMAND(show, "Start here") \
+  COMMAND(replay, "Start here") \
+  COMMAND(suite, "Start here") \
+  COMMAND(check, "Start here") \
+  COMMAND(list, "Look closer") \
+  COMMAND(why_not, "Look closer") \
+  COMMAND(explore, "Look closer") \
+  COMMAND(possible, "Ask about liveness") \
+  COMMAND(settle, "Ask about liveness") \
   COMMAND(resume, "Large searches") \
   COMMAND(hunt, "Large searches") \
   COMMAND(simulate, "Large searches") \
   COMMAND(grow, "Large searches") \
-  COMMAND(suite, "In CI and in production") \
-  COMMAND(audit, "In CI and in production") \
+  COMMAND(audit, "In production") \
   COMMAND(completion, "About this program") \
   COMMAND(manual, "About this program") \
   COMMAND(help, "About this program")

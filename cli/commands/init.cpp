@@ -21,7 +21,7 @@ namespace {
 
 constexpr CommandHelp init_help = {
     .name = "init",
-    .summary = "Write an adapter, a node program or a protocol file to start from",
+    .summary = "Draft an adapter for your code, or write a model to start from",
     .examples = R"(
   {0} init > my-election.lua
   {0} check my-election.lua

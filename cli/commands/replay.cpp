@@ -20,14 +20,14 @@ namespace scrutineer::cli {
 namespace {
 
 constexpr CommandHelp replay_help = {.name = "replay",
-                                     .summary = "Validate a trace against the model",
+                                     .summary = "Run a trace again on your code or model",
                                      .examples = R"(
   {0} replay found.json
   {0} replay found.json --node ./my-node    where does the code now do otherwise?
   {0} replay found.json --go . --debug      stop on the blamed line in Delve)",
                                      .ending = R"(
 Exit status:
-  0 the trace is a behaviour of the model, and its last state decides the property
+  0 the trace is a run of the code or model, and its last state decides the property
   1 it is not; the first wrong step is shown, with the guard that forbids it
   65 the file is not a trace, or contradicts itself)"};
 

@@ -23,7 +23,7 @@ namespace {
 constexpr std::string_view requests_format = "requests";  // it renders no story
 
 constexpr CommandHelp show_help = {
-    .name = "show", .summary = "Show a trace in any of the formats", .examples = R"(
+    .name = "show", .summary = "Show the steps that lead to a bug, in any format", .examples = R"(
   {0} show found.json --full
   {0} show found.json --output found.html
   {0} show found.json --format requests --server n2    to pipe into a node program

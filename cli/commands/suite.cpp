@@ -30,7 +30,7 @@ namespace scrutineer::cli {
 namespace {
 
 constexpr CommandHelp suite_help = {.name = "suite",
-                                    .summary = "Run a file of checks with expectations",
+                                    .summary = "Run a file of checks, as a gate in CI",
                                     .examples = R"(
   {0} suite gate.toml --deadline 10m --strict --junit junit.xml
   {0} suite gate.toml --html report)",

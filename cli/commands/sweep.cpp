@@ -36,12 +36,13 @@ namespace {
 
 constexpr CommandHelp sweep_help = {
     .name = "sweep",
-    .summary = "Find a bug without knowing its bounds, and prove what time allows",
+    .summary = "Find a bug in your code or model, and prove what time allows",
     .notes = R"(
-The sweep goes through rungs of servers, terms, entries and crashes: short hunts on all, then
-proofs, then longer hunts. It also samples whether the cluster recovers once faults stop. A bound
-that you set stays fixed. For a node program with a service, it finds how much delay, pause and
-drift the lease survives. The commands show and replay take its last finding by default.)",
+The sweep tries growing bounds on servers, terms, entries and crashes. It begins with short partial
+searches (hunts), goes on to complete searches (proofs), and ends with longer hunts. It also samples
+whether the cluster recovers once faults stop. A bound that you set stays fixed. For a lease in a
+store, it finds how much delay, pause and clock drift the lease survives. The commands show and
+replay take its last finding by default.)",
     .examples = R"(
   {0} sweep --time-limit 10s --trace found.json
   {0} sweep --time-limit 10s --write-suite proved.toml)",
@@ -49,7 +50,7 @@ drift the lease survives. The commands show and replay take its last finding by 
 Exit status:
   0 at least 3 servers are proved, with two elections if the nodes show any, and each property
     was put to the test
-  1 a property is violated   2 the time was too short   3 the bounds cannot ask the question
+  1 a property is violated   2 the time was too short   3 the bounds cannot test a property
   others: {0} help)"};
 
 class SweepCommand final : public Command {

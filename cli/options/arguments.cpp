@@ -38,6 +38,9 @@ constexpr CommandHelp program_help = {
   {0} list variants
   {0} help check    the options of a command)",
     .ending = R"(
+The manual is the folder docs/, in Scrutineer's source or installed in PREFIX/share/doc/scrutineer.
+Begin with docs/tutorial.md. If a check is refused or does not end, see docs/troubleshooting.md.
+
 Exit status:
   0 holds   1 violated   2 incomplete (a limit)   3 expectation not met
   64 usage   65 bad configuration   70 internal error   74 output not written
@@ -85,7 +88,7 @@ void declare_option(CLI::App& app, const BoundOption& bound) {
   const Option& row = bound.row;
   CLI::Option* const declared = add_variable(app, bound);
   declared->type_name(bound.is_positional() ? "" : row.value);
-  if (!bound.is_positional()) declared->group(row.group);
+  if (!bound.is_positional()) declared->group(bound.is_hidden ? "" : row.group);
   if (row.rules.is_required) declared->required();
   if (row.rules.shows_default) declared->capture_default_str();
   if (row.rules.takes_only_choices) declared->check(CLI::IsMember(row.choices()));
@@ -277,7 +280,7 @@ std::vector<CommandText> command_tree() {
   for (const auto& command : all_commands()) {
     tree.push_back(command_text(command->help()));
     for (const BoundOption& bound : command->bound_options()) {
-      tree.back().options.push_back(option_text(bound));
+      if (!bound.is_hidden) tree.back().options.push_back(option_text(bound));
     }
   }
   return tree;

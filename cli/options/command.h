@@ -40,6 +40,7 @@ struct BoundOption {
   Variable variable;
   std::string text = {};  // for a parsed option: what the user typed
   std::function<void(const std::string&)> parse = {};
+  bool is_hidden = false;
 
   [[nodiscard]] bool is_positional() const { return !name.starts_with('-'); }
 };
@@ -67,6 +68,13 @@ class Command {
       *variable = parsed.parse(parsed.row.name, text);
     };
     return bound;
+  }
+
+  /// Leaves an option out of help and completion. It is still parsed, so a refusal can say why.
+  void hide(const std::string& name) {
+    for (BoundOption& one : bound_) {
+      if (one.name == name) one.is_hidden = true;
+    }
   }
 
   /// Runs the parsers of the options that the user typed. Throws UsageError.

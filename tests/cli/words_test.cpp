@@ -117,6 +117,28 @@ TEST_CASE("words: help answers as --help does, for the program and for each comm
   }
 }
 
+TEST_CASE("words: help begins with the six commands that most people need, and names the manual") {
+  const std::string help = run_line("help").out;
+  const std::size_t group = help.find("Start here:\n");
+  REQUIRE(group != std::string::npos);
+  CHECK(help.substr(0, group).ends_with("version information and exit\n\n"));
+  std::string names;
+  for (const std::string& line :
+       lines_of(help.substr(group, help.find("\n\n", group) + 1 - group))) {
+    if (line.starts_with("  ")) names += line.substr(1, line.find(' ', 2) - 1);
+  }
+  CHECK(names == " init sweep show replay suite check");
+  CHECK(has(help, "docs/tutorial.md"));
+  CHECK(has(help, "docs/troubleshooting.md"));
+}
+
+TEST_CASE("words: the help of settle has no options for real code, which settle refuses") {
+  for (const char* option : {"--node", "--go", "--python", "--coverage"}) {
+    CHECK_MESSAGE(!has(run_line("help settle").out, option), option);
+    CHECK_MESSAGE(has(run_line("help possible").out, option), option);
+  }
+}
+
 TEST_CASE("words: every option that takes a value has a word for it") {
   for (const cli::CommandText& command : cli::command_tree()) {
     for (const cli::OptionText& option : command.options) {

@@ -10,19 +10,27 @@ struct Examples {
 
 constexpr Examples all_examples[] = {
     {"", R"(
-  scrutineer sweep --go ./election                  find a bug in your own Go; see help init
+  scrutineer init go ./election                     draft an adapter for your Go package
+  scrutineer sweep --go ./election                  find a bug in it
+  scrutineer sweep --python adapter.py              the same for Python; see help init
   scrutineer sweep --node ./my-node                 the same in any language
-  scrutineer check                                  correct Raft, 3 servers, 2 terms
-  scrutineer check split-brain                      the incident: two leaders in 2 steps
-  scrutineer check write-up-fix --trace fix.json
-  scrutineer replay fix.json                        is this a behaviour of the model?
-  scrutineer show fix.json --format mermaid         show it in another format
-  scrutineer why-not fix.json --step 2 Timeout n1   which conditions of an action hold there
-  scrutineer explore split-brain                    step through the model
+  scrutineer show                                   read the last finding again
+  scrutineer replay --go ./election                 does the changed code still take these steps?
+  scrutineer sweep --go ./election --write-suite gate.toml
+  scrutineer suite gate.toml                        check the proved bounds again, in CI
+  scrutineer check                                  a model: correct Raft, 3 servers, 2 terms
+  scrutineer check split-brain                      a model with a bug: two leaders in 2 steps
   scrutineer list variants
   scrutineer help check                             the options of a command)"},
+    {"sweep", R"(
+  scrutineer sweep --go ./election                  your Go package, after init go
+  scrutineer sweep --python adapter.py              your Python, after init python
+  scrutineer sweep --node ./my-node                 a node program in any language
+  scrutineer sweep --go ./election --time-limit 10m --write-suite gate.toml
+  scrutineer sweep split-brain --trace found.json   a built-in model)"},
     {"check", R"(
-  scrutineer check --node ./my-node --set max_crashes=1    your own code
+  scrutineer check --go ./election --servers 3      your Go package
+  scrutineer check --node ./my-node --set max_crashes=1    your code in any language
   scrutineer check write-up-fix --max-term 3        the proposed fix, with one more term
   scrutineer check raft --property single_leader    what correct Raft does not promise
   scrutineer check raft --holds 'a.role ~= "leader" or b.role ~= "leader"'
@@ -56,16 +64,20 @@ constexpr Examples all_examples[] = {
   scrutineer grow raft --by servers,max_term,max_crashes --time-limit 10m
   scrutineer grow raft --set max_entries=1 --plot growth.svg)"},
     {"init", R"(
-  scrutineer init node --language go --into my-node    an adapter for your own code
-  scrutineer init > my-election.lua            a short file to start from
-  scrutineer init raft > my-raft.lua           then edit it to match your code
+  scrutineer init go ./election                     draft an adapter for your Go package
+  scrutineer init python election.py                draft an adapter for your Python
+  scrutineer init node --language c --into my-node  an adapter to finish by hand
+  scrutineer init > my-election.lua                 a short model to start from
+  scrutineer init raft > my-raft.lua                a model of Raft, to edit
   scrutineer check my-election.lua)"},
     {"replay", R"(
+  scrutineer replay --go ./election                 run the last finding on your changed code
   scrutineer check write-up-fix --trace fix.json --quiet
   scrutineer replay fix.json
   scrutineer check split-brain --json result.json
   scrutineer replay result.json --property leader_elected)"},
     {"show", R"(
+  scrutineer show                                   the last finding of a sweep
   scrutineer check write-up-fix --trace fix.json --quiet
   scrutineer show fix.json --full
   scrutineer show fix.json --server n1,n2 --from 3
@@ -85,6 +97,7 @@ constexpr Examples all_examples[] = {
   scrutineer why-not fix.json --step 4 timeout n1
   scrutineer why-not fix.json --step 0 ReceiveRequestVote t1 'n1>n2')"},
     {"suite", R"(
+  scrutineer suite gate.toml                        a file that sweep --write-suite wrote
   scrutineer suite examples/suites/raft.toml
   scrutineer suite gate.toml --deadline 10m --strict --junit junit.xml
   scrutineer suite gate.toml --only 'split-brain/*' --html report)"},
