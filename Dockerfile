@@ -1,4 +1,4 @@
-# Scrutineer for macOS and Windows; docs/ci.md has the commands. No test builds this image.
+# Scrutineer for macOS and Windows; docs/install.md has the commands. No test builds this image.
 FROM debian:13 AS build
 COPY . /scrutineer
 RUN /scrutineer/bootstrap dist

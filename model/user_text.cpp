@@ -46,7 +46,7 @@ std::string_view hint_at_subject(std::string_view given) {
       ", but 'possible' and 'settle --fairness' ask about progress (see docs/progress.md)";
   constexpr std::string_view of_members =
       ", but 'init raft-members' writes a Raft whose members change (see docs/case-studies.md)";
-  constexpr std::string_view absent = ", which is not modelled (see docs/verdicts.md)";
+  constexpr std::string_view absent = ", which is not modelled (see docs/raft.md)";
   constexpr std::array<std::pair<std::string_view, std::string_view>, 9> hints = {
       {{"liveness", of_progress},
        {"fairness", of_progress},

@@ -1,5 +1,5 @@
 // A process of a node program that recovery has to itself. It replays a history, and then speaks
-// the requests of real time (`docs/recovery.md`). No row keeps these answers.
+// the requests of real time (`docs/wire.md`). No row keeps these answers.
 #pragma once
 
 #include <memory>

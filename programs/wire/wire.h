@@ -1,5 +1,5 @@
 // The wire of node programs, version 1: requests as lines, and answers as checked values.
-// `docs/check-your-code.md` has the format.
+// `docs/wire.md` has the format.
 //
 // Whatever JSON a program may choose (a body, a disk, a member of its view) becomes a kit::Datum.
 // So two of them are equal exactly if their numbers are, in whatever order their members came.

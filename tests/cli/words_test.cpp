@@ -16,7 +16,7 @@ ProgramResult refused(const std::string& line) {
   return result;
 }
 
-const std::string limitations = "docs/verdicts.md";
+const std::string limitations = "docs/raft.md";
 
 }  // namespace
 

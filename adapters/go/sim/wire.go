@@ -1,4 +1,4 @@
-// Requests and answers. docs/check-your-code.md has the wire.
+// Requests and answers. docs/wire.md has the wire.
 //
 // Each answer comes from running the code. A kept answer would hide chance and forgotten state from
 // Scrutineer's spot checks.

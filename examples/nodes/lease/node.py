@@ -1,4 +1,4 @@
-"""A lease and its store, written to the wire itself (docs/leases.md).
+"""A lease and its store, written to the wire itself (docs/wire.md).
 
 The store has one key that expires. A client takes the key, renews it, and may give it up. Every
 time is a countdown, so the states are finite, and a verdict is about runs of any length.
