@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -21,6 +22,7 @@ struct UnrunCode {
   int line, end_line;
   std::string function;
   bool is_branch;  // its function has run
+  bool is_repeat;  // an earlier entry names the same function
 };
 
 struct BlockCounts {
@@ -43,6 +45,7 @@ void add_unrun_code(const CoveredFile& file, std::vector<UnrunCode>& all) {
                            [](const CodeBlock* one) { return std::pair(one->line, one->column); });
   const std::string path = path_from_here(file.path);
   const CodeBlock* last = nullptr;
+  std::set<const CodeBlock*> named;
   for (const CodeBlock* block : blocks) {
     const bool goes_on = last != nullptr && !last->has_run && last->entry == block->entry;
     last = block;
@@ -50,8 +53,10 @@ void add_unrun_code(const CoveredFile& file, std::vector<UnrunCode>& all) {
     if (goes_on) {
       all.back().end_line = std::max(all.back().end_line, block->end_line);
     } else {
+      const CodeBlock& entry = file.blocks[block->entry];
+      const bool is_repeat = !named.insert(&entry).second;
       all.push_back(
-          {path, block->line, block->end_line, block->function, file.blocks[block->entry].has_run});
+          {path, block->line, block->end_line, block->function, entry.has_run, is_repeat});
     }
   }
 }
@@ -127,7 +132,9 @@ std::string coverage_text(const SharedCoverage& coverage, std::size_t indent,
   std::string text =
       fmt::format("{:<{}}{} of {} of your code ran ({} %)\n", "coverage", indent, count_text(ran),
                   count_text(all, "block", "blocks"), 100 * ran / all);
-  const std::vector<UnrunCode> unrun = unrun_code(*coverage);
+  std::vector<UnrunCode> unrun = unrun_code(*coverage);
+  // A closure splits the function around it, but "all of main" is said once.
+  std::erase_if(unrun, [](const UnrunCode& one) { return one.is_repeat && !one.is_branch; });
   for (std::size_t k = 0; k < std::min(unrun.size(), shown_max); ++k) {
     const UnrunCode& one = unrun[k];
     text += printable(fmt::format("{:<{}}{}:{}, {} {}", k == 0 ? "never ran" : "", indent, one.path,
