@@ -90,7 +90,7 @@ inline Findings check_kinds(const SourceFile& file) {
   static const RE2 cast(R"(_cast<(const )?[\w:]*(Subject|Protocol|Rules)\b)");
   static const RE2 program(R"([Nn]ode[ _]program|\bnode::|\bis_program|\badapter|[Ss]pot.check)");
   // An error message and the help tell the user about them.
-  static const RE2 for_users("neither a node program nor max_inputs|scrutineer init node");
+  static const RE2 for_users("neither a node program nor max_inputs|^  scrutineer (init|sweep) ");
   const std::vector<std::string> lines = split_lines(file.text);
   for (std::size_t at = 0; at < lines.size(); ++at) {
     if (RE2::PartialMatch(lines[at], cast)) {
