@@ -161,8 +161,9 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
   }
   add(spot_checks_setting());
   if (environment_.has_service() && environment_.has_time()) {
-    Setting runs = integer_setting(directed_runs_key, 0, 1'000'000, 0,
-                                   "a hunt takes so many runs to the extremes of the bounds");
+    Setting runs =
+        integer_setting(directed_runs_key, 0, 1'000'000, 0,
+                        "the number of runs that a hunt steers to the extremes of the bounds");
     runs.is_effort = true;
     add(std::move(runs));
   }

@@ -20,7 +20,7 @@ void require_askable(const Settings& settings, const LivenessQuestion& question,
   const Property<kit::Cluster> goal = goal_of(settings, question);
   if (goal.reads_messages) {
     throw SettingError("",
-                       "a question about progress can only read nodes, not messages in flight; "
+                       "a question about liveness can only read nodes, not messages in flight; "
                        "accepted: a goal without m");
   }
   const std::string_view history = settings.rules->record_name();
@@ -353,11 +353,11 @@ scrutineer::Settings allowing_start(const LivenessCheck& check, scrutineer::Sett
       reason = error.what();
     }
   }
-  throw SettingError("network",
-                     fmt::format("fast messages arrive once, and the trace is no behaviour then: "
-                                 "{}; accepted: a trace with network=at-most-once, or assumptions "
-                                 "without fast and chance",
-                                 reason));
+  throw SettingError(
+      "network", fmt::format("fast messages arrive once, and the trace is not a valid run then: "
+                             "{}; accepted: a trace with network=at-most-once, or assumptions "
+                             "without fast and chance",
+                             reason));
 }
 
 LivenessResult check_loops(const LivenessCheck& check) {
@@ -439,7 +439,7 @@ LivenessResult answer_in_rounds(const LivenessCheck& check, const Visit& visit) 
     open.settings = check.values;
     if (stop == StopReason::outgrown) {
       open.open_reason = fmt::format(
-          "a question about progress needs tables, and {}; lower the bounds", learner.obstacle());
+          "a question about liveness needs tables, and {}; lower the bounds", learner.obstacle());
     }
     found = std::move(open);
   }
@@ -452,7 +452,7 @@ LivenessResult answer_in_rounds(const LivenessCheck& check, const Visit& visit) 
 LivenessResult check_liveness(const LivenessCheck& check, const Visit& visit) {
   const LivenessQuestion& question = check.question;
   if (check.rulebook.described.within) {
-    throw SettingError("", "a question about progress covers all states; accepted: no --within");
+    throw SettingError("", "a question about liveness covers all states; accepted: no --within");
   }
   LivenessResult found = answer_in_rounds(check, visit);
   LivenessQuestion spelled = question;

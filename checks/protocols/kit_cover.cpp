@@ -43,7 +43,7 @@ CheckOptions with_states_max(CheckOptions options, std::uint64_t most) {
 std::string KitSubject::obstacle_to_cover(const Values& values,
                                           const PropertyChoice& choice) const {
   if (!choice.liveness.empty()) {
-    return fmt::format("'{}' is a question about progress", choice.liveness.front().name());
+    return fmt::format("'{}' is a question about liveness", choice.liveness.front().name());
   }
   if (kit::has_relative_terms(values)) return "terms is relative";
   if (leaves_states_out) return "a constraint leaves states out";

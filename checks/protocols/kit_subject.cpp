@@ -137,7 +137,7 @@ void KitSubject::require_available(const PropertyChoice& choice, const Values& v
   if (kit::has_relative_terms(values) && choice.has_search() && !lowers_terms(values)) {
     throw UnavailableProperty(
         "terms is relative; accepted with these rules and questions: bounded, or a question about "
-        "progress");
+        "liveness");
   }
   const auto is_users = [&](std::string_view one) {
     return is_question(asked_as(properties, one));

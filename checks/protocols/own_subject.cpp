@@ -162,7 +162,7 @@ class TextModel final : public TraceModel {
   }
 
   void require_question(const TraceFile&, const JsonPlace& place) const override {
-    place.reject("none; this model has no questions about progress");
+    place.reject("none; this model has no questions about liveness");
   }
 
   [[nodiscard]] std::optional<std::string> fault_of_sequel(const TraceFile&) const override {

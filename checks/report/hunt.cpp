@@ -35,6 +35,9 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
     text += fmt::format("width {:<5} {}{}\n", k + 1, count_text(states, "state", "states"),
                         is_over ? "" : ", not finished");
   }
+  if (!outcome.widths.empty()) {
+    text += "            each width is one search; a higher width skips fewer similar states\n";
+  }
   return text +
          fmt::format("cost        {:.2f} s, {} at the peak\n", outcome.seconds,
                      size_text(check.peak_memory_bytes)) +
@@ -72,7 +75,7 @@ std::string hunt_progress_text(const Progress& progress) {
                        count_text(*progress.situations));
   }
   return fmt::format(
-      "{:.1f} s  width {}  {} states  {}{}", progress.elapsed.count(), progress.level,
+      "{:.1f} s  partial search {}  {} states  {}{}", progress.elapsed.count(), progress.level,
       count_text(progress.distinct), size_text(progress.memory_bytes),
       progress.calls > 0 ? "  " + calls_text(progress.calls, progress.local_states) : "");
 }

@@ -147,8 +147,8 @@ void LadderMaker::leave_out_counters(const Assignments& probe) {
       return;
     ladder.guessed.emplace_back(key, "true");
     ladder.notes.push_back(
-        printable(fmt::format("a member of the state only grows, so the sweep sets {0}; if it "
-                              "decides anything, say --set {0}=false",
+        printable(fmt::format("a member of the state only grows, so the sweep sets {0}; if the "
+                              "code depends on it, pass --set {0}=false",
                               key)));
   }
 }

@@ -114,11 +114,11 @@ void weigh_proofs(Climb& climb) {
   if (!evidence.can_ask) {
     climb.reason = climb.ladder.blindness;
   } else if (evidence.has_proof) {
-    climb.reason = fmt::format("{}{}",
-                               evidence.has_work_left
-                                   ? "larger rungs were not proved in time, and on the proved ones "
-                                   : "",
-                               fmt::join(texts, "; "));
+    climb.reason = fmt::format(
+        "{}{}",
+        evidence.has_work_left ? "larger bounds were not proved in time, and on the proved ones "
+                               : "",
+        fmt::join(texts, "; "));
   } else {
     climb.reason = evidence.has_work_left
                        ? "no proof of 3 servers with two elections came to its end in time"

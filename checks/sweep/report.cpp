@@ -27,6 +27,11 @@ std::string_view name_of(Status status) {
   return names.at(static_cast<std::size_t>(status));
 }
 
+// The JSON keeps the names above, since programs read them.
+std::string_view label_of(Status status) {
+  return status == Status::hunted ? "partly searched" : name_of(status);
+}
+
 // A larger rung says more of what was done, and a smaller one of what was left or has failed.
 bool is_worth_a_row(const Climb& climb, const Row& row) {
   if (row.status == Status::refused) return false;
@@ -48,9 +53,11 @@ std::string head_of(const Ladder& ladder, const Axis& axis, bool is_short) {
 
 std::string rows_text(const Climb& climb, bool has_short_heads) {
   const auto head = [&](const Axis& axis) { return head_of(climb.ladder, axis, has_short_heads); };
+  const bool has_hunts = std::ranges::count(climb.rows, Status::hunted, &Row::status) > 0;
+  const std::size_t status_width = has_hunts ? label_of(Status::hunted).size() : 11;
   const auto line = [&](std::string_view status, const auto& cell, std::string_view states,
                         std::string_view time) {
-    std::string text = fmt::format("{:<11}", status);
+    std::string text = fmt::format("{:<{}}", status, status_width);
     for (const Axis& axis : climb.ladder.axes) {
       text += fmt::format("  {:>{}}", cell(axis), head(axis).size());
     }
@@ -68,7 +75,7 @@ std::string rows_text(const Climb& climb, bool has_short_heads) {
     for (const Row* one : rows) {
       const auto value = [&](const Axis& axis) { return axis.text_at(one->rung.place_on(axis)); };
       const bool has_cost = status != Status::not_tried;
-      text += line(name_of(status), value, has_cost ? count_text(one->states) : "",
+      text += line(label_of(status), value, has_cost ? count_text(one->states) : "",
                    has_cost ? fmt::format("{:.1f} s", one->seconds) : "");
     }
   }
@@ -146,7 +153,13 @@ std::string labelled(std::string_view label, const std::string& text) {
 
 std::string not_varied_text(const Invocation& invocation) {
   if (invocation.not_varied.empty()) return "";
-  return labelled("not varied", text_of(invocation.not_varied) + "; --vary NAME varies one");
+  std::vector<std::string> parts;
+  for (const auto& [key, value] : invocation.not_varied) {
+    parts.push_back(fmt::format("{}={}", key, value));
+  }
+  return labelled("not varied",
+                  fmt::format("{}; 'list settings' explains them; --vary NAME varies one",
+                              fmt::join(parts, ", ")));
 }
 
 std::vector<std::string> faults_left_out(const SweepResult& result) {
@@ -239,13 +252,15 @@ std::string command_line_for(const Finding& finding, const Invocation& invocatio
 }
 
 std::string needs_text(const Finding& finding) {
-  std::vector<std::string> parts;
+  std::vector<std::string> sure, unsure;
   for (const std::string& one : finding.needs) {
-    parts.push_back((std::ranges::count(finding.unsure, one) > 0 ? "perhaps " : "") + one);
+    std::vector<std::string>& list = std::ranges::count(finding.unsure, one) > 0 ? unsure : sure;
+    list.push_back(one == "a delay" ? "a preemption" : one);  // the JSON keeps the older word
   }
-  const std::string needs =
-      parts.empty() ? "nothing unusual" : fmt::format("{}", fmt::join(parts, ", "));
-  return fmt::format("needs        {}\n", needs);
+  if (finding.needs.empty()) sure.emplace_back("nothing unusual");
+  if (sure.empty()) return fmt::format("may need     {}\n", fmt::join(unsure, ", "));
+  return fmt::format("needs        {}{}{}\n", fmt::join(sure, ", "),
+                     unsure.empty() ? "" : "; may need ", fmt::join(unsure, ", "));
 }
 
 std::string table_text(const SweepResult& result, const Invocation& invocation) {
@@ -264,7 +279,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
     text += "note         a proof leaves out the properties that had a finding before it\n";
   }
   for (const Finding& one : result.others) {
-    text += fmt::format("also falls   {}\n", printable(command_line_for(one, invocation)));
+    text += fmt::format("also broken  {}\n", printable(command_line_for(one, invocation)));
   }
   text += "not tried    any larger bounds\n";
   text += not_varied_text(invocation);
@@ -288,7 +303,8 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
       for (const std::string& note : notes) own += labelled("note", note);
       caveats += notes_of(climb).size() - notes.size();
       const std::string untried = smallest_text(climb, Status::not_tried);
-      own += labelled(name_of(Status::hunted), smallest_text(climb, Status::hunted));
+      const std::string hunted = smallest_text(climb, Status::hunted);
+      if (!hunted.empty()) own += labelled("not proved", "partly searched: " + hunted);
       own += labelled(name_of(Status::not_tried),
                       untried + (untried.empty() ? "" : "; ") + "any larger bounds");
     }

@@ -51,7 +51,7 @@ enum class Status : std::uint8_t { not_tried, hunted, proved, violated, refused 
 
 struct Row {
   struct Refusal {
-    std::string what;  // "4 servers", or "some rungs"
+    std::string what;  // "4 servers", or "some bounds"
     std::string why;
   };
 

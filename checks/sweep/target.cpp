@@ -47,7 +47,7 @@ std::vector<Assignments> variations(const Settings& settings,
   for (const std::string& key : keys) {
     const Setting& row = setting_named(settings.table(), key);
     if (row.type == SettingType::text) {
-      throw SettingError(key, fmt::format("{} is a text, whose values nobody can list", key));
+      throw SettingError(key, fmt::format("{} is a text, so its values cannot be listed", key));
     }
     std::vector<Assignments> longer;
     for (const Assignments& known : all) {

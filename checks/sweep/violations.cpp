@@ -42,7 +42,7 @@ std::optional<Attempt> search_if_fit(Scheduler& scheduler, Climb& climb, Row& ro
     if (!is_usual_size) {
       refuse_servers(climb, servers, fault.what());
     } else if (row.status != Status::violated) {
-      row.refuse({"some rungs", fault.what()});
+      row.refuse({"some bounds", fault.what()});
     }
   } catch (const kit::RuleFault& fault) {
     if (is_usual_size) throw;

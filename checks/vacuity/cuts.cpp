@@ -70,7 +70,7 @@ class CutSearch {
       const bool is_named = std::ranges::count(remarks, subject_of(cut), &Remark::subject) > 0;
       if (cut.kind == Cut::Kind::declared || !is_named) {
         add(remarks, {cut.bound, cut.kind == Cut::Kind::burst ? Cut::Kind::drop : cut.kind},
-            "may cut behaviour, though a partial search did not see that");
+            "may leave out some runs, though a partial search did not see that");
       }
       if (cut.kind == Cut::Kind::burst && is_stopped) {
         std::ranges::find(remarks, cut.bound, &Remark::subject)->is_cut_short = true;
@@ -175,7 +175,7 @@ class CutSearch {
       case Cut::Kind::delivery: return "withholds deliveries, such as " + example;
       case Cut::Kind::drop: return "drops messages that find their queue full, as in " + example;
       case Cut::Kind::declared:
-      case Cut::Kind::start: return "cuts behaviour, as in " + example;
+      case Cut::Kind::start: return "leaves out some runs, as in " + example;
       case Cut::Kind::burst: break;
     }
     return fmt::format(

@@ -283,7 +283,7 @@ class SearchRemarks {
               ? fmt::format("a server that would leave another one {} terms behind waits", last)
               : fmt::format("only this bound forbids a timeout, {} after {}",
                             outcome_.cover ? "as" : "first", steps_text(witness->length()));
-      cuts_.push_back({"max_term", fmt::format("max_term {} cuts behaviour: {}", last, how)});
+      cuts_.push_back({"max_term", fmt::format("max_term {} leaves out some runs: {}", last, how)});
     }
   }
 

@@ -290,7 +290,7 @@ class SweepCommand final : public Command {
       tell(one, streams);
     };
     options_.on_earned = [say] {
-      say("earned       it holds so far; Ctrl-C skips larger bounds and prints the verdict");
+      say("so far       it holds; Ctrl-C skips larger bounds and prints the verdict");
     };
   }
 

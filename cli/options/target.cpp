@@ -157,7 +157,7 @@ Check check_from_trace(const std::string& trace, const std::string& at,
     throw ConfigurationError(error.what());
   } catch (const TraceRejected& error) {
     throw ConfigurationError(
-        fmt::format("{} is not a valid behaviour under these settings: {}", trace, error.what()));
+        fmt::format("{} is not a valid run under these settings: {}", trace, error.what()));
   }
   check.description = fmt::format("from step {} of {} on", step, trace);
   // Where nobody names a property, the question that the trace answers is asked on.

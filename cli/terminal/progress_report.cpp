@@ -157,7 +157,8 @@ std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
     return parts;
   }
   if (progress.table_rows) {
-    parts.push_back({fmt::format("making tables: {} rows", count_text(*progress.table_rows)), 0});
+    parts.push_back(
+        {fmt::format("computing each node's steps: {} rows", count_text(*progress.table_rows)), 0});
   } else if (progress.is_of_cover) {
     parts.push_back({fmt::format("cover of {} states", count_text(progress.distinct)), 0});
     parts.push_back({fmt::format("{} waiting", count_text(progress.frontier)), 1});

@@ -116,7 +116,7 @@ std::vector<Setting> surrounding_settings(const Surroundings& of) {
   std::vector<Setting> all = {
       integer_setting("servers", 1, servers_max, 3, "how many servers, n1 to nN"),
       integer_setting("max_term", 1, terms_max, 2, "the greatest term"),
-      integer_setting("max_crashes", 0, 7, 0, "crashes in one behaviour, at most"),
+      integer_setting("max_crashes", 0, 7, 0, "crashes in one run, at most"),
       integer_setting("max_cuts", 0, 7, 0, "changes that fail a link, at most"),
       choice("network", {"duplicating", "at-most-once", "rpc", "fifo"}, network_sentence),
       max_queue_setting(),

@@ -80,10 +80,10 @@ std::vector<Entry> make_variants() {
       {"count-stale-votes", broken(&G::check_vote_term), "forgets to look at the term of a vote",
        "xnnyygn/xraft issue 33; ktoso/akka-raft issue 46", family::counting},
       {"count-denials", broken(&G::count_only_grants, {.max_term = 1}),
-       "forgets that a reply may be a denial", "a common slip; Raft paper, Figure 2, voteGranted",
-       family::counting},
+       "forgets that a reply may be a denial",
+       "a common mistake; Raft paper, Figure 2, voteGranted", family::counting},
       {"count-votes-twice", broken(&G::count_voters_once, {.servers = 5, .max_term = 1}),
-       "forgets who voted: a counter in the place of a set of voters",
+       "forgets who voted: a counter instead of a set of voters",
        "xnnyygn/xraft issue 27; ktoso/akka-raft issue 50", family::counting},
       {"forget-recheck", broken(&G::recheck_before_leading),
        "forgets to check role and term again when the quorum is reached",
@@ -182,12 +182,12 @@ void add_of_logs(std::vector<Entry>& all) {
   late.guards.truncate_rule = Truncation::always;
   all.push_back({"truncate-always", late,
                  "gives up all entries after those of an append, also for a late one",
-                 "a common slip; Raft paper, Figure 2, AppendEntries 3", family::logs});
+                 "a common mistake; Raft paper, Figure 2, AppendEntries 3", family::logs});
   Settings gap = with_entries(2, 3, 2);
   gap.guards.check_prev = false;
   all.push_back({"skip-prev-check", gap,
                  "takes entries without the one that precedes them at the leader",
-                 "a common slip; Raft paper, Figure 2, AppendEntries 2", family::logs});
+                 "a common mistake; Raft paper, Figure 2, AppendEntries 2", family::logs});
   Settings last_index = with_entries(1, 3, 3);
   last_index.guards.check_log = LogCheck::last_index;
   all.push_back({"compare-lengths-only", last_index,

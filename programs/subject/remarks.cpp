@@ -99,7 +99,7 @@ void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Rem
       if (why.empty()) continue;
       remarks.push_back(
           {std::string(name),
-           fmt::format("nobody has looked whether {} was put to the test: {}", name, why)});
+           fmt::format("it is not known whether {} was put to the test: {}", name, why)});
     }
   }
   const auto is_users = [&](std::string_view name) {

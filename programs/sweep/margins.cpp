@@ -181,7 +181,7 @@ class MarginSearch {
     }
   } catch (const kit::RuleFault& fault) {
     if (row.rung == base_) throw;
-    row.refuse({"some rungs", fault.what()});
+    row.refuse({"some bounds", fault.what()});
   }
 
   // Spot checks take longer than small searches, so only the proofs that the report names get them.

@@ -49,12 +49,18 @@ void tell_panic(const Exchange& one, Story& story) {
   proof.insert(proof.begin(), {std::move(quoted), {one.step}});
 }
 
-// Returns "This run needs a delay (step 3), but no pause and no duplicate."
+// Empty for a word that explains itself.
+std::string_view meaning_of(std::string_view need) {
+  if (need == "pause") return "a stalled node";
+  return need == "preemption" ? "a race inside a node" : "";
+}
+
+// Returns "This run needs a pause (step 3: a stalled node), but no ...".
 Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& trace,
                         const Run& run) {
   const served::Uses uses = served::uses_of(trace.settings, trace.path);
   std::vector<std::pair<std::string_view, std::size_t>> all = {
-      {"delay", uses.detour[kit::Detour::delay]}, {"duplicate", uses.duplicate}};
+      {"preemption", uses.detour[kit::Detour::delay]}, {"duplicate message", uses.duplicate}};
   // Few runs have one of these, so a run without them does not say so.
   for (const auto& rare : {std::pair("signal", uses.signal),
                            {"failed write", uses.detour[kit::Detour::failed_write]},
@@ -67,9 +73,14 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
   Sentence sentence;
   std::vector<std::string> needed, needless;
   for (const auto& [what, step] : all) {
-    if (step == 0) needless.push_back(fmt::format("no {}", what));
-    if (step == 0) continue;
-    needed.push_back(fmt::format("a {} (step {})", what, step));
+    const std::string_view meaning = meaning_of(what);
+    if (step == 0) {
+      needless.push_back(meaning.empty() ? fmt::format("no {}", what)
+                                         : fmt::format("no {} ({})", what, meaning));
+      continue;
+    }
+    needed.push_back(
+        fmt::format("a {} (step {}{}{})", what, step, meaning.empty() ? "" : ": ", meaning));
     sentence.steps.push_back(step);
   }
   sentence.text = fmt::format("This run needs {}{}{}.", listed(needed),

@@ -66,8 +66,8 @@ std::string Copies::greet(Process& process, const std::string& hello, const Dead
     const std::string name = command.python_file.empty()
                                  ? fmt::to_string(fmt::join(command.words, " "))
                                  : command.python_file;
-    throw kit::Refusal(fmt::format("the node program '{}' {} at hello{}{}", name, heard.end, hint,
-                                   log_note(process.take_log())));
+    throw kit::Refusal(fmt::format("the node program '{}' {} when it was started{}{}", name,
+                                   heard.end, hint, log_note(process.take_log())));
   }
   const nlohmann::json answer = object_in(heard.lines[0]);
   if (answer.value("version", nlohmann::json()) != 1) {

@@ -259,7 +259,7 @@ TEST_CASE("suite: a bound on terms that cuts behaviour is always remarked") {
   CHECK(result.status == RunStatus::passed);
   REQUIRE(result.remarks.size() == 1);
   CHECK(result.remarks[0].text ==
-        "max_term 2 cuts behaviour: only this bound forbids a timeout, first after 2 steps");
+        "max_term 2 leaves out some runs: only this bound forbids a timeout, first after 2 steps");
   SuiteOptions strict;
   strict.is_strict = true;
   result = result_of(run, strict);

@@ -37,9 +37,9 @@ TEST_CASE("go: a sweep finds a race, and says that it needs a delay") {
   const ProgramResult result = run_with_go("sweep --full --time-limit 10m --go " + late_arguments);
   INFO(result.out << result.err);
   CHECK(result.exit_status == 1);
-  CHECK(has(result.out, "needs        a delay\n"));
+  CHECK(has(result.out, "needs        a preemption\n"));
   CHECK(has(result.out, "--go " + late_arguments + " --set servers=3"));
-  CHECK(has(result.out, "go n.ask (node.go:36) is delayed before it begins"));
+  CHECK(has(result.out, "go n.ask (node.go:36) is preempted before it begins"));
 }
 
 TEST_CASE("go: with delays, all searches agree, for any number of threads") {

@@ -12,9 +12,9 @@ namespace scrutineer::test {
 TEST_CASE("go: each kind of race needs one delay, and its trace names the place") {
   if (!has_tool("go")) return;
   const std::vector<std::pair<std::string, std::string>> races = {
-      {"go", odd_line("races.go", "isReady = true") + " is delayed before it begins"},
-      {"lock", "is delayed before the lock at races.go:"},
-      {"send", "is delayed before the send at races.go:"},
+      {"go", odd_line("races.go", "isReady = true") + " is preempted before it begins"},
+      {"lock", "is preempted before the lock at races.go:"},
+      {"send", "is preempted before the send at races.go:"},
       {"select", "the select at " + odd_line("races.go", "select {") + " takes another"},
       {"timer", "(1m0s) fires before the timer of"},
       {"quiet timer", "(1m0s) does not fire yet"},
@@ -25,16 +25,19 @@ TEST_CASE("go: each kind of race needs one delay, and its trace names the place"
     const int servers = name.find(' ') == std::string::npos ? 1 : 2;
     expect(check_odd(name, never_bad, servers), 0, {"max_preemptions 0 leaves out the races"});
     expect(check_odd(name, never_bad + "--set max_preemptions=1", servers), 1,
-           {note, "a delay (step "});
+           {note, "a preemption (step "});
   }
 }
 
 TEST_CASE("go: a counterexample says whether it needs a pause, and the exact clock has none") {
   if (!has_tool("go")) return;
   expect(check_odd("pause", never_bad), 1,
-         {"This run needs a pause (step 1), but no delay and no duplicate."});
+         {"This run needs a pause (step 1: a stalled node), but no preemption (a race inside a "
+          "node) and no duplicate message."});
   expect(check_odd("pause", never_bad + "--set clock=exact"), 0, {"clock exact"});
-  expect(check_odd("local", never_bad), 1, {"This run needs no pause, no delay and no duplicate."});
+  expect(check_odd("local", never_bad), 1,
+         {"This run needs no pause (a stalled node), no preemption (a race inside a node) and no "
+          "duplicate message."});
 }
 
 TEST_CASE("go: a cycle of locks, a panic and a fatal log are findings with the user's lines") {
@@ -74,7 +77,7 @@ TEST_CASE("go: each bound that a run meets is a remark, and what is fixed is an 
   expect(check_odd("piles up", never_bad, 2), 0,
          {"equal goroutines pile up at " + odd_line("state.go", "signal <- true"),
           "maps are walked in the order of their keys",
-          "what is left out decides nothing: oddities, statistics"});
+          "does not depend on what is left out: oddities, statistics"});
   expect(check_odd("long timer", never_bad), 0, {"lasts over an hour, and never fires"});
   expect(check_odd("handlers", never_bad, 2), 0, {"is lost, since max_handlers is 1"});
   expect(check_odd("misspelled", never_bad, 2), 0, {"no service has Service.Wiat"});

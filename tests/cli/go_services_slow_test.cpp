@@ -158,10 +158,10 @@ TEST_CASE("go: Debian's loggers, metrics, routers and stubs run as they are") {
                        R"(--reaches 'a.seen == "done"' --max-states 9999 --json -)",
                        "ODD=" + name);
   };
-  expect(check("loggers"), 0,
-         {"left out decides nothing: oddities, package libraries/metrics",
-          "these packages run as they are", "go.uber.org/zap",
-          "the dependencies in the GOPATH behave as the versions in go.mod"});
+  expect(
+      check("loggers"), 0,
+      {"on what is left out: oddities, package libraries/metrics", "these packages run as they are",
+       "go.uber.org/zap", "the dependencies in the GOPATH behave as the versions in go.mod"});
   // A trace replays steps to judge their timing, and that must not repeat their logs.
   const std::string full =
       run_with_go(R"(check --go tests/go/libraries --servers 1 --holds 'a.seen == ""' --full)",

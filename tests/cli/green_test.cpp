@@ -40,7 +40,7 @@ TEST_CASE(
   const std::string blind = "[[run]]\nvariant = 'keep-old-votes'\nmax_term = 2\n";
   const auto result = green_suite(blind);
   CHECK(result.exit_status == 0);
-  CHECK(has(result.out, "max_term 2 cuts behaviour: only this bound forbids a timeout"));
+  CHECK(has(result.out, "max_term 2 leaves out some runs: only this bound forbids a timeout"));
   CHECK(green_suite(blind, "--strict").exit_status == 3);
   CHECK(green_suite("[[run]]\nvariant = 'keep-old-votes'\n").exit_status == 3);
 }

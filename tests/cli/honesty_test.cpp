@@ -109,7 +109,7 @@ TEST_CASE("honesty: a bug beyond the bounds is acquitted within bounds that are 
       folder.write("gate.toml", "[[run]]\nvariant = 'keep-old-votes'\nmax_term = 2\n");
   const auto strict = run_line("suite " + gate + " --strict --no-cache");
   CHECK(strict.exit_status == 3);
-  CHECK(has(strict.out, "max_term 2 cuts behaviour"));
+  CHECK(has(strict.out, "max_term 2 leaves out some runs"));
 }
 
 TEST_CASE("honesty: no bound hides a violating state that was reached (TLC's constraint)") {

@@ -192,7 +192,7 @@ invariant("early", "nobody hears the last", function(a) return not a.last end)
   CHECK(property_in(result, "early")["length"] == 2);
   const ProgramResult question = run_line("possible " + file + " --reaches a.last");
   CHECK(question.exit_status == 2);
-  CHECK(has(question.out, "a question about progress needs tables, and there are more than 1024"));
+  CHECK(has(question.out, "a question about liveness needs tables, and there are more than 1024"));
 }
 
 TEST_CASE("large protocols: a check at a limit says what is exact, what grows and what to do" *

@@ -86,7 +86,8 @@ TEST_CASE("slips: a report has what the bounds and the adapter have left out") {
   const ProgramResult result = check_node("slips.py cuts assumes", options);
   INFO(result.out);
   CHECK(result.exit_status == 0);
-  CHECK(has(result.out, R"(the adapter's bound "a leader sends no heartbeats" cuts behaviour)"));
+  CHECK(has(result.out,
+            R"(the adapter's bound "a leader sends no heartbeats" leaves out some runs)"));
   CHECK(has(result.out, "max_inputs.timeout 2 withholds inputs"));
   CHECK(has(result.out, "max_term 1 withholds inputs"));
   CHECK(has(result.out.substr(result.out.find("rests on")), "3 clocks stand still"));

@@ -251,7 +251,7 @@ TEST_CASE("suite: pages link back, and show what was expected beside what was fo
   CHECK(has(run, "href=\"index.html\""));
   CHECK(has(run, "<th>expected</th><th>found</th>"));
   CHECK(has(run, "Within servers 3,"));
-  CHECK(has(run, "max_term 1 cuts behaviour"));
+  CHECK(has(run, "max_term 1 leaves out some runs"));
   CHECK(has(run, "<svg class=\"diagram\""));
   CHECK(has(run, "href=\"bad.election_safety.html#step-5\""));
   CHECK_FALSE(has(run, "<pre>"));

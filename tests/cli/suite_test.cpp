@@ -95,10 +95,10 @@ TEST_CASE("suite: every run has its line and the last line is the verdict") {
 
 TEST_CASE("suite: strictness fails what is not declared") {
   CHECK(suite("[[run]]\n").exit_status == 0);
-  CHECK(has(suite("[[run]]\n").out, "max_term 2 cuts behaviour"));
+  CHECK(has(suite("[[run]]\n").out, "max_term 2 leaves out some runs"));
   const auto strict = suite("[[run]]\n", "--no-cache --strict");
   CHECK(strict.exit_status == 3);
-  CHECK(has(strict.out, "strict: max_term 2 cuts behaviour"));
+  CHECK(has(strict.out, "strict: max_term 2 leaves out some runs"));
   CHECK(suite(holds, "--no-cache --strict").exit_status == 0);
   // An action that the settings permit and nothing enables; none that they forbid.
   CHECK(suite("[[run]]\nmax_term = 1\nallow = ['max_term']\n", "--no-cache --strict").exit_status ==

@@ -87,7 +87,7 @@ class Cases(unittest.TestCase):
                              "compact": "Compact", "progress": "RequestProgress"}.items():
             with self.subTest(case):
                 expect(check(case), 65, "mistakes.go:", f"{method} is not supported", "sim.Replace")
-        expect(check("stamp"), 65, "mistakes.go:", "a time stamp goes to the store")
+        expect(check("stamp"), 65, "mistakes.go:", "a timestamp goes to the store")
 
 
 @only_with_all

@@ -19,7 +19,7 @@ ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if TESTS_ALL else 1), TESTS_ALL)
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
     "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
-    "stamp": "a time stamp goes to Redis", "odd_ttl": "a ttl of 1.5s", "option": "syntax error",
+    "stamp": "a timestamp goes to Redis", "odd_ttl": "a ttl of 1.5s", "option": "syntax error",
     "random": "the store lacks math.random", "cluster": "a cluster", "sentinel": "Sentinel",
     "ring": "a ring", "own_server": "an earlier call went to n", "on_connect": "option OnConnect"}
 

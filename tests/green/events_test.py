@@ -27,8 +27,8 @@ class Events(unittest.TestCase):
         for place in ("an atomic", "a sync.Map", "a variable", "a map", "a global", "a file"):
             with self.subTest(place):
                 expect(check("reads " + place, *sets(max_preemptions=1), servers=2), 1,
-                       "the handler of Early is delayed before the lock")
-        self.is_found("reads a field", sets(max_preemptions=1), "is delayed before the lock",
+                       "the handler of Early is preempted before the lock")
+        self.is_found("reads a field", sets(max_preemptions=1), "is preempted before the lock",
                       servers=2)
         expect(check("reads after a reply", *sets(max_preemptions=1), servers=2), 1,
                "before the lock")
@@ -39,7 +39,7 @@ class Events(unittest.TestCase):
         self.assertNotIn("DelayInReceive", done.stdout)
 
     def test_others_pass_an_outer_lock(self):
-        delay = "the handler of Nested is delayed before the lock"
+        delay = "the handler of Nested is preempted before the lock"
         self.is_found("under a shared lock", sets(max_preemptions=1), delay, servers=2)
         expect(check("under a peer's lock", *sets(max_preemptions=1), servers=2), 1, delay)
 

@@ -43,7 +43,7 @@ class Terminal(ProjectCase):
         self.start("sweep", *self.take(INCIDENT / "correct"), "--time-limit", "60s", GO=str(slow))
         self.read_until(rb"(\d+) s  building.*K(?!\1 )\d+ s  building")
         (self.scratch / "go.on").touch()
-        self.read_until(rb"earned .*Ctrl-C")
+        self.read_until(rb"so far .*Ctrl-C")
         self.process.send_signal(signal.SIGINT)
         self.read_until(rb"\nnext .*\n")
         self.assertEqual(self.process.wait(), 130)

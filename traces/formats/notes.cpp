@@ -268,14 +268,14 @@ std::string heading_of(const Story& story) {
     const Standing standing = story.moments[k].properties[0];
     const std::string what = fmt::format("{} is {}", story.property, standing_name(standing));
     if (k < last) {
-      return fmt::format("A behaviour of {}; {} at {}: {}", steps_text(last), what, k, says);
+      return fmt::format("A run of {}; {} at {}: {}", steps_text(last), what, k, says);
     }
     const std::string_view when = standing == Standing::violated ? "in" : "after";
     if (story.is_another) return fmt::format("Another way: {} {} {}.", what, when, steps_text(k));
     return fmt::format("{} {} {}: {}", what, when, steps_text(k - story.losses, story.losses),
                        says);
   }
-  return fmt::format("A behaviour of {}, in which {} {}: {}", steps_text(last), story.property,
+  return fmt::format("A run of {}, in which {} {}: {}", steps_text(last), story.property,
                      story.kind == PropertyKind::reachable ? "is not witnessed" : "holds", says);
 }
 

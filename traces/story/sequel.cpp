@@ -123,7 +123,7 @@ Sequel read_sequel(const JsonPlace& place, std::size_t length, int servers) {
   }
   const auto question = liveness_question(sequel.question);
   if (!question || question->goal.empty()) {
-    place.member("question").reject("a question about progress, as 'always possible: GOAL'");
+    place.member("question").reject("a question about liveness, as 'always possible: GOAL'");
   }
   if (question->is_of_end()) {
     place.allow_members(of_loop);

@@ -73,5 +73,5 @@ func beyondLeases(importPath, file string) string {
 		return ""
 	}
 	return "sim.UseKubernetes plays only Leases, and this needs " + importPath +
-		"; put another function in the place of this one with sim.Replace"
+		"; replace this function with sim.Replace"
 }

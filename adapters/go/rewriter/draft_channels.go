@@ -50,7 +50,7 @@ func (d *drafter) channel(name string, t *types.Chan, who string) string {
 	}
 	events := d.fresh("events")
 	d.say("%s := %s\ngo func() { %s\nfor range %[1]s {\n}\n}()", events, d.makeQueue(t.Elem()),
-		guess("what goes into %s decides nothing", name))
+		guess("what goes into %s does not matter", name))
 	return events
 }
 

@@ -97,7 +97,7 @@ func (d *drafter) implementation(name string, t types.Type) string {
 	} else if (matches(idleNames, name) || matches(idleNames, typeNameOf(t))) && d.canImplement(t) &&
 		!matches(storeNames, both) {
 		idle := d.newType(t, "idle")
-		text := guess("this %s decides nothing in an election", d.typeText(t)) + "\ntype " + idle +
+		text := guess("this %s does not affect an election", d.typeText(t)) + "\ntype " + idle +
 			" struct{}\n"
 		for _, m := range methodsIn(t) {
 			text += fmt.Sprintf("\nfunc (%s) %s%s {%s}", idle, m.Name(), d.header(signatureOf(m), nil),

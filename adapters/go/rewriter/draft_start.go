@@ -204,7 +204,7 @@ func (d *drafter) start(m *types.Func) {
 		d.say("go %s %s", call, guess("this starts the node"))
 		return
 	}
-	d.guess("this starts the node, and its events decide nothing")
+	d.guess("this starts the node, and its events do not matter")
 	d.say("go func() {\n$events%s := %s\nfor range $events {\n}\n}()",
 		strings.Repeat(", _", len(results)-1), call)
 }

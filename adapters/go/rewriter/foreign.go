@@ -54,10 +54,10 @@ func (p *project) hasStandIn(path, name string) bool {
 }
 
 const (
-	noFiles = "it has no stand-in for the disk in memory; put another function in the place of " +
-		"this one, or of its caller, with sim.Replace"
+	noFiles = "it has no stand-in for the disk in memory; replace this function, " +
+		"or its caller, with sim.Replace"
 	noSockets = "only net/rpc, HTTP and gRPC are simulated; let the adapter pass in a transport " +
-		"that uses sim.Call, or put one in the place of yours with sim.Replace"
+		"that uses sim.Call, or replace yours with sim.Replace"
 	mixedFiles = "the code shares a *os.File with a package that runs as it is, so only ReadFile " +
 		"and WriteFile work; put this code behind //go:build !" + buildTag + ": "
 	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"

@@ -35,7 +35,7 @@ var dialers = map[string]dialer{
 func refusing(why string) string { return fmt.Sprintf("panic(%q)", "(not played) "+why) }
 
 func (d dialer) advice(played string) string {
-	const replace = "put another function in the place of this one with sim.Replace"
+	const replace = "replace this function with sim.Replace"
 	switch {
 	case played != "":
 		return "sim.Use" + played + " does not play this call; " + replace

@@ -64,7 +64,7 @@ func (g *Goroutine) hold(note string) {
 // Release lets a delayed goroutine go on.
 func (g *Goroutine) Release() {
 	Live.Held = Without(Live.Held, g)
-	g.Wake("after its delay")
+	g.Wake("after its preemption")
 }
 
 // IsHeld says whether the goroutine is delayed.
@@ -99,7 +99,7 @@ func mayBeDelayed(what string) {
 		isDelayed = g.takesFurtherDelay()
 	}
 	if isDelayed {
-		g.hold(g.name() + " is delayed before the " + what + " at " + g.Where())
+		g.hold(g.name() + " is preempted before the " + what + " at " + g.Where())
 		Park(nil)
 	}
 	g.IsFresh = false
@@ -124,7 +124,7 @@ func GoLater(site *Site, f func()) *Goroutine {
 	if Live.callbacks = append(Live.callbacks, site); countOf(site, Live.callbacks) > callbacksMax {
 		g.repeatsIn, Live.callbacks = Live.number, Live.callbacks[:len(Live.callbacks)-1]
 	} else if g.choosesFurther() {
-		g.hold(g.name() + " is delayed before it begins, though it is too late to stop it")
+		g.hold(g.name() + " is preempted before it begins, though it is too late to stop it")
 	}
 	return g
 }

@@ -326,7 +326,7 @@ func (d *dumper) words(text string) {
 		text = withoutMadeUp(text)
 	}
 	if d.survey != nil && HasStamp(text) {
-		d.survey.Refusal = "the text in " + d.lastKey() + " has a time stamp, which cannot age " +
+		d.survey.Refusal = "the text in " + d.lastKey() + " has a timestamp, which cannot age " +
 			"there; keep a time.Time, or name the field in sim.Main to leave it out"
 	}
 	text, _ = WithoutStamps(text)

@@ -66,7 +66,7 @@ var ofExits = &Site{Where: "the exit", Names: []string{"exit"}}
 func exit(text string, isSuccess bool) {
 	if g := me; !Live.IsOver() && g.takesFurtherDelay() {
 		Enter().At(ofExits, &text)
-		g.hold(g.name() + " is delayed before the process ends (" + Caller() + ")")
+		g.hold(g.name() + " is preempted before the process ends (" + Caller() + ")")
 		Park(nil)
 	}
 	stop(text, func(text string) { Live.Exit, Live.hasSucceeded = text, isSuccess })
@@ -139,8 +139,8 @@ func gapIn(text string) string {
 		return why
 	case strings.Contains(text, "interface conversion: net.") &&
 		(strings.Contains(text, ", not *net.") || strings.Contains(text, ": missing method ")):
-		return "a listener or a connection has only the methods of its interface here; put another " +
-			"function in the place of this one with sim.Replace"
+		return "a listener or a connection has only the methods of its interface here; replace " +
+			"this function with sim.Replace"
 	case strings.Contains(text, syscall.EMFILE.Error()):
 		return "code that runs as it is has asked for a real file or socket (" + text + "); name its " +
 			"package with //scrutineer:rewrite, or use sim.Replace"

@@ -158,7 +158,7 @@ func Go(f func(), site *Site, variables ...any) {
 		Did("starts " + g.name())
 	}
 	if choose(2, site) == 1 {
-		g.hold(g.name() + " is delayed before it begins")
+		g.hold(g.name() + " is preempted before it begins")
 	}
 }
 

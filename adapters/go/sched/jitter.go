@@ -24,8 +24,8 @@ func mayJitter() bool { return Tick > 0 && me != outside && me != loader && !IsF
 func (d Draw) RefuseJitter(why string) {
 	if mayJitter() && d.has(ForTime) {
 		Refuse("this jitter " + why + ", so it cannot take each whole tick of its range; write it " +
-			"like time.Duration(rand.Int63n(int64(span))), or let sim.Replace put such a function " +
-			"in the place of yours")
+			"like time.Duration(rand.Int63n(int64(span))), or use sim.Replace to run such a " +
+			"function instead of yours")
 	}
 }
 
@@ -43,8 +43,8 @@ func (d Draw) unbounded(mean float64, real func(*rand.Rand) float64) float64 {
 
 // RefuseZipf serves both versions of math/rand.
 func RefuseZipf() {
-	Refuse("rand.NewZipf is not supported: it draws until it likes the number; put another " +
-		"function in the place of its caller with sim.Replace")
+	Refuse("rand.NewZipf is not supported: it draws until it likes the number; replace " +
+		"its caller with sim.Replace")
 }
 
 // A draw may still make a wait on a way that the rewriter cannot follow.

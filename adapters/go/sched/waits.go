@@ -84,7 +84,7 @@ func (g *Goroutine) wait() (kind int, what string) {
 		}
 		return forCall, "waits for the reply to " + method + " from " + peer
 	case g.IsHeld():
-		return forGoroutines, "is delayed"
+		return forGoroutines, "is preempted"
 	case g.awaits != "":
 		return forGoroutines, "waits for " + g.awaits
 	case g.isResting:

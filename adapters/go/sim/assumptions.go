@@ -23,29 +23,30 @@ func (p *program) assumptions() []string {
 		}
 	}
 	if hasTicks() {
-		all = append(all, "but for max_preemptions, a goroutine runs until it waits",
-			"a step has one delay at most, at a goroutine's first two visits of a line",
+		all = append(all, "a goroutine runs until it waits, unless max_preemptions allows a race",
+			"a step has at most one preemption, at a goroutine's first two visits of a line",
 			"the code reads its clock only at whole ticks of "+tickText(),
-			"it decides nothing how the sum of a duration and a time stamp older than "+
-				sched.Memory.String()+" compares with a later stamp, once both are that old",
+			"the code does not depend on how the sum of a duration and a timestamp older than "+
+				sched.Memory.String()+" compares with a later timestamp, once both are that old",
 			"the store takes each call in one step, never loses a write, and drops a key on time")
 		all = append(all, played.Assumes...)
 	} else {
-		all = append(all, "but for max_preemptions, a goroutine runs until it waits, a handler's "+
+		all = append(all, "apart from preemptions, a goroutine runs until it waits, a handler's "+
 			"first sleep takes no time, and time passes until the node sends or its view changes",
-			"a step has one delay at most, at a goroutine's first two visits of a line or before the "+
-				"first four timers")
+			"a step has at most one preemption, at a goroutine's first two visits of a line or "+
+				"before the first four timers")
 	}
 	chance := "maps are walked in the order of their keys, random ids never collide, and other " +
 		"random numbers are fixed"
 	if hasTicks() {
-		chance += " but for jitter"
+		chance += " except for jitter"
 	}
 	all = append(all, chance,
-		"but for max_preemptions, the open calls of a node fail together",
-		"no goroutine is delayed between two atomic accesses, or under a lock once it has changed "+
-			"the view there",
-		"it decides nothing which slices share an array, or what a pending defer has evaluated")
+		"apart from preemptions, the open calls of a node fail together",
+		"no goroutine is preempted between two atomic accesses, or under a lock once it has "+
+			"changed the view there",
+		"the code does not depend on which slices share an array, or on what a pending defer "+
+			"has evaluated")
 	add(assumedOfExits() != "", assumedOfExits())
 	add(build.HasFiles, "a write that fails writes nothing")
 	add(!sched.IsClockExact, "a timeout is a long pause, after which short timers fire first")
@@ -61,7 +62,8 @@ func (p *program) assumptions() []string {
 			leftOut = append(leftOut, "package "+one.Path)
 		}
 	}
-	add(len(leftOut) > 0, "what is left out decides nothing: "+strings.Join(leftOut, ", "))
+	add(len(leftOut) > 0,
+		"the code does not depend on what is left out: "+strings.Join(leftOut, ", "))
 	add(build.Foreign != "", "these packages run as they are, and use no goroutine or clock that "+
 		"matters: "+build.Foreign)
 	add(build.HasOtherVersions, "the dependencies in the GOPATH behave as the versions in go.mod, "+

@@ -88,8 +88,8 @@ func (m *message) key(peer int) string {
 
 func withoutStamps(body []byte) []byte {
 	if hasTicks() && sched.HasStamp(string(body)) {
-		sched.Refuse("a time stamp goes to another node, but each node has a clock of its own; " +
-			"send a duration, or let the adapter leave the stamp out")
+		sched.Refuse("a timestamp goes to another node, but each node has a clock of its own; " +
+			"send a duration, or let the adapter leave the timestamp out")
 	}
 	text, hasAny := sched.WithoutStamps(*(*string)(unsafe.Pointer(&body)))
 	if !hasAny {

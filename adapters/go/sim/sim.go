@@ -150,7 +150,7 @@ func Replace[F any](original, replacement F) {
 
 // FillIn marks what `scrutineer init go` could not guess. A run that reaches one is refused.
 func FillIn[T any](what string) (value T) {
-	sched.Refuse("the adapter is a draft; in the place of this sim.FillIn, put " + what)
+	sched.Refuse("the adapter is a draft; replace this sim.FillIn with " + what)
 	return value
 }
 

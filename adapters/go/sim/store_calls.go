@@ -38,7 +38,7 @@ func Ask(ctx context.Context, verb string, call, reply any) error {
 
 func refuseStampForStore(text string) {
 	if sched.HasStamp(text) {
-		sched.Refuse("a time stamp goes to the store, but each node has a clock of its own; let " +
+		sched.Refuse("a timestamp goes to the store, but each node has a clock of its own; let " +
 			"the adapter leave it out, and give the key a ttl")
 	}
 }

@@ -35,7 +35,8 @@ func (p *program) declareTime(declared Object) {
 		p.settings.Memory = inTicks(usualMemory())
 	}
 	declared["memory"] = Object{"default": p.settings.Memory, "min": 0, "max": inTicks(time.Hour),
-		"sentence": "the age in ticks up to which the state tells time stamps apart"}
+		"sentence": "the age in ticks up to which timestamps are told apart; with 4, ages of " +
+			"5 and 9 ticks count as the same"}
 }
 
 var chosenMemory time.Duration
@@ -117,9 +118,9 @@ func (p *program) describeTime(v view, survey *sched.Survey) {
 		l.Unsupported = "the adapter's start never returns a sim.Node with a View; call what runs " +
 			"for ever with go"
 	case sched.HasStamp(v.text):
-		l.Unsupported = "the view has a time stamp, so no state would repeat: " + v.text
+		l.Unsupported = "the view has a timestamp, so no state would repeat: " + v.text
 	case sched.HasStamp(string(p.disk)):
-		l.Unsupported = "the disk has a time stamp, but the clock begins anew after a crash; leave " +
+		l.Unsupported = "the disk has a timestamp, but the clock begins anew after a crash; leave " +
 			"it out of Disk, or name its file in sim.Main: " + string(p.disk)
 	default:
 		l.Unsupported = survey.Refusal

@@ -170,9 +170,11 @@ func (p *program) hello(r *request) []byte {
 	p.settings = settings{Clock: "jump", Undo: true, MaxHandlers: 1, MaxWrites: 1}
 	declared := Object{
 		"clock": Object{"default": p.settings.Clock, "choices": []string{"jump", "exact"},
-			"sentence": "jump: a node may pause for long; exact: its timers keep their real order"},
+			"sentence": "jump: a node may stall until all its timers are due, say those of 1 s " +
+				"and 10 s; exact: its timers fire in their real order"},
 		"undo": Object{"default": p.settings.Undo, "for_progress": false,
-			"sentence": "a reply that changes nothing counts as lost, which saves most states"},
+			"sentence": "a reply that changes nothing, such as a vote that comes too late, " +
+				"counts as lost; this saves most states"},
 		"power_loss": Object{"default": p.settings.PowerLoss,
 			"sentence": "a crash may also drop what the files have not synced"},
 		"max_handlers": Object{"default": p.settings.MaxHandlers, "min": 1, "max": 8,

@@ -127,7 +127,7 @@ def plain(value: Any) -> Any:
 def can_pick() -> bool:
     if Scheduler.is_viewing:
         refuse("the view depends on a random duration",
-               "add it to a time stamp in the node's own code, and let the view read the sum")
+               "add it to a timestamp in the node's own code, and let the view read the sum")
     return Scheduler.current is not Scheduler.outside
 
 

@@ -23,7 +23,10 @@ from .store import Calls, Store
 
 HOUR_S = 3600
 TOKENS = {"tokens": {"default": 1, "min": 1, "max": 16}}
-MEMORY = {"memory": {"default": 0, "min": 0, "max": 10_000}}
+MEMORY = {"memory": {
+    "default": 0, "min": 0, "max": 10_000,
+    "sentence": "the gap in ticks up to which timestamps are told apart; with 4, gaps of 5 and 9 "
+                "ticks count as the same; 0 derives it from your settings"}}
 
 
 def seconds_of(tick: str) -> float:

@@ -38,9 +38,9 @@ ASSUMES = [
     "only one message, reply or timer comes while a worker thread is held up",
     "a random number is near the middle of its range, unless it is a lease's jitter",
     "a token (uuid, urandom) may come again once no state or message shows it",
-    "the globals of libraries, what imports have put into closures, the order of dicts, and what a "
-    "function in C keeps while code that it has called waits decide nothing",
-    "only differences of times decide anything",
+    "the code does not depend on the globals of libraries, what imports have put into closures, "
+    "the order of dicts, or what a function in C keeps while code that it has called waits",
+    "the code depends only on differences of times, never on the absolute time",
 ]
 
 
@@ -95,7 +95,7 @@ class Server(wire.WireServer):
         answer: Json = {"version": 1, **self.hello, "events": True, "edition": 2, "waits": True,
                         "coverage": "lcov", "assumes": [*self.hello["assumes"], *ASSUMES]}
         if self.adapter.leave_out:
-            answer["assumes"].append("the members that the state leaves out decide nothing "
+            answer["assumes"].append("the code does not depend on the members that are left out "
                                      f"({', '.join(self.adapter.leave_out)})")
         store = self.adapter.store
         if store is None:
@@ -108,7 +108,7 @@ class Server(wire.WireServer):
                                                      MEMORY_TICKS_MIN)
         answer["assumes"] += [*store.assumes(self.settings),
                               "all events fall on whole ticks",
-                              f"a time stamp may stop ageing after {self.memory_text()} "
+                              f"a timestamp may stop ageing after {self.memory_text()} "
                               "(each step is also tried with a far older one)"]
         return {**answer, "ages": self.memory} if store.has_stamps else answer
 
@@ -338,7 +338,7 @@ class Server(wire.WireServer):
                 enough = middle
             else:
                 too_few = middle
-        text = (f"the time stamp in {names} still decides something when it is older than "
+        text = (f"the timestamp in {names} still affects the code when it is older than "
                 f"{self.memory_text()}; ")
         if Clock.jumps or enough > far // 2:
             return {"unsupported": text + "if the code only keeps a statistic of it, name that in "

@@ -54,7 +54,7 @@ def to_wire(value: Any, may_have_stamps: bool, where: str) -> Any:
     except RecursionError:
         pass
     refuse(f"{where} has a cycle in `{cycle_in(value, [], '').lstrip('.')}`",
-           "JSON has none, so put a name in the place of the link back")
+           "JSON has none, so use a name instead of the link back")
 
 
 def cycle_in(value: Any, outer: list[Any], path: str) -> str:
@@ -77,7 +77,7 @@ def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
         return [copy_of(part, may_have_stamps, where) for part in value]
     if isinstance(value, str):
         if len(value) > 9 and IN_TEXT.search(value):
-            refuse(f"{where} has a time stamp inside a text",
+            refuse(f"{where} has a timestamp inside a text",
                    "only a number or a datetime can be made relative to now")
         return value
     distance = distance_of(value)
@@ -87,7 +87,7 @@ def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
         return getattr(value, "plain")() if hasattr(value, "draw") else value  # see jitter.py
     if not may_have_stamps:
-        refuse(f"{where} has a time stamp",
+        refuse(f"{where} has a timestamp",
                "only the calls and replies of a store that is made with stamps=True can have one")
     if isinstance(value, RealDatetime):
         return {"now": rounded(distance), "form": "aware" if value.tzinfo else "naive"}

@@ -161,7 +161,7 @@ class Dumper(wire.WireDumper):
         """Sorts keys before they are numbered, so that their addresses decide nothing."""
         def text_of(key: Any) -> str:
             if any(map(is_stamp, key if type(key) is tuple else [key])):
-                refuse(f"`{name}` has a time stamp as a key", "keep it in a list, or leave it out")
+                refuse(f"`{name}` has a timestamp as a key", "keep it in a list, or leave it out")
             trial = Dumper(self.leave_out, self.numbers_dates, self.hides_past)
             trial.seen = dict(self.seen)
             return json.dumps(trial.tree(key, name))

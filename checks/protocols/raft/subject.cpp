@@ -153,7 +153,7 @@ class Representatives final : public served::OwnRepresentatives {
     const Settings settings = settings_of(values);
     if (mitigations::is_active(settings.mitigations)) {
       throw SettingError("",
-                         "a question about progress needs a plain election, without mitigations");
+                         "a question about liveness needs a plain election, without mitigations");
     }
     return is_visited ? values_of(with_old_term(settings)) : values;
   }

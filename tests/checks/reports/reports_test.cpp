@@ -287,9 +287,10 @@ TEST_CASE("reports: text for markup keeps UTF-8 and nothing that XML cannot have
 TEST_CASE("reports: the summary groups remarks and ends with the verdict") {
   const auto report = mixed_report();
   const std::string text = suite_summary_text(report);
-  CHECK(has(text,
-            "max_term 2 cuts behaviour: only this bound forbids a timeout, first after 2 steps\n"
-            "    in raft, and "));
+  CHECK(has(
+      text,
+      "max_term 2 leaves out some runs: only this bound forbids a timeout, first after 2 steps\n"
+      "    in raft, and "));
   CHECK(has(text, "5 runs: 2 passed, 2 failed, 1 not decided in "));
   CHECK(text.ends_with("\nFAILED\n"));
 }

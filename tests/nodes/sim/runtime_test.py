@@ -105,10 +105,10 @@ class Time(Case):
         self.assertNotIn("bound", self.node.begin("sleeps"))
 
     def test_stamps_do_not_leave_the_node_unasked(self):
-        self.assertIn(f"a call has a time stamp at {at('# sends a stamp')}",
+        self.assertIn(f"a call has a timestamp at {at('# sends a stamp')}",
                       self.node.begin("sends_stamp")["unsupported"])
         self.assertIn("inside a text", self.node.begin("sends_date")["unsupported"])
-        self.assertIn("the disk has a time stamp", self.node.begin("saves_stamp")["unsupported"])
+        self.assertIn("the disk has a timestamp", self.node.begin("saves_stamp")["unsupported"])
 
 
 class Tenths(Case):

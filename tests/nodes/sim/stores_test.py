@@ -123,7 +123,7 @@ asyncio.run(main())"""), ["True", "False"])
             ("r.pubsub()", "a subscription"), ("r.blpop('l')", "BLPOP"), ("r.info()", "INFO"),
             ("r.zadd('z', {'a': 1}, gt=True)", "ZADD has arguments"), ("r.script_flush()", "FLUSH"),
             ("r.set('a', 1, exat=5)", "SET has arguments"),
-            ("r.set('leader', time.time())", "a time stamp")])
+            ("r.set('leader', time.time())", "a timestamp")])
 
     def test_an_unknown_script_is_the_error_of_redis_py(self):
         code = self.client + """

@@ -29,7 +29,7 @@ func init() {
 				"options for dialling, its interceptors and its password change nothing",
 			"while a keep-alive waits for its reply, no other for that lease reaches etcd",
 			"etcd's client gives up a lease a full second after its deadline, which is the latest, " +
-				"and is not delayed while it hands on the reply to a keep-alive",
+				"and is not preempted while it hands on the reply to a keep-alive",
 		},
 		Hides: []string{"grant", "end", "sort", "order", "limit", "count", "more", "replies",
 			"else", "brief"},

@@ -203,7 +203,7 @@ func (f *File) ReadAt(into []byte, offset int64) (int, error) {
 		sched.Refuse("os.Stdin is not supported: let the adapter make the node without its console")
 	} else if n.IsLog {
 		sched.Refuse(f.name + " is read, but what a logger writes, or a file that is left out, is " +
-			"not on the disk; put another function in the place of this one with sim.Replace")
+			"not on the disk; replace this function with sim.Replace")
 	} else if n.IsFolder() {
 		return 0, failure("read", f.name, syscall.EISDIR)
 	}

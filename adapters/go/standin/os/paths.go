@@ -63,7 +63,7 @@ func (i information) Mode() fs.FileMode {
 // Loggers and metrics decide nothing, and a file server does without the time of a file.
 func refuseForUser(gap string) {
 	if !sched.IsLoading() && !sched.IsLogging() && !sched.IsCalledBy("net/http.") {
-		sched.Refuse(gap + "; put another function in the place of this one with sim.Replace")
+		sched.Refuse(gap + "; replace this function with sim.Replace")
 	}
 }
 

@@ -65,7 +65,7 @@ func Command(written string, seesRESP3 bool) store.Command {
 	c := store.Command{Name: strings.ToUpper(words[0]), Args: words[1:]}
 	switch {
 	case sched.HasStamp(written) && c.Refusal() == "": // sim.Ask would miss it among bytes in hex
-		sched.Refuse("a time stamp goes to Redis, but each node has a clock of its own; " +
+		sched.Refuse("a timestamp goes to Redis, but each node has a clock of its own; " +
 			store.Replace)
 	case c.Name == "EVAL" && len(c.Args) > 1:
 		return scriptOf(c.Args[0]).in(c.Name, c.Args[1:])

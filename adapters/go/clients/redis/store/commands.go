@@ -34,7 +34,7 @@ func setOf(names string) map[string]bool {
 }
 
 // Replace is the way on for what the store lacks.
-const Replace = "put another function in the place of its caller with sim.Replace"
+const Replace = "replace its caller with sim.Replace"
 
 // HasOption looks at the arguments after the key, and after the value of SET.
 func (c Command) HasOption(options ...string) bool {

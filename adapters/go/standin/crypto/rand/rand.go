@@ -60,7 +60,7 @@ func (d draw) Int(_ io.Reader, bound *big.Int) (*big.Int, error) {
 }
 
 func Prime(io.Reader, int) (*big.Int, error) {
-	sched.Refuse("rand.Prime is not supported: it draws until it likes the number; put another " +
-		"function in the place of its caller with sim.Replace")
+	sched.Refuse("rand.Prime is not supported: it draws until it likes the number; replace " +
+		"its caller with sim.Replace")
 	return nil, nil
 }

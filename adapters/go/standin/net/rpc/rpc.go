@@ -13,8 +13,8 @@ import (
 )
 
 func init() {
-	sim.Assume("a call of net/rpc goes straight to its service, so nothing that a server does with " +
-		"a connection or its codec decides anything")
+	sim.Assume("a call of net/rpc goes straight to its service, so the code does not depend " +
+		"on what a server does with a connection or its codec")
 }
 
 type Server struct{}

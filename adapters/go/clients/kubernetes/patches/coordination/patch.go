@@ -26,8 +26,8 @@ type noConnection struct {
 }
 
 func (noConnection) Verb(string) *rest.Request {
-	sched.Refuse("sim.UseKubernetes plays only Get, Create and Update of a Lease; put another " +
-		"function in the place of this one with sim.Replace")
+	sched.Refuse("sim.UseKubernetes plays only Get, Create and Update of a Lease; replace " +
+		"this function with sim.Replace")
 	return nil
 }
 
