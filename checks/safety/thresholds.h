@@ -1,5 +1,5 @@
 // When a check of the kit goes from one stage to the next. Each is a count, never a time, so that
-// the result is the same on every machine. `docs/internals.md` names the stages.
+// the result is the same on every machine. `model/packed/known.h` names the stages.
 #pragma once
 
 #include <cstddef>

@@ -352,7 +352,7 @@ int main(void) {
       "  \"no member changes, no snapshot is taken, and clients write only with writes=true\","
       "  \"no write or send fails, and each completes within its step\","
       "  \"a transfer expires at its server's next timeout, and only then\","
-      "  \"the readings of the clock, which the state leaves out, decide nothing\"],"
+      "  \"the readings of the clock, which the state leaves out, do not matter\"],"
       " \"settings\": {"
       "  \"transfer\": {\"default\": false, \"sentence\": \"a leader may hand over its role\"},"
       "  \"writes\": {\"default\": false, \"sentence\": \"a client may write at a leader\"},"

@@ -25,7 +25,7 @@ HELLO = {
         "one tick follows each message",
         "a leader's fallback timer never fires",
         "the journal stores a step's entries in one write, and never the commit index",
-        "the members that the state leaves out, such as the known leader, decide nothing",
+        "the members that the state leaves out, such as the known leader, do not matter",
     ],
 }
 CONFIGURATION = SyncObjConf(autoTick=False)
