@@ -235,3 +235,17 @@ checked "lease_lock: holds, and with too long a deadline it does not"
 try_services lease-lock-without-check-version '{ one_leader = "violated" }' servers
 example_exits 0 why-not trace.json --step 0 Renew n1
 example_said 'n1 does not lead'
+
+# ---- the manual's commands for these programs
+mkdir -p "$scratch/reader/build/example"
+cd "$scratch/reader"
+find "$scratch/build" -mindepth 2 -maxdepth 2 -type f -perm -u+x -exec ln -s '{}' build/example ';'
+sed -n 's|^[$] \(build/example/\)|\1|p' "$source_dir/docs/cpp-api.md" >commands
+[ -s commands ] || fail "the manual has no command for the examples"
+while read -r line; do
+  expected=$(echo "$line" | sed -n 's/.*# exit \([0-9]*\).*/\1/p')
+  status=0
+  sh -c "$line" </dev/null >"$output" 2>&1 || status=$?
+  [ "$status" -eq "${expected:-0}" ] || fail "exit status $status of: $line"
+done <commands
+checked "the manual's commands end as it says"

@@ -111,17 +111,6 @@ lint_python_types() {
   done
 }
 
-# Runs a page's one block of `sh`. The output must have each line of its first block of `text`.
-follow_page() {
-  # shellcheck disable=SC2016 # the marks of Markdown, and the status in the inner shell
-  sed -n '/^```sh$/,/^```$/{/^```/d;s/ *# exit 1$/ \&\& exit 1 || [ $? -eq 1 ]/;p;}' "$1" |
-    PATH=$(dirname "$SCRUTINEER"):$PATH sh -eux >printed
-  # shellcheck disable=SC2016
-  sed -n '/^```text$/,/^```$/{/^```text/d;/^```$/q;/^[.][.][.]$/d;p;}' "$1" >shown
-  [ -s shown ]
-  if grep -Fxvf printed shown; then cat printed && exit 1; fi
-}
-
 case $3 in
   linters)
     need_tools flake8 mypy go gofmt cc cppcheck eslint tsc && need_package libjansson-dev
@@ -176,14 +165,11 @@ case $3 in
     export PYTHONPATH="$work/adapters/python"
     /usr/bin/python3 -m unittest discover -s tests -p '*_test.py'
     "$SCRUTINEER" suite tests/traps.toml
-    unset PYTHONPATH
-    follow_page "$1/docs/ordinary-python.md"
     exit
     ;;
   starters)
     need_tools go cc node && need_package libjansson-dev
     PATH=$(dirname "$SCRUTINEER"):$PATH
-    follow_page "$1/docs/check-your-code.md"
     "$SCRUTINEER" init node --language go >node.go
     go build -o node node.go
     scrutineer check --node ./node --max-term 1 --set max_crashes=1
@@ -235,7 +221,7 @@ examples/nodes/run "$3"
 node=examples/nodes/$3/node
 [ "$3" = incident ] || grep -q build-python "examples/nodes/$3/build" || assumptions_of "$node"
 case $3 in
-  pysyncobj) follow_page "$1/README.md" ;;
+  pysyncobj) "$SCRUTINEER" sweep --node "$node" | grep 'VIOLATED: commit_monotonic in 12 steps' ;;
   # A candidate stores its term and then its vote, and a crash may come between these writes.
   c-raft)
     answer_of "$node" timeout | grep -F '"crash_points":[{"sent":0,"disk":{"term":2,"vote":0}}]'

@@ -49,7 +49,7 @@ TEST_CASE("cli: --continue goes to the end of single_leader's and the fix's stat
   CHECK(property_in(fix, "term_monotonic").at("verdict") == "holds");
 }
 
-TEST_CASE("cli: the bully algorithm has the verdicts and lengths of the table in docs/raft.md") {
+TEST_CASE("cli: the bully algorithm has the verdicts and lengths of docs/settings.md") {
   for (const int servers : {2, 3, 4}) {
     for (const std::string network : {"duplicating", "at-most-once", "rpc", "fifo"}) {
       if (servers == 4 && !runs_all()) continue;

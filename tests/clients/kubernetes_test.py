@@ -1,6 +1,7 @@
 """client-go's leaderelection, unchanged, and the Leases that Go and Python play."""
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import time
@@ -9,7 +10,7 @@ import unittest
 import kubernetes_calls
 from client_project import CACHE, Project, only_with_all
 from player import Player
-from running import expect, run, sets
+from running import ROOT, expect, run, sets
 
 PROJECT = Project("kubernetes")
 ANSWERS = (PROJECT.cases / "answers.txt").read_text().splitlines()
@@ -21,6 +22,17 @@ class Example(unittest.TestCase):
 
     def test_the_suite(self):
         PROJECT.expect_suite()
+
+    @only_with_all
+    def test_the_manuals_adapter_and_its_sampling_gate(self):
+        page = (ROOT / "docs/leases.md").read_text()
+        (PROJECT.folder / "scrutineer.go").write_text(re.search("(?s)```go\n(.*?)```", page)[1])
+        gate, main = PROJECT.folder / "margins.toml", PROJECT.folder / "main.go"
+        expect(run("suite", gate), 0)
+        good = main.read_text()
+        for old, new in ("15*time", "13*time"), ('"release", false', '"release", true'):
+            main.write_text(good.replace(old, new))
+            expect(run("suite", gate), 3, "violated: single_leader")
 
     @only_with_all
     def test_the_long_suite(self):

@@ -3,6 +3,7 @@
 
 #include <cctype>
 #include <regex>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@ struct ConsoleCommand {
   std::string text;                 // without the "$ " and without a trailing comment
   int exit_status = 0;              // as "# exit N" tells it, behind the command or below it
   std::vector<std::string> output;  // the lines below it
+  bool is_slow = false;             // its comment says so
 };
 
 namespace detail {
@@ -97,6 +99,7 @@ inline std::vector<ConsoleCommand> console_commands(const std::string& markdown)
       ConsoleCommand& command = commands.back();
       std::string text = detail::trimmed(words.substr(0, detail::comment_begin(words)));
       detail::take_exit_status(command, words);
+      command.is_slow |= words.find("slow", detail::comment_begin(words)) != std::string::npos;
       is_continued = text.ends_with("\\");
       if (is_continued) text = detail::trimmed(text.substr(0, text.size() - 1));
       command.text += (command.text.empty() ? "" : " ") + text;
@@ -110,12 +113,12 @@ inline std::vector<ConsoleCommand> console_commands(const std::string& markdown)
 }
 
 /// The targets of inline links, images and reference definitions outside of fenced blocks and
-/// code spans that are relative paths, without their "#anchor".
+/// code spans that are relative paths, with their "#anchor".
 inline std::vector<std::string> relative_links(const std::string& markdown) {
   static const std::regex code_span("`[^`]*`");
   static const std::regex link(R"(\]\(\s*<?([^)\s>]+))");
   static const std::regex definition(R"(^\s*\[[^\]]+\]:\s+<?([^\s>]+))");
-  static const std::regex elsewhere(R"([A-Za-z][A-Za-z0-9+.-]*:.*|#.*|//.*)");
+  static const std::regex elsewhere(R"([A-Za-z][A-Za-z0-9+.-]*:.*|//.*)");
   std::vector<std::string> targets;
   for (const MarkdownLine& line : markdown_lines(markdown)) {
     if (line.is_fenced) continue;
@@ -123,12 +126,27 @@ inline std::vector<std::string> relative_links(const std::string& markdown) {
     for (const std::regex* form : {&link, &definition}) {
       for (std::sregex_iterator at(text.begin(), text.end(), *form), end; at != end; ++at) {
         const std::string target = (*at)[1];
-        if (std::regex_match(target, elsewhere)) continue;
-        targets.push_back(target.substr(0, target.find('#')));
+        if (!std::regex_match(target, elsewhere)) targets.push_back(target);
       }
     }
   }
   return targets;
+}
+
+/// The anchors of the headings, as GitHub spells them.
+inline std::set<std::string> anchors_in(const std::string& markdown) {
+  std::set<std::string> anchors;
+  for (const MarkdownLine& line : markdown_lines(markdown)) {
+    if (line.is_fenced || !line.text.starts_with('#')) continue;
+    std::string anchor;
+    for (const char c : line.text.substr(line.text.find(' ') + 1)) {
+      const auto byte = static_cast<unsigned char>(c);
+      if (c == ' ' || c == '-') anchor += '-';
+      if (c == '_' || std::isalnum(byte) != 0) anchor += static_cast<char>(std::tolower(byte));
+    }
+    anchors.insert(anchor);
+  }
+  return anchors;
 }
 
 }  // namespace scrutineer::test

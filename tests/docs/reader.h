@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/cli/json_run.h"
 #include "tests/docs/markdown.h"
 #include "tests/run_program.h"
 
@@ -136,14 +137,11 @@ class CommandsSeen {
   std::set<std::string> keys_;
 };
 
-/// Whether the document shows what the command prints. `shown_output_test.cpp` runs these.
-inline bool shows_output(const ReaderCommand& command) { return !command.output.empty(); }
-
 /// The XDG_CACHE_HOME for a command. Go code is built where all tests build it, so that the
 /// rewriter and the runtime are compiled once. Results of suites must not outlast the test.
 inline std::string cache_for(const std::string& command, const std::string& fresh_folder) {
-  return command.find(" --go ") == std::string::npos ? fresh_folder
-                                                     : SCRUTINEER_ARTEFACTS "/go-cache";
+  const bool builds_go = has(command, " --go ") || has(command, " init go ");
+  return builds_go ? SCRUTINEER_ARTEFACTS "/go-cache" : fresh_folder;
 }
 
 /// The shell's line for a command of a document. A sweep's time limit includes the build of Go
@@ -174,11 +172,25 @@ class ReaderFolder : public TemporaryFolder {
     }
   }
 
-  [[nodiscard]] ProgramResult run(const std::string& command) const {
-    const std::string programs = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
-    return run_shell("cd '" + path() + "' && export PATH=\"" + programs + ":$PATH\" && " +
-                     reader_line(command, path() + "/cache"));
+  /// Once a command has built Go, the later ones share its cache, which has the last finding.
+  [[nodiscard]] ProgramResult run(const std::string& command) {
+    cache_ = cache_for(command, cache_);
+    return run_shell("cd '" + path() + "' && export PATH=\"" + programs_ + ":$PATH\" && " +
+                     reader_line(command, cache_));
   }
+
+  void put_on_path(const std::filesystem::path& program) {
+    programs_ += ":" + program.parent_path().string();
+  }
+
+ private:
+  std::string cache_ = path() + "/cache";
+  std::string programs_ = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
 };
+
+namespace manual {
+namespace fs = std::filesystem;
+inline const fs::path root = SCRUTINEER_SOURCE_DIR;
+}  // namespace manual
 
 }  // namespace scrutineer::test

@@ -107,7 +107,7 @@ case $entry in
     need_tools gofmt
     gofmt -l adapters/go examples/go tests/go tests/green tests/clients bench >"$work/unformatted"
     if grep . "$work/unformatted"; then exit 1; fi
-    for module in adapters/go examples/go/incident tests/go/programs; do
+    for module in adapters/go examples/go/incident examples/go/tutorial tests/go/programs; do
       (cd $module && go vet ./...)
     done
     ;;

@@ -28,7 +28,7 @@ class Keeping(ProjectCase):
         shutil.copy(INCIDENT / example / "election.go", self.root / "election")
 
     def statuses_of_the_manuals_tests(self):
-        page = (ROOT / "docs" / "findings.md").read_text()
+        page = (ROOT / "docs" / "ci.md").read_text()
         path = f"{os.path.dirname(os.environ['SCRUTINEER'])}:{os.environ['PATH']}"
         statuses = []
         for language, name, command in [("go", "gate_test.go", ["go", "test", "-count=1", "."]),

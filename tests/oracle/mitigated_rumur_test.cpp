@@ -1,7 +1,7 @@
 // The Murphi twin of leases and fencing (environment.m.in), checked by Rumur here and now, against
 // our search: counts, and the verdicts of the two properties that it states.
 //
-// Without rumur the counts are still held to what it found (`docs/raft.md` publishes them).
+// Without rumur the counts are still held to what it found.
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"

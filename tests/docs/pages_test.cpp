@@ -1,0 +1,77 @@
+// The manual hangs together: links and messages lead somewhere, and it stays short.
+#include <doctest/doctest.h>
+
+#include <iterator>
+
+#include "tests/docs/reader.h"
+
+namespace scrutineer::test::manual {
+namespace {
+
+bool leads_somewhere(const fs::path& page, const std::string& link) {
+  const std::size_t mark = link.find('#');
+  const fs::path target = mark == 0 ? page : page.parent_path() / link.substr(0, mark);
+  return fs::exists(target) &&
+         (mark == std::string::npos ||
+          anchors_in(read_file(target.string())).contains(link.substr(mark + 1)));
+}
+
+std::ptrdiff_t words_in(const fs::path& page) {
+  std::istringstream text(read_file(page.string()));
+  return std::distance(std::istream_iterator<std::string>(text), {});
+}
+
+}  // namespace
+
+TEST_CASE("docs: every relative link leads to its file and heading") {
+  std::vector<std::string> pages = documents_in(root);
+  pages.insert(pages.end(), {"CHANGELOG.md", "bench/README.md"});
+  std::size_t count = 0;
+  for (const std::string& page : pages) {
+    for (const std::string& link : relative_links(read_file((root / page).string()))) {
+      CHECK_MESSAGE(leads_somewhere(root / page, link), page << " links to " << link);
+      ++count;
+    }
+  }
+  CHECK(count > 400);
+  for (const char* broken : {"docs/none.md", "docs/ci.md#none", "#none"}) {
+    CHECK_FALSE(leads_somewhere(root / "README.md", broken));
+  }
+}
+
+TEST_CASE("docs: messages, help and comments name pages that exist") {
+  const auto lines = lines_of(
+      run_shell("cd '" SCRUTINEER_SOURCE_DIR "' && grep -rIoE 'docs/[A-Za-z/-]+[.]md(#[a-z-]+)?' "
+                "--exclude='*.md' adapters audit bench checks cli examples explorer model programs "
+                "properties traces bootstrap Dockerfile")
+          .out);
+  CHECK(lines.size() > 40);
+  for (const std::string& line : lines) {
+    CHECK_MESSAGE(leads_somewhere(root / "README.md", line.substr(line.find(':') + 1)), line);
+  }
+}
+
+TEST_CASE("docs: the table of contents has every page, and the manual is short") {
+  const std::string contents = read_file((root / "docs/README.md").string());
+  std::ptrdiff_t words = 0;
+  for (const fs::directory_entry& page : fs::directory_iterator(root / "docs")) {
+    if (page.path().extension() != ".md") continue;
+    const std::string name = page.path().filename().string();
+    CHECK_MESSAGE((name == "README.md" || has(contents, "(" + name + ")")), name);
+    words += words_in(page);
+  }
+  CHECK(words < 56'000);
+  CHECK(words_in(root / "README.md") <= 900);
+  CHECK(words_in(root / "CHANGELOG.md") <= 1'800);
+}
+
+TEST_CASE("docs: relative links are found, others left alone") {
+  const auto links = relative_links(
+      "See [a](a.md), ![b](img/b.png) and [c](<c.md#part>).\n"
+      "[web](https://example.org/x.md) [mail](mailto:x@y) [here](#there) `[code](no.md)`\n"
+      "```\n[fenced](no.md)\n```\n"
+      "[ref]: ../d.md\n");
+  CHECK(links == std::vector<std::string>{"a.md", "img/b.png", "c.md#part", "#there", "../d.md"});
+}
+
+}  // namespace scrutineer::test::manual
