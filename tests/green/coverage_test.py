@@ -55,7 +55,7 @@ class Coverage(unittest.TestCase):
 
     def test_a_function_around_a_closure_is_named_once(self):
         report = run("check", "--go", "examples/go/incident/correct", "--servers", 2)
-        self.assertEqual(len(re.findall(r"all of main(?![.\w])", str(report))), 1, report)
+        self.assertEqual(len(re.findall(r"all of main(?![.\w])", report.stdout)), 1, report)
 
     def test_names_what_never_ran(self):
         check = ["check", "--go", NODE, "--servers", 2]
