@@ -26,6 +26,7 @@ inline constexpr std::string_view program_reference = "node program";
 inline constexpr std::string_view leave_out_prefix = "leave_out.";
 /// The setting that turns a hunt into directed runs (`directed/directed_hunt.h`).
 inline constexpr std::string_view directed_runs_key = "directed_runs";
+inline constexpr int directed_runs_of_gate = 500;  // they take seconds
 /// 0 if the program has no such setting, or one of its own by that name.
 [[nodiscard]] int directed_runs_in(const Settings& values);
 

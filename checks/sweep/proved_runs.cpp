@@ -74,6 +74,10 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
 std::vector<ProvedRun> gate_runs(const SweepResult& result) {
   std::vector<ProvedRun> all = proved_runs(result);
   for (const Climb& climb : result.climbs) {
+    for (const Attempt& one : climb.clean_hunts) {
+      all.push_back({run_of(one), &one});
+      all.back().run.name += "/sampled";
+    }
     if (!climb.sample) continue;
     SuiteRun run = run_of(*climb.sample);
     run.name += fmt::format("/{}", recovers_name);
@@ -92,7 +96,7 @@ std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& fil
     const LivenessQuestion* const sample = one.run.properties.recovery();
     text += "\n               " +
             (sample == nullptr
-                 ? bounds_text(*one.proof)
+                 ? bounds_text(*one.proof) + (one.run.is_hunt() ? ": sampled, not proved" : "")
                  : fmt::format("recovers, sampled in {}",
                                count_text(sample->situations, "situation", "situations")));
   }

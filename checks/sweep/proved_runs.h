@@ -18,7 +18,7 @@ struct ProvedRun {
 };
 /// The judged proofs that no larger one includes.
 [[nodiscard]] std::vector<ProvedRun> proved_runs(const SweepResult& result);
-/// The same, and a run that repeats the first situations of each sample of recovery.
+/// The same, and runs that repeat the clean hunts and the first situations of recovery.
 [[nodiscard]] std::vector<ProvedRun> gate_runs(const SweepResult& result);
 /// The lines that say which bounds a gate with these runs has.
 [[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file);

@@ -118,6 +118,8 @@ struct Climb {
   std::vector<Postponed> postponed;
   std::vector<std::shared_ptr<const Section>> sections;
   std::optional<Attempt> sample;  // of recovery, if the cluster has recovered; a gate repeats it
+  /// Hunts of a fixed size that have found nothing in bounds without a proof. A gate repeats them.
+  std::vector<Attempt> clean_hunts;
 
   std::string flaw;  // of the rules; it makes every search worthless
   SweepEvidence evidence;

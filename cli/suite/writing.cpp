@@ -11,6 +11,7 @@
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
+#include "programs/checked_program.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::cli {
@@ -94,6 +95,11 @@ fs::path folder_of_suite(const std::string& path) {
   return path == "-" ? place_of(".") : place_of(fs::absolute(path).parent_path());
 }
 
+// What a run gets if no search has shown how long it takes.
+constexpr std::string_view usual_budget = "budget = { time = \"5m\" }\n";
+constexpr std::string_view expectation_of_hunt =
+    "expect.verdict = \"incomplete\"  # a sample never holds; a violation fails the run\n";
+
 std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
   constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
   std::string text = fmt::format("\n[[run]]\nname = {}\nsearch = {}\n", toml_text(run.name),
@@ -109,6 +115,7 @@ std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
     if (value == usual[row.key] && std::ranges::none_of(proof.settings, is_it)) continue;
     text += setting_line(row, value);
   }
+  if (run.is_hunt()) return text.append(usual_budget).append(expectation_of_hunt);
   text += fmt::format("budget = {{ time = \"{:.0f}m\" }}\n",
                       1 + std::ceil(proof.outcome.seconds * slower / 60));
   if (!run.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(run.allowed));
@@ -161,14 +168,21 @@ std::string finding_run_text(const sweep::Finding& finding, const std::string& s
   Check check = finding.attempt.check;
   check.properties.liveness.clear();
   const std::shared_ptr<const LivenessResult>& sample = finding.property().liveness;
-  const Method method = !sample && sweep::is_for_cover(check) ? Method::cover : Method::check;
+  Method method = !sample && sweep::is_for_cover(check) ? Method::cover : Method::check;
+  // The sweep directs runs only where searches take too long, and so they would after the fix.
+  const int runs = node::directed_runs_in(check.settings);
+  if (runs > 0) method = Method::hunt;
   std::string text = fmt::format("\n[[run]]\ntrace = {}\n{}search = {}\n", toml_text(trace),
                                  subject, toml_text(name_of(method)));
   if (sample)
     text += sample_lines(check.settings, sample->question.seed,
                          std::max(sample->situations, usual_situations));
+  if (runs > 0) {
+    text += fmt::format("{} = {}\n{}", node::directed_runs_key,
+                        std::max(runs, node::directed_runs_of_gate), expectation_of_hunt);
+  }
   if (!check.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(check.allowed));
-  return text + "budget = { time = \"5m\" }\n";
+  return text.append(usual_budget);
 }
 
 }  // namespace scrutineer::cli

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checks/sweep/offer.h"
+#include "model/contract.h"
 #include "programs/directed/directed_hunt.h"
 #include "programs/properties/lease_properties.h"
 
@@ -42,6 +43,7 @@ void Estimates::play(const Check& check, const Deadline& end, Tried& tried) cons
     for (const auto& one : hunt.found) {
       if (one.verdict == PropertyVerdict::violated) tried.fallen = one.name;
     }
+    if (hunt.runs > tried.clean_runs) tried.clean_check = check;
     tried.clean_runs = std::max(tried.clean_runs, hunt.runs);
     tried.is_telling |= hunt.is_telling;
   });
@@ -169,6 +171,17 @@ int Estimates::clean_runs(const sweep::Rung& rung) const {
   const Tried& tried = one->second;
   const bool counts = tried.is_telling && !tried.is_refused;
   return counts && tried.clean_runs >= runs_of_passes[0] ? tried.clean_runs : 0;
+}
+
+sweep::Attempt Estimates::clean_hunt(const sweep::Rung& rung) const {
+  SCRUTINEER_REQUIRES(clean_runs(rung) > 0);
+  sweep::Attempt hunt{ladder_.settings_of(rung, scheduler_.searches.target),
+                      *tried_.at(rung).clean_check};
+  hunt.check.method = Method::hunt;
+  Settings& settings = hunt.check.settings;
+  settings.set(setting_named(settings.table(), directed_runs_key),
+               std::min(clean_runs(rung), directed_runs_of_gate));
+  return hunt;
 }
 
 }  // namespace scrutineer::node

@@ -41,6 +41,8 @@ class Estimates {
   }
   /// How many runs on this rung have met no violation; 0 if one has on a rung within it.
   [[nodiscard]] int clean_runs(const sweep::Rung& rung) const;
+  /// The hunt that repeats the first of these runs. REQUIRES: there are some.
+  [[nodiscard]] sweep::Attempt clean_hunt(const sweep::Rung& rung) const;
   /// On how many rungs within this one a run has fallen, also if no time was left for its trace.
   [[nodiscard]] std::size_t falls_within(const sweep::Rung& rung) const;
 
@@ -51,6 +53,7 @@ class Estimates {
     bool is_refused = false;
     std::string fallen = {};           // the name of a property
     sweep::Assignments settings = {};  // under which it has fallen
+    std::optional<Check> clean_check = {};  // that has taken the clean runs
   };
   enum class Result : std::uint8_t { clean, fallen, refused, late };
 

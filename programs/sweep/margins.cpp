@@ -252,6 +252,11 @@ class MarginSearch {
     return lasting_.estimates ? lasting_.estimates->clean_runs(rung) : 0;
   }
 
+  void take_estimate(Margin& margin, const Rung& clean, const Axis& axis) {
+    margin.estimate = clean.value_on(axis);
+    climb_.clean_hunts.push_back(lasting_.estimates->clean_hunt(clean));
+  }
+
   // The base has no proof, so no larger rung would get one.
   void only_estimate() {
     if (!lasting_.estimates || violations_.contains(base_)) return;
@@ -354,7 +359,7 @@ class MarginSearch {
                                   limit_text(axis, *ends)));
     }
     if (clean) {
-      margin.estimate = axis.values[*clean];
+      take_estimate(margin, base_.with(axis, *clean), axis);
       parts.push_back(fmt::format("{} while {}",
                                   estimate_text(clean_runs(base_.with(axis, *clean))),
                                   limit_text(axis, *clean)));
@@ -436,9 +441,10 @@ class MarginSearch {
       margin.text = fmt::format("is undecided with {}", side_text(axis));
       lacks_trace_ |= lasting_.estimates && lasting_.estimates->falls_within(rung) > 0;
       const bool is_alone = clean_runs(rung) == 0;
-      const int runs = clean_runs(is_alone ? with_side(lowest_, axis) : rung);
+      const Rung sampled = is_alone ? with_side(lowest_, axis) : rung;
+      const int runs = clean_runs(sampled);
       if (runs == 0 || lacks_trace_) return;
-      margin.estimate = rung.value_on(axis);
+      take_estimate(margin, sampled, axis);
       margin.text +=
           "; " + estimate_text(runs) + (is_alone ? " without delay, pause or drift" : "");
     }

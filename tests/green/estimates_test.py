@@ -71,5 +71,35 @@ class Sweeps(unittest.TestCase):
         expect(run(*shlex.split(margins["max_pause"]["command"])[1:]), 1)
 
 
+class Gates(unittest.TestCase):
+    """Only directed runs can see what happens after a signal."""
+
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.gate = pathlib.Path(folder.name, "gate.toml")
+
+    def sweep(self, option, **settings):
+        return run("sweep", *LONG, *NO_PROOFS, option, self.gate,
+                   *sets(**PUNCTUAL, max_orphans=0, max_crashes=0, lease=4, deadline=3, jitter=0,
+                         **settings))
+
+    def gate_with(self, line):
+        self.gate.write_text(self.gate.read_text().replace("[[run]]", "[[run]]\n" + line))
+        return run("suite", self.gate, "--strict")
+
+    def test_a_gate_samples_what_the_sweep_could_not_prove(self):
+        expect(self.sweep("--write-suite", hoards_at_exit="true"), 0,
+               "max_signals 1", "sampled, not proved")
+        expect(self.gate_with(""), 0)
+        expect(self.gate_with("releases_early = true"), 3, "violated: single_leader")
+
+    def test_a_kept_finding_passes_after_the_fix_although_no_proof_ends(self):
+        expect(self.sweep("--add-to-suite", hoards="true", releases_early="true"), 1)
+        self.assertIn('search = "hunt"', self.gate.read_text())
+        expect(self.gate_with(""), 3, "gave the lease back at")
+        expect(self.gate_with("releases_early = false"), 0)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -12,6 +12,7 @@ import node  # noqa: E402
 node.HELLO.update(events=True, settings={
     "lease": {"default": 20}, "deadline": {"default": 10}, "jitter": {"default": 3},
     "hoards": {"default": False, "sentence": "jobs pile up within a tick, and fill any memory"},
+    "hoards_at_exit": {"default": False, "sentence": "the same, but only after a signal"},
     "releases_early": node.bug("after a signal it works on while it gives the lease back")})
 
 
@@ -22,9 +23,9 @@ class Client:
 
     def handle(self, request):
         name = request.get("name", "")
-        self.jobs = self.jobs + 1 if name == "job" else 0
+        self.jobs = self.jobs + 1 if name.startswith("job") else 0
         self.backlog = "x" * 400_000 if self.jobs > 8 else ""
-        if name == "job":
+        if self.jobs:
             return []
         if request["type"] == "tick":
             self.sleep, self.trust = max(self.sleep - 1, 0), max(self.trust - 1, 0)
@@ -59,8 +60,10 @@ class Client:
             due.append("wake")
         is_idle = self.leads and self.phase == "sleeps"
         takes_jobs = is_idle and node.settings["hoards"] and self.trust == node.settings["deadline"]
+        takes_jobs |= self.phase == "leaves" and node.settings["hoards_at_exit"]
+        job = f"job{self.jobs % 2}"  # one name would be repeated in search of a counter
         return {"view": {"role": "leader" if self.leads else "follower"}, "due": due,
-                "inputs": ["begin"] if self.phase == "new" else ["job"] * takes_jobs,
+                "inputs": ["begin"] if self.phase == "new" else [job] * takes_jobs,
                 "signals": ["SIGTERM"] if is_idle else []}
 
 
