@@ -248,19 +248,36 @@ class LeaseStory {
            !is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0]);
   }
 
-  // Of two leaders, one was granted the lease first. Either it has outlasted that lease, or the
-  // call of another node has taken the lease away. `began`: the step at which each began to lead.
-  [[nodiscard]] Culprit culprit_among(const std::map<ServerId, std::size_t>& began) const {
+  [[nodiscard]] bool is_lease_free(std::size_t k) const {
+    return std::ranges::any_of(fields_of(store_lane()), [&](const kit::FieldPlace& field) {
+      return field.name == std::string_view("holder") &&
+             kit::text_of(field, field.number_in(world(k).service[0])) == "none";
+    });
+  }
+
+  // Of two leaders, one was granted the lease first. It has outlasted that lease or given it back,
+  // or the call of another node has taken it away. `began`: the step at which each began to lead.
+  Culprit culprit_among(const std::map<ServerId, std::size_t>& began, Sentences& proof) {
     const auto granted = [&](const auto& one) {
       const Call* const call = call_behind(one.second);
       return call != nullptr ? call->served : one.second;
     };
     const auto [first, second] = std::ranges::minmax_element(began, {}, granted);
+    const Call* release = nullptr;
     for (std::size_t k = granted(*first) + 1; k <= last_; ++k) {
       if (!changes_store(k)) continue;
       const Call* const call = call_behind(k);
-      if (call == nullptr) return {first->second, "role", false, first->first};
-      if (call->node != first->first) return sending_of(*call);
+      if (call != nullptr && call->node == first->first) {
+        release = is_lease_free(k) && !is_lease_free(k - 1) ? call : nullptr;
+      } else if (release != nullptr) {
+        proof.push_back(
+            cite_.sentence(fmt::format("n{} gave the lease back at {}, but led after that.",
+                                       release->node, when(release->served))));
+        return sending_of(*release);
+      } else {
+        return call != nullptr ? sending_of(*call)
+                               : Culprit{first->second, "role", false, first->first};
+      }
     }
     return {second->second, "role", false, second->first};
   }
@@ -334,7 +351,7 @@ class LeaseStory {
     Sentences proof;
     for (auto& [step, sentence] : by_step) proof.push_back(std::move(sentence));
     if (!two) return proof;
-    cite_.blame(culprit_among(began));
+    cite_.blame(culprit_among(began, proof));
     proof.push_back(
         cite_.sentence(fmt::format("So {} both led {}.", listed(both), stretch_text(*two))));
     return proof;
