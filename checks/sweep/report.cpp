@@ -318,7 +318,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
       labelled("rests on",
                fmt::format("{} and {}; --full lists them, and all bounds",
                            count_text(invocation.assumptions.size(), "assumption", "assumptions"),
-                           count_text(caveats, "caveat", "caveats")));
+                           count_text(caveats, "remark", "remarks")));
   if (result.verdict != Verdict::holds) return text;
   constexpr std::size_t branches_max = 2;
   return text + coverage_text(coverage_of(result), label_width, branches_max);

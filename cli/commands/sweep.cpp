@@ -232,7 +232,8 @@ class SweepCommand final : public Command {
     const RenderOptions view = view_of(check, streams);
     if (is_brief_) {
       tell((finding.needs.empty() ? "" : needs_text(finding)) +
-               "see also     show --full; replay --debug; sweep --add-to-suite FILE\n",
+               "see also     show --full; replay --debug" +
+               (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
            check, streams);
     }
     if (!is_view_printed(view_))

@@ -23,6 +23,8 @@ namespace faults = sweep::faults;
 
 constexpr Fault failed_call = {"max_failures", "a failed call"};
 constexpr Fault orphan = {"max_orphans", "a call that lands after its end"};
+// A setting of the program's own, as in Go. The sweep does not raise it, but says that it was off.
+constexpr Fault power_loss = {"power_loss", "a power loss"};
 
 class ProgramOffer : public sweep::Offer {
  public:
@@ -34,17 +36,24 @@ class ProgramOffer : public sweep::Offer {
   }
 
   [[nodiscard]] std::span<const Fault* const> faults() const override {
-    static constexpr std::array all = {&faults::crash,        &time_faults::slow_call,
-                                       &time_faults::pause,   &time_faults::slow_clock,
-                                       &failed_call,          &orphan,
-                                       &faults::preemption,   &faults::signal,
-                                       &faults::failed_write, &faults::failed_dial};
+    static constexpr std::array all = {&faults::crash,
+                                       &time_faults::slow_call,
+                                       &time_faults::pause,
+                                       &time_faults::slow_clock,
+                                       &failed_call,
+                                       &orphan,
+                                       &faults::preemption,
+                                       &faults::signal,
+                                       &faults::failed_write,
+                                       &faults::failed_dial,
+                                       &power_loss};
     return all;
   }
 
   // Without time and a service, a setting with the key of such a fault is the program's own.
   [[nodiscard]] bool can_happen(const Fault& fault, const Check& check) const override {
     if (!Offer::can_happen(fault, check)) return false;
+    if (&fault == &power_loss) return can_happen(faults::failed_write, check);  // it writes files
     if (fault.event != nullptr) return rows_of(check).has_event(fault.event->budget);
     return &fault == &faults::crash || program_->environment() != Environment{};
   }

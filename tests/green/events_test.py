@@ -88,6 +88,15 @@ class Events(unittest.TestCase):
         expect(check("fatal", MAY_EXIT=place), 1, "lost the lease")
         expect(check("panic", "--full", MAY_EXIT=""), 0, "each exit is meant")
 
+    def test_a_sweep_of_code_that_writes_files_says_that_it_left_out_a_power_loss(self):
+        for case, is_on, is_named in (("fatal after a failure", "false", True),
+                                      ("fatal after a failure", "true", False),
+                                      ("main returns", "false", False)):
+            done = run("sweep", "--go", HERE / "events", "--servers", 1, "--quiet", *NEVER_BAD,
+                       *sets(power_loss=is_on), CASE=case)
+            self.assertIn("proved with", done.stdout)
+            self.assertEqual("a power loss" in done.stdout, is_named, done.stdout)
+
     def test_a_codec_runs(self):
         expect(check("codec", servers=2), 1)
         expect(check("codec", "--reaches", 'a.seen == "done"', servers=2, FIXED="1"), 0)
