@@ -41,6 +41,10 @@ class Project:
         assert len((self.example / "scrutineer.go").read_text().splitlines()) <= 30
         expect(run("suite", self.folder / "suite.toml"), 0)
 
+    def draft(self):
+        (self.folder / "scrutineer.go").unlink()
+        expect(run("init", "go", self.folder), 0)
+
     def check_with_adapter(self, old, new):
         adapter = self.folder / "scrutineer.go"
         adapter.write_text(adapter.read_text().replace(old, new))

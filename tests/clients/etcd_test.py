@@ -36,6 +36,10 @@ class Example(unittest.TestCase):
         expect(run("hunt", "--go", PROJECT.folder, "--property", "single_leader",
                    *sets(ttl=30, max_delay=0, directed_runs=100)), 1, "VIOLATED: single_leader")
 
+    def test_the_draft_asks_for_what_it_cannot_guess(self):
+        PROJECT.draft()
+        expect(run("check", "--go", PROJECT.folder), 65, "replace this sim.FillIn")
+
     @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
         expect(PROJECT.check_with_adapter("sim.UseEtcd", "// sim.UseEtcd"),

@@ -1,7 +1,6 @@
 """client-go's leaderelection, unchanged, and the Leases that Go and Python play."""
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import time
@@ -10,7 +9,7 @@ import unittest
 import kubernetes_calls
 from client_project import CACHE, Project, only_with_all
 from player import Player
-from running import ROOT, expect, run, sets
+from running import expect, run, sets
 
 PROJECT = Project("kubernetes")
 ANSWERS = (PROJECT.cases / "answers.txt").read_text().splitlines()
@@ -23,16 +22,12 @@ class Example(unittest.TestCase):
     def test_the_suite(self):
         PROJECT.expect_suite()
 
-    @only_with_all
-    def test_the_manuals_adapter_and_its_sampling_gate(self):
-        page = (ROOT / "docs/leases.md").read_text()
-        (PROJECT.folder / "scrutineer.go").write_text(re.search("(?s)```go\n(.*?)```", page)[1])
-        gate, main = PROJECT.folder / "margins.toml", PROJECT.folder / "main.go"
-        expect(run("suite", gate), 0)
-        good = main.read_text()
-        for old, new in ("15*time", "13*time"), ('"release", false', '"release", true'):
-            main.write_text(good.replace(old, new))
-            expect(run("suite", gate), 3, "violated: single_leader")
+    def test_the_draft_finds_an_early_release(self):
+        PROJECT.draft()
+        main = PROJECT.folder / "main.go"
+        main.write_text(main.read_text().replace('"release", false', '"release", true'))
+        expect(run("hunt", "--go", PROJECT.folder,
+                   *sets(max_delay=0, memory=31, directed_runs=500)), 1, "gave the lease back")
 
     @only_with_all
     def test_the_long_suite(self):

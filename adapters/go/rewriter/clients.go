@@ -19,6 +19,8 @@ type client struct {
 	// sign is a package that only an election imports. It chooses the client if the adapter has no
 	// store, so that the refusal does not come after minutes of building.
 	sign string
+	// leads is the role in a draft; "" if only the user's code knows who leads.
+	leads string
 
 	// These keep the build small. The adapter's //scrutineer:rewrite overrules them.
 	asItIs []string // even if it imports a rewritten package

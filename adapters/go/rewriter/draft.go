@@ -153,13 +153,8 @@ func (d *drafter) importClause(body string) string {
 	return "import (\n" + strings.Join(lines, "\n") + "\n)"
 }
 
-func draftText(o *outline, isModest bool) string {
-	d := &drafter{outline: o, isModest: isModest, imports: map[string]string{simPath: "sim"},
-		taken: map[string]bool{}, making: map[string]bool{}}
-	for _, name := range strings.Fields("sim h i t in to node inbox request reply err answer " +
-		"result entries disks simInbox") {
-		d.taken[name] = true
-	}
+// startPeer returns the statements that come before sim.Main, and the members of sim.Node.
+func (d *drafter) startPeer() (before, members string) {
 	d.findNode()
 	d.guess("the node is a %s", d.node.Obj().Name())
 	if d.runsMain() {
@@ -167,9 +162,24 @@ func draftText(o *outline, isModest bool) string {
 	} else {
 		d.makeAndStartNode()
 	}
-	members := d.viewAndWrite() + d.diskMember()
+	members = d.viewAndWrite() + d.diskMember()
+	return d.wholeMessages(), members
+}
+
+func draftText(o *outline, isModest bool) string {
+	d := &drafter{outline: o, isModest: isModest, imports: map[string]string{simPath: "sim"},
+		taken: map[string]bool{}, making: map[string]bool{}}
+	for _, name := range strings.Fields("sim h i t in to node inbox request reply err answer " +
+		"result entries disks simInbox") {
+		d.taken[name] = true
+	}
+	start := d.startPeer
+	if d.client.name != "" {
+		start = d.startClient
+	}
+	before, members := start()
 	body := d.withFinalNames(fmt.Sprintf("func $scrutineer() {\n%ssim.Main(%q, "+
-		"func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{\n%s}\n})\n}\n\n%s\n", d.wholeMessages(),
+		"func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{\n%s}\n})\n}\n\n%s\n", before,
 		filepath.Base(d.folder), strings.Join(d.lines, "\n"), members,
 		strings.Join(d.declarations, "\n\n")))
 	return fmt.Sprintf("//go:build %s\n\npackage %s\n\n%s\n\n%s", buildTag, d.root.Name,

@@ -21,9 +21,13 @@ func (d *drafter) hasServer() bool {
 	return imported[grpcPath] || imported["net/http"] && !imported["net/rpc"]
 }
 
-func (d *drafter) runsMain() bool {
-	return d.root.Name == "main" && d.root.types.Scope().Lookup("main") != nil && d.hasServer()
+func (d *drafter) runsMain() bool { return d.hasMain() && d.hasServer() }
+
+func (d *drafter) hasMain() bool {
+	return d.root.Name == "main" && d.root.types.Scope().Lookup("main") != nil
 }
+
+const readersOfEnvironment = `.*\.((must)?(get|lookup)env.*|env(or|int|str).*|env)`
 
 // catchNode lets the constructor note the node that main makes.
 func (d *drafter) catchNode() {
@@ -100,7 +104,7 @@ func (d *drafter) runMain() {
 	d.catchNode()
 	system, words, isSet := d.standard("os"), "", false
 	var others []string
-	variables := d.settingsReadBy(`.*\.((must)?(get|lookup)env.*|env(or|int|str).*|env)`)
+	variables := d.settingsReadBy(readersOfEnvironment)
 	for _, name := range sortedKeys(variables) {
 		if value := d.setting(name, variables[name]); value != "" {
 			d.say("%s.Setenv(%q, %s) %s", system, name, value, guess("by its name"))

@@ -1,0 +1,30 @@
+// The draft for code that elects through a store. It has no peers, so it only needs an identity.
+
+package main
+
+// startClient returns the statements that come before sim.Main, and the members of sim.Node.
+func (d *drafter) startClient() (before, members string) {
+	d.guess("each node has an identity of its own; os.Hostname returns n1, n2 and so on")
+	for _, name := range sortedKeys(d.settingsReadBy(readersOfEnvironment)) {
+		value := `"default"`
+		if matches(`(.*_)?((pod|node|host)_?name|identity)|((pod|node|instance)_)?id`, name) {
+			value = d.standard("fmt") + `.Sprint("n", h.Me+1)`
+		} else if !matches(".*namespace", name) {
+			continue
+		}
+		d.say("%s.Setenv(%q, %s) %s", d.standard("os"), name, value, guess("by its name"))
+	}
+	if d.hasMain() {
+		d.say("go main() %s", guess("it needs no flags; otherwise set os.Args first"))
+	} else {
+		d.say("go sim.FillIn[func()](%q)()", "the function that runs your election")
+	}
+	role := d.client.leads
+	if role == "" {
+		role = `sim.FillIn[bool]("your own test of whether this node leads")`
+	}
+	before = "sim.Use" + d.client.name + "(sim.StoreOptions{})\nsim.MayExit() " +
+		guess("the process may exit when it loses the lease, and is restarted") + "\n"
+	return before, guess("this is true while the node does a leader's work; see docs/leases.md") +
+		"\nView: func() sim.Object { return sim.Object{\"role\": " + role + "} },\n"
+}
