@@ -122,7 +122,8 @@ def shown_counter(s, q):
 
 def fat(s, q):
     s["buffer"] = "x" * 1_000_000
-    return {"inputs": ["go"]}
+    # One input would be repeated thousands of times, in search of a counter.
+    return {"inputs": [f"go{s['steps'] % 2}"]}
 
 
 def many_large_states(s, q):
