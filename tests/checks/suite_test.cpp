@@ -264,7 +264,7 @@ TEST_CASE("suite: a bound on terms that cuts behaviour is always remarked") {
   strict.is_strict = true;
   result = result_of(run, strict);
   CHECK(result.status == RunStatus::failed);
-  CHECK(result.reason.starts_with("strict: max_term 2 cuts"));
+  CHECK(result.reason.starts_with("strict: max_term 2 leaves out"));
   run.allowed = {"max_term"};
   CHECK(result_of(run, strict).status == RunStatus::passed);
   // A single server that leads has no timeout left: nothing is cut.

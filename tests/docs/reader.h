@@ -158,18 +158,10 @@ inline std::string reader_line(const std::string& command, const std::string& fr
 /// A working folder of a reader of today's manual: the examples in it, the program on the path.
 class ReaderFolder : public TemporaryFolder {
  public:
+  // A report names a file by its real place, so a link to the examples would not do.
   ReaderFolder() {
-    namespace fs = std::filesystem;
-    const fs::path examples = path() + "/examples";
-    fs::create_directory(examples);
-    for (const auto& one : fs::directory_iterator(SCRUTINEER_SOURCE_DIR "/examples")) {
-      // A report names Go's files by their real place, which has to lie below this folder.
-      if (one.path().filename() == "go") {
-        fs::copy(one, examples / "go", fs::copy_options::recursive);
-      } else {
-        fs::create_symlink(one, examples / one.path().filename());
-      }
-    }
+    std::filesystem::copy(SCRUTINEER_SOURCE_DIR "/examples", path() + "/examples",
+                          std::filesystem::copy_options::recursive);
   }
 
   /// Once a command has built Go, the later ones share its cache, which has the last finding.

@@ -13,7 +13,7 @@
 // arrows are still in flight.
 //
 // html opens at the violation; Home and End go to the first and last step. Each step has what it
-// changed in a node program's `state` and `disk`, and the program's log lines. The page prints, and
+// changed in real code's `state` and `disk`, and that code's log lines. The page prints, and
 // works without scripts. Hiding a server needs CSS `:has()` (Firefox 121).
 //
 // tlc has `counterexample`, with `state` and `action`, and `vars`. All source positions are 0.

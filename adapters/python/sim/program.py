@@ -22,7 +22,7 @@ from .server import Adapter, Server
 from .store import Calls, Store
 
 HOUR_S = 3600
-TOKENS = {"tokens": {"default": 1, "min": 1, "max": 16}}
+TOKENS: dict[str, dict[str, object]] = {"tokens": {"default": 1, "min": 1, "max": 16}}
 MEMORY = {"memory": {
     "default": 0, "min": 0, "max": 10_000,
     "sentence": "the gap in ticks up to which timestamps are told apart; with 4, gaps of 5 and 9 "

@@ -14,8 +14,8 @@
 // the action on a line of its own. A lane without letters shows what changed, in two lines at most.
 // Its second line may run across the lanes beside it, because most steps change only one.
 //
-// The last row adds the members that the property reads. Beyond 90 characters, a node program's
-// message loses its longest members that have one value in the whole trace. Flags and the member
+// The last row adds the members that the property reads. Beyond 90 characters, a message of
+// real code loses its longest members that have one value in the whole trace. Flags and the member
 // `reply` always stay, and a long string is cut.
 #pragma once
 
