@@ -18,10 +18,14 @@ set(first_tier
   setup/bootstrap setup/skipping setup/version tidy
   go/first go/unit nodes/peers nodes/sql)
 
-# Only `./bootstrap test --all` runs these, since they may have to fetch a Go.
+# Only `./bootstrap test --all` runs these. The first may have to fetch a Go.
 set(go_versions 1.19 1.20 1.21 1.22 1.23 1.24 1.25 1.26 1.27)
 list(TRANSFORM go_versions PREPEND go/ OUTPUT_VARIABLE only_with_all)
 list(APPEND only_with_all nodes/hashicorp)
+# These do not fit into CI's 65 minutes. Each tries a further library, package or example on code
+# that the long tier tests too, except for etcd's store: run clients/etcd if you change that.
+list(APPEND only_with_all clients/etcd go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
+  packages fetched_package)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
@@ -37,4 +41,4 @@ string(JOIN "|" long_with_addresses explorer/sleep_sets
   "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 
 # The longest begin first, so that no processor is idle at the end.
-set(longest programs/spot_checks_slow cli/sweep_slow docs/commands released/documents)
+set(longest clients/kubernetes cli/sweep_slow docs/commands released/documents)

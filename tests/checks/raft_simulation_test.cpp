@@ -112,8 +112,10 @@ std::string report(const raft::Settings& settings, const SimulationOptions& opti
 
 TEST_CASE("simulation: of every variant it finds what the exhaustive check finds, and no more") {
   const auto properties = raft::choose_properties(std::vector<std::string>{});
+  Sample sample(4);
   std::size_t violated = 0;
   for (const raft::Variant& variant : raft::variants()) {
+    if (sample.skips()) continue;
     CAPTURE(variant.name);
     const auto known = exhaustive(variant.settings, properties, false);
     const auto found = raft::simulate(variant.settings, properties, walks(1, 5000));
@@ -125,7 +127,7 @@ TEST_CASE("simulation: of every variant it finds what the exhaustive check finds
       ++violated;
     }
   }
-  CHECK(violated >= 14);
+  CHECK(violated >= sized<std::size_t>(3, 14));
 }
 
 TEST_CASE(

@@ -6,6 +6,7 @@
 
 #include "tests/cli/go_run.h"
 #include "tests/cli/node_run.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
@@ -71,8 +72,10 @@ TEST_CASE("go: the undo of idle replies changes no verdict and no length") {
   const std::string three = " --set max_inputs.heartbeat=0 --set max_inputs.timeout=3";
   const std::string delayed = " --servers 2 --set max_preemptions=1 --set max_inputs.heartbeat=1";
   std::array<std::uint64_t, 2> locals{};
+  Sample sample(3);
   for (const std::string& target :
        {"split-brain" + three, "write-up-fix" + three, "correct" + three, "correct" + delayed}) {
+    if (sample.skips()) continue;
     CAPTURE(target);
     std::array<std::vector<std::string>, 2> answers;
     for (const bool undoes : {false, true}) {
@@ -111,7 +114,7 @@ TEST_CASE("go: from a draft to a trace that names the line, and to its replay af
   const std::string adapter = read_file(folder.path() + "/scrutineer.go");
   CHECK(lines_of(adapter).size() <= 30);
   const auto before = names_in(folder.path());
-  const ProgramResult found = run_with_go("sweep --full" + go);
+  const ProgramResult found = run_with_go("sweep --full --servers 3 --max-term 1" + go);
   CHECK(found.exit_status == 1);
   CHECK(names_in(folder.path()) == before);
   CHECK(run_shell("cd '" + folder.path() + "' && go vet .").exit_status == 0);
@@ -205,7 +208,7 @@ TEST_CASE("go: files name a package, and a written suite finds it from its own f
   const std::string gate = folder.path() + "/gate.toml";
   REQUIRE(
       run_with_go(fmt::format("sweep --go {}/code --servers 3 --max-term 2 --set max_preemptions=0 "
-                              "--set max_crashes=0 --write-suite {}",
+                              "--set max_crashes=0 --no-recovery --write-suite {}",
                               folder.path(), gate))
           .exit_status == 0);
   CHECK(has(read_file(gate), "go = \"code\"\n"));

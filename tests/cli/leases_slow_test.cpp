@@ -175,7 +175,8 @@ TEST_CASE("leases: a checkpoint goes on to the same counts") {
   CHECK(counts_line(resumed) == counts_line(check_lease("plain", "max_pause=any")));
 }
 
-TEST_CASE("leases: without bounds a sweep fails, says the margins, and its flags pass") {
+TEST_CASE("leases: without bounds a sweep fails, says the margins, and its flags pass" *
+          doctest::skip(!runs_all())) {
   const auto result = lease_json("sweep --time-limit 20m", "plain", "count_from_reply=true");
   CHECK(result.at("verdict") == "violated");
   auto margins = margins_in(result);

@@ -20,7 +20,7 @@ ProgramResult hunt_in(const std::string& program, const std::string& options) {
 }  // namespace
 
 TEST_CASE("node cover: mutated programs have the verdicts of the exact search in every network") {
-  Sample sample(5);
+  Sample sample(13);
   for (const std::string mutation :
        {"wait_for_quorum=true", "wait_for_quorum=false", "vote_once_per_term=false",
         "persist_vote=false", "persist_term=false", "clear_votes=false", "check_vote_term=false",

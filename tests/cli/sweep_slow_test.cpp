@@ -2,6 +2,7 @@
 // that are expensive, or look only at what comes first.
 #include <filesystem>
 #include <set>
+#include <span>
 
 #include <doctest/doctest.h>
 
@@ -41,7 +42,7 @@ TEST_CASE("sweep: a finding is shortest, says what it needs, and its command rep
       {"forget-vote", 8, {"a crash"}},
       {"truncate-always", 9, {"reordering"}},
       {"count-votes-twice", 8, {"a duplicate", "four servers"}}};
-  for (const auto& one : bugs) {
+  for (const auto& one : std::span(bugs).first(sized<std::size_t>(2, bugs.size()))) {
     CAPTURE(std::get<0>(one));
     const auto result =
         sweep_json("log_raft.py", "--time-limit 20m --no-recovery --set bug=" + std::get<0>(one));
@@ -58,12 +59,13 @@ TEST_CASE("sweep: a finding is shortest, says what it needs, and its command rep
 }
 
 TEST_CASE("sweep: without bounds it finds the planted bugs, and Figure 8 among them") {
-  std::vector<std::string> bugs = {"half-quorum", "forget-log", "skip-log-check"};
+  std::vector<std::string> bugs = {"skip-log-check"};
   if (runs_all()) {
-    bugs.insert(bugs.end(), {"count-denials", "count-stale-votes", "forget-vote-on-heartbeat",
-                             "lead-on-when-asked", "forget-term", "compare-terms-only",
-                             "compare-lengths-only", "obey-stale-appends", "skip-prev-check",
-                             "commit-beyond-match", "match-whole-log", "figure-8"});
+    bugs.insert(bugs.end(),
+                {"half-quorum", "forget-log", "count-denials", "count-stale-votes",
+                 "forget-vote-on-heartbeat", "lead-on-when-asked", "forget-term",
+                 "compare-terms-only", "compare-lengths-only", "obey-stale-appends",
+                 "skip-prev-check", "commit-beyond-match", "match-whole-log", "figure-8"});
   }
   for (const std::string& bug : bugs) {
     // The limit is generous, since `bench/` and no test measures what two minutes find.

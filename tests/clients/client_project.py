@@ -4,13 +4,10 @@ import pathlib
 import re
 import shutil
 import subprocess
-import unittest
 
 from running import ROOT, expect, result_of, run
 
 CACHE = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve()
-TESTS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
-only_with_all = unittest.skipUnless(TESTS_ALL, "needs test --all")
 
 
 class Project:

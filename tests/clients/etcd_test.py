@@ -3,8 +3,8 @@ import functools
 import unittest
 
 import etcd_calls
-from client_project import Project, only_with_all
-from running import expect, run, sets
+from client_project import Project
+from running import expect, only_with_all, run, sets
 
 PROJECT = Project("etcd")
 RECOVERS = "--property", "recovers", "--situations", "100"

@@ -7,9 +7,9 @@ import time
 import unittest
 
 import kubernetes_calls
-from client_project import CACHE, Project, only_with_all
+from client_project import CACHE, Project
 from player import Player
-from running import expect, run, sets
+from running import expect, only_with_all, run, sets
 
 PROJECT = Project("kubernetes")
 ANSWERS = (PROJECT.cases / "answers.txt").read_text().splitlines()

@@ -6,16 +6,16 @@ import unittest
 
 import redis_cases as shared
 import redis_rounds
-from client_project import TESTS_ALL, Project, only_with_all
+from client_project import Project
 from player import Player
-from running import ROOT, expect, run, sets
+from running import ROOT, RUNS_ALL, expect, only_with_all, run, sets
 
 PROJECT = Project("redis")
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
            "github.com/yuin/gopher-lua@v1.1.1")
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
-ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if TESTS_ALL else 1), TESTS_ALL)
+ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1), RUNS_ALL)
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
     "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
@@ -79,7 +79,7 @@ class Current(unittest.TestCase):
                          {form[0] for form in shared.FORMS})
 
     def test_a_real_server_gives_the_same_results(self):
-        if not TESTS_ALL:  # the real side then compiles in a third of the time
+        if not RUNS_ALL:  # the real side then compiles in a third of the time
             change_to(VERSION_8)
         lines = PROJECT.go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
                            f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
@@ -125,7 +125,7 @@ class Current(unittest.TestCase):
     def test_recovery(self):
         # After one lost reply, the second SET NX finds the key, so nobody gives it a ttl.
         for case, failures, status in (("sound", 2, 0),
-                                       ("usual_tries" if TESTS_ALL else "redsync", 2, 0),
+                                       ("usual_tries" if RUNS_ALL else "redsync", 2, 0),
                                        ("expires_later", 1, 1), ("gives_up", 2, 1)):
             with self.subTest(case):
                 expect(self.check(case, "--property", "recovers", "--situations", 50,
@@ -146,7 +146,7 @@ class Current(unittest.TestCase):
                "takes no Lease and Protected")
 
 
-if TESTS_ALL:
+if RUNS_ALL:
     class Version8(Current):
         modules = (VERSION_8, OLD_REDSYNC)
 

@@ -63,6 +63,7 @@ finds() {
   sed -i -f "$work/service/bugs/$2.sed" "$work"/service/internal/*/*.go
   package=$work/service/$1 text=$3
   shift 3
+  [ -n "${SCRUTINEER_TEST_ALL:-}" ] || set -- "$@" --servers 3 --max-term 1 --no-recovery
   status=0
   "$scrutineer" sweep --time-limit 10m --go "$package" "$@" >"$work/report" || status=$?
   cat "$work/report"
@@ -223,11 +224,15 @@ case $entry in
     need_library google.golang.org/grpc golang-google-grpc-dev
     [ "$(wc -l <examples/go/service/http/scrutineer.go)" -le 30 ]
     cp -R examples/go/service "$work"
+    [ -n "${SCRUTINEER_TEST_ALL:-}" ] || sed -i 's/^max_crashes = 1/&\nmax_term = 1/' \
+      "$work/service/suite.toml"
     "$scrutineer" suite "$work/service/suite.toml"
     in_gopath examples/go/service example.com/service go build -o "$work" ./http ./grpc
     for transport in http grpc; do
       python3 tests/go/real_processes.py "$work/$transport" one-leader
       finds $transport early-reply 'the crash comes right after n. replies'
+      # The other bugs are in code that both transports share.
+      [ $transport = http ] || [ -n "${SCRUTINEER_TEST_ALL:-}" ] || continue
       finds $transport truncate 'right after n. truncates data/state.json (store/store.go:36)'
       finds $transport no-sync 'nothing has synced the data of data/state' --set power_loss=true
     done

@@ -4,7 +4,7 @@ import shlex
 import tempfile
 import unittest
 
-from running import HERE, ROOT, expect, python, result_of, run, sets
+from running import HERE, ROOT, expect, python, result_of, run, sample, sets
 
 SHORT = python(ROOT / "examples/nodes/lease/node.py")
 LONG = python(HERE / "estimates/long_lease.py")
@@ -27,13 +27,13 @@ def sweep(**settings):
 class DirectedRuns(unittest.TestCase):
     def test_they_fall_at_the_first_value_at_which_an_exhaustive_search_does(self):
         flag = {"lease": 9, "deadline": 4, "jitter": 1}
-        for program, key, least, settings in (
+        for program, key, least, settings in sample(3, (
                 (SHORT, "max_delay", 4, {"lease": 7, "deadline": 4, "count_from_reply": "true"}),
                 (SHORT, "max_delay", 2, {"blind_renew": "true"}),
                 (SHORT, "max_drift", 4, {"lease": 7, "deadline": 4, "retry": 2}),
                 (SHORT, "max_orphans", 1, {"stands_again": "true", "max_delay": "any"}),
                 (LONG, "max_delay", 5, flag), (LONG, "max_pause", 5, flag),
-                (LONG, "max_drift", 5, flag)):
+                (LONG, "max_drift", 5, flag))):
             with self.subTest(key=key, **settings):
                 below, at = ({**settings, key: value} for value in (least - 1, least))
                 expect(search("check", program, **below), 0)

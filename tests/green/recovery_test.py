@@ -1,16 +1,14 @@
 """Plants bugs of liveness in correct programs. Each script of recovery/ changes one program, and
 says in its first lines which one, and what it does. SCRUTINEER_TEST_ALL=1 tries all of them."""
 import json
-import os
 import pathlib
 import shutil
 import subprocess
 import tempfile
 import unittest
 
-from running import HERE, ROOT, expect, python, result_of, run, sets
+from running import HERE, ROOT, RUNS_ALL, expect, python, result_of, run, sets
 
-RUNS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
 INCIDENT = ROOT / "examples" / "go" / "incident"
 FAULTS = {
     "incident": ["--max-term", 4, *sets(max_crashes=2)],

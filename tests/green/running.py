@@ -4,9 +4,17 @@ import os
 import pathlib
 import subprocess
 import sys
+import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
+RUNS_ALL = bool(os.environ.get("SCRUTINEER_TEST_ALL"))
+only_with_all = unittest.skipUnless(RUNS_ALL, "needs test --all")
+
+
+def sample(step, cases):
+    """Returns the first case and then one in `step`; with `test --all`, every case."""
+    return cases if RUNS_ALL else cases[::step]
 
 
 def run(*words, cwd=ROOT, **variables):

@@ -8,7 +8,7 @@ import unittest
 from xml.etree import ElementTree
 
 from projects import INCIDENT, NODES, ProjectCase
-from running import HERE, expect, python, run, sets
+from running import HERE, expect, python, run, sample, sets
 
 GO, PEERS = INCIDENT / "correct", NODES / "peers"
 SAFETY = ["--property", "election_safety"]
@@ -55,7 +55,7 @@ class Source(ProjectCase):
         return [(function, text) for _, _, function, text in listings]
 
     def test_the_last_screen_shows_the_function_with_the_bug(self):
-        for example, file, old, new, function, bounds in BUGS:
+        for example, file, old, new, function, bounds in sample(3, BUGS):
             with self.subTest(old):
                 program = self.take(example)
                 self.edit(file, old, new)

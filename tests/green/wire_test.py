@@ -3,7 +3,7 @@ import pathlib
 import tempfile
 import unittest
 
-from running import HERE, expect, python, result_of, run, sets
+from running import HERE, expect, python, result_of, run, sample, sets
 
 VOTER = python(HERE / "wire/voter.py")
 SAFETY = ["--max-term", 1, "--property", "election_safety"]
@@ -52,7 +52,7 @@ class Checks(Folder):
                 expect(run("replay", trace, *VOTER), 0)
 
     def test_reductions_and_the_cover_agree_with_the_plain_search(self):
-        for network in ("duplicating", "rpc", "fifo"):
+        for network in sample(2, ("duplicating", "rpc", "fifo")):
             for bug in ("none", "signal"):
                 with self.subTest(network=network, bug=bug):
                     target = ["check", *VOTER, *SAFETY, *sets(bug=bug, network=network, **ALL)]
@@ -69,7 +69,7 @@ class Checks(Folder):
 
 class Sweeps(Folder):
     def test_a_sweep_without_options_finds_each_bug(self):
-        for bug, _, need in BUGS:
+        for bug, _, need in sample(4, BUGS):
             with self.subTest(bug):
                 finding = result_of("sweep", *VOTER, *sets(bug=bug))["findings"][0]
                 self.assertIn(need, finding["needs"])

@@ -85,7 +85,7 @@ TEST_CASE("spot checks: each forgetful program is refused with each seed") {
   for (const auto& one : forgetful_programs) {
     INFO(one.first << " " << one.second);
     const Searched searched(one.first, one.second);
-    for (std::uint64_t seed = 1; seed <= sized<std::uint64_t>(20, 100); ++seed) {
+    for (std::uint64_t seed = 1; seed <= sized<std::uint64_t>(2, 100); ++seed) {
       CAPTURE(seed);
       searched.rows().keep_spot_ledger(nullptr);
       CHECK_THROWS_WITH_AS((void)searched.spot_checks(seed),

@@ -279,7 +279,9 @@ TEST_CASE("any order: small elections have as many bad beginnings as a plain gra
     const served::Settings plain = raft.rulebook()->configured(kit::with_last_term(values, 7));
     const AnyOrder graph(plain);
     CHECK(graph.size() > 500);
+    Sample questions(3);
     for (const LivenessQuestion& question : loop_questions(values["timeouts"] == 1)) {
+      if (questions.skips()) continue;
       CAPTURE(question.name());
       const std::uint64_t expected =
           graph.failing(question, raft.rulebook()->property(plain, question.goal));
