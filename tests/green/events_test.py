@@ -91,7 +91,7 @@ class Events(unittest.TestCase):
     def test_a_sweep_of_code_that_writes_files_says_that_it_left_out_a_power_loss(self):
         for case, is_on, is_named in (("fatal after a failure", "false", True),
                                       ("fatal after a failure", "true", False),
-                                      ("status 0", "false", False)):
+                                      ("signal to a context", "false", False)):
             done = run("sweep", "--go", HERE / "events", "--servers", 1, "--quiet",
                        "--property", "no_panic", *sets(power_loss=is_on), CASE=case)
             self.assertIn("proved with", done.stdout)
