@@ -317,6 +317,11 @@ class SuiteReader {
     for (const std::string& text : cell.properties) {
       if (node != nullptr && is_constraint(text)) names.push_back(text);
     }
+    // A run with a trace has no list of properties, so it also asks the ones that it expects.
+    for (const PropertyText& one : run.protocol->properties) {
+      const bool is_expected = has_trace(table) && table["expect"][one.name];
+      if (is_expected && std::ranges::count(names, one.name) == 0) names.emplace_back(one.name);
+    }
     const toml::node* const within = value(table, "within");
     if (within != nullptr) {
       for (std::string& text : constraints_in(path_, *within, questions_)) {

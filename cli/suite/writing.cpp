@@ -12,6 +12,7 @@
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "programs/checked_program.h"
+#include "programs/properties/lease_properties.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::cli {
@@ -180,6 +181,9 @@ std::string finding_run_text(const sweep::Finding& finding, const std::string& s
   if (runs > 0) {
     text += fmt::format("{} = {}\n{}", node::directed_runs_key,
                         std::max(runs, node::directed_runs_of_gate), expectation_of_hunt);
+    // A hunt tests no premise, so it would pass a fix after which nobody takes over.
+    if (std::ranges::count(check.protocol->choose(check.settings, {}).names, node::handover) > 0)
+      text += fmt::format("expect.{} = \"holds\"\n", node::handover);
   }
   if (!check.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(check.allowed));
   return text.append(usual_budget);

@@ -86,7 +86,7 @@ class Gates(unittest.TestCase):
 
     def gate_with(self, line):
         self.gate.write_text(self.gate.read_text().replace("[[run]]", "[[run]]\n" + line))
-        return run("suite", self.gate, "--strict")
+        return run("suite", self.gate)
 
     def test_a_gate_samples_what_the_sweep_could_not_prove(self):
         expect(self.sweep("--write-suite", hoards_at_exit="true"), 0,
@@ -99,6 +99,7 @@ class Gates(unittest.TestCase):
         self.assertIn('search = "hunt"', self.gate.read_text())
         expect(self.gate_with(""), 3, "gave the lease back at")
         expect(self.gate_with("releases_early = false"), 0)
+        expect(self.gate_with("servers = 1"), 2, "handover is undecided")
 
 
 if __name__ == "__main__":
