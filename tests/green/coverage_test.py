@@ -1,12 +1,10 @@
 """A check of Go that holds says which of the user's code never ran."""
 import os
-import pathlib
 import re
 import subprocess
-import tempfile
 import unittest
 
-from running import HERE, ROOT, expect, result_of, run
+from running import HERE, ROOT, expect, folder_of, result_of, run
 
 NODE = "tests/green/coverage/node"
 
@@ -49,9 +47,7 @@ def blocks_of_programs(profile):
 
 class Coverage(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.work = pathlib.Path(folder.name)
+        self.work = folder_of(self)
 
     def test_a_function_around_a_closure_is_named_once(self):
         report = run("check", "--go", "examples/go/incident/correct", "--servers", 2)

@@ -1,13 +1,11 @@
 """`init go` drafts adapters that run as they are, and a draft that cannot run is not green."""
 import json
 import os
-import pathlib
 import re
 import subprocess
-import tempfile
 import unittest
 
-from running import HERE, expect, run, sets
+from running import HERE, expect, folder_of, run, sets
 
 SOURCES = HERE / "drafts" / "testdata"
 VOTES_TWICE = ("ballot.go", "if term > b.term {", "if term >= b.term {")
@@ -26,9 +24,7 @@ SHAPES = {
 
 class Drafts(unittest.TestCase):
     def package(self, shape):
-        place = tempfile.TemporaryDirectory()
-        self.addCleanup(place.cleanup)
-        self.folder = pathlib.Path(place.name) / "election"
+        self.folder = folder_of(self) / "election"
         self.folder.mkdir()
         (self.folder / "go.mod").write_text("module example.test/election\n\ngo 1.19\n")
         for name in "ballot.go", f"{shape}.go":

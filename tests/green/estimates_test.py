@@ -4,7 +4,7 @@ import shlex
 import tempfile
 import unittest
 
-from running import HERE, ROOT, expect, python, result_of, run, sample, sets
+from running import HERE, ROOT, expect, folder_of, python, result_of, run, sample, sets
 
 SHORT = python(ROOT / "examples/nodes/lease/node.py")
 LONG = python(HERE / "estimates/long_lease.py")
@@ -75,9 +75,7 @@ class Gates(unittest.TestCase):
     """Only directed runs can see what happens after a signal."""
 
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.gate = pathlib.Path(folder.name, "gate.toml")
+        self.gate = folder_of(self) / "gate.toml"
 
     def sweep(self, option, **settings):
         return run("sweep", *LONG, *NO_PROOFS, option, self.gate,

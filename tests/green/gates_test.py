@@ -1,9 +1,7 @@
 """A gate is no weaker than it looks."""
-import pathlib
-import tempfile
 import unittest
 
-from running import HERE, expect, python, run, sets
+from running import HERE, expect, folder_of, python, run, sets
 
 LEASE = python(HERE / "gates/long_lease.py")
 UNRENEWED = "no holder was ever seen to renew the lease"
@@ -11,9 +9,7 @@ UNRENEWED = "no holder was ever seen to renew the lease"
 
 class Gates(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.gate = pathlib.Path(folder.name) / "gate.toml"
+        self.gate = folder_of(self) / "gate.toml"
 
     def test_an_incomplete_sweep_writes_no_gate(self):
         # One term is proved in a moment, and two take hours. A slow machine gets more time.

@@ -4,11 +4,10 @@ import pathlib
 import shutil
 import signal
 import subprocess
-import tempfile
 import time
 import unittest
 
-from running import ROOT, expect, run
+from running import ROOT, expect, folder_of, run
 
 PACKAGE = ROOT / "examples/go/incident/correct"
 # A build that never ends. It has a child, as the real one has its compilers.
@@ -38,9 +37,7 @@ def runs(pid):
 
 class Builds(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
+        self.folder = folder_of(self)
         go = self.folder / "go"
         go.write_text(ENDLESS_GO.format(go=shutil.which("go"), folder=self.folder))
         go.chmod(0o755)

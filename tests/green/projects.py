@@ -1,11 +1,9 @@
 """Copies of the examples outside the checkout, as a user's own projects."""
-import pathlib
 import shutil
 import sys
-import tempfile
 import unittest
 
-from running import ROOT, run
+from running import ROOT, folder_of, run
 
 INCIDENT = ROOT / "examples" / "go" / "incident"
 NODES = ROOT / "examples" / "nodes"
@@ -13,9 +11,7 @@ NODES = ROOT / "examples" / "nodes"
 
 class ProjectCase(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.scratch = pathlib.Path(folder.name).resolve()
+        self.scratch = folder_of(self).resolve()
         self.root = self.scratch / "project"
         self.root.mkdir()
 

@@ -4,10 +4,9 @@ import json
 import pathlib
 import shutil
 import subprocess
-import tempfile
 import unittest
 
-from running import HERE, ROOT, RUNS_ALL, expect, python, result_of, run, sets
+from running import HERE, ROOT, RUNS_ALL, expect, folder_of, python, result_of, run, sets
 
 INCIDENT = ROOT / "examples" / "go" / "incident"
 FAULTS = {
@@ -36,9 +35,7 @@ CORRECT = {"check-quorum": False, "one-needless-election": True, "term-by-term":
 
 class Recovery(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
+        self.folder = folder_of(self)
 
     def planted(self, name):
         """Returns the options that name the changed program, and the ones that allow faults."""

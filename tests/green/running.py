@@ -4,6 +4,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -15,6 +16,13 @@ only_with_all = unittest.skipUnless(RUNS_ALL, "needs test --all")
 def sample(step, cases):
     """Returns the first case and then one in `step`; with `test --all`, every case."""
     return cases if RUNS_ALL else cases[::step]
+
+
+def folder_of(case):
+    """Returns an empty folder that lasts as long as the test case."""
+    folder = tempfile.TemporaryDirectory()
+    case.addCleanup(folder.cleanup)
+    return pathlib.Path(folder.name)
 
 
 def run(*words, cwd=ROOT, **variables):

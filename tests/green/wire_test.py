@@ -1,9 +1,7 @@
 """Signals, failures and exits on the wire: in every search, in traces, and in sweeps."""
-import pathlib
-import tempfile
 import unittest
 
-from running import HERE, expect, python, result_of, run, sample, sets
+from running import HERE, expect, folder_of, python, result_of, run, sample, sets
 
 VOTER = python(HERE / "wire/voter.py")
 SAFETY = ["--max-term", 1, "--property", "election_safety"]
@@ -21,9 +19,7 @@ def safety_in(result):
 
 class Folder(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
+        self.folder = folder_of(self)
 
 
 class Checks(Folder):
