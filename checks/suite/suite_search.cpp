@@ -15,6 +15,18 @@
 namespace scrutineer {
 namespace {
 
+// A hunt that finds nothing is incomplete, even if it has hardly begun. So a run may demand more:
+// a hunt that consists of walks, whose walks have all ended, and that has no remark.
+CheckOutcome hunt_of(const SuiteRun& run, const SearchOptions& options) {
+  HuntOutcome found = run.protocol->hunt(run.settings, run.properties, options);
+  const bool is_whole_sample = found.verdict == Verdict::incomplete && found.widths.empty() &&
+                               found.stop == StopReason::exhausted && found.remarks.empty();
+  if (is_whole_sample && run.expectation.verdict == Verdict::sampled) {
+    found.verdict = Verdict::sampled;
+  }
+  return static_cast<CheckOutcome&&>(found);
+}
+
 using Clock = std::chrono::steady_clock;
 
 class SuiteSearch {
@@ -123,13 +135,8 @@ class SuiteSearch {
       return;
     }
     const CheckOptions options = search_options(run, *limits, is_first);
-    CheckOutcome outcome;
-    if (run.is_hunt()) {
-      HuntOutcome found = run.protocol->hunt(run.settings, run.properties, options.search);
-      outcome = static_cast<CheckOutcome&&>(found);
-    } else {
-      outcome = run_searches(check, options);
-    }
+    CheckOutcome outcome =
+        run.is_hunt() ? hunt_of(run, options.search) : run_searches(check, options);
     const auto& states_max = run.budget.states_max;
     if (is_first && outcome.stop == StopReason::state_limit &&
         (!states_max || *states_max > options_.small_states)) {

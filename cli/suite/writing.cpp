@@ -12,7 +12,6 @@
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
 #include "programs/checked_program.h"
-#include "programs/properties/lease_properties.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::cli {
@@ -99,7 +98,7 @@ fs::path folder_of_suite(const std::string& path) {
 // What a run gets if no search has shown how long it takes.
 constexpr std::string_view usual_budget = "budget = { time = \"5m\" }\n";
 constexpr std::string_view expectation_of_hunt =
-    "expect.verdict = \"incomplete\"  # a sample never holds; a violation fails the run\n";
+    "expect.verdict = \"sampled\"  # a sample proves nothing, but a violation fails it\n";
 
 std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
   constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
@@ -138,8 +137,8 @@ std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
   std::string text = fmt::format("title = {}\n\n[defaults]\n{} = {}\n",
                                  toml_text("the proved bounds of " + check.variant), origin.key,
                                  origin_text(origin, folder));
-  properties = properties.empty() ? check.properties_in_file
-                                  : with_questions(std::move(properties), check.questions);
+  properties =
+      properties.empty() ? check.properties_in_file : with_questions(properties, check.questions);
   if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));
   text += kept;
   for (const auto& [run, proof] : proofs) text += run_text(run, *proof);
@@ -181,9 +180,6 @@ std::string finding_run_text(const sweep::Finding& finding, const std::string& s
   if (runs > 0) {
     text += fmt::format("{} = {}\n{}", node::directed_runs_key,
                         std::max(runs, node::directed_runs_of_gate), expectation_of_hunt);
-    // A hunt tests no premise, so it would pass a fix after which nobody takes over.
-    if (std::ranges::count(check.protocol->choose(check.settings, {}).names, node::handover) > 0)
-      text += fmt::format("expect.{} = \"holds\"\n", node::handover);
   }
   if (!check.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(check.allowed));
   return text.append(usual_budget);

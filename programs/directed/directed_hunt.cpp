@@ -5,6 +5,7 @@
 
 #include "explorer/paths/shortening.h"
 #include "programs/directed/director.h"
+#include "programs/properties/lease_properties.h"
 #include "properties/cluster_view.h"
 #include "traces/judge.h"
 
@@ -65,6 +66,9 @@ DirectedHunt::DirectedHunt(CheckedProgram& program, const served::Settings& here
     outcome.stop = stopped.reason;
   }
   is_telling = director.has_seen_handover() || !rules->words().has("role");
+  if (!is_telling && outcome.stop == StopReason::exhausted) {
+    outcome.remarks.push_back(notice(std::string(handover), "the lease changed hands in no run"));
+  }
   for (std::size_t p = 0; p < found.size() && shortens; ++p) {
     auto& trace = found[p].trace;
     if (!trace) continue;

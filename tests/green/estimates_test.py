@@ -82,14 +82,19 @@ class Gates(unittest.TestCase):
                    *sets(**PUNCTUAL, max_orphans=0, max_crashes=0, lease=4, deadline=3, jitter=0,
                          **settings))
 
-    def gate_with(self, line):
+    def gate_with(self, line, options=("--strict",)):
         self.gate.write_text(self.gate.read_text().replace("[[run]]", "[[run]]\n" + line))
-        return run("suite", self.gate)
+        return run("suite", self.gate, *options)
 
     def test_a_gate_samples_what_the_sweep_could_not_prove(self):
         expect(self.sweep("--write-suite", hoards_at_exit="true"), 0,
                "max_signals 1", "sampled, not proved")
-        expect(self.gate_with(""), 0)
+        reports = [f"--{kind}={self.gate.with_name(kind)}"
+                   for kind in ("junit", "sarif", "json", "markdown", "html")]
+        expect(self.gate_with("", ["--strict", *reports]), 0)
+        short = self.gate.with_name("short.toml")
+        short.write_text(self.gate.read_text().replace('time = "5m"', "states = 100"))
+        expect(run("suite", short, "--only", "/sampled"), 2, "budget")
         expect(self.gate_with("releases_early = true"), 3, "violated: single_leader")
 
     def test_a_kept_finding_passes_after_the_fix_although_no_proof_ends(self):
@@ -97,7 +102,14 @@ class Gates(unittest.TestCase):
         self.assertIn('search = "hunt"', self.gate.read_text())
         expect(self.gate_with(""), 3, "gave the lease back at")
         expect(self.gate_with("releases_early = false"), 0)
-        expect(self.gate_with("servers = 1"), 2, "handover is undecided")
+        expect(self.gate_with("servers = 1", ()), 2, "the lease changed hands in no run")
+        self.gate.write_text(self.gate.read_text().replace('"sampled"', '"incomplete"'))
+        expect(self.gate_with(""), 0)
+        expect(self.gate_with('expect.handover = "holds"', ()), 2, "handover is undecided")
+
+    def test_another_hunt_is_no_sample(self):
+        self.gate.write_text('[[run]]\nvariant = "raft"\nservers = 2\nsearch = "hunt"\n')
+        expect(self.gate_with('expect.verdict = "sampled"', ()), 2, "expected sampled")
 
 
 if __name__ == "__main__":
