@@ -94,13 +94,15 @@ class Refiner {
   }
 
   void list_needs(const Uses& uses, Finding& finding) const {
-    const auto add = [&](const Fault& fault, std::string_view need) {
-      if (uses.has(fault)) finding.add_need(std::string(need), needed_.contains(&fault));
+    const auto add = [&](const Fault& fault) {
+      if (uses.has(fault)) finding.add_need(std::string(fault.need), needed_.contains(&fault));
     };
-    add(faults::crash, faults::crash.need);
+    add(faults::crash);
     if (uses.pause) finding.add_need("a pause", false);
-    add(faults::preemption, "a delay");
-    for (const Fault* one : faults::events) add(*one, one->need);
+    if (uses.has(faults::preemption)) {
+      finding.needs.push_back({"a preemption", needed_.contains(&faults::preemption), "a delay"});
+    }
+    for (const Fault* one : faults::events) add(*one);
     if (uses.duplicate > 0) finding.add_need("a duplicate", is_duplicate_needed_);
     if (uses.reordering > 0) finding.add_need("reordering", is_reordering_needed_);
     constexpr std::array<std::string_view, servers_max + 1> words = {

@@ -253,10 +253,7 @@ std::string command_line_for(const Finding& finding, const Invocation& invocatio
 
 std::string needs_text(const Finding& finding) {
   std::vector<std::string> sure, unsure;
-  for (const std::string& one : finding.needs) {
-    std::vector<std::string>& list = std::ranges::count(finding.unsure, one) > 0 ? unsure : sure;
-    list.push_back(one == "a delay" ? "a preemption" : one);  // the JSON keeps the older word
-  }
+  for (const Need& one : finding.needs) (one.is_sure ? sure : unsure).push_back(one.text);
   if (finding.needs.empty()) sure.emplace_back("nothing unusual");
   if (sure.empty()) return fmt::format("may need     {}\n", fmt::join(unsure, ", "));
   return fmt::format("needs        {}{}{}\n", fmt::join(sure, ", "),
@@ -381,12 +378,17 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
   }
   for (const Finding& one : result.findings) {
     const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;
+    std::vector<std::string> needs, unsure;
+    for (const Need& need : one.needs) {
+      needs.push_back(need.in_json);
+      if (!need.is_sure) unsure.push_back(need.in_json);
+    }
     json["findings"].push_back(
         {{"property", one.property().name},
          {"length", one.property().length()},
          {"shortest", one.is_shortest},
-         {"needs", one.needs},
-         {"unsure", one.unsure},
+         {"needs", needs},
+         {"unsure", unsure},
          {"advice", one.advice.empty() ? Json() : Json(one.advice)},
          {"command", command_line_for(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});

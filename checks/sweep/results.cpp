@@ -43,8 +43,7 @@ Finding Finding::of(Attempt violation, bool is_shortest) {
 }
 
 void Finding::add_need(std::string need, bool is_sure) {
-  if (!is_sure) unsure.push_back(need);
-  needs.push_back(std::move(need));
+  needs.push_back({std::move(need), is_sure});
 }
 
 Climb::Climb(Ladder its_ladder) : ladder(std::move(its_ladder)) {

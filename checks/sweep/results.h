@@ -70,15 +70,19 @@ struct Row {
   }
 };
 
+/// Something unusual in the run of a finding.
+struct Need {
+  std::string text;  // "a crash", "a duplicate", "reordering", "five servers"
+  bool is_sure;      // a search has shown that the property holds without it
+  std::string in_json = text;
+};
+
 /// A violation, made as plain as the time has allowed.
 struct Finding {
   Attempt attempt;  // the search that repeats it; its outcome has the one property
   bool is_shortest = false;
   bool follows_panic = false;  // so its command has to continue after that
-  /// What its run has: "a crash", "a duplicate", "reordering", "five servers".
-  std::vector<std::string> needs = {};
-  /// The needs for which no search has shown that the property holds without them.
-  std::vector<std::string> unsure = {};
+  std::vector<Need> needs = {};
   std::string advice = {};  // the ways on, if a node without a disk goes down in its run
 
   /// Keeps the violation that a report shows, and drops the other properties.

@@ -50,7 +50,8 @@ TEST_CASE("margins: each bound rises alone, and only the ones that hold together
   const sweep::Target target = lease_within({});
   const sweep::SweepResult result = FakeLease(target, 2).margins();
   CHECK(result.verdict == Verdict::violated);
-  CHECK(result.findings.at(0).needs == std::vector<std::string>{"a call that takes 3 s"});
+  REQUIRE(result.findings.at(0).needs.size() == 1);
+  CHECK(result.findings.at(0).needs[0].text == "a call that takes 3 s");
   CHECK(result.climbs.at(0).sections.at(0)->text() ==
         "margin       holds while a call takes at most 2 s; at 3 s, election_safety is violated in "
         "0 steps\n"
