@@ -224,8 +224,8 @@ case $entry in
     need_library google.golang.org/grpc golang-google-grpc-dev
     [ "$(wc -l <examples/go/service/http/scrutineer.go)" -le 30 ]
     cp -R examples/go/service "$work"
-    [ -n "${SCRUTINEER_TEST_ALL:-}" ] || sed -i 's/^max_crashes = 1/&\nmax_term = 1/' \
-      "$work/service/suite.toml"
+    [ -n "${SCRUTINEER_TEST_ALL:-}" ] ||
+      sed -i 's/^max_crashes = 1/&\nmax_term = 1/; s/2 terms/1 term/' "$work/service/suite.toml"
     "$scrutineer" suite "$work/service/suite.toml"
     in_gopath examples/go/service example.com/service go build -o "$work" ./http ./grpc
     for transport in http grpc; do
