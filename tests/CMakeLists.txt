@@ -214,7 +214,10 @@ add_entry(fetched_package
   ${here}/fetched_package.sh ${PROJECT_SOURCE_DIR} ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
 add_entry(packages ${here}/packages.sh
   ${PROJECT_BINARY_DIR} ${CMAKE_CPACK_COMMAND} ${PROJECT_VERSION} ${CMAKE_CXX_COMPILER})
-add_dependencies(scrutineer_long_tests scrutineer_portable_program scrutineer_portable_library)
+add_entry(portable_build ${CMAKE_COMMAND} --build ${PROJECT_BINARY_DIR}
+  --target scrutineer_portable_program scrutineer_portable_library)
+set_tests_properties(portable_build PROPERTIES FIXTURES_SETUP portable RUN_SERIAL ON)
+set_tests_properties(packages PROPERTIES FIXTURES_REQUIRED portable)
 # The linters on node programs, and the suites of real code.
 foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
              sim redis-lock kubernetes sql peers)

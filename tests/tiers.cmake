@@ -25,7 +25,7 @@ list(APPEND only_with_all nodes/hashicorp)
 # These do not fit into CI's 65 minutes. Each tries a further library, package or example on code
 # that the long tier tests too, except for etcd's store: run clients/etcd if you change that.
 list(APPEND only_with_all clients/etcd go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
-  packages fetched_package)
+  portable_build packages fetched_package)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.

@@ -70,9 +70,11 @@ class Workflow(ProjectCase):
     def test_it_builds_once_and_fails_on_the_line_of_a_bug(self):
         source, builds = self.scratch / "owner" / "scrutineer", self.scratch / "builds"
         source.mkdir(parents=True)
+        # The program stays on this machine, so it needs no portable twin.
+        build = os.path.dirname(os.environ["SCRUTINEER"])
         (source / "bootstrap").write_text(
             f"#!/bin/sh\necho \"$*$CI\" >> '{builds}'\ncpack -G TGZ -B build/release/dist "
-            f"--config '{os.path.dirname(os.environ['SCRUTINEER'])}/CPackConfig.cmake'\n")
+            f"--config '{build}/CPackConfig.cmake' -D 'CPACK_SCRUTINEER_PORTABLE={build}'\n")
         expect(shell("chmod +x bootstrap; git init; git add .; "
                      "git -c user.name=test -c user.email=test@localhost commit -m all", source), 0)
         expect(self.scrutineer("check", *self.take(INCIDENT / "split-brain"), "--trace", "t"), 1)
