@@ -237,7 +237,8 @@ class AsItIs {
 
 /// Of a user's own model, for example. Throws as `check_translated`.
 template <TransitionSystem Model>
-Outcome<Model> check(const Model& model, std::vector<Property<typename Model::State>> properties,
+Outcome<Model> check(const Model& model,
+                     const std::vector<Property<typename Model::State>>& properties,
                      const CheckOptions& options = {}) {
   const AsItIs<Model> teller(model, properties);
   return check_translated(model, properties, model, properties, teller, options);

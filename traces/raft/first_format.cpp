@@ -77,7 +77,7 @@ void renew_state(Json& state, const mitigations::History& kept) {
 
 // A text that contradicts the other members stays, so that the reader finds it.
 void renew_action(Json& action) {
-  const auto retell = [&](const char* before, const char* now, auto... numbers) {
+  const auto retell = [&](const char* before, const char* now, const auto&... numbers) {
     if (action["text"] == fmt::format(fmt::runtime(before), numbers.dump()...))
       action["text"] = fmt::format(fmt::runtime(now), numbers.dump()...);
   };
