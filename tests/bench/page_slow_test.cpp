@@ -20,9 +20,11 @@ TEST_CASE("measurements: the commands of the tables print their counts") {
     std::smatch cells;
     if (!std::regex_search(line, cells, row) || sample.skips()) continue;
     const ProgramResult result = folder.run(cells.str(1));
-    INFO(line << "\n" << result.out << result.err);
+    INFO(line << "\n" << result.out.substr(0, 4000) << result.err);
     CHECK(result.exit_status <= 2);
-    CHECK(has(result.out, cells.str(2)));
+    std::string digits = cells.str(2);  // as an audit prints them
+    std::erase(digits, ',');
+    CHECK((has(result.out, cells.str(2)) || has(result.out, digits + " lines")));
     ++count;
   }
   CHECK(count >= sized<std::size_t>(1, 15));
