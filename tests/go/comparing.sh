@@ -148,6 +148,9 @@ compare_versions() {
     same_output
   )
   [ "$newest" -ge 23 ] || return 0
+  variant "$1" 19 "$(printf 'godebug (\n\tdefault=go1.23\n\tpanicnil=1\n)')"
+  # A later Go refuses the old timers.
+  [ "$newest" -le 26 ] || return 0
   variant "$1" "$newest" 'godebug asynctimerchan=1 // as before Go 1.23'
   (
     export GODEBUG=asynctimerchan=1
@@ -155,5 +158,4 @@ compare_versions() {
     GODEBUG=asynctimerchan=0
     same_output
   )
-  variant "$1" 19 "$(printf 'godebug (\n\tdefault=go1.23\n\tpanicnil=1\n)')"
 }

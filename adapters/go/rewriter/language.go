@@ -1,6 +1,6 @@
 // What a build chooses beside the sources: the version of the language for each file, and the
 // GODEBUG settings of the library. The workspace is a GOPATH, which would have the newest language
-// and the library's ways of Go 1.16, so the rewriter restores what the user's own build has.
+// and the library's ways of an old Go, so the rewriter restores what the user's own build has.
 
 package main
 
@@ -20,6 +20,7 @@ const (
 	withoutGoLine  = 16 // of a go.mod
 	firstRenewing  = 22 // from here on, each turn of a loop has its own variables
 	firstNewTimers = 23
+	lastOldTimers  = 26 // a later Go has only the new ones, whatever go.mod says
 )
 
 var (
@@ -137,9 +138,10 @@ var (
 )
 
 // debugSettings returns the GODEBUG settings of the user's build. The key "default" has the version
-// whose ways hold otherwise. `inRoot` has the keys that the root's own text sets.
+// whose ways hold otherwise; a build in a GOPATH lacks it, since Go chooses as it does for ours.
+// `inRoot` has the keys that the root's own text sets.
 func (p *project) debugSettings() (settings map[string]string, inRoot map[string]bool) {
-	settings, inRoot = map[string]string{"default": "go1.16"}, map[string]bool{}
+	settings, inRoot = map[string]string{}, map[string]bool{}
 	set := func(text string) (key string) {
 		key, value, _ := strings.Cut(strings.TrimSpace(text), "=")
 		settings[key] = value
@@ -200,5 +202,5 @@ func (p *project) debugDirectives() (text string, hasNewTimers bool) {
 			text += fmt.Sprintf("//go:debug %s=%s\n", key, settings[key])
 		}
 	}
-	return text, hasNewTimers
+	return text, hasNewTimers || toolchain > lastOldTimers
 }
