@@ -41,6 +41,7 @@ TEST_CASE("audit: what it calls harmless in a small run, Raft has" *
   std::mt19937 random(1);
   std::size_t harmless = 0;
   std::size_t refuted = 0;
+  const std::size_t refutations = sized(1U, 6U);
   for (const LogRun& whole : all_log_runs()) {
     if (!whole.expected.contains("ids") || whole.expected["verdict"] != "legal") continue;
     const LogRun run = shortened(whole);
@@ -51,6 +52,8 @@ TEST_CASE("audit: what it calls harmless in a small run, Raft has" *
       const auto mutation = mutated(run, places, random);
       if (!mutation) continue;
       const audit::Audit audit = audit_of(mutation->logs);
+      // A refutation can take many minutes, and a few show that the other program can say no.
+      if (!is_called_harmless(audit) && refuted >= refutations) continue;
       const bool has_run = BruteForce(audit).finds_run();
       if (!has_run) ++refuted;
       if (!is_called_harmless(audit)) continue;
@@ -63,7 +66,7 @@ TEST_CASE("audit: what it calls harmless in a small run, Raft has" *
     }
   }
   MESSAGE(harmless << " harmless changes; " << refuted << " that no run has");
-  CHECK(refuted > sized(0U, 5U));
+  CHECK(refuted >= refutations);
   CHECK(harmless > sized(0U, 10U));
 }
 
