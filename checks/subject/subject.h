@@ -90,6 +90,8 @@ struct HuntOutcome : CheckOutcome {
   };
   std::vector<Width> widths;  // from width 1 on
   std::vector<int> found_at;  // by property: the width that found its trace
+  /// It had a fixed number of runs, all of them ended, and they put the question.
+  bool is_whole_sample = false;
 };
 /// The time limit of a hunt, unless the user sets one.
 inline constexpr std::chrono::minutes usual_hunt_time{1};

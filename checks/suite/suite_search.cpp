@@ -15,13 +15,11 @@
 namespace scrutineer {
 namespace {
 
-// A hunt that finds nothing is incomplete, even if it has hardly begun. So a run may demand more:
-// a hunt that consists of walks, whose walks have all ended, and that has no remark.
+// A hunt that finds nothing is incomplete, even if it has hardly begun. So a run may demand more.
 CheckOutcome hunt_of(const SuiteRun& run, const SearchOptions& options) {
   HuntOutcome found = run.protocol->hunt(run.settings, run.properties, options);
-  const bool is_whole_sample = found.verdict == Verdict::incomplete && found.widths.empty() &&
-                               found.stop == StopReason::exhausted && found.remarks.empty();
-  if (is_whole_sample && run.expectation.verdict == Verdict::sampled) {
+  if (found.is_whole_sample && found.verdict == Verdict::incomplete &&
+      run.expectation.verdict == Verdict::sampled) {
     found.verdict = Verdict::sampled;
   }
   return static_cast<CheckOutcome&&>(found);

@@ -66,7 +66,9 @@ DirectedHunt::DirectedHunt(CheckedProgram& program, const served::Settings& here
     outcome.stop = stopped.reason;
   }
   is_telling = director.has_seen_handover() || !rules->words().has("role");
-  if (!is_telling && outcome.stop == StopReason::exhausted) {
+  const bool has_ended = outcome.stop == StopReason::exhausted;
+  outcome.is_whole_sample = has_ended && is_telling;
+  if (has_ended && !is_telling) {
     outcome.remarks.push_back(notice(std::string(handover), "the lease changed hands in no run"));
   }
   for (std::size_t p = 0; p < found.size() && shortens; ++p) {
