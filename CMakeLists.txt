@@ -88,6 +88,11 @@ if(SCRUTINEER_SANITIZE)
     # These take half of the compilation, and the address sanitizer finds most of what they would.
     add_compile_options(-fno-sanitize=null,alignment,object-size,vptr)
   endif()
+  if(SCRUTINEER_SANITIZE MATCHES "thread")
+    # Its header says why.
+    set_source_files_properties(explorer/base/tbb_loop.cpp PROPERTIES
+      COMPILE_OPTIONS -fno-sanitize=thread SKIP_UNITY_BUILD_INCLUSION ON)
+  endif()
   add_link_options(-fsanitize=${SCRUTINEER_SANITIZE})
 endif()
 

@@ -10,6 +10,6 @@ target_sources(scrutineer_words PRIVATE
   activity.cpp checkpoint/manifest.cpp)
 
 target_sources(scrutineer_models PRIVATE
-  base/durable_file.cpp base/workers.cpp
+  base/durable_file.cpp base/tbb_loop.cpp base/workers.cpp
   checkpoint/checkpoint.cpp
   paths/graph.cpp)

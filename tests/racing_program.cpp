@@ -41,6 +41,46 @@ void start_and_stop_workers() {
   }
 }
 
+// Runs `work` on a worker, which ends the loop after the caller.
+void on_worker(scrutineer::Workers& workers, const std::function<void()>& work) {
+  const std::thread::id caller = std::this_thread::get_id();
+  std::atomic<int> begun{0};
+  workers.for_each_index(2, true, [&](std::size_t) {
+    begun.fetch_add(1, std::memory_order_relaxed);
+    while (begun.load(std::memory_order_relaxed) < 2) std::this_thread::yield();
+    if (std::this_thread::get_id() == caller) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    work();
+  });
+}
+
+[[gnu::noinline]] void fill(volatile char* bytes, std::size_t size) {
+  for (std::size_t k = 0; k < size; ++k) bytes[k] = 1;
+}
+
+[[gnu::noinline]] void fill_stack() {
+  std::array<char, 16'384> bytes{};
+  fill(bytes.data(), bytes.size());
+}
+
+// No race. A worker ends a loop by a write to the caller's stack. It then works for another thread
+// until the sanitizer has forgotten which function wrote, so no line of tsan.supp can match.
+void reuse_stack_late() {
+  std::atomic<int> phase{0};
+  const std::jthread other([&] {
+    while (phase.load(std::memory_order_relaxed) < 1) std::this_thread::yield();
+    scrutineer::Workers workers(2);
+    std::vector<char> bytes(4'000'000);
+    on_worker(workers, [&] { fill(bytes.data(), bytes.size()); });
+    phase.store(2, std::memory_order_relaxed);
+  });
+  scrutineer::Workers workers(2);
+  on_worker(workers, [] {});
+  phase.store(1, std::memory_order_relaxed);
+  while (phase.load(std::memory_order_relaxed) < 2) std::this_thread::yield();
+  fill_stack();
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -56,6 +96,7 @@ int main(int argc, char** argv) {
   const auto release = [&] { shared = std::vector<char>(); };
   const std::map<std::string, std::function<void()>> races = {
       {"none", start_and_stop_workers},
+      {"reused-stack", reuse_stack_late},
       {"write-write", [&] { race(write, write); }},
       {"compare-write", [&] { race(compare, write); }},
       {"compare-delete", [&] { race(compare, release); }}};

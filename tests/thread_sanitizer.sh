@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tests tsan.supp: the sanitizer ignores oneTBB's own accesses, and still reports races in our code.
+# The thread sanitizer ignores oneTBB's own accesses, and still reports races in our code.
 set -eu
 program=$1
 
@@ -8,6 +8,7 @@ export TSAN_OPTIONS="${TSAN_OPTIONS:-} atexit_sleep_ms=100"
 
 # It depends on the scheduler which thread shuts oneTBB down, so one run proves little.
 for _ in $(seq 30); do "$program" none; done
+"$program" reused-stack
 
 for race in write-write compare-write compare-delete; do
   "$program" "$race" 2>&1 | grep -q 'ThreadSanitizer: data race' ||

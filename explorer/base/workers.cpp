@@ -1,8 +1,7 @@
 // Memory order: oneTBB orders everything before the loop before every body, and every body before
-// the end of the loop. Its shared library is not instrumented, so ThreadSanitizer cannot see
-// that; the two counters below repeat the order in terms that it sees, at a few nanoseconds a
-// body. What oneTBB's own task objects carry, a pointer and a range, is read in one function that
-// is not instrumented (`Piece`). Exceptions are carried over by `run` for the same reason.
+// the end of the loop. ThreadSanitizer cannot see that (tbb_loop.h), so the two counters below
+// repeat the order in terms that it sees, at a few nanoseconds a body. Exceptions are carried over
+// by `run` for the same reason.
 #include <sched.h>
 #include <sys/mman.h>
 
@@ -16,12 +15,10 @@
 #include <utility>
 #include <vector>
 
-#include <oneapi/tbb/blocked_range.h>
 #include <oneapi/tbb/global_control.h>
-#include <oneapi/tbb/parallel_for.h>
-#include <oneapi/tbb/partitioner.h>
 #include <oneapi/tbb/task_arena.h>
 
+#include "explorer/base/tbb_loop.h"
 #include "explorer/base/workers.h"
 
 namespace scrutineer {
@@ -62,21 +59,19 @@ unsigned startable(unsigned wanted) {
 
 class Workers::Arena {
  public:
-  using Body = FunctionRef<void(std::size_t)>;
-
   // oneTBB starts at most as many workers as there are processors unless told otherwise.
   explicit Arena(unsigned threads)
       : limit_(oneapi::tbb::global_control::max_allowed_parallelism, threads),
         arena_(static_cast<int>(threads)) {}
 
-  void for_each_index(std::size_t count, const Body& body) {
+  void for_each_index(std::size_t count, const LoopBody& body) {
     failure_ = nullptr;  // of a loop that oneTBB itself could not begin
     has_failed_.store(false);
     begun_.fetch_add(1, std::memory_order_release);
-    arena_.execute([&] {
-      oneapi::tbb::parallel_for(Range(0, count, 1), Piece{this, &body},
-                                oneapi::tbb::simple_partitioner{});
-    });
+    const BodyRunner runner = [](void* self, const LoopBody& same, std::size_t index) {
+      static_cast<Arena*>(self)->run(same, index);
+    };
+    arena_.execute([&] { tbb_loop(count, body, runner, this); });
     (void)done_.load(std::memory_order_acquire);
     if (std::exception_ptr failure = std::exchange(failure_, nullptr)) {
       std::rethrow_exception(std::move(failure));
@@ -96,20 +91,10 @@ class Workers::Arena {
   }
 
  private:
-  using Range = oneapi::tbb::blocked_range<std::size_t>;
-
-  struct Piece {
-    Arena* arena;
-    const Body* body;
-    __attribute__((no_sanitize("thread"))) void operator()(const Range& range) const {
-      arena->run(*body, range.begin(), range.end());
-    }
-  };
-
-  __attribute__((noinline)) void run(const Body& body, std::size_t begin, std::size_t end) {
+  void run(const LoopBody& body, std::size_t index) {
     (void)begun_.load(std::memory_order_acquire);
     try {
-      for (std::size_t i = begin; i != end && !has_failed_.load(); ++i) body(i);
+      if (!has_failed_.load()) body(index);
     } catch (...) {
       const std::lock_guard lock(failure_mutex_);
       if (!failure_) failure_ = std::current_exception();
