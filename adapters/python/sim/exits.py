@@ -9,12 +9,16 @@ import wire
 from .places import panic, place_in
 
 ADVICE = "if this exit is meant, give sim.main may_exit=True"
+# A trace names the edition that wrote it, and its replay behaves as that edition did.
+#   1: release 0.3.0.
+#   2: adds tokens, jitter, held workers, signals and exits.
+#   3: adds preemptions inside a thread, exits at a store's error, and the clients' own retries.
+EDITION = 3
 
 
 class Life:
     may_exit: bool | Sequence[str] = False  # the adapter's word
-    # Scrutineer replays a trace of edition 1 with that edition's draws, and without later events.
-    edition = 1
+    edition = 1  # until hello names one
     may_return = False  # whether the end of `run` can end the process without a signal or a failure
     is_first_step = True
     has_signal = False

@@ -13,11 +13,11 @@ from typing import Any, NamedTuple
 import wire
 from wire import Json, WireStep
 
-from . import coverage, foresight, scheduler, stamps, waits
+from . import coverage, foresight, scheduler, stamps, versions, waits
 from .chance import Chance
 from .clock import Clock, duration_text
 from .event_loop import Unread
-from .exits import Life, Writes
+from .exits import EDITION, Life, Writes
 from .imports import Imports
 from .notes import Narrator, with_place
 from .parties import Host, Node, NodeParty
@@ -90,10 +90,13 @@ class Server(wire.WireServer):
         self.places, self.tried = {}, set()
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
-        Chance.cycle, Life.edition = self.settings["tokens"], request.get("edition", 2)
+        Chance.cycle, Life.edition = self.settings["tokens"], request.get("edition", EDITION)
         Calls.is_first_edition = Life.edition == 1
-        answer: Json = {"version": 1, **self.hello, "events": True, "edition": 2, "waits": True,
-                        "coverage": "lcov", "assumes": [*self.hello["assumes"], *ASSUMES]}
+        answer: Json = {"version": 1, **self.hello, "events": True, "edition": EDITION,
+                        "waits": True, "coverage": "lcov",
+                        "assumes": [*self.hello["assumes"], *ASSUMES]}
+        if warns := versions.warnings(self.settings):
+            answer["warns"] = warns
         if self.adapter.leave_out:
             answer["assumes"].append("the code does not depend on the members that are left out "
                                      f"({', '.join(self.adapter.leave_out)})")
@@ -236,6 +239,8 @@ class Server(wire.WireServer):
         if self.party is None:
             raise ValueError("no node has been started")
         begin_step(request, is_replay)
+        if request["type"] == "start":
+            versions.require_tested(self.settings)
         self.state = None
         self.set_logging(self.explains and not is_replay and not is_trial)
         if request["type"] == "tick":
