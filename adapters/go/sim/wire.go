@@ -211,6 +211,7 @@ func (p *program) hello(r *request) []byte {
 	} else {
 		answer["reports_pauses"], answer["real_time"], answer["stays"] = true, true, true
 	}
+	addWarnings(answer)
 	text, _ := json.Marshal(answer)
 	return text
 }
