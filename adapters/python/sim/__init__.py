@@ -10,11 +10,11 @@ import sys
 if "PYTHONHASHSEED" not in os.environ:
     os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
 
-from .frames import is_supported
+from .frames import obstacle
 
-if not is_supported():
-    sys.exit("sim: it reads the frames of CPython 3.11 to 3.13, in the usual build for 64 bits; "
-             f"this is {sys.version}")
+if reason := obstacle():
+    sys.exit(f"sim: the frames of {sys.executable} cannot be read, since {reason}; set PYTHON to a "
+             "usual build of CPython")
 
 from . import patches
 from .parties import Host, Node

@@ -20,7 +20,7 @@ from typing import Any
 from . import jitter, stamps, tokens
 from .clock import Clock
 from .exits import Life
-from .places import owner_of
+from .places import owner_of, refuse
 from .real_chance import RealChance
 from .scheduler import Scheduler
 from .tokens import Tokens, noise
@@ -211,13 +211,41 @@ def bits(generator: object, k: int) -> int:
     return below(generator, 1 << k)
 
 
-def new_uuid(*_: object, **__: object) -> uuid.UUID:
+def uuid_of(version: int) -> uuid.UUID:
     if RealChance.takes(None):
-        return uuid.UUID(bytes=RealChance.some_bytes(None, 16), version=4)
+        return uuid.UUID(bytes=RealChance.some_bytes(None, 16), version=version)
     if is_plain():
         head = "".join(f"{number % 256:02x}" for number in plain_token())
-        return uuid.UUID(head + "0" * 24, version=4)
-    return uuid.UUID(bytes=tokens.new_bytes(16))
+        return uuid.UUID(head + "0" * 24, version=version)
+    return uuid.UUID(bytes=tokens.new_bytes(16, version))
+
+
+def new_uuid(*_: object, **__: object) -> uuid.UUID:
+    return uuid_of(4)
+
+
+class TimedUuid(uuid.UUID):
+    """A real uuid6 or uuid7 grows with the time. A token does not, since it is used again."""
+
+    __slots__ = ()
+
+    def __lt__(self, _: object = None) -> Any:
+        refuse(f"the time or the order of a uuid{self.version} is used",
+               "keep a timestamp or a counter beside the id")
+
+    __le__ = __gt__ = __ge__ = __lt__
+    time: Any = property(__lt__)
+
+
+def uuid_stand_ins() -> list[tuple[Any, str, Any]]:
+    real_uuid8: Any = getattr(uuid, "uuid8", None)
+
+    def uuid8(a: int | None = None, b: int | None = None, c: int | None = None) -> Any:
+        return uuid_of(8) if a is b is c is None else real_uuid8(a, b, c)
+
+    return [(uuid, "uuid1", new_uuid), (uuid, "uuid4", new_uuid), (uuid, "uuid8", uuid8),
+            (uuid, "uuid6", lambda node=None, clock_seq=None: TimedUuid(int=uuid_of(6).int)),
+            (uuid, "uuid7", lambda: TimedUuid(int=uuid_of(7).int))]
 
 
 def by_node(real: Callable[..., Any], own: Callable[..., Any]) -> Callable[..., Any]:
@@ -264,6 +292,8 @@ def stand_ins() -> list[tuple[Any, str, Any]]:
 
     draws = {"random": fraction, "_randbelow": below, "getrandbits": bits, "randrange": randrange,
              "randbytes": randbytes, "choice": choice, "choices": choices, "sample": sample}
+    if sys.version_info >= (3, 14):  # the real one no longer calls randrange
+        draws["randint"] = lambda generator, a, b: generator.randrange(a, b + 1)
     methods: dict[str, Any] = {**draws, "seed": set_seed, "setstate": set_state,
                                "getstate": lambda generator: vars(generator).get("_fixed")}
     system = getattr(secrets, "_sysrand")
@@ -274,4 +304,4 @@ def stand_ins() -> list[tuple[Any, str, Any]]:
             (secrets, "choice", choice.__get__(system)),
             (secrets, "randbits", bits.__get__(system)), (os, "urandom", token_bytes),
             (os, "getrandom", lambda size, flags=0: token_bytes(size)),
-            (uuid, "uuid1", new_uuid), (uuid, "uuid4", new_uuid), *machine_stand_ins()]
+            *uuid_stand_ins(), *machine_stand_ins()]

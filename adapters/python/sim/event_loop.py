@@ -6,6 +6,7 @@ import contextlib
 import contextvars
 import functools
 import signal
+import sys
 from collections.abc import Callable
 from typing import Any
 
@@ -15,6 +16,7 @@ from .exits import Life, excuse_of, judge
 from .places import Stop, panic
 from .scheduler import (Alarm, Scheduler, Strand, alarms_after, block, count_turn, lowest_free,
                         spawn, wake)
+from .versions import TESTED
 from .workers import hand_back, hand_over
 
 # These bases are Any, because the code needs private members that their stubs lack.
@@ -105,6 +107,11 @@ class Loop(BaseLoop):  # type: ignore[misc]
             hand_back(Scheduler.strands.get(self._thread_id or 0))
         self._write_to_self()
         return super()._call_soon(*args)
+
+    if sys.version_info >= (3, 14):  # the real one no longer calls _call_soon
+        def call_soon_threadsafe(self, callback: Callable[..., object], *args: Any,
+                                 context: contextvars.Context | None = None) -> Any:
+            return self.call_soon(callback, *args, context=context)
 
     def _write_to_self(self) -> None:
         if self.idle:
@@ -205,7 +212,12 @@ class Loop(BaseLoop):  # type: ignore[misc]
             self.run_until_complete(asyncio.gather(*tasks, return_exceptions=True))
 
 
-class Policy(asyncio.DefaultEventLoopPolicy):
+# Python 3.14 deprecates the public names of policies.
+PRIVATE = "_" if hasattr(asyncio.events, "_set_event_loop_policy") else ""
+BasePolicy: Any = getattr(asyncio.unix_events, PRIVATE + "DefaultEventLoopPolicy", object)
+
+
+class Policy(BasePolicy):  # type: ignore[misc]
     def new_event_loop(self) -> Any:
         return Loop()
 
@@ -215,3 +227,17 @@ class Policy(asyncio.DefaultEventLoopPolicy):
     def get_event_loop(self) -> Any:
         Scheduler.current.loop = Scheduler.current.loop or Loop()
         return Scheduler.current.loop
+
+
+def stand_ins() -> list[tuple[Any, str, Any]]:
+    if BasePolicy is object:
+        raise SystemExit("sim: the event loop cannot be replaced, since this Python has no "
+                         f"policies; the tested versions are {' to '.join(TESTED['Python'])}")
+    getattr(asyncio.events, PRIVATE + "set_event_loop_policy")(Policy())
+    if not PRIVATE:
+        return []
+    # From 3.14 on, the functions in C know only the tasks and futures in C.
+    names = {asyncio.tasks: ("current_task", "all_tasks"),
+             asyncio.futures: ("future_add_to_awaited_by", "future_discard_from_awaited_by")}
+    return [(module, name, getattr(module, "_py_" + name)) for module in names
+            for name in names[module]]

@@ -14,10 +14,11 @@ import sysconfig
 from types import CodeType, FrameType
 from typing import Any
 
-# Offsets in PyFrameObject and _PyInterpreterFrame; they are equal in these versions.
-VERSIONS = ((3, 11), (3, 12), (3, 13))
+# These are offsets in PyFrameObject and _PyInterpreterFrame.
 INTERPRETER_FRAME_AT = 24
-SLOTS_AT = 72
+SLOTS_AT = 72 if sys.version_info < (3, 14) else 80
+# From 3.14 on, the low bits of a slot are a tag. With both set, the rest is a number.
+TAG = 3
 
 NO_SUCCESSOR = {"RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE", "JUMP_FORWARD",
                 "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT"}
@@ -30,10 +31,44 @@ RELEASED_LINES = {"wait_for": 219, "pick": 224, "randrange": 121, "choice": 151,
                   "execute_command": 250, "execute_async": 262, "run_script": 274}
 
 
-def is_supported() -> bool:
-    return (sys.implementation.name == "cpython" and sys.version_info[:2] in VERSIONS
-            and sys.maxsize > 2**32 and not sysconfig.get_config_var("Py_GIL_DISABLED")
-            and not hasattr(sys, "getobjects"))
+def obstacle() -> str:
+    """Says why this file cannot read the frames of this interpreter. Returns "" if it can."""
+    if sys.implementation.name != "cpython" or sys.version_info < (3, 11):
+        return "it is not CPython 3.11 or later"
+    if sys.maxsize < 2**32:
+        return "it is built for 32 bits"
+    if sysconfig.get_config_var("Py_GIL_DISABLED"):
+        return "it is a free-threaded build"
+    if hasattr(sys, "getobjects"):
+        return "it is built to trace references"
+    if hasattr(sys, "_jit") and getattr(sys, "_jit").is_enabled():
+        return "its JIT compiler is on, which PYTHON_JIT=0 changes"
+    return "" if reads_a_known_frame() else "they have an unknown layout"
+
+
+def reads_a_known_frame() -> bool:
+    """Compares only addresses, because a wrong one must not be followed."""
+    def sample(variable: object, operand: object) -> Any:
+        return [operand, (yield), variable]
+
+    values = [object(), object()]
+    generator = sample(*values)
+    next(generator)
+    frame = generator.gi_frame
+    # A generator contains its frame.
+    if not 0 < first_slot(frame) - id(generator) < sys.getsizeof(generator):
+        return False
+    try:
+        _, variables, stack = Flow(frame.f_code).layout(frame.f_lasti)
+    except (AssertionError, AttributeError, LookupError, ValueError):
+        return False
+    words = (ctypes.c_ssize_t * stack.stop).from_address(first_slot(frame))
+    slots = [*(slot for _, slot in variables), *stack]
+    return [words[slot] & ~TAG for slot in slots] == [id(one) for one in values]
+
+
+def first_slot(frame: FrameType) -> int:
+    return ctypes.c_size_t.from_address(id(frame) + INTERPRETER_FRAME_AT).value + SLOTS_AT
 
 
 def first_line(code: CodeType) -> int:
@@ -85,7 +120,8 @@ class Flow:
             assert 0 <= before <= self.code.co_stacksize, f"cannot follow {self.code}"
             depth[index], one = before, self.steps[index]
             ways = [] if one.opname in NO_SUCCESSOR else [(index + 1, False)]
-            if one.opcode in dis.hasjrel:
+            # The target of END_ASYNC_FOR only tells a debugger where the loop began.
+            if one.opcode in dis.hasjrel and one.opname != "END_ASYNC_FOR":
                 ways.append((self.index_of(one.argval), True))
             for target, jumps in ways:
                 self.next[index].append(target)
@@ -148,8 +184,18 @@ def read_frame(frame: FrameType) -> tuple[str, dict[str, Any], list[Any]]:
     code = frame.f_code
     flow = flows.get(id(code)) or flows.setdefault(id(code), Flow(code))
     place, variables, stack = flow.layout(frame.f_lasti)
-    first = ctypes.c_size_t.from_address(id(frame) + INTERPRETER_FRAME_AT).value + SLOTS_AT
-    filled = (ctypes.c_size_t * stack.stop).from_address(first)
-    slots = (ctypes.py_object * stack.stop).from_address(first)
-    return (place, {name: slots[slot] for name, slot in variables if filled[slot]},
-            [slots[slot] for slot in stack if filled[slot]])
+    words = (ctypes.c_ssize_t * stack.stop).from_address(first_slot(frame))
+    return (place, {name: value_of(words[slot]) for name, slot in variables if words[slot] >> 1},
+            [value_of(words[slot]) for slot in stack if words[slot] >> 1])
+
+
+ADDRESS = ctypes.c_ssize_t()
+OBJECT: Any = ctypes.py_object.from_buffer(ADDRESS)
+
+
+def value_of(word: int) -> Any:
+    """Reads a slot that is not empty. An empty one is 0, or 1 from 3.14 on."""
+    if word & TAG == TAG:
+        return word >> 2
+    ADDRESS.value = word & ~TAG
+    return OBJECT.value

@@ -11,8 +11,9 @@ from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
-from . import chance, clock, coverage, jitter, loggers, shutdown, signals, threads
-from .event_loop import Loop, Policy
+from . import (chance, clock, coverage, event_loop, iterators, jitter, loggers, shutdown, signals,
+               threads)
+from .event_loop import Loop
 from .gaps import refusal
 from .places import owner_of, refuse
 
@@ -32,6 +33,7 @@ REFUSED_IN_NODES = {
     **dict.fromkeys(["_thread.start_new_thread", "_thread.start_joinable_thread"], THREAD),
     **dict.fromkeys(["open", "os.remove", "os.rename", "os.mkdir", "os.rmdir", "os.truncate",
                      "os.link", "os.symlink", "fcntl.flock", "fcntl.lockf"], FILE),
+    "cpython.PyInterpreterState_New": ("another interpreter is started", "use threads"),
     "sqlite3.connect": ("a real database is opened", "import sim.sql, and give main its Store"),
 }
 LOOP_SOCKETS = re.compile(r"(sock|connect)_.*|.*_(connection|server|endpoint|reader|writer)|"
@@ -54,13 +56,18 @@ def user_modules() -> list[ModuleType]:
     return [module for module, file in files if file and owner_of(file) == "user"]
 
 
+def may_be_lazy(importer: str, *_: object) -> bool:
+    """The user's `lazy import` runs at once, so that each start resets that module's globals."""
+    return owner_of(getattr(sys.modules.get(importer), "__file__", None) or "<") != "user"
+
+
 def install() -> None:
     early = [module.__name__ for module in user_modules()
              if module.__name__ not in ("__main__", "sitecustomize", "usercustomize")]
     if early:
         sys.exit(f"sim: import sim before {early[0]}, which has got the real clock and threads")
     readers = {}
-    parts: list[Any] = [clock, threads, chance, jitter, signals, shutdown]
+    parts: list[Any] = [clock, threads, chance, jitter, signals, shutdown, event_loop, iterators]
     for owner, name, stand_in in [one for part in parts for one in part.stand_ins()]:
         if not hasattr(owner, name):  # it depends on the system
             continue
@@ -74,7 +81,6 @@ def install() -> None:
             for key, value in list(vars(module).items()):
                 if id(value) in readers:
                     setattr(module, key, readers[id(value)][1])
-    asyncio.set_event_loop_policy(Policy())
     for name in dir(asyncio.AbstractEventLoop):
         if LOOP_SOCKETS.fullmatch(name):
             setattr(Loop, name, refusal(*NETWORK))
@@ -83,6 +89,8 @@ def install() -> None:
     setattr(Loop, "set_task_factory", refusal("a factory of tasks is set", "do without it"))
     # The names of a pool's threads would count the pools of all starts.
     setattr(concurrent.futures.ThreadPoolExecutor, "_counter", staticmethod(lambda: 0))
+    if hasattr(sys, "set_lazy_imports_filter"):
+        getattr(sys, "set_lazy_imports_filter")(may_be_lazy)
     coverage.install()
     loggers.install()
     sys.addaudithook(audit)

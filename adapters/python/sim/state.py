@@ -1,7 +1,9 @@
 """Extends the dump of wire.py by waiting threads, shared objects and relative time stamps."""
 import asyncio
 import collections
+import contextlib
 import contextvars
+import copyreg
 import enum
 import functools
 import gc
@@ -156,6 +158,12 @@ class Dumper(wire.WireDumper):
         if base in (int, float):
             return self.tree(base(value), name)
         return super().contents(value, base, name)
+
+    def pickled(self, value: Any, name: str) -> Any:
+        if type(value).__module__ == "itertools":  # see iterators.py
+            with contextlib.suppress(KeyError, ValueError):
+                return self.tree(copyreg.dispatch_table[type(value)](value)[1], name)
+        return super().pickled(value, name)
 
     def in_order(self, keys: Any, name: str) -> list[Any]:
         """Sorts keys before they are numbered, so that their addresses decide nothing."""

@@ -4,7 +4,9 @@ Only Lock, Thread, Timer and local are new. Python builds RLock, Condition, Even
 Barrier and the queues from these, so the code under test gets the real ones.
 """
 import _thread
+import contextvars
 import queue
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
@@ -107,7 +109,10 @@ class Thread:
 
     def __init__(self, group: None = None, target: Callable[..., object] | None = None,
                  name: str | None = None, args: Iterable[Any] = (),
-                 kwargs: Mapping[str, Any] | None = None, *, daemon: bool | None = None) -> None:
+                 kwargs: Mapping[str, Any] | None = None, *, daemon: bool | None = None,
+                 context: contextvars.Context | None = None) -> None:
+        if context is not None:
+            self._given_context = context
         self._target, self._args, self._kwargs = target, args, kwargs or {}
         self.name = name or str(getattr(target, "__name__", type(self).__name__))
         creator = Scheduler.current.thread
@@ -127,6 +132,9 @@ class Thread:
         strand = spawn(self._live, self.name)
         strand.thread, self.ident, self._is_alive = self, strand.number, True
         strand.is_daemon, strand.is_timer = self.daemon, isinstance(self, Timer)
+        if sys.version_info >= (3, 14):
+            inherited = contextvars.copy_context() if sys.flags.thread_inherit_context else None
+            strand.green.gr_context = vars(self).get("_given_context", inherited)
 
     def _live(self) -> None:
         try:

@@ -60,13 +60,13 @@ def long_enough(*texts: str) -> tuple[str, ...]:
 
 
 @functools.cache
-def bytes_of(node: int, number: int, count: int) -> tuple[bytes, tuple[str, ...]]:
+def bytes_of(node: int, number: int, count: int, version: int) -> tuple[bytes, tuple[str, ...]]:
     """Begins with the node and the number, so that a trace shows whose token it is: 6130 is the
-    first of n1. Letters follow, which JSON does not escape. It has the bits of a uuid4."""
+    first of n1. Letters follow, which JSON does not escape. It has the bits of a uuid."""
     value = bytearray(hashlib.shake_128(repr((node, number)).encode()).digest(max(count, 9)))
     value[:8] = bytes([(0x60 + node) % 256, 0x30 + number,
                        *(ord(string.ascii_lowercase[one % 26]) for one in value[2:8])])
-    value[6], value[8] = 0x41 + value[6] % 15, 0x80 | value[8] & 0x3f
+    value[6], value[8] = 16 * version + 1 + value[6] % 15, 0x80 | value[8] & 0x3f
     token = bytes(value[:count])
     heads = [one.decode().rstrip("=")[:TEXT_MIN] for one in (
         base64.b64encode(token), base64.urlsafe_b64encode(token), base64.b32encode(token),
@@ -76,9 +76,9 @@ def bytes_of(node: int, number: int, count: int) -> tuple[bytes, tuple[str, ...]
                               token[:TEXT_MIN].decode("latin-1"))
 
 
-def new_bytes(count: int) -> bytes:
+def new_bytes(count: int, version: int = 4) -> bytes:
     number = next_number()
-    token, texts = bytes_of(Tokens.node, number, count)
+    token, texts = bytes_of(Tokens.node, number, count, version)
     Tokens.drawn.append((number, texts))
     return token
 

@@ -141,9 +141,11 @@ def wait_of_strand(strand: Strand, stack: Stack) -> Wait:
 def lock_text(lock: threads.Lock, waiter: Strand) -> str:
     """A lock does not know its holder. But a `with` keeps the lock's __exit__ on the stack."""
     for strand in Scheduler.strands.values():
-        exits = [one for frame in stack_of_strand(strand) for one in read_frame(frame)[2]
-                 if getattr(one, "__name__", "") == "__exit__"]
-        if any(plain_lock(one.__self__) is lock for one in exits):
+        slots = [one for frame in stack_of_strand(strand) for one in read_frame(frame)[2]]
+        # From 3.14 on, the method is not bound, and its object is in the next slot.
+        guards = [getattr(one, "__self__", after) for one, after in zip(slots, [*slots[1:], None])
+                  if getattr(one, "__name__", "") == "__exit__"]
+        if any(plain_lock(one) is lock for one in guards):
             if strand is waiter:
                 return "a lock that it holds itself"
             if place := place_of_strand(strand):

@@ -54,8 +54,8 @@ def require_modules(names: "list[str]") -> None:
 
 
 def main(adapter: str) -> None:
-    if not (3, 11) <= sys.version_info[:2] <= (3, 13):
-        sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 to 3.13, "
+    if sys.version_info < (3, 11):  # the runtime itself judges a newer one, in versions.py
+        sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 or later, "
                  "first on the PATH or named by PYTHON")
     tree = parsed(adapter)
     names = imported_names(tree)
