@@ -53,6 +53,13 @@ def make_opaque(*classes: type) -> None:
             setattr(kind, "__deepcopy__", lambda self, _: self)
 
 
+class Plumbing:
+    """What the state leaves out of the frames of a store's client, by the names of modules."""
+
+    modules: tuple[str, ...] = ()  # A thread's frames in modules that begin so are left out.
+    variables: dict[str, Collection[str]] = {}
+
+
 class Dumper(wire.WireDumper):
     """`numbers_dates` keeps of the dates in texts only which are equal, and which are now."""
 
@@ -177,6 +184,8 @@ class Dumper(wire.WireDumper):
 
     def frame(self, frame: types.FrameType) -> wire.Json:
         place, variables, stack = read_frame(frame)
+        for name in Plumbing.variables.get(frame.f_globals.get("__name__", ""), ()):
+            variables.pop(name, None)
         return {"(at)": place, **self.members(variables),
                 "(stack)": [self.tree(one, frame.f_code.co_name) for one in stack]}
 
@@ -194,7 +203,8 @@ class Dumper(wire.WireDumper):
             if frame.f_code.co_name == "<genexpr>":  # as in sum(ask(peer) for peer in peers)
                 wire.WireStep.gaps.add(("what a function in C has taken from a generator that "
                                         "waits decides nothing", frame.f_code.co_qualname))
-            if id(frame.f_code) not in passing_codes:
+            if id(frame.f_code) not in passing_codes and not frame.f_globals.get(
+                    "__name__", "").startswith(Plumbing.modules):
                 frames.append(frame)
             frame = frame.f_back
         # The innermost frame is the scheduler's `block`, whose variables the strand has too.
@@ -240,7 +250,7 @@ WRAPPERS = ("FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
 def shape_of(kind: Any) -> Any:
     """Says how to read objects of a class: a key of PARTS, or a word."""
     if any(issubclass(kind, one) for one in opaque_classes):
-        return "opaque"
+        return next((base for base in kind.__mro__ if base in PARTS), "opaque")
     if any(issubclass(kind, one) for one in VALUES):
         return "value"
     if kind.__name__ in WRAPPERS:
