@@ -4,6 +4,11 @@ import random
 import re
 
 import redis_cases as shared
+from running import ROOT
+
+SOURCE = (ROOT / "adapters/go/clients/redis/store/commands.go").read_text()
+READS, WRITES = (set(re.search(rf"\b{name} = setOf.`(.*?)`", SOURCE, re.S)[1].split())
+                 for name in ("reading", "writing"))
 
 # A real server does not wait, but takes 100 s off each key. The store gets ticks instead.
 LATER = ["EVAL", "for _, key in ipairs(redis.call('keys', '*')) do local left = redis.call('pttl', "
@@ -25,6 +30,18 @@ inside none RPUSH a lost_a, LLEN a, pipeline hash GET none, transaction hash INC
 transaction b GET none, inside b INCR b, inside b UNWATCH, watched b SET other 1,
 ended - INCR b, GET b, deadline - ECHO slow_a, deadline enabled ECHO slow_a,
 cancel enabled ECHO slow_a, DEL string hash""".split(",")]
+REJECTED_BATCHES = [line.split() for line in """
+type SET a 1, retries -1 SET a 1, pipeline b GET text, pipeline b DEL text, transaction b GET text,
+inside text DEL text, inside text GET text""".split(",")]
+
+
+def at_replica(steps):
+    return [["ECHO", "become_replica"], *steps, ["ECHO", "become_primary"]]
+
+
+def writes(call):
+    names = [call["type"], *call.get("calls", "").upper().split()]
+    return bool(WRITES & set(names)) or any(map(writes, call.get("commands", [])))
 
 
 def expiries(chance):
@@ -45,11 +62,14 @@ def watches(seed):
     return steps
 
 
-def rounds(count, is_same_version):
+def rounds(count):
     """Returns each list of steps by its name."""
     found = {"watched expiry": [LATER, ["watched", "string", *LATER], ["watched", "text", *LATER]]}
-    if is_same_version:
-        found.update(faults=FAULTS, methods=[["methods"]])
+    found["replica"] = at_replica([
+        *(shared.command_of(form, random.Random(0)) for form in shared.FORMS),
+        *(["EVAL", f"return redis.call('{name}', 'text')", "0"] for name in ("get", "del"))])
+    found["batches at a replica"] = at_replica(REJECTED_BATCHES)
+    found.update(faults=FAULTS, methods=[["methods"]])
     for seed in range(count):
         chance = random.Random(seed)
         found[f"commands {seed}"] = shared.commands_for(seed)
@@ -78,22 +98,24 @@ def reply_of(store, call):
 
 def play(node, store, number):
     """Returns the results of a round, or the text of a refusal."""
-    node.hello(round=number)
+    node.hello(round=number, store_errors=True)
     node.start()
     store.start("store")
     answer, lost = node.input("begin"), set()
-    late, ticks_left = None, None
+    late, ticks_left, is_replica = None, None, False
     while "unsupported" not in answer and not answer["view"]["seen"]:
         if answer.get("send"):
             call = answer["send"][0]["body"]
-            late = reply_of(store, call)
+            if role := re.search(r"become_(\w+)", str(call)):
+                is_replica = role[1] == "replica"
+            late = None if is_replica and writes(call) else reply_of(store, call)
             word, fault = re.search(r"(lost|once|mute|slow)_\w+|$", str(call)).group(0, 1)
             ticks_left = {"mute": 100, "slow": 2}.get(fault, 0)
             if fault == "lost" or fault == "once" and word not in lost:
                 late = None
                 lost.add(word)
         if answer["due"] and ticks_left != 0:
-            answer = node.input(answer["due"][0])
+            answer = node.input(answer["due"][-1 if is_replica else 0])
         elif ticks_left == 0:
             answer, ticks_left = node.reply(late), None
         else:

@@ -1,6 +1,5 @@
 """go-redis: the example, the comparison with a real server, users' mistakes, and refusals."""
 import json
-import re
 import tempfile
 import unittest
 
@@ -8,14 +7,14 @@ import redis_cases as shared
 import redis_rounds
 from client_project import Project
 from player import Player
-from running import ROOT, RUNS_ALL, expect, only_with_all, run, sets
+from running import RUNS_ALL, expect, only_with_all, run, sets
 
 PROJECT = Project("redis")
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
            "github.com/yuin/gopher-lua@v1.1.1")
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
-ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1), RUNS_ALL)
+ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1))
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
     "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
@@ -74,13 +73,10 @@ class Current(unittest.TestCase):
                    *sets(case=case, **{"max_delay": 0, "max_failures": 0, **settings}))
 
     def test_each_command_is_compared(self):
-        text = (ROOT / "adapters/go/clients/redis/store/commands.go").read_text()
-        self.assertEqual(set(re.search("Played = setOf.`(.*?)`", text, re.S)[1].split()),
+        self.assertEqual(redis_rounds.READS | redis_rounds.WRITES,
                          {form[0] for form in shared.FORMS})
 
     def test_a_real_server_gives_the_same_results(self):
-        if not RUNS_ALL:  # the real side then compiles in a third of the time
-            change_to(VERSION_8)
         lines = PROJECT.go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
                            f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
         node, store = Player(self.program), Player(self.program)
@@ -121,6 +117,13 @@ class Current(unittest.TestCase):
         expect(self.check("repeated_delete"), 0)
         for case in ("repeated_delete", "backoff"):
             expect(self.check(case, max_failures=1), 1, "VIOLATED: single_leader")
+
+    def test_the_servers_own_error_comes_after_the_retries(self):
+        expect(self.check("sound", store_errors="true", max_failures=2), 0, "HOLDS")
+        expect(self.check("trusts_replies", max_failures=2), 0, "HOLDS")
+        expect(self.check("trusts_replies", store_errors="true", max_failures=1), 0, "HOLDS")
+        expect(self.check("trusts_replies", "--full", store_errors="true", max_failures=2), 1,
+               "VIOLATED: single_leader", "gets the error READONLY")
 
     def test_recovery(self):
         # After one lost reply, the second SET NX finds the key, so nobody gives it a ttl.

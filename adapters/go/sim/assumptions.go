@@ -29,7 +29,7 @@ func (p *program) assumptions() []string {
 			"the code does not depend on how the sum of a duration and a timestamp older than "+
 				sched.Memory.String()+" compares with a later timestamp, once both are that old",
 			"the store takes each call in one step, never loses a write, and drops a key on time")
-		all = append(all, played.Assumes...)
+		all = append(all, played.assumptions()...)
 	} else {
 		all = append(all, "apart from preemptions, a goroutine runs until it waits, a handler's "+
 			"first sleep takes no time, and time passes until the node sends or its view changes",

@@ -52,6 +52,8 @@ type Client struct {
 	Hides      []string // members of calls and replies that a trace's table omits
 	LeaveOut   []string // fields, as "import/path.Type.field"
 	Remembers  bool     // it calls Remember, so the code's constants need not set the Memory
+	// ServerErrors describes the errors that the setting store_errors adds, for the assumptions.
+	ServerErrors string
 }
 
 const ownStore = "Store"
@@ -97,9 +99,23 @@ func use(name string, options StoreOptions) {
 	for _, field := range client.LeaveOut {
 		sched.LeftOut[field] = true
 	}
+	if client.ServerErrors != "" {
+		HasStoreErrors = Setting("store_errors", false,
+			"a failed call may also be the server's own error, and not only a lost connection")
+	}
 	if client.Prepare != nil {
 		client.Prepare(options)
 	}
+}
+
+// HasStoreErrors is for the packages below scrutineer/clients. It reads the setting store_errors.
+var HasStoreErrors = func() bool { return false }
+
+func (c Client) assumptions() []string {
+	if HasStoreErrors() {
+		return append([]string{c.ServerErrors}, c.Assumes...)
+	}
+	return c.Assumes
 }
 
 // Require refuses the call of a client unless the adapter has chosen its store.

@@ -101,6 +101,12 @@ var cases = map[string]func(*node){
 	"zero_is_true": elects(func(n *node) bool {
 		return n.runs(`return redis.call("setnx", KEYS[1], 1) and redis.call("expire", KEYS[1], 2)`)
 	}),
+	// It takes each answer of the server but nil for a yes.
+	"trusts_replies": elects(func(n *node) bool {
+		err := n.client.Do(ctx, "set", key, n.name, "nx", "ex", 2).Err()
+		_, isReply := err.(redis.Error)
+		return err == nil || isReply && err != redis.Nil
+	}),
 	// Only go-redis's second attempt can delete the key of another node.
 	"repeated_delete": func(n *node) {
 		if n.name != "n1:7000" {

@@ -152,6 +152,11 @@ const (
 	FutureRevision Fault = "future revision"
 	LeaseExists    Fault = "lease exists"
 	TTLTooLong     Fault = "ttl too long"
+
+	// The store never gives these; a node chooses them for a failed call.
+	LeaderChanged Fault = "leader changed"
+	TimedOut      Fault = "request timed out"
+	LeaderFailed  Fault = "request timed out, possibly due to previous leader failure"
 )
 
 func (f Fault) reply() Reply { return Reply{Type: "Error", Error: f} }

@@ -23,6 +23,8 @@ func init() {
 		NewBackend: func() sim.Backend { return &server{Granted: map[string]int{}} },
 		Tick:       usualTick,
 		Prepare:    prepare,
+		ServerErrors: "the only errors of etcd itself are `leader changed` for a read, and " +
+			"`request timed out` for a write, which may still have taken effect",
 		Assumes: []string{
 			"etcd ends each lease on time, and those of one tick in the order of their ids",
 			"a failed call to etcd stands for one whose retries have failed too; the client's " +

@@ -34,6 +34,8 @@ func init() {
 		// The rewriter refuses all code but client-go's that uses these.
 		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
 			lock + "AcquireTime", lock + "RenewTime", lock + "LeaderTransitions"},
+		ServerErrors: "the only error of the API server itself is 429, and a write may still have " +
+			"taken effect, as when client-go has repeated it after the server's timeout",
 		Assumes: []string{
 			"the code only asks whether a Lease's version or raw record equals the newest it has read",
 			"each write changes the version of a Lease, and its renewTime by a second or more",
@@ -106,7 +108,9 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 	}
 	c.Name, c.Bit, last.isAsking = l.Namespace+"/"+name, last.bit, true
 	err := sim.Ask(ctx, c.Type, c, &answer)
-	if err == nil && c.Type == "Get" && sim.HasForgotten() {
+	if err == sim.ErrLost && sim.HasStoreErrors() {
+		err = anyFailure(ctx, c.Type, name)
+	} else if err == nil && c.Type == "Get" && sim.HasForgotten() {
 		sched.Abandon("a Get fails if the node's calls have taken longer than the lease")
 		err = sim.ErrLost
 	}
@@ -127,6 +131,25 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 			Annotations: answer.Annotations, ResourceVersion: last.version.Text},
 		Spec: coordination.LeaseSpec{HolderIdentity: answer.Holder,
 			LeaseDurationSeconds: answer.Seconds, RenewTime: &meta.MicroTime{Time: last.version.Date}}}, nil
+}
+
+var failures = &sched.Site{Where: "a failed call for a Lease", Names: []string{"verb", "context"}}
+
+// anyFailure may return what client-go makes of the last 429. Its retries before that are part of
+// the call, since the caller's context and the client's Timeout cover them all.
+func anyFailure(ctx context.Context, verb, name string) error {
+	frame := sched.Enter()
+	defer frame.Leave()
+	if frame.At(failures, &verb, &ctx); sched.AnyCase("no reply", "the status 429") == 0 {
+		return sim.ErrLost
+	} else if verb == "Create" { // the path of this request has no name
+		name = ""
+	}
+	const retryAfterSeconds = 1
+	method := map[string]string{"Get": "GET", "Create": "POST", "Update": "PUT"}[verb]
+	return apierrors.NewGenericServerResponse(http.StatusTooManyRequests, method,
+		coordination.Resource("leases"), name, "Too many requests, please try again later.",
+		retryAfterSeconds, true)
 }
 
 var codes = map[string]int32{"NotFound": http.StatusNotFound, "Conflict": http.StatusConflict,

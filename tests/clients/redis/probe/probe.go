@@ -101,6 +101,8 @@ func step(client *redis.Client, options redis.Options, words []string) any {
 		first, last := pipe.Do(ctx, "incr", words[1]), pipe.Do(ctx, all[2:]...)
 		_, err := pipe.Exec(ctx)
 		return []any{first, last, err}
+	case "type":
+		return fmt.Sprintf("%T", client.Do(ctx, all[1:]...).Err())
 	case "retries":
 		count, _ := strconv.Atoi(words[1])
 		return with(options, "MaxRetries", count).Do(ctx, all[2:]...)

@@ -141,6 +141,9 @@ func errorOfFault(fault etcd.Fault) error {
 		etcd.FutureRevision: rpctypes.ErrGRPCFutureRev,
 		etcd.LeaseExists:    rpctypes.ErrGRPCLeaseExist,
 		etcd.TTLTooLong:     rpctypes.ErrGRPCLeaseTTLTooLarge,
+		etcd.LeaderChanged:  rpctypes.ErrGRPCLeaderChanged,
+		etcd.TimedOut:       rpctypes.ErrGRPCTimeout,
+		etcd.LeaderFailed:   rpctypes.ErrGRPCTimeoutDueToLeaderFail,
 	}[fault]
 }
 

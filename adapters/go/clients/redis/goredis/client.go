@@ -82,21 +82,36 @@ func (c *Client) Watch(ctx context.Context, body func(*Tx) error, keys ...string
 	})
 }
 
+type simBatch int
+
+const (
+	simAlone simBatch = iota
+	simPipeline
+	simTransaction
+)
+
 func (c *baseClient) process(ctx context.Context, cmd Cmder) error {
-	return c.simRun(ctx, []Cmder{cmd}, false)
+	return c.simRun(ctx, []Cmder{cmd}, simAlone)
 }
 
 func (c *baseClient) processPipeline(ctx context.Context, cmds []Cmder) error {
-	return c.simRun(ctx, cmds, false)
+	return c.simRun(ctx, cmds, simPipeline)
 }
 
 func (c *baseClient) processTxPipeline(ctx context.Context, cmds []Cmder) error {
-	return c.simRun(ctx, cmds[1:len(cmds)-1], true) // without MULTI and EXEC
+	return c.simRun(ctx, cmds[1:len(cmds)-1], simTransaction) // without MULTI and EXEC
 }
 
-func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, isAtomic bool) error {
-	replies, err := c.simReplies(ctx, cmds, isAtomic)
-	if err == nil && len(replies) < len(cmds) {
+func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, batch simBatch) error {
+	replies, err := c.simReplies(ctx, cmds, batch)
+	for _, cmd := range cmds {
+		if err == link.Aborted && simKeepsQueueErrors && store.IsWrite(cmd.Name()) {
+			cmd.SetErr(simParsed(link.ReadOnly))
+		}
+	}
+	if rejection, ok := err.(link.Rejection); ok {
+		err = simParsed(rejection)
+	} else if err == nil && len(replies) < len(cmds) {
 		err = TxFailedErr
 	}
 	if err != nil {
@@ -110,7 +125,15 @@ func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, isAtomic bool) er
 	return cmdsFirstErr(cmds)
 }
 
-func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, isAtomic bool,
+// Newer versions give a command the error with which the server has refused to queue it.
+var simKeepsQueueErrors = true
+
+func simParsed(rejection link.Rejection) error {
+	simReader.Reset(strings.NewReader("-" + string(rejection) + "\r\n"))
+	return new(StatusCmd).readReply(simReader)
+}
+
+func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, batch simBatch,
 ) ([]string, error) {
 	sched.Admit()
 	var commands []store.Command
@@ -125,6 +148,7 @@ func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, isAtomic bool
 	o, p := c.opt, c.simPool()
 	exchange := link.Exchange{Context: ctx, Pool: p.pool, Session: p.session, Heeds: o.simHeeds(),
 		Server: o.Addr + "/" + strconv.Itoa(o.DB), Timeout: o.ReadTimeout, Retries: o.MaxRetries,
-		MinBackoff: o.MinRetryBackoff, MaxBackoff: o.MaxRetryBackoff}
-	return exchange.Run(commands, isAtomic)
+		MinBackoff: o.MinRetryBackoff, MaxBackoff: o.MaxRetryBackoff,
+		FailsWithFirst: batch == simAlone || simPipelineFailsWithFirst}
+	return exchange.Run(commands, batch == simTransaction)
 }

@@ -15,6 +15,8 @@ import (
 
 type simPooler = pool.Pooler
 
+const simPipelineFailsWithFirst = false
+
 var simReader, simWriter = proto.NewReader(nil), proto.NewWriter
 
 func NewClient(options *Options) *Client {

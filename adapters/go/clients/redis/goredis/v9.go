@@ -17,6 +17,8 @@ import (
 
 type simPooler = pool.Pooler
 
+const simPipelineFailsWithFirst = true
+
 var simReader, simWriter = proto.NewReader(nil), proto.NewWriter
 
 var _, simNamesDeadline = reflect.TypeOf((*pool.Conn)(nil)).Elem().FieldByName("deadlineReader")

@@ -42,6 +42,9 @@ type Exchange struct {
 	Heeds                           Heeds
 	Retries                         int
 	Timeout, MinBackoff, MaxBackoff time.Duration
+	// FailsWithFirst says that go-redis takes an error of the first command for that of the attempt.
+	// The caller's line decides this, so the state need not have it.
+	FailsWithFirst bool `state:"-"`
 
 	calls   []store.Call
 	attempt int
@@ -107,7 +110,12 @@ func (e *Exchange) try() error {
 	defer cancel()
 	for len(e.values) < len(e.calls) {
 		value, err := e.ask(ctx, e.calls[len(e.values)])
-		if err != nil {
+		if err == sim.ErrLost {
+			value, err = e.afterFailure()
+		}
+		if err == Aborted {
+			return err
+		} else if err != nil {
 			e.values = nil
 			return e.failure(err, isDeadline)
 		}

@@ -15,6 +15,8 @@ func init() {
 		LeaveOut: []string{"github.com/go-redsync/redsync/v4/redis.Script.Src", // it has a hash
 			"scrutineer/clients/redis/store.Command.Script", // so has this
 			"github.com/bsm/redislock.Client.tmp"},          // would keep the last token in use
+		ServerErrors: "the only error of Redis itself is READONLY for a write, which may still have " +
+			"taken effect, as when go-redis has repeated it after a lost reply",
 		Assumes: []string{
 			"an address of Redis means the same server at all nodes; go-redis always has a free " +
 				"connection, and its dialer and handshake never run",
