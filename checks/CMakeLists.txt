@@ -29,7 +29,8 @@ target_sources(scrutineer_words PRIVATE
   protocols/raft/examples.cpp protocols/raft/subject.cpp
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
   report/coverage.cpp report/text.cpp
-  subject/evidence.cpp subject/ignored_settings.cpp subject/schedule.cpp subject/subject.cpp
+  subject/basis.cpp subject/evidence.cpp subject/ignored_settings.cpp subject/schedule.cpp
+  subject/subject.cpp
   suite/baseline.cpp suite/judged_result.cpp suite/outcome_record.cpp suite/suite.cpp
   suite/suite_search.cpp
   suite/reports/github.cpp suite/reports/html.cpp suite/reports/json.cpp suite/reports/junit.cpp

@@ -2,6 +2,7 @@
 // supplies it, and reports print it.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,9 @@ class Basis {
   /// Adds its members to the result of this outcome.
   virtual void add_to(nlohmann::ordered_json& result, const OutcomeSummary& outcome) const = 0;
 
+  /// The choices that the rules have made in one way only, although there were others.
+  [[nodiscard]] virtual const std::set<std::string>& fixed_choices() const = 0;
+
   /// What helps if a search is too large.
   struct Remedy {
     std::string_view bounds;  // "max_term and max_entries"
@@ -28,5 +32,9 @@ class Basis {
   };
   [[nodiscard]] virtual Remedy remedy() const = 0;
 };
+
+/// Names the choices for a report; empty if there are none. A choice may end with " at PLACE". A
+/// brief text has every kind of choice, but only the first places of each.
+[[nodiscard]] std::string fixed_choices_text(const std::set<std::string>& choices, bool is_brief);
 
 }  // namespace scrutineer

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/report/json.h"
+#include "checks/subject/basis.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/proved_runs.h"
 #include "model/user_text.h"
@@ -89,8 +90,8 @@ std::string rows_text(const Climb& climb) {
   return text.find('\n') <= columns_max ? text : rows_text(climb, true);
 }
 
-// The remarks that all judged proofs have: one proof that has seen the thing is enough.
-std::vector<std::string> never_seen_in(const std::vector<const Row*>& proofs) {
+// Returns the warnings, and what no proof has seen: one proof that has seen the thing is enough.
+std::vector<std::string> urgent_remarks_in(const std::vector<const Row*>& proofs) {
   std::vector<std::string> texts;
   if (proofs.empty()) return texts;
   for (const Remark& remark : proofs.back()->proof->attempt.outcome.remarks) {
@@ -100,7 +101,7 @@ std::vector<std::string> never_seen_in(const std::vector<const Row*>& proofs) {
     };
     const bool is_open =
         remark.kind == Remark::Kind::never_seen && std::ranges::all_of(proofs, has_it);
-    if (is_open) texts.push_back(remark.text);
+    if (is_open || remark.kind == Remark::Kind::warning) texts.push_back(remark.text);
   }
   return texts;
 }
@@ -128,7 +129,7 @@ std::vector<std::string> notes_of(const Climb& climb) {
       if (noted.insert(remark.text.substr(0, beginning)).second) notes.push_back(remark.text);
     }
   }
-  std::ranges::move(never_seen_in(climb.judged_rows()), std::back_inserter(notes));
+  std::ranges::move(urgent_remarks_in(climb.judged_rows()), std::back_inserter(notes));
   return notes;
 }
 
@@ -166,6 +167,15 @@ std::vector<std::string> faults_left_out(const SweepResult& result) {
   std::vector<const Check*> checks;
   for (const ProvedRun& one : proved_runs(result)) checks.push_back(&one.proof->check);
   return sweep::faults_left_out(checks);
+}
+
+std::set<std::string> fixed_choices_in(const SweepResult& result) {
+  std::set<std::string> all;
+  for (const ProvedRun& one : proved_runs(result)) {
+    if (const auto& basis = one.proof->outcome.basis)
+      all.insert(basis->fixed_choices().begin(), basis->fixed_choices().end());
+  }
+  return all;
 }
 
 std::string fall_text(const Finding& finding) {
@@ -280,6 +290,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   }
   text += "not tried    any larger bounds\n";
   text += not_varied_text(invocation);
+  text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), false));
   for (const std::string& one : invocation.assumptions) text += labelled("assumes", one);
   if (result.verdict != Verdict::holds) return text;
   return text + coverage_text(coverage_of(result), label_width);
@@ -296,7 +307,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
     }
     if (!has_finding) {
       std::vector<std::string> notes = notes_on_ladder(climb);
-      std::ranges::move(never_seen_in(climb.judged_rows()), std::back_inserter(notes));
+      std::ranges::move(urgent_remarks_in(climb.judged_rows()), std::back_inserter(notes));
       for (const std::string& note : notes) own += labelled("note", note);
       caveats += notes_of(climb).size() - notes.size();
       const std::string untried = smallest_text(climb, Status::not_tried);
@@ -311,6 +322,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
   }
   if (has_finding) return text;
   text += not_varied_text(invocation);
+  text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), true));
   text +=
       labelled("rests on",
                fmt::format("{} and {}; --full lists them, and all bounds",
@@ -401,6 +413,7 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
   }
   json["not_varied"] = invocation.json_of(invocation.not_varied);
   json["assumes"] = invocation.assumptions;
+  json["fixed_choices"] = fixed_choices_in(result);
   json["no_proof_had"] = faults_left_out(result);
   if (const SharedCoverage coverage = coverage_of(result))
     json["coverage"] = coverage_json(*coverage);

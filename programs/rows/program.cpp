@@ -383,12 +383,19 @@ nlohmann::json Program::recorded(const Answer& answer) const {
 
 Evidence Program::evidence() const {
   Evidence all{rows_.size(), rows_.local_count(), 0, has_state()};
-  if (is_live()) all.assumptions = copies_->assumptions(hello);
+  all.assumptions = caveats().assumptions;
+  std::set<std::uint64_t> fixed;
   std::uint64_t last = 0;
   for (const History* row : rows_.all()) {
     const std::uint64_t from = row->before == nullptr ? 0 : row->before->local;
     all.replays += std::exchange(last, from) != from ? 1U : 0U;
     all.has_crash_points |= !row->answer->crash_points.empty();
+    fixed.insert(row->answer->fixed);
+  }
+  for (const std::uint64_t datum : fixed) {
+    for (const nlohmann::json& one : nlohmann::json::parse(kit::datum_of(datum).json)) {
+      if (one.is_string()) all.fixed_choices.insert(one.get<std::string>());
+    }
   }
   if (is_live()) all.replays -= std::min<std::uint64_t>(all.replays, rows_.untested().size());
   return all;

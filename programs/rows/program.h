@@ -53,6 +53,7 @@ struct Evidence {
   bool has_state = false;          // else its history is its state, and needs no test
   bool has_crash_points = false;
   std::vector<std::string> assumptions = {};
+  std::set<std::string> fixed_choices = {};  // that have had more than one candidate
 };
 
 /// One request of a run at one of its nodes, or at its service.
@@ -185,6 +186,9 @@ class Program {
   void keep_spot_ledger(std::shared_ptr<const SpotLedger> ledger);
 
   [[nodiscard]] Evidence evidence() const;
+  [[nodiscard]] Copies::Caveats caveats() const {
+    return is_live() ? copies_->caveats(hello) : Copies::Caveats();
+  }
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
   /// A program that fails at its start has had no chance to give a `state`.
   [[nodiscard]] bool lacks_state() const { return !has_state() && rows_.local_count() > 0; }

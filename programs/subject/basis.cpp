@@ -27,6 +27,8 @@ class ProgramBasis final : public Basis {
     const std::vector<std::string>& assumptions = evidence_.assumptions;
     std::string text = fmt::format("code        was asked {} times, in {} local states\n",
                                    count_text(evidence_.calls), count_text(evidence_.local_states));
+    if (!fixed_choices().empty())
+      text += fmt::format("fixed       {}\n", fixed_choices_text(fixed_choices(), is_brief));
     if (is_brief && assumptions.empty()) return text;
     if (is_brief) {
       return text + fmt::format("rests on    {} of the adapter, which --full lists\n",
@@ -51,8 +53,13 @@ class ProgramBasis final : public Basis {
                       {"determinism_tests", evidence_.replays},
                       {"state_tests", tests_.all},
                       {"assumes", evidence_.assumptions},
+                      {"fixed_choices", fixed_choices()},
                       {"growth", growth.empty() ? Json() : Json(growth)}};
     if (outcome.coverage != nullptr) result["code"]["coverage"] = coverage_json(*outcome.coverage);
+  }
+
+  [[nodiscard]] const std::set<std::string>& fixed_choices() const override {
+    return evidence_.fixed_choices;
   }
 
   [[nodiscard]] Remedy remedy() const override {

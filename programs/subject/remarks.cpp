@@ -207,6 +207,9 @@ void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
   remark_on_settings(*rules, check, tests, outcome);
   remark_on_events(*rules, check, outcome);
   remark_on_renewals(rules, check, options, outcome);
+  for (const std::string& text : rules->program().caveats().warnings) {
+    outcome.remarks.emplace_back(notice("adapter", printable(text))).kind = Remark::Kind::warning;
+  }
 }
 
 }  // namespace scrutineer::node

@@ -82,7 +82,7 @@ class ProgramOffer : public sweep::Offer {
 
   [[nodiscard]] SettingTable own_settings() const override { return program_->own_settings(); }
   [[nodiscard]] std::vector<std::string> assumptions(const Check& check) const override {
-    return rows_of(check).evidence().assumptions;
+    return rows_of(check).caveats().assumptions;
   }
 
   [[nodiscard]] bool lacks_disk(const Check& check) const override {

@@ -53,9 +53,9 @@ void require_no_more(Process& process, const Process::Heard& heard, std::size_t 
       quoted_line(odd != heard.lines.end() ? *odd : more)));
 }
 
-std::vector<std::string> Copies::assumptions(const std::string& hello) {
+Copies::Caveats Copies::caveats(const std::string& hello) {
   const std::lock_guard lock(mutex_);
-  return assumptions_[hello];
+  return caveats_[hello];
 }
 
 std::string Copies::greet(Process& process, const std::string& hello, const Deadline& last) {
@@ -88,7 +88,9 @@ std::string Copies::greet(Process& process, const std::string& hello, const Dead
   process.stand.reset();
   (void)process.take_log();  // what it printed so far belongs to no step
   const std::lock_guard lock(mutex_);
-  assumptions_[hello] = texts_in(answer, "assumes");
+  caveats_[hello].assumptions = texts_in(answer, "assumes");
+  if (answer.value("events", nlohmann::json()) == true)
+    caveats_[hello].warnings = texts_in(answer, "warns");
   return heard.lines[0];
 }
 

@@ -34,8 +34,12 @@ class Copies {
   /// so many `replays`.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello, const Claim& claim,
                                               std::size_t replays);
-  /// The `assumes` of its answer to this `hello`; none before a copy has answered it.
-  [[nodiscard]] std::vector<std::string> assumptions(const std::string& hello);
+  /// The `assumes` and `warns` of an answer to hello.
+  struct Caveats {
+    std::vector<std::string> assumptions, warnings;
+  };
+  /// There are none before a copy has answered this `hello`.
+  [[nodiscard]] Caveats caveats(const std::string& hello);
   /// How long a request may take that is no step. At its `hello` a program may compile itself.
   [[nodiscard]] std::chrono::milliseconds patience() const {
     return std::max<std::chrono::milliseconds>(std::chrono::seconds(30), command.timeout);
@@ -62,7 +66,7 @@ class Copies {
   std::vector<std::unique_ptr<Process>> idle_;  // the oldest first
   std::size_t spares_ = 0;                      // were started although others were idle
   std::size_t replays_lost_ = 0;                // for want of a spare, since the last one
-  std::map<std::string, std::vector<std::string>> assumptions_;
+  std::map<std::string, Caveats> caveats_;
 };
 
 /// Throws kit::Refusal if the process has written more than `count` lines, or does so within

@@ -165,6 +165,8 @@ void read_events(const json& all, const Dialect& dialect, Answer& answer) {
   answer.exit = printable(beginning_of(text_in(all, "exit").value_or(""), 400));
   if (const json& renews = member_of(all, "renews"); renews.is_boolean()) answer.renews = renews;
   answer.abandons = member_of(all, "abandons") == true;
+  if (const json& fixed = member_of(all, "fixed"); fixed.is_array())
+    answer.fixed = number_of_json(fixed);
   if (dialect.has_hashes) answer.recorded_tokens = all.value("holds", std::uint64_t{0});
 }
 

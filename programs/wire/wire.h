@@ -160,6 +160,7 @@ struct Answer {
   bool abandons = false;            // the step drops a call or a thread, which real code would not
   std::uint64_t ran = 0;            // a datum: see `coverage.h`
   std::uint64_t asks = 0;           // a datum: the least values of the program's own settings
+  std::uint64_t fixed = 0;          // a datum: the choices that the step could not explore
   // The members of the view that have a meaning:
   std::string role = "none";
   std::uint64_t term = 0;  // at most `term_limit`
@@ -197,7 +198,7 @@ struct Dialect {
 [[nodiscard]] nlohmann::json object_in(std::string_view line);
 /// The number of the datum in this text. REQUIRES: it is a value of a line that `object_in` takes.
 [[nodiscard]] std::uint64_t number_of_text(std::string_view text);
-/// The `assumes` or the `hides` of an answer to hello. Throws kit::Refusal.
+/// The `assumes`, `warns` or `hides` of an answer to hello. Throws kit::Refusal.
 [[nodiscard]] std::vector<std::string> texts_in(const nlohmann::json& greeting, const char* name);
 /// Throws as `object_in`. If the state is `known`, the line may have any value in its place.
 [[nodiscard]] Answer read_answer(std::string line, const Dialect& dialect,
