@@ -97,7 +97,7 @@ int run_or_explain(const std::vector<std::string>& words, const Streams& streams
   } catch (const OutputError& error) {
     return report(streams, "", error.what(), exit_output_error);
   } catch (const WorkStopped& late) {
-    return report(streams, "INCOMPLETE: ", late.text, exit_incomplete);
+    return report(streams, "INCOMPLETE: ", late.text().c_str(), exit_status_after(late));
   } catch (const RankHasLeft&) {
     throw;
   } catch (const std::bad_alloc&) {

@@ -8,6 +8,7 @@
 #include <atomic>
 #include <chrono>
 #include <optional>
+#include <string>
 
 #include "explorer/verdict.h"
 
@@ -16,7 +17,15 @@ namespace scrutineer {
 /// Ends work at a limit or a signal. It is no std::exception, so that nobody takes it for a fault.
 struct WorkStopped {
   StopReason reason;
-  const char* text = "a limit was reached";  // for work that has no result to report
+  const char* moment = "before the work was done";
+
+  /// For work that has no result to report.
+  [[nodiscard]] std::string text() const {
+    const std::string cause = reason == StopReason::interrupted  ? "a signal came "
+                              : reason == StopReason::time_limit ? "the time limit was reached "
+                                                                 : "a limit was reached ";
+    return cause + moment;
+  }
 };
 
 /// Cheap to copy; any thread. The flag of the signal must outlive it.
@@ -67,8 +76,8 @@ class Deadline {
   }
   [[nodiscard]] bool is_reached() const { return reason_to_stop().has_value(); }
   /// Throws WorkStopped if it is reached.
-  void heed() const {
-    if (const auto reason = reason_to_stop()) throw WorkStopped{*reason};
+  void heed(const char* moment = WorkStopped().moment) const {
+    if (const auto reason = reason_to_stop()) throw WorkStopped{*reason, moment};
   }
 
   /// Zero once it is reached. A test brings its own `now`.

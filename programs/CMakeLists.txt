@@ -11,8 +11,8 @@ target_sources(scrutineer_nodes PRIVATE
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/row_graph.cpp spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp
   traces/blame.cpp traces/lease_story.cpp traces/recording.cpp traces/story.cpp
-  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/plain_text.cpp wire/sites.cpp
-  wire/sorted_text.cpp wire/wire.cpp)
+  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/overtime.cpp wire/plain_text.cpp
+  wire/sites.cpp wire/sorted_text.cpp wire/wire.cpp)
 
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp

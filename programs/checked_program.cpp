@@ -181,8 +181,7 @@ std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Co
   if (copies->first_greeting.empty()) {
     const Activity starting([] { return "starting the program"; });
     auto process = std::make_unique<Process>(copies->command);
-    copies->first_greeting =
-        copies->greet(*process, hello_with(3, json::object()), copies->last_moment());
+    copies->first_greeting = copies->greet(*process, hello_with(3, json::object()));
     copies->give_back(std::move(process));
   }
   return std::make_shared<CheckedProgram>(copies, copies->first_greeting, keys);

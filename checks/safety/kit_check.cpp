@@ -221,7 +221,11 @@ Found after_limit(const ReadableModel& model, const std::vector<Property<Cluster
   asked.within = within;
   Found found;
   for (const Property<Cluster>& one : properties) found.properties.push_back({summary_of(one)});
-  if (stop != StopReason::outgrown) (void)kit::fails([&] { found = run(asked, brief); });
+  try {
+    if (stop != StopReason::outgrown) (void)kit::fails([&] { found = run(asked, brief); });
+  } catch (const WorkStopped&) {
+    // The rules have no time left even for these few states.
+  }
   for (auto& one : found.properties) {
     if (!one.trace) one.verdict = PropertyVerdict::undecided;
   }

@@ -155,6 +155,12 @@ class Subject : public Catalogue {
 
   // ---- searches
 
+  /// While the result lives, a rule that is still running well after the deadline ends with
+  /// WorkStopped. Only rules that run outside of this process can end so.
+  [[nodiscard]] virtual std::shared_ptr<void> limit_rules(const Deadline& /*deadline*/) const {
+    return nullptr;
+  }
+
   /// Says which of the asked reductions are sound in this check, and why the others are not.
   [[nodiscard]] virtual ReductionPlan plan(const Settings& values, const PropertyChoice& choice,
                                            const ReductionNames& asked) const = 0;

@@ -78,7 +78,7 @@ class SuiteSearch {
     } catch (const std::bad_alloc&) {
       finish(k, undecided("memory ran out"));
     } catch (const WorkStopped& late) {
-      finish(k, undecided(late.text));
+      finish(k, undecided(late.text()));
     } catch (const std::exception& error) {
       RunResult result;
       result.status = RunStatus::error;
@@ -97,6 +97,7 @@ class SuiteSearch {
 
   bool falls_again(std::size_t k, const SuiteRun& run) {
     const Clock::time_point begin = Clock::now();
+    const auto limit = run.protocol->limit_rules(Deadline::after(run.budget.time_max, begin));
     std::optional<CheckOutcome> outcome =
         run.protocol->follow(run.settings, run.properties, *run.schedule);
     if (!outcome) return false;
@@ -108,6 +109,8 @@ class SuiteSearch {
   }
 
   void search(std::size_t k, const SuiteRun& run, bool is_first) {
+    const auto limit =
+        run.protocol->limit_rules(Deadline::after(run.budget.time_max, Clock::now()));
     Check check = run.check();
     if (!run.is_hunt()) plan_reductions(check, run.reductions);
     const ReductionPlan plan = check.reductions;

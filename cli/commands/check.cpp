@@ -406,9 +406,9 @@ int CheckCommand::run(const Streams& streams) try {
   }
   return carry_out_check(arguments, std::move(check), checkpoint ? &*checkpoint : nullptr, signals,
                          streams);
-} catch (const WorkStopped&) {
+} catch (const WorkStopped& stopped) {
   if (!streams.ranks->is_alone()) throw;
-  return end_unready(arguments.limits, arguments.json, streams);
+  return end_without_result(stopped, arguments.limits, arguments.json, streams);
 }
 
 int carry_out_check(const CheckArguments& arguments, Check check, Checkpoint* checkpoint,

@@ -106,8 +106,8 @@ class PartialSearchCommand : public Command {
                  traced_property(outcome.properties, properties.companions_stop), streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(outcome.verdict);
-  } catch (const WorkStopped&) {
-    return end_unready(limits(), json_, streams);
+  } catch (const WorkStopped& stopped) {
+    return end_without_result(stopped, limits(), json_, streams);
   }
 
  protected:
@@ -123,6 +123,9 @@ class PartialSearchCommand : public Command {
 
   [[nodiscard]] virtual Limits limits() const = 0;
   [[nodiscard]] Deadline deadline() const { return Deadline::after(limits().time_max, begun_); }
+  [[nodiscard]] double seconds() const {
+    return Deadline::Seconds(Deadline::Clock::now() - begun_).count();
+  }
 
   void add_recovery() {
     add_sample_options(*this, properties_,
@@ -232,7 +235,8 @@ class HuntCommand final : public PartialSearchCommand {
     };
     SearchOptions left = options_;
     left.limits.time_max = deadline().time_max();
-    const HuntOutcome outcome = run_hunt(check, left);
+    HuntOutcome outcome = run_hunt(check, left);
+    outcome.seconds = seconds();  // the first walks through a program may take most of them
     check.peak_memory_bytes = peak_memory_bytes();
     const std::string verdict = hunt_verdict(check, outcome);
     const auto report = [&check, end = hunt_details(check, outcome) + verdict](

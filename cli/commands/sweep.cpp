@@ -103,8 +103,8 @@ class SweepCommand final : public Command {
     write_results(result, check, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(result.verdict);
-  } catch (const WorkStopped&) {
-    return end_unready(limits_, json_, streams);
+  } catch (const WorkStopped& stopped) {
+    return end_without_result(stopped, limits_, json_, streams);
   }
 
  private:

@@ -11,11 +11,11 @@
 
 #include "checks/report/json.h"
 #include "checks/report/text.h"
-#include "checks/subject/exit_status.h"
 #include "cli/files/output.h"
 #include "cli/files/runtimes.h"
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
+#include "cli/system/signals.h"
 #include "programs/traces/recording.h"
 
 namespace scrutineer::cli {
@@ -39,7 +39,7 @@ Programs& programs() {
 }
 
 void limit(node::Copies& copies) {
-  copies.deadline = programs().deadline;
+  copies.deadline = Deadline(programs().deadline.end(), &stop_flag());
   copies.memory_bytes_max = programs().memory_bytes_max;
 }
 
@@ -220,23 +220,23 @@ const node::ProgramSubject& recorded_program(const nlohmann::json& document) {
 }
 
 // Only the program could tell its name and its settings, so the result has neither.
-int end_unready(const Limits& limits, const std::string& json, const Streams& streams) {
+int end_without_result(const WorkStopped& stopped, const Limits& limits, const std::string& json,
+                       const Streams& streams) {
   Check check;
   check.protocol =
       &subject_of(std::make_shared<node::CheckedProgram>(nullptr, "{}", std::set<std::string>()));
   check.variant = check.protocol->name;
   check.limits = limits;
   CheckOutcome outcome;
-  outcome.stop = StopReason::time_limit;
-  (json == "-" ? streams.err : streams.out)
-      << fmt::format("INCOMPLETE: {} before the node program was ready; nothing is proved\n",
-                     stop_text(outcome, limits));
+  outcome.stop = stopped.reason;
+  (json == "-" ? streams.err : streams.out) << fmt::format(
+      "INCOMPLETE: {} {}; nothing is proved\n", stop_text(outcome, limits), stopped.moment);
   if (json == "-") {
     streams.out << report_json(check, outcome);
   } else if (!json.empty()) {
     write_file(json, report_json(check, outcome));
   }
-  return exit_incomplete;
+  return exit_status_after(stopped);
 }
 
 void end_programs() {

@@ -29,8 +29,8 @@ struct NodeOptions {
 };
 [[nodiscard]] NodeOptions& node_options();
 
-/// Limits what comes before any search, for all programs of this command: `hello`, and the walks
-/// that collect a program's words. Call it only while no search runs.
+/// Limits all requests to the programs of this command, and the memory of the walks that collect a
+/// program's words. Call it only while no search runs.
 void limit_programs(const Deadline& deadline, std::optional<std::uint64_t> memory_bytes_max = {});
 
 /// Limits the builds of Go by a time that the user has given. Without such a limit a build takes
@@ -52,9 +52,10 @@ void limit_builds(const Deadline& deadline);
 /// The program as far as a trace file or a result has recorded it. Throws NotATrace.
 [[nodiscard]] const node::ProgramSubject& recorded_program(const nlohmann::json& document);
 
-/// Reports a check whose time has run out before its program was ready, and returns the exit
-/// status. `json`: the file of --json, if any.
-int end_unready(const Limits& limits, const std::string& json, const Streams& streams);
+/// Reports a check that a limit or a signal has ended while it waited for its program, and returns
+/// the exit status. `json`: the file of --json, if any.
+int end_without_result(const WorkStopped& stopped, const Limits& limits, const std::string& json,
+                       const Streams& streams);
 
 /// Forgets all programs and ends their processes. Their subjects stay, since settings refer to
 /// them.

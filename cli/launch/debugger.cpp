@@ -138,7 +138,7 @@ std::vector<std::string> pdb_words(const node::Command& program, const std::stri
   words.insert(words.end(), program.words.begin(), program.words.end());
   // Any other program would wait for requests from the terminal.
   if (program.python_file.empty()) {
-    const auto heard = node::Process({words}).ask(hello, 1, std::chrono::minutes(1));
+    const auto heard = node::Process({words}).ask(hello, std::chrono::minutes(1));
     if (heard.lines.empty() || heard.lines[0] != R"("pdb")") {
       throw UsageError(
           "--debug has no debugger for this program; accepted: --go, --python, or --node with "

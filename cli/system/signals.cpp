@@ -8,6 +8,8 @@
 #include <ctime>
 #include <string_view>
 
+#include "checks/subject/exit_status.h"
+
 namespace scrutineer::cli {
 namespace {
 
@@ -68,7 +70,6 @@ void restart_reads(bool are_restarted) {
 SignalWatch::SignalWatch(bool may_pause) {
   if (watches++ > 0) return;
   is_status_requested.store(false);
-  is_stop_requested.store(false);
   received.store(0);
   std::signal(SIGINT, on_signal);
   std::signal(SIGTERM, on_signal);
@@ -82,6 +83,14 @@ SignalWatch::~SignalWatch() {
   std::signal(SIGTERM, SIG_DFL);
   std::signal(SIGUSR1, SIG_IGN);
   std::signal(SIGUSR2, SIG_DFL);
+  is_stop_requested.store(false);
+}
+
+const std::atomic<bool>& stop_flag() { return is_stop_requested; }
+
+int exit_status_after(const WorkStopped& stopped) {
+  const bool is_signal = stopped.reason == StopReason::interrupted && received.load() != 0;
+  return is_signal ? exit_signal_base + received.load() : exit_incomplete;
 }
 
 bool is_terminated() { return received.load() == SIGTERM; }

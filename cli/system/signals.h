@@ -4,6 +4,8 @@
 
 #include <atomic>
 
+#include "explorer/deadline.h"
+
 namespace scrutineer::cli {
 
 /// While it lives, the first SIGINT or SIGTERM sets `stop_requested`; another one ends the process
@@ -24,6 +26,11 @@ class SignalWatch {
   /// The signal to end that came; 0 for none.
   [[nodiscard]] int signal_number() const;
 };
+
+/// The flag `stop_requested` of all SignalWatches. It is false while there is none.
+[[nodiscard]] const std::atomic<bool>& stop_flag();
+/// The exit status for work that a limit or a signal has ended without a result.
+[[nodiscard]] int exit_status_after(const WorkStopped& stopped);
 
 /// Whether a SignalWatch has seen SIGTERM. Any thread.
 [[nodiscard]] bool is_terminated();

@@ -78,7 +78,7 @@ class Shortening {
              const ShorteningLimits& limits)
       : model_(model), property_(property), limits_(limits), path_(std::move(path)) {}
 
-  Shortened<Model> run() {
+  Shortened<Model> run() try {
     cut_after_decision();
     while (true) {
       const std::size_t size_before = size();
@@ -97,6 +97,8 @@ class Shortening {
       if (size() == size_before) break;
     }
     return {std::move(path_), is_single_minimal_, is_pair_minimal_};
+  } catch (const WorkStopped&) {
+    return {std::move(path_)};  // a limit has ended a trial, and the path is as it was before
   }
 
  private:

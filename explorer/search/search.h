@@ -101,10 +101,11 @@ class Search {
   }
 
   /// Runs to the end, once. Throws std::invalid_argument if the model has no initial state: every
-  /// invariant would hold of nothing. Memory that runs out ends it as a memory limit; any other
-  /// exception (of the model, of a property) is passed on. Throws CheckpointError if it cannot go
-  /// on from the checkpoint that it was given. On several ranks it is collective, and
-  /// std::bad_alloc is passed on too: the others are in the middle of a round.
+  /// invariant would hold of nothing. Memory that runs out ends it as a memory limit, and
+  /// WorkStopped for its reason; any other exception (of the model, of a property) is passed on.
+  /// Throws CheckpointError if it cannot go on from the checkpoint that it was given. On several
+  /// ranks it is collective, and std::bad_alloc is passed on too: the others are in the middle of a
+  /// round.
   const SearchResult<Model>& run() {
     progress_.begin();
     const std::optional<std::uint64_t> expanded = resume();
@@ -117,12 +118,10 @@ class Search {
       while (may_go_on() && store_.level_size(level()) > 0) expand_level();
     } catch (const std::bad_alloc&) {
       if (!ranks().is_alone()) throw;
-      // What was found stays; room is made for telling it.
-      if (may_go_on()) result_.stop = StopReason::memory_limit;
-      for (auto& slab : slabs_) slab->successors = {};
-      store_.drop_indices();
-      for (auto& slab : slabs_) take_tally(*slab);
-      if (store_.level_count() > 0) close_level();
+      end_inside_round(StopReason::memory_limit);
+    } catch (const WorkStopped& stopped) {
+      if (!ranks().is_alone()) throw;
+      end_inside_round(stopped.reason);
     }
     finish();
     return result_;
@@ -154,6 +153,15 @@ class Search {
   [[nodiscard]] Ranks& ranks() const { return *options_.ranks; }
   [[nodiscard]] std::size_t level() const { return store_.level_count() - 1; }
   [[nodiscard]] bool may_go_on() const { return result_.stop == StopReason::exhausted; }
+
+  // What was found stays; room is made for telling it.
+  void end_inside_round(StopReason stop) {
+    if (may_go_on()) result_.stop = stop;
+    for (auto& slab : slabs_) slab->successors = {};
+    store_.drop_indices();
+    for (auto& slab : slabs_) take_tally(*slab);
+    if (store_.level_count() > 0) close_level();
+  }
 
   void insert_initial_states() {
     const std::vector<State> initial = model_.initial_states();

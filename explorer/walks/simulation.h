@@ -201,6 +201,8 @@ class Simulation {
       const std::uint64_t begin = from + k * slab;
       try {
         walk_slab(k, begin, std::min(begin + slab, end), slabs[k]);
+      } catch (const WorkStopped&) {
+        is_cut_short_.store(true);
       } catch (...) {
         slabs[k].failure = std::current_exception();
         slabs[k].is_stopped = true;

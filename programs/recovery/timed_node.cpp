@@ -108,7 +108,7 @@ std::string TimedNode::ask(const std::string& request) {
   const std::string text = std::exchange(replays_, {}) + request + '\n';
   const auto count = static_cast<std::size_t>(std::ranges::count(text, '\n'));
   std::unique_ptr<Process> process = std::move(process_);
-  Process::Heard heard = process->ask(text, count, copies_.command.timeout);
+  Process::Heard heard = copies_.ask_steps(*process, text, count, Copies::Purpose::search);
   // A slow machine must not make a finding.
   if (!heard.end.empty()) return text_of_json({{"bound", "the program " + heard.end}});
   process_ = std::move(process);

@@ -28,7 +28,8 @@ thread_local int first_calls = 0;  // counts this thread's Program::FirstCalls
 
 // The end of a process is a panic.
 std::string line_of_end(const Process::Heard& heard) {
-  return text_of_json({{"panic", "the program " + heard.end}});
+  const char* const advice = heard.has_hung ? " (--node-timeout allows more)" : "";
+  return text_of_json({{"panic", "the program " + heard.end + advice}});
 }
 
 // With `leave_out`, one local state has many texts. We would have to keep them all for their
@@ -113,7 +114,7 @@ std::unique_ptr<Process> Program::take(const Claim& claim, std::size_t replays) 
   std::unique_ptr<Process> process = copies_->take(hello, claim, replays);
   if (!has_digests_) return process;
   if (process->reader != 0 && process->reader != serial_) {
-    (void)copies_->greet(*process, hello, copies_->last_moment());
+    (void)copies_->greet(*process, hello);
   }
   process->reader = serial_;
   return process;
@@ -126,10 +127,10 @@ void Program::add_line(const Request& request, bool is_replay, std::string& text
 }
 
 Process::Heard Program::converse(Process& process, std::string_view text, std::size_t count) {
-  const bool is_timed = first_calls > 0 || has_used_up_time_;
-  const Deadline last = is_timed ? copies_->last_moment() : Deadline();
+  const Copies::Purpose purpose =
+      first_calls > 0 || has_used_up_time_ ? Copies::Purpose::preparation : Copies::Purpose::search;
   const auto begin = std::chrono::steady_clock::now();
-  Process::Heard heard = process.ask(text, count, copies_->command.timeout, last);
+  Process::Heard heard = copies_->ask_steps(process, text, count, purpose);
   const std::chrono::nanoseconds each = (std::chrono::steady_clock::now() - begin) / count;
   nanoseconds_of_request_ = (3 * nanoseconds_of_request_ + each.count()) / 4;
   if (heard.end.empty()) require_no_more(process, heard, count);
@@ -304,7 +305,11 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
   for (const Request& one : requests_of(&from)) add_line(one, true, text);
   std::unordered_set<std::uint64_t> seen = {from.local};
   Answer last = *from.answer;
-  for (std::size_t count = from.length; seen.size() <= most && !is_late(); count = 0) {
+  // Each answer has the whole state, so the cost of a growing list rises with its square.
+  constexpr std::size_t growth_bytes_max = 16384;
+  const std::size_t bytes_max = last.line().size() + growth_bytes_max;
+  bool is_endless = false;
+  for (std::size_t count = from.length; !is_endless && !is_late(); count = 0) {
     if (std::ranges::none_of(last.inputs, [&](const std::string& name) {
           return number_of_json(name) == input.what;
         })) {
@@ -317,9 +322,10 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
     if (!last.state || !is_within(last) ||
         !seen.insert(row_after(&from, input, &last).local).second)
       break;
+    is_endless = seen.size() > most || last.text.size() > bytes_max;
   }
   copies_->give_back(std::move(process));
-  return seen.size() - 1;
+  return is_endless ? most : seen.size() - 1;
 }
 
 // ---- what is known
@@ -365,7 +371,7 @@ std::map<std::string, int> Program::asked_values() const {
 
 std::string Program::answer_to(const std::string& request) {
   std::unique_ptr<Process> process = copies_->take(hello);
-  Process::Heard heard = process->ask(request + '\n', 1, copies_->patience());
+  Process::Heard heard = copies_->ask_patiently(*process, request, Copies::Purpose::search);
   if (!heard.end.empty()) {
     throw kit::Refusal(fmt::format("the node program {} at {}", heard.end, quoted_line(request)));
   }
@@ -412,11 +418,12 @@ void Program::play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare
   for (Exchange& one : run) {
     std::unique_ptr<Process>& process = processes[at(one.server)];
     if (process == nullptr) process = std::make_unique<Process>(copies_->command);
-    if (process->greeting.empty()) (void)copies_->greet(*process, explaining(hello), Deadline());
+    if (process->greeting.empty())
+      (void)copies_->greet(*process, explaining(hello), Copies::Purpose::replay);
     prepare(one);
     const std::string line = answers_.line_of(one.request);
     one.line = line == one.request.line() ? "" : line;
-    Process::Heard heard = process->ask(line + '\n', 1, copies_->command.timeout);
+    Process::Heard heard = copies_->ask_steps(*process, line + '\n', 1, Copies::Purpose::replay);
     if (heard.end.empty()) require_no_more(*process, heard, 1);
     one.answer = heard.lines.empty() ? answers_.keep(line_of_end(heard), true)
                                      : answers_.keep(std::move(heard.lines[0]));

@@ -116,7 +116,7 @@ class Program {
   Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect);
 
   [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
-  /// Whether the time limit of the command has passed.
+  /// Whether the time limit of the command has passed, or a signal has come.
   [[nodiscard]] bool is_late() const { return is_live() && copies_->deadline.is_reached(); }
   /// The shortest history of a local state; null if there is none.
   [[nodiscard]] const History* history_of(std::uint64_t local) const {
@@ -137,7 +137,8 @@ class Program {
   /// Asks for the rows that are not known yet. It may leave some to `row`. `poll` may throw.
   void ask(std::vector<Call> calls, FunctionRef<void()> poll);
   /// Returns how often in a row this input leads from there to another local state, up to `most`
-  /// and while the answers are within the bounds. It keeps no row.
+  /// and while the answers are within the bounds. A state that grows by many kilobytes counts as
+  /// `most`. It keeps no row.
   [[nodiscard]] std::size_t repetitions(const History& from, const Request& input, std::size_t most,
                                         FunctionRef<bool(const Answer&)> is_within);
   /// Replays each local state that has rows and was never replayed, and compares its answer.

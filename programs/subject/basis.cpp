@@ -120,14 +120,17 @@ SpotCheckCounts make_spot_checks(const Rules& rules, const Check& check,
                        spot_check_factor(check.settings));
   });
   outcome.seconds += Deadline::Seconds(Deadline::Clock::now() - begin).count();
-  if (!stop) return tests;
-  outcome.stop = *stop;
+  if (stop) leave_undecided(outcome, *stop);
+  return tests;
+}
+
+void leave_undecided(CheckOutcome& outcome, StopReason stop) {
+  outcome.stop = stop;
   if (outcome.stop_before_answers) outcome.stop_before_answers = stop;
   for (CheckedProperty& one : outcome.properties) {
     if (!one.trace) one.verdict = PropertyVerdict::undecided;
   }
   outcome.verdict = earned_verdict(outcome);
-  return tests;
 }
 
 void test_histories(const Rules& rules, const CheckOptions& options, const CheckOutcome& outcome) {

@@ -21,5 +21,7 @@ void test_histories(const Rules& rules, const CheckOptions& options, const Check
 
 /// With all that the program has been asked so far.
 [[nodiscard]] std::shared_ptr<const Basis> basis_of(const Rules& rules, SpotCheckCounts tests);
+/// Notes that a limit has cut the judging short, so that nothing holds. Findings stay.
+void leave_undecided(CheckOutcome& outcome, StopReason stop);
 
 }  // namespace scrutineer::node

@@ -307,7 +307,7 @@ CheckOutcome ProgramSubject::rehearse(Check trial, CheckOptions options,
 // The searches behind remarks may ask for more rows, which are no part of the basis. So they come
 // last.
 void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& options,
-                                   CheckOutcome& outcome) const {
+                                   CheckOutcome& outcome) const try {
   const auto rules = program_->rules(check.settings);
   SpotCheckCounts tests;
   if (needs_spot_checks(check, outcome)) {
@@ -319,6 +319,11 @@ void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& optio
   outcome.coverage = coverage_if_any(rules->program());
   KitSubject::check_vacuity(check, options, outcome);
   add_remarks(program_->rules(check.settings), check, options, tests, outcome);
+} catch (const WorkStopped& stopped) {
+  std::erase_if(outcome.properties, [&](const CheckedProperty& one) {
+    return std::ranges::count(check.properties.witnesses, one.name) > 0;
+  });
+  leave_undecided(outcome, stopped.reason);
 }
 
 }  // namespace scrutineer::node

@@ -29,6 +29,9 @@ class ProgramSubject final : public served::KitSubject {
   std::string add_needed_bound(Values& values) const override;
   void fit_to_progress(Values& values) const override { program_->fit_to_progress(values); }
 
+  [[nodiscard]] std::shared_ptr<void> limit_rules(const Deadline& deadline) const override {
+    return program_->copies().overtime.add_budget(deadline);
+  }
   [[nodiscard]] CheckOutcome check(const Values& values, const PropertyChoice& choice,
                                    const CheckOptions& options,
                                    const ReductionNames& in_force) const override;

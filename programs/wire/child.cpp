@@ -173,11 +173,15 @@ void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
       line_bytes_max >> 20U));
 }
 
-Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds timeout,
-                            const Deadline& deadline) {
+Process::Heard Process::ask(std::string_view text, milliseconds timeout, const Deadline& deadline) {
+  return ask(text, 1, timeout, timeout, [&] { deadline.heed(before_ready); });
+}
+
+Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds first_timeout,
+                            milliseconds timeout, FunctionRef<void()> heed_limits) {
   constexpr int glance = 20;  // milliseconds; a child may hold the pipe of a program that has ended
   Heard heard;
-  Clock::time_point due = Clock::now() + timeout;
+  Clock::time_point due = Clock::now() + first_timeout;
   bool was_over = false;  // before the poll, so the poll sees all that the program has written
   while (heard.lines.size() < count && heard.end.empty()) {
     const ssize_t written = text.empty() ? 0 : write(input_, text.data(), text.size());
@@ -185,9 +189,7 @@ Process::Heard Process::ask(std::string_view text, std::size_t count, millisecon
     std::array<pollfd, 3> ends = {
         {{output_, POLLIN, 0}, {errors_, POLLIN, 0}, {text.empty() ? -1 : input_, POLLOUT, 0}}};
     const Clock::time_point now = Clock::now();
-    if (const auto reason = deadline.reason_to_stop()) {
-      throw WorkStopped{*reason, "the time limit was reached before the node program was ready"};
-    }
+    heed_limits();
     if (poll(ends.data(), ends.size(), now < due && !was_over ? glance : 0) < 0)
       continue;  // a signal
     if (ends[1].revents != 0 && read_some(errors_, log_) > 0) keep_end(log_);
@@ -200,8 +202,8 @@ Process::Heard Process::ask(std::string_view text, std::size_t count, millisecon
       heard.end = end_text();
     } else if (now >= due) {
       heard.has_hung = true;
-      heard.end = fmt::format("did not answer within {:g} s",
-                              std::chrono::duration<double>(timeout).count());
+      const Deadline::Seconds waited = heard.lines.empty() ? first_timeout : timeout;
+      heard.end = fmt::format("did not answer within {:g} s", waited.count());
     } else if (is_silent) {
       was_over = has_exited();
     }

@@ -20,8 +20,12 @@
 #include <sys/types.h>
 
 #include "explorer/deadline.h"
+#include "model/function_ref.h"
 
 namespace scrutineer::node {
+
+/// The `moment` of a WorkStopped during a build, a `hello` or the first walks.
+inline constexpr const char* before_ready = "before the node program was ready";
 
 /// How a node program is started.
 struct Command {
@@ -57,10 +61,15 @@ class Process {
     std::string end = {};  // why there are fewer: "ended with status 1". The process is gone then.
     bool has_hung = false;
   };
-  /// Writes the text, and reads until `count` lines have come. Each may take `timeout`. Throws
-  /// WorkStopped at the deadline, and kit::Refusal for a line without end.
+  /// Writes the text, and reads until `count` lines have come. The first may take `first_timeout`,
+  /// and each other `timeout`. Meanwhile it calls `heed_limits`, which may throw. Throws
+  /// kit::Refusal for a line without end.
   [[nodiscard]] Heard ask(std::string_view text, std::size_t count,
-                          std::chrono::milliseconds timeout, const Deadline& deadline = {});
+                          std::chrono::milliseconds first_timeout,
+                          std::chrono::milliseconds timeout, FunctionRef<void()> heed_limits);
+  /// Reads one line, as a tool answers. Throws WorkStopped at the deadline.
+  [[nodiscard]] Heard ask(std::string_view text, std::chrono::milliseconds timeout,
+                          const Deadline& deadline = {});
   /// Returns what the program has written beyond the lines that `ask` returned.
   [[nodiscard]] std::string stray_output(std::chrono::milliseconds wait);
   /// Returns the end of what it has written to standard error since the last call.
@@ -68,6 +77,7 @@ class Process {
 
   int exit_status = -1;      // once it has ended by itself
   std::string greeting;      // the last `hello` that it has answered
+  bool has_stepped = false;  // it has been asked for a step
   bool was_doubted = false;  // we have waited whether a line of its was an answer
   std::uint64_t reader = 0;  // the user that knows the digests which it has given since `hello`
   Claim claim;

@@ -16,6 +16,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
+constexpr milliseconds patience{30'000};  // at its `hello` a program may compile itself
+
 // The last lines of a log, for a message.
 std::string log_note(std::string log) {
   log.erase(0, log.size() - std::min<std::size_t>(log.size(), 600));
@@ -58,8 +60,42 @@ Copies::Caveats Copies::caveats(const std::string& hello) {
   return caveats_[hello];
 }
 
-std::string Copies::greet(Process& process, const std::string& hello, const Deadline& last) {
-  const Process::Heard heard = process.ask(hello + "\n", 1, patience(), last);
+Process::Heard Copies::ask(Process& process, std::string_view text, std::size_t count,
+                           milliseconds first_timeout, Purpose purpose) {
+  // Preparation has no result to lose, so only its quick requests outlast the limit.
+  const Deadline last_moment =
+      Deadline(deadline.end()).not_before(Deadline::Clock::now()).with_grace();
+  const bool is_replay = purpose == Purpose::replay;
+  return process.ask(text, count, first_timeout, command.timeout, [&] {
+    if (purpose == Purpose::preparation) last_moment.heed(before_ready);
+    const auto reason =
+        overtime.reason_to_stop(deadline, is_replay ? Overtime::of_replay : Overtime::of_search);
+    if (!reason) return;
+    throw WorkStopped{*reason, is_replay ? "before the node program could confirm a finding"
+                                         : "while the node program was busy"};
+  });
+}
+
+Process::Heard Copies::ask_steps(Process& process, std::string_view text, std::size_t count,
+                                 Purpose purpose) {
+  // A process may load its code at its first step, as a JVM does. With the usual timeout, that step
+  // gets as long as a `hello`.
+  constexpr int timeouts_of_first_step = 15;
+  const milliseconds first_timeout =
+      std::exchange(process.has_stepped, true)
+          ? command.timeout
+          : std::max(command.timeout, std::min(command.timeout, patience / timeouts_of_first_step) *
+                                          timeouts_of_first_step);
+  return ask(process, text, count, first_timeout, purpose);
+}
+
+Process::Heard Copies::ask_patiently(Process& process, const std::string& request,
+                                     Purpose purpose) {
+  return ask(process, request + '\n', 1, std::max(patience, command.timeout), purpose);
+}
+
+std::string Copies::greet(Process& process, const std::string& hello, Purpose purpose) {
+  const Process::Heard heard = ask_patiently(process, hello, purpose);
   if (heard.lines.empty()) {
     const std::string_view hint =
         heard.has_hung ? " (does it flush its output after each line?)" : "";
@@ -129,7 +165,7 @@ std::unique_ptr<Process> Copies::take(const std::string& hello, const Claim& cla
   std::unique_ptr<Process> process = idle_one(claim, replays);
   if (process == nullptr) process = std::make_unique<Process>(command);
   if (std::exchange(process->claim, claim) != claim) process->stand.reset();
-  if (process->greeting != hello) (void)greet(*process, hello, last_moment());
+  if (process->greeting != hello) (void)greet(*process, hello);
   return process;
 }
 

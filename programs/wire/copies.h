@@ -5,7 +5,6 @@
 // started only after many replays that they would have saved.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -16,6 +15,7 @@
 #include <vector>
 
 #include "programs/wire/child.h"
+#include "programs/wire/overtime.h"
 
 namespace scrutineer::node {
 
@@ -25,8 +25,22 @@ class Copies {
  public:
   explicit Copies(Command its_command) : command(std::move(its_command)) {}
 
-  /// Sends `hello`, and returns the answer. Throws kit::Refusal and WorkStopped.
-  std::string greet(Process& process, const std::string& hello, const Deadline& last);
+  /// The purpose of a request decides how long it may outlast the limits (`overtime.h`).
+  enum class Purpose : std::uint8_t { preparation, search, replay };
+
+  // All requests go through these three functions. They throw kit::Refusal and WorkStopped, and the
+  // process is of no further use then.
+
+  /// Sends `hello`, and returns the answer.
+  std::string greet(Process& process, const std::string& hello,
+                    Purpose purpose = Purpose::preparation);
+  /// Sends the `count` lines of the text, each of which asks for a step.
+  [[nodiscard]] Process::Heard ask_steps(Process& process, std::string_view text, std::size_t count,
+                                         Purpose purpose);
+  /// Sends a request that is not a step, and so may take longer.
+  [[nodiscard]] Process::Heard ask_patiently(Process& process, const std::string& request,
+                                             Purpose purpose);
+
   /// Returns a copy that has answered this `hello`, and counts as standing nowhere. Throws as
   /// `greet`.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
@@ -40,26 +54,20 @@ class Copies {
   };
   /// There are none before a copy has answered this `hello`.
   [[nodiscard]] Caveats caveats(const std::string& hello);
-  /// How long a request may take that is no step. At its `hello` a program may compile itself.
-  [[nodiscard]] std::chrono::milliseconds patience() const {
-    return std::max<std::chrono::milliseconds>(std::chrono::seconds(30), command.timeout);
-  }
-  /// When a call that begins now has to end. Quick calls succeed whatever the limit.
-  [[nodiscard]] Deadline last_moment() const {
-    return deadline.not_before(Deadline::Clock::now()).with_grace();
-  }
   void give_back(std::unique_ptr<Process> process);
   void end_all();
 
   const Command command;
+  Overtime overtime;
   // Only the one thread that reads the settings writes these.
   std::string first_greeting;
-  // They limit what comes before any search, which has limits of its own.
-  Deadline deadline;
+  Deadline deadline;   // of the whole command
   Deadline walks_end;  // the first walks stop there, so that a sweep's rung keeps to its time
-  std::optional<std::uint64_t> memory_bytes_max;
+  std::optional<std::uint64_t> memory_bytes_max;  // of the work before any search
 
  private:
+  [[nodiscard]] Process::Heard ask(Process& process, std::string_view text, std::size_t count,
+                                   std::chrono::milliseconds first_timeout, Purpose purpose);
   [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
 
   std::mutex mutex_;
