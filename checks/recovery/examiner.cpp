@@ -152,20 +152,23 @@ bool Examiner::fails_in_real_time(const World& situation, const Scenario& scenar
   return !ending.meets(demands.real) && ending.doubt.empty();
 }
 
-// The first run tells, and so it comes last: most situations never need that.
+// Only a run that tells notices the bounds that it meets. A report describes run 0, so that comes
+// last.
 std::optional<Failure> Examiner::judge_calmly(const World& situation,
                                               const Scenario& scenario) const {
   Failure failure{scenario, {}, nodes.calm.servers() + runs_with_dice};
   Goal late = Goal::nothing;
+  std::string doubt = nodes.has_real_time() ? "no run with real timers can confirm it" : "";
   for (int number = failure.runs - 1; number >= 0; --number) {
     failure.ending =
         calm_run(nodes, situation, scenario, demands.calm,
-                 {.number = number, .rounds = long_rounds, .tells = number == 0}, deadline_);
+                 {.number = number, .rounds = long_rounds, .tells = doubt.empty()}, deadline_);
     if (failure.ending.meets(demands.calm)) return std::nullopt;
     late = std::max(late, failure.ending.late);
+    if (doubt.empty()) doubt = failure.ending.doubt;
   }
   failure.ending.late = late;
-  if (nodes.has_real_time()) failure.ending.doubt = "no run with real timers can confirm it";
+  failure.ending.doubt = std::move(doubt);
   return failure;
 }
 
