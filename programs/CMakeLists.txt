@@ -7,8 +7,8 @@ target_sources(scrutineer_nodes PRIVATE
   recovery/program_nodes.cpp recovery/timed_node.cpp
   rows/answers.cpp rows/chains.cpp rows/coverage.cpp rows/program.cpp rows/refusals.cpp
   rows/rows.cpp rows/tokens.cpp rows/ways.cpp
-  rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp rules/turns.cpp
-  rules/view_fields.cpp rules/vocabulary.cpp
+  rules/ballots.cpp rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp
+  rules/turns.cpp rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/row_graph.cpp spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp
   traces/blame.cpp traces/lease_story.cpp traces/recording.cpp traces/story.cpp
   wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/overtime.cpp wire/plain_text.cpp

@@ -214,6 +214,22 @@ std::shared_ptr<const raft::WorldView::Reader> reader_of(
       raft::Settings{}, kit::Extent{rules->servers(), terms}, server_in);
 }
 
+// Raft's step invariants speak of terms and votes. They pass over a node that has lost only what
+// it has never announced.
+void allow_unannounced_losses(const std::shared_ptr<const Rules>& rules,
+                              ClusterProperty& property) {
+  property.reads.push_back(rules->announced_field()->name);
+  if (rules->words().has("voted_for")) property.reads.emplace_back("voted_for");
+  property.holds_on_step = [rules, holds = property.holds_on_step](Cluster before,
+                                                                   const Cluster& after) {
+    for (ServerId i = 1; i <= rules->servers(); ++i) {
+      if (rules->loses_unannounced_ballot(before.node[at(i)], after.node[at(i)]))
+        before.node[at(i)] = after.node[at(i)];
+    }
+    return holds(before, after);
+  };
+}
+
 // Without rules it has no function.
 ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Rules>& rules) {
   raft::PropertyText const& text = *text_named(one.name);
@@ -236,6 +252,8 @@ ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Ru
       return std::ranges::none_of(state.node,
                                   [&](kit::Value node) { return rules->has_panicked(node); });
     };
+  } else if (property.holds_on_step && rules->words().keeps_announced) {
+    allow_unannounced_losses(rules, property);
   }
   return property;
 }

@@ -1,5 +1,6 @@
 #include "programs/rules/first_walks.h"
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <random>
@@ -197,6 +198,13 @@ Growth growth_on_trial(const kit::Machine& machine, const Rules& rules, const ki
   return growth;
 }
 
+bool shows_disk(const Rules& rules, const kit::World& world) {
+  return std::ranges::any_of(world.node, [&](kit::Value node) {
+    const Answer* const answer = rules.answer_in(node);
+    return answer != nullptr && answer->disk != 0;
+  });
+}
+
 // A step by chance that changes the state.
 std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& machine,
                                                             const Program& program,
@@ -226,14 +234,20 @@ Growth walk_around(const std::shared_ptr<const Rules>& its_rules, const kit::Bou
   const bool is_timed = rules.environment() != Environment{};
   const bool has_horizon = std::ranges::count(machine.bounds().max_inputs, kit::tick_budget,
                                               &std::pair<std::string, int>::first) > 0;
+  bool has_disk = false;
   Growth tried;  // a whole walk says more
   for (int walk = 0; walk < walks && goes_on(); ++walk) {
     kit::World world = machine.initial();
     std::array<Seen, servers_max + 1> seen;
+    std::vector<std::pair<kit::Action, kit::World>> steps;
     for (int idle = 0; idle < patience && goes_on(); ++idle) {
       const auto step = step_from(machine, rules.program(), world, random);
       if (!step) break;
-      world = step->second;
+      world = steps.emplace_back(*step).second;
+      // This only spares the search a second beginning. Few checks of a lease, or of a node without
+      // a disk, would need it.
+      has_disk = has_disk || shows_disk(rules, world);
+      if (has_disk && !is_timed) rules.asks_for_announced(steps);
       for (ServerId i = rules.services().empty() ? 1 : no_server; i <= rules.servers(); ++i) {
         const kit::Value value = i == no_server ? world.service[0] : world.node[at(i)];
         const History* const now = rules.history_in(i, value);

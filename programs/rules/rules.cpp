@@ -228,6 +228,10 @@ void Rules::list_members() {
   add("voted_for", FieldKind::server);
   for (const char* name : {"log", "commit"}) add(name, FieldKind::datum);
   for (const std::string& name : words_.members) add(name, FieldKind::datum);
+  if (words_.keeps_announced) {
+    const std::string_view name = texts_.emplace_back(field_name("announced", node_));
+    node_.emplace_back(field_of(name, FieldKind::datum, extent_)).is_hidden = true;
+  }
   calls_.add_fields(node_);
   node_.push_back(field_of("panic", FieldKind::flag, extent_, panic_words));
   node_.emplace_back(field_of("up", FieldKind::flag, extent_, health_words)).made = 1;
@@ -296,6 +300,11 @@ std::set<kit::Value> Rules::sent_messages() const {
 
 bool Rules::shows_renamed(std::span<const kit::FieldPlace> fields, kit::Value value,
                           kit::Value image, std::span<const std::uint8_t> to) const {
+  if (words_.keeps_announced && fields.data() == node_.data()) {
+    Ballot renamed = announced_in(value);
+    renamed.vote = to[at(renamed.vote)];
+    if (renamed.number() != announced_in(image).number()) return false;
+  }
   return is_renamed_view(fields, value, image, to);
 }
 

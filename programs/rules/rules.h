@@ -20,6 +20,7 @@
 
 #include "model/kit/machine.h"
 #include "programs/rows/program.h"
+#include "programs/rules/ballots.h"
 #include "programs/rules/calls.h"
 #include "programs/rules/service.h"
 #include "programs/rules/vocabulary.h"
@@ -95,6 +96,17 @@ class Rules final : public kit::Protocol,
   /// How many entries the log has, with the ones that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
+  // ---- see `ballots.h`
+
+  /// Null unless these rules keep the announced ballots.
+  [[nodiscard]] const kit::FieldPlace* announced_field() const;
+  /// Whether a crash, an exit or a start takes back only what the node has not announced. REQUIRES:
+  /// the rules keep that.
+  [[nodiscard]] bool loses_unannounced_ballot(kit::Value before, kit::Value after) const;
+  /// If the run ends with such a step, and these rules cannot tell, it asks for rules that can, as
+  /// for a new word. Returns whether it has. The run begins in the first state.
+  bool asks_for_announced(std::span<const std::pair<kit::Action, kit::World>> steps) const;
+
   // ---- as a protocol
 
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
@@ -166,6 +178,10 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] const kit::FieldPlace& panic() const { return node_.end()[-3]; }
   [[nodiscard]] const kit::FieldPlace& up() const { return node_.end()[-2]; }
   [[nodiscard]] const kit::FieldPlace& hidden() const { return node_.back(); }
+  [[nodiscard]] Ballot ballot_in(kit::Value node) const;
+  [[nodiscard]] Ballot announced_in(kit::Value node) const;
+  [[nodiscard]] kit::Value with_announced(kit::Value node, kit::Value before, bool announces) const;
+  [[nodiscard]] bool loses_ballot(kit::Value before, kit::Value after) const;
   [[nodiscard]] Tokens tokens_in(kit::Value node) const;
   [[nodiscard]] bool begins_down(const Answer& first) const;
   [[nodiscard]] Request first_request(ServerId party) const;

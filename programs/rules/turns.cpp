@@ -116,6 +116,7 @@ kit::Outcome Rules::outcome_of(const History& row, kit::Value node, Pending pend
   if (answer.due.empty()) pending.overdue = 0;
   add_calls(row, answer.sent.size(), pending);
   outcome.node = with_pending(viewed(answer).set(hidden(), row.local), pending);
+  outcome.node = with_announced(outcome.node, node, !answer.sent.empty() || leads(outcome.node));
   add_sent(row, answer.sent.size(), outcome);
   if (records() > 0 && leads(outcome.node) && !bounds_.has_any_term) {
     outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
@@ -156,6 +157,7 @@ kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
       start->answer->leaves_it_up() ? viewed(*start->answer) : kit::ValueEditor(node);
   calls_.crash(pending);
   outcome.node = with_pending(down.set(up(), 0).set(hidden(), disk), pending);
+  outcome.node = with_announced(outcome.node, node, false);
   return outcome;
 }
 
@@ -163,7 +165,7 @@ kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
 kit::Outcome Rules::ended(const History& row, std::size_t sent, std::uint64_t disk, kit::Value node,
                           Pending pending) const {
   add_calls(row, sent, pending);
-  kit::Outcome outcome = gone_down(row.server, node, disk, pending);
+  kit::Outcome outcome = gone_down(row.server, with_announced(node, node, sent > 0), disk, pending);
   if (!bounds_.around.are_messages_lost_in_crash()) add_sent(row, sent, outcome);
   return outcome;
 }

@@ -40,6 +40,7 @@ std::string Vocabulary::text() const {
     all += fmt::format(" {} {} {} {}", fault_names[one], choices[one].of_inputs,
                        choices[one].of_reply, choices[one].of_start);
   }
+  if (keeps_announced) all += " announced";
   if (!has_service) return all;
   if (draws_first || draws_later) all += fmt::format(" {} {} {}", draws_first, draws_later, exits);
   return all + fmt::format(" {} {} {} {}", calls, service_members, reply_points, delays.of_reply);

@@ -42,6 +42,7 @@ struct Vocabulary {
   std::size_t reply_points = 0;
   // Beside a service: whether a node draws tokens as it begins; later; and whether it ends.
   bool draws_first = false, draws_later = false, exits = false;
+  bool keeps_announced = false;  // see `ballots.h`
 
   static constexpr std::size_t calls_max = 16;
 

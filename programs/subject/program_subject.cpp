@@ -37,6 +37,12 @@ std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
   return nullptr;
 }
 
+// `with_all_words` catches the fault, and begins again.
+void require_announced(const Rules& rules, const Trace& trace) {
+  if (rules.asks_for_announced(served::kit_path(trace).steps))
+    throw kit::RuleFault("the run loses a term or a vote that its node has never announced");
+}
+
 }  // namespace
 
 ProgramSubject::ProgramSubject(const std::shared_ptr<CheckedProgram>& program)
@@ -88,6 +94,7 @@ std::string ProgramSubject::obstacle_in_rules(const Values& values) const {
 // ---- searches
 
 void ProgramSubject::confirm(const served::Settings& here, const Trace& trace) const {
+  require_announced(*program_->rules_of(here.rules->extent()), trace);
   (void)run_of(*program_, here, served::kit_path(trace));
 }
 
@@ -207,9 +214,10 @@ LivenessResult ProgramSubject::check_liveness(const Values& values,
                                               const LivenessQuestion& question,
                                               const CheckOptions& options,
                                               const ReductionNames& in_force) const {
+  const auto begin = Deadline::Clock::now();
   LivenessResult result;
   program_->with_all_words(values, options.search, [&] {
-    result = KitSubject::check_liveness(values, question, options, in_force);
+    result = KitSubject::check_liveness(values, question, options.left_since(begin), in_force);
   });
   return result;
 }
@@ -243,8 +251,12 @@ std::optional<std::string> ProgramSubject::objection_to_setback(
 WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice& choice,
                                      const SimulationOptions& options) const {
   WalkOutcome outcome;
-  program_->with_all_words(values, {},
-                           [&] { outcome = KitSubject::simulate(values, choice, options); });
+  const Deadline deadline = options.deadline();
+  program_->with_all_words(values, {}, [&] {
+    SimulationOptions left = options;
+    left.time_max = deadline.time_max();
+    outcome = KitSubject::simulate(values, choice, left);
+  });
   return outcome;
 }
 
@@ -276,8 +288,14 @@ std::optional<CheckOutcome> ProgramSubject::follow(const Values& values,
                                                    const PropertyChoice& choice,
                                                    const Schedule& schedule) const {
   std::optional<CheckOutcome> outcome;
-  program_->with_all_words(values, {},
-                           [&] { outcome = KitSubject::follow(values, choice, schedule); });
+  program_->with_all_words(values, {}, [&] {
+    const auto rules = program_->rules(values);
+    outcome = KitSubject::follow(values, choice, schedule);
+    if (!outcome) return;
+    for (const CheckedProperty& one : outcome->properties) {
+      if (one.kind == PropertyKind::step_invariant) require_announced(*rules, *one.trace);
+    }
+  });
   return outcome;
 }
 

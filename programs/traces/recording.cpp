@@ -29,6 +29,7 @@ json words_json(const Vocabulary& words, bool is_timed) {
     all["faults"][fault_names[one]] = {
         {"inputs", some.of_inputs}, {"reply", some.of_reply}, {"start", some.of_start}};
   }
+  if (words.keeps_announced) all["keeps_announced"] = true;
   if (!is_timed) return all;
   all["service"] = {{"is_there", words.has_service},
                     {"calls", words.calls},
@@ -45,6 +46,7 @@ Vocabulary words_in(const json& all) {
   Vocabulary words{
       all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
       all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
+  words.keeps_announced = all.value("keeps_announced", false);
   Choices& delays = words.choices[kit::Detour::delay];
   delays.of_inputs = all.value("choices", delays.of_inputs);
   for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
