@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <string_view>
 
 #include "model/kit/bounds.h"
@@ -24,6 +25,9 @@ struct Fault {
                             : kit::event_row(settings.table(), *event);
   }
 };
+
+/// The least bounds that allow one run. Nothing is known of a fault that is absent.
+using LeastBounds = std::map<const Fault*, int>;
 
 namespace faults {
 

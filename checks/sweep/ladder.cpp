@@ -35,6 +35,17 @@ bool Ladder::has_failure(const Rung& rung) const {
       axes, [&](const Axis& axis) { return axis.is_of_failures() && rung.raises(axis); });
 }
 
+Rung Ladder::lowered(Rung rung, const LeastBounds& least) const {
+  for (const auto& [fault, value] : least) {
+    const Axis* const axis = axis_of(*fault);
+    if (axis == nullptr || value == no_bound) continue;
+    std::size_t place = 0;
+    while (place < rung.place_on(*axis) && axis->values[place] < value) ++place;
+    rung = rung.with(*axis, place);
+  }
+  return rung;
+}
+
 Assignments Ladder::settings_of(const Rung& rung, const Target& target) const {
   Assignments all = varied;
   for (const Axis& axis : axes) {

@@ -87,6 +87,8 @@ struct Ladder {
   [[nodiscard]] int servers_of(const Rung& rung) const { return rung.value_on(servers()); }
   /// Whether the rung allows a crash, a signal, a failed write or a failed dial.
   [[nodiscard]] bool has_failure(const Rung& rung) const;
+  /// The lowest rung within this one that has room for a run with these bounds.
+  [[nodiscard]] Rung lowered(Rung rung, const LeastBounds& least) const;
   /// The varied settings and the bounds, without the keys that the user has set.
   [[nodiscard]] Assignments settings_of(const Rung& rung, const Target& target) const;
 };

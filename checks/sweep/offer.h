@@ -58,6 +58,23 @@ class Offer {
                                          const Path<served::Model>& /*path*/) const {
     return false;
   }
+  /// What the run needs of the faults that only this subject has. See `least_bounds_of`.
+  [[nodiscard]] virtual LeastBounds own_least_bounds(const served::Settings& /*settings*/,
+                                                     const Path<served::Model>& /*path*/) const {
+    return {};
+  }
+
+  struct Runs {
+    int clean = 0;              // how many have ended without a violation
+    bool are_telling = false;   // they have put the properties to the test
+    std::string violated = {};  // the name of a property
+    LeastBounds least = {};     // of the run that violates it
+  };
+  /// Takes the runs of a hunt whose settings fix their number, but makes no trace.
+  [[nodiscard]] virtual Runs take_runs(const Check& /*check*/, const Deadline& /*end*/) const {
+    return {};
+  }
+
   /// Whether a later search may number the states otherwise, so that a trace has to be taken again.
   [[nodiscard]] virtual bool renumbers_states() const { return false; }
 

@@ -126,6 +126,10 @@ const Fault* RealSearches::fault_that_erases(const Attempt& violation) const {
   return sweep::fault_that_erases(violation);
 }
 
+LeastBounds RealSearches::least_bounds_of(const Attempt& violation) const {
+  return sweep::least_bounds_of(violation);
+}
+
 Finding RealSearches::refined(Attempt violation, const Ladder& ladder, const Rung& rung,
                               Seconds patience) {
   limit_preparation(patience);

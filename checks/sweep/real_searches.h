@@ -24,6 +24,7 @@ class RealSearches final : public Searches {
   [[nodiscard]] Attempt run(const SearchRequest& request) override;
   void judge(Attempt& attempt) override;
   [[nodiscard]] const Fault* fault_that_erases(const Attempt& violation) const override;
+  [[nodiscard]] LeastBounds least_bounds_of(const Attempt& violation) const override;
   [[nodiscard]] Finding refined(Attempt violation, const Ladder& ladder, const Rung& rung,
                                 Seconds patience) override;
   void renew_traces(Attempt& attempt) const override;

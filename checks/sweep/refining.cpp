@@ -35,13 +35,17 @@ const CheckedProperty& violation_in(const Attempt& attempt) {
   return *attempt.violated();
 }
 
-Uses uses_of(const Attempt& attempt) {
+std::pair<served::Settings, Path<served::Model>> violating_run(const Attempt& attempt) {
   const Check& check = attempt.check;
   const CheckedProperty& one = violation_in(attempt);
   const served::Settings here =
       check.protocol->rulebook()->for_traces(check.settings, one.of_trace());
-  const auto path = served::path_after(served::Model(here), actions_of(*one.trace));
-  return {served::uses_of(here, path), offer_of(check).needs_pause(here, path)};
+  return {here, served::path_after(served::Model(here), actions_of(*one.trace))};
+}
+
+Uses uses_of(const Attempt& attempt) {
+  const auto [here, path] = violating_run(attempt);
+  return {served::uses_of(here, path), offer_of(attempt.check).needs_pause(here, path)};
 }
 
 class Refiner {
@@ -227,6 +231,21 @@ const Fault* fault_that_erases(const Attempt& violation) {
   const auto* const event =
       std::ranges::find_if(faults::events, [&](const Fault* one) { return uses.has(*one); });
   return event == faults::events.end() ? nullptr : *event;
+}
+
+LeastBounds least_bounds_of(const Check& check, const served::Settings& settings,
+                            const Path<served::Model>& path) {
+  LeastBounds least = offer_of(check).own_least_bounds(settings, path);
+  const Uses uses{served::uses_of(settings, path)};
+  for (const Fault* one : offer_of(check).faults()) {
+    if ((one == &faults::crash || one->event != nullptr) && !uses.has(*one)) least[one] = 0;
+  }
+  return least;
+}
+
+LeastBounds least_bounds_of(const Attempt& violation) {
+  const auto [here, path] = violating_run(violation);
+  return least_bounds_of(violation.check, here, path);
 }
 
 Finding refined(Attempt violation, const Ladder& ladder, Rung rung, Searches& searches,

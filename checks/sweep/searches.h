@@ -56,7 +56,8 @@ class Searches {
 
   /// The fault that takes down a node without a disk in the run of this violation; usually null.
   [[nodiscard]] virtual const Fault* fault_that_erases(const Attempt& violation) const = 0;
-  /// See `refining.h`.
+  /// For both, see `refining.h`.
+  [[nodiscard]] virtual LeastBounds least_bounds_of(const Attempt& violation) const = 0;
   [[nodiscard]] virtual Finding refined(Attempt violation, const Ladder& ladder, const Rung& rung,
                                         Seconds patience) = 0;
   /// Takes its traces again, if later searches may have numbered the states otherwise.

@@ -36,7 +36,7 @@ bool Rules::loses_unannounced_ballot(kit::Value before, kit::Value after) const 
          ballot_in(after).may_follow(announced_in(is_up(after) ? before : after));
 }
 
-bool Rules::asks_for_announced(std::span<const std::pair<kit::Action, kit::World>> steps) const {
+bool Rules::asks_for_announced(Steps steps) const {
   if (words_.keeps_announced || steps.empty() || !words_.has("term")) return false;
   ServerId loser = no_server;
   for (ServerId i = 1; i <= extent_.servers; ++i) {

@@ -334,6 +334,36 @@ std::uint64_t Rules::log_length(const Answer& answer) const {
   return (words_.is_literal ? 0 : answer.log_start) + log_of(answer.log).size();
 }
 
+// A bound that is `any` keeps no counter, so rules with wide bounds take the steps again.
+CallBounds Rules::least_bounds_of(Steps steps) const {
+  constexpr std::array times = {&CallBounds::max_delay, &CallBounds::max_pause,
+                                &CallBounds::max_drift};
+  StepBounds wide = bounds_;
+  for (const auto time : times) {
+    if (wide.calls.*time == no_bound) wide.calls.*time = static_cast<int>(steps.size());
+  }
+  const auto counting = std::make_shared<const Rules>(program_, wide, needed_, words_, settings_);
+  const kit::Machine machine(counting, bounds_.around);
+  CallBounds least{0, 0, 0, 0};
+  std::optional<kit::World> world = machine.first_state();
+  for (const auto& [action, state] : steps) {
+    world = machine.after(*world, action);
+    if (!world) return bounds_.calls;  // the counters have put two orphans into another order
+    for (ServerId i = 1; i <= extent_.servers; ++i) {
+      const Pending pending = counting->pending_in(world->node[at(i)]);
+      least.max_pause = std::max(least.max_pause, pending.overdue);
+      least.max_drift = std::max(least.max_drift, pending.missed);
+      for (const OpenCall& call : pending.slots)
+        least.max_delay = std::max(least.max_delay, call.waited);
+    }
+    if (!machine.kinds().is_input(action.kind)) continue;
+    const Meaning& meaning = meanings_[machine.kinds().input_of(action.kind)];
+    if (meaning.step == Meaning::Step::serve && calls_.is_orphan(meaning.slot))
+      least.max_orphans = bounds_.calls.max_orphans;
+  }
+  return least;
+}
+
 bool Rules::is_beyond_terms(const Answer& answer) const {
   return !bounds_.has_any_term && answer.term > at(bounds_.max_term);
 }

@@ -96,6 +96,11 @@ class Rules final : public kit::Protocol,
   /// How many entries the log has, with the ones that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
+  /// A run from the first state on.
+  using Steps = std::span<const std::pair<kit::Action, kit::World>>;
+  /// The least bounds on calls and time that allow the run.
+  [[nodiscard]] CallBounds least_bounds_of(Steps steps) const;
+
   // ---- see `ballots.h`
 
   /// Null unless these rules keep the announced ballots.
@@ -104,8 +109,8 @@ class Rules final : public kit::Protocol,
   /// the rules keep that.
   [[nodiscard]] bool loses_unannounced_ballot(kit::Value before, kit::Value after) const;
   /// If the run ends with such a step, and these rules cannot tell, it asks for rules that can, as
-  /// for a new word. Returns whether it has. The run begins in the first state.
-  bool asks_for_announced(std::span<const std::pair<kit::Action, kit::World>> steps) const;
+  /// for a new word. Returns whether it has.
+  bool asks_for_announced(Steps steps) const;
 
   // ---- as a protocol
 

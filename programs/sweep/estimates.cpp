@@ -4,10 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "checks/sweep/offer.h"
 #include "model/contract.h"
-#include "programs/directed/directed_hunt.h"
-#include "programs/properties/lease_properties.h"
+#include "programs/checked_program.h"
 
 namespace scrutineer::node {
 namespace {
@@ -18,11 +16,6 @@ constexpr double shares_of_probe = 2;
 
 }  // namespace
 
-bool Estimates::fits(const sweep::Ladder& ladder) const {
-  return std::ranges::equal(ladder.axes, ladder_.axes, {}, &sweep::Axis::key, &sweep::Axis::key) &&
-         ladder.guessed == ladder_.guessed;
-}
-
 Deadline Estimates::within(sweep::Seconds time) const {
   const sweep::Searches& searches = scheduler_.searches;
   return searches.deadline.not_after(Deadline(searches.now()).later_by(time).end());
@@ -30,23 +23,19 @@ Deadline Estimates::within(sweep::Seconds time) const {
 
 // ---- one rung
 
-void Estimates::play(const Check& check, const Deadline& end, Tried& tried) const {
-  PropertyChoice choice = check.properties;
-  std::erase_if(choice.names, [&](std::string_view name) {
-    return asks_for_handover(name) || scheduler_.searches.closed.contains(std::string(name));
+// A setting such as `leave_out` makes another subject, so each check has to ask its own offer.
+void Estimates::play(const Check& check, const sweep::Rung& rung, const Deadline& end) {
+  Check open = check;
+  std::erase_if(open.properties.names, [&](std::string_view name) {
+    return scheduler_.searches.closed.contains(std::string(name));
   });
-  SearchOptions options;
-  options.limits.memory_bytes_max = program_->copies().memory_bytes_max;
-  program_->with_all_words(check.settings, options, [&] {
-    const auto here = check.protocol->rulebook()->configured(check.settings, choice.names);
-    const DirectedHunt hunt(*program_, here, here.machine->initial(), choice, options, end, false);
-    for (const auto& one : hunt.found) {
-      if (one.verdict == PropertyVerdict::violated) tried.fallen = one.name;
-    }
-    if (hunt.runs > tried.clean_runs) tried.clean_check = check;
-    tried.clean_runs = std::max(tried.clean_runs, hunt.runs);
-    tried.is_telling |= hunt.is_telling;
-  });
+  const sweep::Offer::Runs runs = sweep::offer_of(check).take_runs(open, end);
+  Tried& tried = tried_.at(rung);
+  tried.fallen = runs.violated;
+  if (!tried.fallen.empty()) tried.least = ladder_.lowered(rung, runs.least);
+  if (runs.clean > tried.clean_runs) tried.clean_check = check;
+  tried.clean_runs = std::max(tried.clean_runs, runs.clean);
+  tried.is_telling |= runs.are_telling;
 }
 
 // Long delays may need a longer memory than the proofs do, which would only make those dearer.
@@ -71,10 +60,10 @@ Estimates::Result Estimates::probe(const sweep::Rung& rung, int runs, const Dead
     may_try = false;
     tried.settings = sweep::with_changes(ladder_.settings_of(rung, target), raised_);
     tried.settings.emplace_back(directed_runs_key, std::to_string(runs));
-    program_->copies().walks_end = end;
+    offer_.limit_preparation(end);
     std::optional<Check> check;
     try {
-      play(check.emplace(target.check_with(tried.settings)), end, tried);
+      play(check.emplace(target.check_with(tried.settings)), rung, end);
     } catch (const kit::RuleFault&) {
       may_try = check && raises_settings(*check);
       tried.is_refused = !may_try;
@@ -82,7 +71,9 @@ Estimates::Result Estimates::probe(const sweep::Rung& rung, int runs, const Dead
       tried.is_refused = true;
     }
   }
-  if (!tried.fallen.empty()) return Result::fallen;
+  // The command of a finding, and the gate that keeps it, should have the bounds that it needs.
+  if (tried.least && *tried.least != rung) probe(*tried.least, runs, end);
+  if (falls_within(rung)) return Result::fallen;
   return tried.is_refused ? Result::refused : is_open() ? Result::late : Result::clean;
 }
 
@@ -93,7 +84,8 @@ std::size_t Estimates::first_obstacle(const sweep::Rung& base, const sweep::Axis
   std::size_t place = base.place_on(axis) + 1;
   for (; place <= axis.last_place(); ++place) {
     const auto one = tried_.find(base.with(axis, place));
-    if (one != tried_.end() && (one->second.is_refused || !one->second.fallen.empty())) break;
+    if ((one != tried_.end() && one->second.is_refused) || falls_within(base.with(axis, place)))
+      break;
   }
   return place;
 }
@@ -107,7 +99,9 @@ void Estimates::narrow(const sweep::Rung& base, const sweep::Axis& axis, int run
     const Result result = probe(base.with(axis, place), runs, end);
     if (result == Result::clean) low = place;
     if (result == Result::late) low = high;
-    if (result == Result::fallen || result == Result::refused) high = place;
+    if (result == Result::clean || result == Result::late) return;
+    high = first_obstacle(base, axis);
+    if (low >= high) low = base.place_on(axis);  // the run needs less than what had seemed clean
   };
   if (high > low + 1 && tried_.contains(base.with(axis, high - 1))) {
     for (std::size_t step = 1; low + step < high; step *= 2) try_place(high - step);
@@ -138,19 +132,24 @@ void Estimates::seek(const sweep::Rung& base, std::span<const sweep::Rung> other
   take_traces();
 }
 
-std::size_t Estimates::falls_within(const sweep::Rung& rung) const {
-  return static_cast<std::size_t>(std::ranges::count_if(tried_, [&](const auto& one) {
-    return !one.second.fallen.empty() && rung.includes(one.first);
-  }));
+bool Estimates::falls_within(const sweep::Rung& rung) const {
+  return violations_.within(rung) != nullptr || std::ranges::any_of(tried_, [&](const auto& one) {
+           return one.second.least && rung.includes(*one.second.least);
+         });
 }
 
 // To shorten a run and to confirm it in new processes costs more than to find it. So only the least
 // rungs get the hunt that the user can repeat.
 void Estimates::take_traces() {
   std::vector<sweep::Rung> least;
-  for (const auto& [rung, tried] : tried_) {
-    const bool is_new = !tried.fallen.empty() && !violations_.contains(rung);
-    if (is_new && falls_within(rung) == 1) least.push_back(rung);
+  for (const auto& one : tried_) {
+    const std::optional<sweep::Rung>& needed = one.second.least;
+    if (!needed || violations_.within(*needed) != nullptr) continue;
+    const auto is_lower = [&](const auto& other) {
+      const std::optional<sweep::Rung>& its = other.second.least;
+      return its && needed->includes(*its) && (its != needed || other.first < one.first);
+    };
+    if (std::ranges::none_of(tried_, is_lower)) least.push_back(one.first);
   }
   auto left = std::ssize(least) + 1;
   for (const sweep::Rung& rung : least) {
@@ -160,14 +159,14 @@ void Estimates::take_traces() {
     (void)kit::fault_in([&] {
       sweep::Attempt hunt =
           scheduler_.searches.run({tried.settings, Method::hunt, time_max, {}, tried.fallen});
-      if (hunt.violated() != nullptr) violations_.emplace(rung, std::move(hunt));
+      if (hunt.violated() != nullptr) violations_.add(rung, std::move(hunt));
     });
   }
 }
 
 int Estimates::clean_runs(const sweep::Rung& rung) const {
   const auto one = tried_.find(rung);
-  if (one == tried_.end() || falls_within(rung) > 0) return 0;
+  if (one == tried_.end() || falls_within(rung)) return 0;
   const Tried& tried = one->second;
   const bool counts = tried.is_telling && !tried.is_refused;
   return counts && tried.clean_runs >= runs_of_passes[0] ? tried.clean_runs : 0;

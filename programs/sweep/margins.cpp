@@ -1,7 +1,6 @@
 #include "programs/sweep/margins.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <utility>
 
@@ -9,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "checks/sweep/scheduler.h"
-#include "programs/checked_program.h"
 #include "programs/sweep/estimates.h"
 #include "programs/sweep/margin_section.h"
+#include "programs/sweep/time_axes.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::node {
@@ -42,31 +41,6 @@ constexpr double share_of_shortest = 0.1;        // where a directed run has fal
 constexpr double shares_of_bound = 1.5;
 constexpr std::uint64_t states_of_long_lease = 100'000;
 
-struct TimeBound {
-  const sweep::Fault* fault;
-  std::string_view need, limit, any;
-};
-constexpr std::array<TimeBound, 3> time_bounds = {{
-    {.fault = &time_faults::slow_call,
-     .need = "a call that takes {}",
-     .limit = "a call takes at most {}",
-     .any = "a call takes any time"},
-    {.fault = &time_faults::pause,
-     .need = "a pause of {}",
-     .limit = "a pause between calls lasts at most {}",
-     .any = "a pause between calls lasts any time"},
-    {.fault = &time_faults::slow_clock,
-     .need = "a clock that loses {}",
-     .limit = "a clock loses at most {}",
-     .any = "a clock loses any time"},
-}};
-
-// Null for any other axis.
-const TimeBound* time_bound_of(const Axis& axis) {
-  const auto* const found = std::ranges::find(time_bounds, axis.fault, &TimeBound::fault);
-  return found == time_bounds.end() ? nullptr : found;
-}
-
 std::string_view side_text(const Axis& axis) {
   return axis.fault == nullptr ? "three servers" : axis.fault->need;
 }
@@ -84,7 +58,13 @@ std::string estimate_text(int runs) {
 // What stays true of one variation when the sweep begins again.
 struct Lasting {
   bool has_finding = false;
+  std::optional<KnownViolations> violations = {};
   std::optional<Estimates> estimates = {};  // nothing if the program allows none
+
+  [[nodiscard]] bool fits(const sweep::Ladder& ladder) const {
+    return violations && ladder.guessed == violations->ladder.guessed &&
+           std::ranges::equal(ladder.axes, violations->ladder.axes, {}, &Axis::key, &Axis::key);
+  }
 };
 
 class MarginSearch {
@@ -97,7 +77,7 @@ class MarginSearch {
         environment_(environment),
         lasting_(lasting) {
     for (const Axis& axis : climb.ladder.axes) {
-      if (time_bound_of(axis) == nullptr) continue;
+      if (!is_of_time(axis)) continue;
       time_axes_.push_back(&axis);
       is_bounded_ |= scheduler.searches.target.fixed.contains(axis.key());
     }
@@ -119,7 +99,7 @@ class MarginSearch {
     if (!is_bounded_) try_events();
     bool is_open = false;
     Rung held = base_;
-    std::size_t left = time_bounds.size();
+    std::size_t left = time_axes_.size();
     for (const Axis* axis : time_axes_) {
       is_open |= !raise_time(*axis, 1.0 / static_cast<double>(left--), held);
     }
@@ -162,12 +142,12 @@ class MarginSearch {
         search_row(row, std::min(share, share_of_patience));
         if (is_open()) estimate_before(rung);
       }
-      const Rung* const fallen = fallen_within(rung);
+      const KnownViolation* const fallen = violations_.within(rung);
       if (is_open() && fallen == nullptr) search_row(row, share);
-      if (is_open() && fallen != nullptr && *fallen == rung)
+      if (is_open() && fallen != nullptr && (fallen->searched == rung || fallen->least == rung))
         search_row(row, std::min(share, share_of_shortest));
     }
-    if (row.status == Status::violated || fallen_within(rung) != nullptr) return Result::violated;
+    if (falls(rung)) return Result::violated;
     return row.proof ? Result::ended : Result::open;
   }
 
@@ -175,7 +155,7 @@ class MarginSearch {
     auto attempt = scheduler_.search(climb_, row, Method::check, time_left() * share);
     if (attempt && attempt->violated() != nullptr) {
       row.status = Status::violated;
-      violations_.emplace(row.rung, *std::move(attempt));
+      violations_.add(row.rung, *std::move(attempt));
     } else if (attempt && attempt->is_exhaustive()) {
       row.proof.emplace(*std::move(attempt));
     }
@@ -202,7 +182,7 @@ class MarginSearch {
     const bool is_long = estimated_from_ || climb_.row_at(base_).states > states_of_long_lease;
     if (!lasting_.estimates || !is_long || is_bounded_ || !climb_.ladder.guessed.empty()) throw;
     if (!estimated_from_) estimate(share_of_estimates);
-    if (lasting_.estimates->violations().empty()) throw;
+    if (violations_.first() == nullptr) throw;
     section_->is_proof_refused = true;
     climb_.row_at(base_).refuse({"the lowest bounds", refusal.what()});
     return false;
@@ -212,6 +192,8 @@ class MarginSearch {
     const Row& row = climb_.row_at(rung);
     return row.is_judged() && row.proof->attempt.outcome.verdict == Verdict::holds;
   }
+
+  [[nodiscard]] bool falls(const Rung& rung) const { return violations_.within(rung) != nullptr; }
 
   // ---- estimates
 
@@ -232,20 +214,10 @@ class MarginSearch {
     estimated_from_ = base_;
     std::vector<Rung> others;
     for (const Axis* axis : without_margin(sides())) others.push_back(with_side(base_, *axis));
-    const auto& found = lasting_.estimates->violations();
-    const bool is_news = found.empty() && !has_finding_ && !is_bounded_;
+    const bool is_news = violations_.first() == nullptr && !has_finding_ && !is_bounded_;
     lasting_.estimates->seek(base_, others, without_margin(time_axes_), time_left() * share);
-    if (is_news && !found.empty() && !scheduler_.looks_further())
-      scheduler_.options.on_violation(found.begin()->second);
-  }
-
-  // The least rung within this one on which a directed run has fallen; null if there is none.
-  [[nodiscard]] const Rung* fallen_within(const Rung& rung) const {
-    if (!lasting_.estimates) return nullptr;
-    for (const auto& [fallen, hunt] : lasting_.estimates->violations()) {
-      if (rung.includes(fallen)) return &fallen;
-    }
-    return nullptr;
+    if (is_news && violations_.first() != nullptr && !scheduler_.looks_further())
+      scheduler_.options.on_violation(violations_.first()->attempt);
   }
 
   [[nodiscard]] int clean_runs(const Rung& rung) const {
@@ -259,44 +231,40 @@ class MarginSearch {
 
   // The base has no proof, so no larger rung would get one.
   void only_estimate() {
-    if (!lasting_.estimates || violations_.contains(base_)) return;
-    if (time_left() > Seconds()) estimate(share_of_last_estimates);
-    if (fallen_within(base_) != nullptr) return count(finding_at(base_));
+    if (!lasting_.estimates) return;
+    if (!falls(base_) && time_left() > Seconds()) estimate(share_of_last_estimates);
+    if (falls(base_)) return count(finding_at(base_));
     count_plain_bugs();
     for (const Axis* axis : time_axes_) add_margin(*axis, std::nullopt, std::nullopt);
     for (const Axis* axis : sides()) {
       const Rung rung = with_side(base_, *axis);
-      add_side(rung, *axis, fallen_within(rung) != nullptr ? Result::violated : Result::open);
+      add_side(rung, *axis, falls(rung) ? Result::violated : Result::open);
     }
   }
 
   void count_plain_bugs() {
     for (const Axis* axis : sides()) {
       const Rung rung = with_side(base_, *axis);
-      if (fallen_within(rung) != nullptr) count(finding_at(rung, holds(base_) ? axis : nullptr));
+      if (falls(rung)) count(finding_at(rung, holds(base_) ? axis : nullptr));
     }
   }
 
   // ---- findings
 
-  [[nodiscard]] std::string amount_at(const Axis& axis, std::size_t place) const {
-    const int ticks = axis.values.at(place);
-    return ticks == no_bound ? "any time" : environment_.time_text(at(ticks));
+  [[nodiscard]] TimeTexts texts_at(const Axis& axis, std::size_t place) const {
+    return time_texts(axis, place, environment_);
   }
 
   // `raised`: the axis on which the value before this one holds, if there is one.
   [[nodiscard]] Finding finding_at(const Rung& outer, const Axis* raised = nullptr) {
-    const bool is_searched = violations_.contains(outer);
-    const Rung& rung = is_searched ? outer : *fallen_within(outer);
-    const auto& found = is_searched ? violations_ : lasting_.estimates->violations();
-    Finding finding = Finding::of(found.at(rung), is_searched);
-    climb_.row_at(rung).status = Status::violated;
+    const KnownViolation& found = *violations_.within(outer);
+    const Rung& rung = found.least;
+    Finding finding = Finding::of(found.attempt, found.is_shortest());
+    climb_.row_at(found.searched).status = Status::violated;
     for (const Axis& axis : climb_.ladder.axes) {
       if (!rung.raises(axis)) continue;
-      const TimeBound* const time = time_bound_of(axis);
-      finding.add_need(time == nullptr ? std::string(side_text(axis))
-                                       : fmt::format(fmt::runtime(time->need),
-                                                     amount_at(axis, rung.place_on(axis))),
+      finding.add_need(is_of_time(axis) ? texts_at(axis, rung.place_on(axis)).need
+                                        : std::string(side_text(axis)),
                        &axis == raised);
     }
     return finding;
@@ -334,12 +302,6 @@ class MarginSearch {
     return add_margin(axis, ends, fails);
   }
 
-  [[nodiscard]] std::string limit_text(const Axis& axis, std::size_t place) const {
-    const TimeBound& words = *time_bound_of(axis);
-    return fmt::format(fmt::runtime(place == axis.last_place() ? words.any : words.limit),
-                       amount_at(axis, place));
-  }
-
   // `ends`, `fails`: the greatest place whose search has ended, and the least whose search has met
   // a violation. Returns whether the margin is known.
   bool add_margin(const Axis& axis, std::optional<std::size_t> ends,
@@ -347,7 +309,7 @@ class MarginSearch {
     const std::size_t open = ends ? *ends + 1 : base_.place_on(axis);
     std::optional<std::size_t> clean;
     for (std::size_t place = open; place < fails.value_or(axis.values.size()); ++place) {
-      if (fallen_within(base_.with(axis, place)) != nullptr) fails = place;
+      if (falls(base_.with(axis, place))) fails = place;
       if (clean_runs(base_.with(axis, place)) > 0) clean = place;
     }
     const bool is_known = ends && (ends == axis.last_place() || fails == open);
@@ -356,22 +318,23 @@ class MarginSearch {
     if (ends) {
       if (holds(base_.with(axis, *ends))) margin.held = axis.values[*ends];
       parts.push_back(fmt::format("{} while {}", margin.held ? "holds" : "is not put to the test",
-                                  limit_text(axis, *ends)));
+                                  texts_at(axis, *ends).limit));
     }
     if (clean) {
       take_estimate(margin, base_.with(axis, *clean), axis);
       parts.push_back(fmt::format("{} while {}",
                                   estimate_text(clean_runs(base_.with(axis, *clean))),
-                                  limit_text(axis, *clean)));
+                                  texts_at(axis, *clean).limit));
     }
     const std::size_t next = clean ? *clean + 1 : open;
     if (next < fails.value_or(axis.values.size())) {
-      parts.push_back(parts.empty() ? "is undecided while " + limit_text(axis, next)
-                                    : amount_at(axis, next) + " is undecided");
+      parts.push_back(parts.empty() ? "is undecided while " + texts_at(axis, next).limit
+                                    : texts_at(axis, next).amount + " is undecided");
     }
     if (fails) {
       margin.finding = finding_at(base_.with(axis, *fails), is_known ? &axis : nullptr);
-      parts.push_back(fmt::format("at {}, {}", amount_at(axis, *fails), fall_of(*margin.finding)));
+      parts.push_back(
+          fmt::format("at {}, {}", texts_at(axis, *fails).amount, fall_of(*margin.finding)));
       if (!is_bounded_) count(*margin.finding);
     }
     margin.text = fmt::format("{}", fmt::join(parts, "; "));
@@ -414,7 +377,7 @@ class MarginSearch {
   [[nodiscard]] std::vector<const Axis*> sides() const {
     std::vector<const Axis*> all;
     for (const Axis& axis : climb_.ladder.other_axes()) {
-      if (time_bound_of(axis) == nullptr) all.push_back(&axis);
+      if (!is_of_time(axis)) all.push_back(&axis);
     }
     if (climb_.ladder.servers().values.size() > 1) all.push_back(&climb_.ladder.servers());
     return all;
@@ -439,7 +402,7 @@ class MarginSearch {
       margin.text = fmt::format("holds with {}", side_text(axis));
     } else {
       margin.text = fmt::format("is undecided with {}", side_text(axis));
-      lacks_trace_ |= lasting_.estimates && lasting_.estimates->falls_within(rung) > 0;
+      lacks_trace_ |= lasting_.estimates && lasting_.estimates->falls_within(rung);
       const bool is_alone = clean_runs(rung) == 0;
       const Rung sampled = is_alone ? with_side(lowest_, axis) : rung;
       const int runs = clean_runs(sampled);
@@ -496,15 +459,15 @@ class MarginSearch {
   bool lacks_trace_ = false;  // of a violation that would count
   Rung base_ = lowest_;       // from which a bound rises
   std::optional<Rung> estimated_from_;
-  std::map<Rung, sweep::Attempt> violations_;
+  KnownViolations& violations_ = *lasting_.violations;
   Assignments spared_;  // the other bounds that must not rise
   std::shared_ptr<MarginSection> section_ = std::make_shared<MarginSection>();
 };
 
 class Margins final : public sweep::Strategy {
  public:
-  Margins(Environment environment, std::shared_ptr<CheckedProgram> program)
-      : environment_(std::move(environment)), program_(std::move(program)) {}
+  Margins(Environment environment, const sweep::Offer* offer)
+      : environment_(std::move(environment)), offer_(offer) {}
 
   [[nodiscard]] std::vector<sweep::Phase> phases() override {
     const auto seek = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
@@ -522,34 +485,23 @@ class Margins final : public sweep::Strategy {
  private:
   void run(Scheduler& scheduler, Climb& climb, const Deadline& end) {
     Lasting& lasting = lasting_[climb.ladder.varied];
-    const bool can_direct = program_ != nullptr && environment_.has_time() &&
-                            find_setting(program_->own_settings(), directed_runs_key) == nullptr;
-    if (can_direct && !(lasting.estimates && lasting.estimates->fits(climb.ladder)))
-      lasting.estimates.emplace(program_, scheduler, climb.ladder);
+    if (!lasting.fits(climb.ladder)) {
+      lasting.violations.emplace(climb.ladder, scheduler.searches);
+      if (offer_ != nullptr) lasting.estimates.emplace(*offer_, scheduler, *lasting.violations);
+    }
     MarginSearch(scheduler, climb, end, environment_, lasting).run();
   }
 
   Environment environment_;
-  std::shared_ptr<CheckedProgram> program_;
+  const sweep::Offer* offer_;
   std::map<Assignments, Lasting> lasting_;  // by variation
   bool has_sought_ = false;
 };
 
 }  // namespace
 
-void add_time_axes(sweep::LadderMaker& maker, const Settings& usual) {
-  for (const TimeBound& bound : time_bounds) {
-    Axis axis{{std::string(bound.fault->key)}, {}, bound.fault, true};
-    const int most = setting_named(usual.table(), axis.key()).max;
-    for (int ticks = 0; ticks <= most; ++ticks) axis.values.push_back(ticks);
-    axis.values.push_back(no_bound);
-    maker.add(std::move(axis));
-  }
-}
-
-std::shared_ptr<sweep::Strategy> margins(Environment environment,
-                                         std::shared_ptr<CheckedProgram> program) {
-  return std::make_shared<Margins>(std::move(environment), std::move(program));
+std::shared_ptr<sweep::Strategy> margins(Environment environment, const sweep::Offer* offer) {
+  return std::make_shared<Margins>(std::move(environment), offer);
 }
 
 }  // namespace scrutineer::node

@@ -15,25 +15,14 @@
 
 #include <memory>
 
-#include "checks/sweep/ladder_maker.h"
-#include "checks/sweep/strategy.h"
+#include "checks/sweep/offer.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::node {
 
-class CheckedProgram;
-
-namespace time_faults {
-inline constexpr sweep::Fault slow_call = {"max_delay", "a slow call"};
-inline constexpr sweep::Fault pause = {"max_pause", "a pause"};
-inline constexpr sweep::Fault slow_clock = {"max_drift", "a slow clock"};
-}  // namespace time_faults
-
-/// Adds an axis for each bound on time that is not varied: every number of ticks, and then `any`.
-void add_time_axes(sweep::LadderMaker& maker, const Settings& usual);
-
-/// Without a program there are no estimates.
-[[nodiscard]] std::shared_ptr<sweep::Strategy> margins(
-    Environment environment, std::shared_ptr<CheckedProgram> program = nullptr);
+/// The offer takes the directed runs, and must outlive the strategy. Without one there are no
+/// estimates.
+[[nodiscard]] std::shared_ptr<sweep::Strategy> margins(Environment environment,
+                                                       const sweep::Offer* offer = nullptr);
 
 }  // namespace scrutineer::node

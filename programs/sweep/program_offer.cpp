@@ -7,8 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "checks/sweep/refining.h"
 #include "model/user_text.h"
+#include "programs/directed/directed_hunt.h"
+#include "programs/properties/lease_properties.h"
 #include "programs/sweep/margins.h"
+#include "programs/sweep/time_axes.h"
 #include "programs/traces/recording.h"
 
 namespace scrutineer::node {
@@ -97,7 +101,6 @@ class ProgramOffer : public sweep::Offer {
 
  protected:
   [[nodiscard]] CheckedProgram& program() const { return *program_; }
-  [[nodiscard]] const std::shared_ptr<CheckedProgram>& shared_program() const { return program_; }
 
   static void begin_ladder(Ladder& ladder) {
     ladder.needs_trial = true;
@@ -173,9 +176,41 @@ class LeaseOffer final : public ProgramOffer {
   using ProgramOffer::ProgramOffer;
 
   [[nodiscard]] sweep::Strategies strategies() const override {
-    return {margins(program().environment(), shared_program())};
+    const bool can_direct = program().environment().has_time() &&
+                            find_setting(own_settings(), directed_runs_key) == nullptr;
+    return {margins(program().environment(), can_direct ? this : nullptr)};
   }
   [[nodiscard]] bool finds_margins() const override { return true; }
+
+  [[nodiscard]] sweep::LeastBounds own_least_bounds(
+      const served::Settings& settings, const Path<served::Model>& path) const override {
+    const CallBounds least =
+        program().rules_of(settings.rules->extent())->least_bounds_of(path.steps);
+    return {{&time_faults::slow_call, least.max_delay},
+            {&time_faults::pause, least.max_pause},
+            {&time_faults::slow_clock, least.max_drift},
+            {&orphan, least.max_orphans}};
+  }
+
+  [[nodiscard]] Runs take_runs(const Check& check, const Deadline& end) const override {
+    PropertyChoice choice = check.properties;
+    std::erase_if(choice.names, asks_for_handover);
+    SearchOptions options;
+    options.limits.memory_bytes_max = program().copies().memory_bytes_max;
+    Runs runs;
+    program().with_all_words(check.settings, options, [&] {
+      const auto here = check.protocol->rulebook()->configured(check.settings, choice.names);
+      const DirectedHunt hunt(program(), here, here.machine->initial(), choice, options, end,
+                              false);
+      runs = {hunt.runs, hunt.is_telling};
+      for (const auto& one : hunt.found) {
+        if (one.verdict != PropertyVerdict::violated) continue;
+        runs.violated = one.name;
+        runs.least = sweep::least_bounds_of(check, here, {*one.trace});
+      }
+    });
+    return runs;
+  }
 
   // It has one rung, and the search for margins adds the others.
   [[nodiscard]] Ladder ladder(LadderMaker& maker, const Check& usual) const override {

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "programs/rules/calls.h"
+#include "programs/sweep/time_axes.h"
 #include "tests/checks/sweep/fake_searches.h"
 
 namespace scrutineer::test {

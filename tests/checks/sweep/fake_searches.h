@@ -59,6 +59,7 @@ class FakeSearches : public sweep::Searches {
   };
   std::function<void(sweep::Ladder&)> change_ladder = [](sweep::Ladder&) {};
   std::function<bool(const Settings&)> has_new_calls = [](const Settings&) { return false; };
+  sweep::LeastBounds least_bounds;  // of each violation
   bool lacks_disk = false;
   std::atomic<bool> signal{false};
 
@@ -127,6 +128,9 @@ class FakeSearches : public sweep::Searches {
 
   [[nodiscard]] const sweep::Fault* fault_that_erases(const sweep::Attempt& one) const override {
     return lacks_disk && one.check.settings["max_crashes"] > 0 ? &sweep::faults::crash : nullptr;
+  }
+  [[nodiscard]] sweep::LeastBounds least_bounds_of(const sweep::Attempt&) const override {
+    return least_bounds;
   }
   [[nodiscard]] sweep::Finding refined(sweep::Attempt violation, const sweep::Ladder&,
                                        const sweep::Rung&, Seconds) override {

@@ -1,0 +1,61 @@
+#include "programs/sweep/time_axes.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace scrutineer::node {
+namespace {
+
+using sweep::Axis;
+
+struct TimeBound {
+  const sweep::Fault* fault;
+  std::string_view need, limit, any;
+};
+constexpr std::array<TimeBound, 3> time_bounds = {{
+    {.fault = &time_faults::slow_call,
+     .need = "a call that takes {}",
+     .limit = "a call takes at most {}",
+     .any = "a call takes any time"},
+    {.fault = &time_faults::pause,
+     .need = "a pause of {}",
+     .limit = "a pause between calls lasts at most {}",
+     .any = "a pause between calls lasts any time"},
+    {.fault = &time_faults::slow_clock,
+     .need = "a clock that loses {}",
+     .limit = "a clock loses at most {}",
+     .any = "a clock loses any time"},
+}};
+
+// Null for any other axis.
+const TimeBound* time_bound_of(const Axis& axis) {
+  const auto* const found = std::ranges::find(time_bounds, axis.fault, &TimeBound::fault);
+  return found == time_bounds.end() ? nullptr : found;
+}
+
+}  // namespace
+
+void add_time_axes(sweep::LadderMaker& maker, const Settings& usual) {
+  for (const TimeBound& bound : time_bounds) {
+    Axis axis{{std::string(bound.fault->key)}, {}, bound.fault, true};
+    const int most = setting_named(usual.table(), axis.key()).max;
+    for (int ticks = 0; ticks <= most; ++ticks) axis.values.push_back(ticks);
+    axis.values.push_back(no_bound);
+    maker.add(std::move(axis));
+  }
+}
+
+bool is_of_time(const Axis& axis) { return time_bound_of(axis) != nullptr; }
+
+TimeTexts time_texts(const Axis& axis, std::size_t place, const Environment& environment) {
+  const TimeBound& words = *time_bound_of(axis);
+  const int ticks = axis.values.at(place);
+  const std::string amount = ticks == no_bound ? "any time" : environment.time_text(at(ticks));
+  return {amount, fmt::format(fmt::runtime(words.need), amount),
+          fmt::format(fmt::runtime(ticks == no_bound ? words.any : words.limit), amount)};
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,31 @@
+// The bounds on time that the sweep of a lease raises, and their words in a report.
+#pragma once
+
+#include <string>
+
+#include "checks/sweep/ladder_maker.h"
+#include "programs/wire/wire.h"
+
+namespace scrutineer::node {
+
+namespace time_faults {
+inline constexpr sweep::Fault slow_call = {"max_delay", "a slow call"};
+inline constexpr sweep::Fault pause = {"max_pause", "a pause"};
+inline constexpr sweep::Fault slow_clock = {"max_drift", "a slow clock"};
+}  // namespace time_faults
+
+/// Adds an axis for each bound on time that is not varied: every number of ticks, and then `any`.
+void add_time_axes(sweep::LadderMaker& maker, const Settings& usual);
+
+[[nodiscard]] bool is_of_time(const sweep::Axis& axis);
+
+struct TimeTexts {
+  std::string amount;  // "2 s"
+  std::string need;    // "a call that takes 2 s"
+  std::string limit;   // "a call takes at most 2 s"
+};
+/// REQUIRES: is_of_time(axis).
+[[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t place,
+                                   const Environment& environment);
+
+}  // namespace scrutineer::node
