@@ -38,7 +38,7 @@ class Director::Performance {
   // What is to become of a call. Times count from the run's beginning.
   struct Fate {
     OpenCall call;
-    int served_at, ends_at;
+    int sent_at, served_at, ends_at;
     bool fails, takes_effect;
   };
   struct Actor {
@@ -105,10 +105,21 @@ class Director::Performance {
         actor.wakes_at.reset();
       } else if (!actor.wakes_at) {
         actor.wakes_at = now_ + wait(actor.dice, mood(i).pauses, director_.bounds_.max_pause);
+        beat_timer(actor);
       }
       const bool has_led = std::exchange(actor.leads, rules_.leads(node(i)));
       if (actor.leads && !has_led) elected_at_ = now_;
       if (actor.leads) note_leader(i);
+    }
+  }
+
+  // The timer may be the call's own timeout. The worst call then takes just that long, however long
+  // the bound allows: a slower one is given up, and has no effect.
+  void beat_timer(Actor& actor) const {
+    for (auto& [slot, fate] : actor.fates) {
+      if (fate.sent_at == now_ || !actor.dice.says(script_.beats_timer)) continue;
+      fate.ends_at = std::min(fate.ends_at, *actor.wakes_at);
+      fate.served_at = std::min(fate.served_at, fate.ends_at);
     }
   }
 
@@ -120,7 +131,9 @@ class Director::Performance {
 
   [[nodiscard]] int wait(ScriptDice& dice, Often often, int bound) {
     if (bound == 0 || !dice.says(often)) return 0;
-    const int most = bound == no_bound ? script_.endless : bound;
+    int most = bound == no_bound ? script_.endless : bound;
+    if (!script_.takes_long_bounds && most > director_.span_)
+      most = std::min(most, script_.endless);
     longest_wait_ = std::max(longest_wait_, most);
     return dice.says(script_.is_partial) ? 1 + dice.below(most) : most;
   }
@@ -153,8 +166,8 @@ class Director::Performance {
     actor.has_called = true;
     const int end = now_ + wait(actor.dice, its.is_slow, director_.bounds_.max_delay);
     const bool fails = actor.calls_since_input++ >= its.spared && actor.dice.says(its.fails);
-    return {call, actor.dice.says(its.is_served_late) ? end : now_, end, fails,
-            !fails || actor.dice.says(its.takes_effect)};
+    return {call, now_,  actor.dice.says(its.is_served_late) ? end : now_,
+            end,  fails, !fails || actor.dice.says(its.takes_effect)};
   }
 
   // What the victim still has on its way may harm the new leader, so the run goes on for a while.

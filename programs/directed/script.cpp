@@ -86,6 +86,8 @@ Script Script::drawn(ScriptDice& dice, int servers, int span) {
   script.steps_before_blow = dice.below(4);
   script.downtime = dice.one_in(2) ? 0 : dice.below(2 * span);
   script.steps_per_detour = 1 << dice.below(5);
+  script.takes_long_bounds = dice.one_in(2);
+  script.beats_timer = dice.often(5, 1, 2);
   return script;
 }
 
@@ -119,6 +121,8 @@ Script Script::varied(ScriptDice& dice, int servers, int span) const {
   mix(mixed.clings, other.clings);
   mix(mixed.is_partial, other.is_partial);
   mix(mixed.endless, other.endless);
+  mix(mixed.takes_long_bounds, other.takes_long_bounds);
+  mix(mixed.beats_timer, other.beats_timer);
   return mixed;
 }
 

@@ -76,6 +76,8 @@ struct Script {
   bool saves_orphans = false;         // until somebody begins to lead
   Often is_partial = Often::never;    // a delay or a pause takes only a part of its bound
   int endless = 0;                    // the ticks that stand for `any`
+  bool takes_long_bounds = false;     // else a bound beyond a handover's ticks counts as `any`
+  Often beats_timer = Often::never;   // a slow call ends just before a timer of its node fires
 
   // A crash, a signal, and the inputs that a node need not take.
   ServerId struck = 1;
