@@ -35,6 +35,14 @@ bool Ladder::has_failure(const Rung& rung) const {
       axes, [&](const Axis& axis) { return axis.is_of_failures() && rung.raises(axis); });
 }
 
+// Only a restart reads the disk, so a fault of the disk comes with a crash.
+Rung Ladder::with_one_more(const Rung& rung, const Axis& axis) const {
+  const Axis* const crashes = axis_of(faults::crash);
+  const bool is_of_disk = axis.fault == &faults::failed_write || axis.fault == &faults::power_loss;
+  const Rung more = rung.with(axis, axis.fault == nullptr ? rung.place_on(axis) + 1 : 1);
+  return is_of_disk && crashes != nullptr ? more.with(*crashes, 1) : more;
+}
+
 Rung Ladder::lowered(Rung rung, const LeastBounds& least) const {
   for (const auto& [fault, value] : least) {
     const Axis* const axis = axis_of(*fault);
@@ -51,7 +59,9 @@ Assignments Ladder::settings_of(const Rung& rung, const Target& target) const {
   for (const Axis& axis : axes) {
     for (const std::string& key : axis.keys) {
       const bool is_users = target.fixed.contains(key) && !axis.passes_users_bound;
-      if (is_users || has_key(varied, key)) continue;
+      // A switch that is off stays out of commands, and out of the names of a gate's runs.
+      const bool is_off = axis.is_switch() && !rung.raises(axis);
+      if (is_users || is_off || has_key(varied, key)) continue;
       all.emplace_back(key, axis.text_at(rung.place_on(axis)));
     }
   }

@@ -26,7 +26,9 @@ struct Axis {
 
   [[nodiscard]] const std::string& key() const { return keys.front(); }
   [[nodiscard]] std::size_t last_place() const { return values.size() - 1; }
+  [[nodiscard]] bool is_switch() const { return fault != nullptr && fault->is_switch(); }
   [[nodiscard]] std::string text_at(std::size_t place) const {
+    if (is_switch()) return values.at(place) != 0 ? "true" : "false";
     return values.at(place) == no_bound ? "any" : std::to_string(values[place]);
   }
   /// A preemption is only another order of a node's own steps.
@@ -85,8 +87,10 @@ struct Ladder {
   [[nodiscard]] const Axis* axis_of(const Fault& fault) const;
 
   [[nodiscard]] int servers_of(const Rung& rung) const { return rung.value_on(servers()); }
-  /// Whether the rung allows a crash, a signal, a failed write or a failed dial.
+  /// Whether the rung allows any fault but a preemption.
   [[nodiscard]] bool has_failure(const Rung& rung) const;
+  /// Adds one server or one such fault to the rung. REQUIRES: the axis has a higher value.
+  [[nodiscard]] Rung with_one_more(const Rung& rung, const Axis& axis) const;
   /// The lowest rung within this one that has room for a run with these bounds.
   [[nodiscard]] Rung lowered(Rung rung, const LeastBounds& least) const;
   /// The varied settings and the bounds, without the keys that the user has set.

@@ -17,15 +17,18 @@ namespace {
 // so a subject that has none loses only these rows. A failed write comes with a crash, since only a
 // restart reads the disk. Two terms with a crash come early: that one proof saves the judging of
 // the two rows before it. Few bugs need more than 3 servers, and each size of cluster costs real
-// code all its calls again. So 4 and 5 servers come after the faults.
+// code all its calls again. So 4 and 5 servers come after the faults. A power loss costs all calls
+// again too; its first row is so small that every gate has it.
 constexpr auto table_of_rungs = std::to_array<Bounds>({
     {.servers = 3, .terms = 1, .inputs = 2},
     {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2},
+    {.servers = 2, .terms = 1, .crashes = 1, .inputs = 2, .power_loss = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .is_likely = true},
     {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .is_likely = true},
     {.servers = 3, .terms = 1, .inputs = 2, .preemptions = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 1, .is_likely = true},
+    {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .power_loss = 1},
     {.servers = 3, .terms = 1, .inputs = 2, .signals = 1},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .failed_writes = 1},
     {.servers = 3, .terms = 1, .inputs = 2, .failed_dials = 1},
@@ -35,6 +38,7 @@ constexpr auto table_of_rungs = std::to_array<Bounds>({
     {.servers = 2, .terms = 3, .entries = 2, .crashes = 1, .inputs = 8},
     {.servers = 3, .terms = 2, .entries = 2, .inputs = 4},
     {.servers = 3, .terms = 3, .inputs = 4},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .power_loss = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .signals = 1},
     {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .failed_writes = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .failed_dials = 1},
@@ -221,6 +225,7 @@ void LadderMaker::list_rungs() {
     if (std::ranges::count(all, rung) == 0) all.push_back(rung);
   };
   for (const Bounds& bounds : table_of_rungs) {
+    if (bounds.power_loss > 0 && ladder.axis_of(faults::power_loss) == nullptr) continue;
     add_once(ladder.rungs, rung_of(bounds));
     if (bounds.is_likely) add_once(ladder.likely, rung_of(bounds));
   }

@@ -26,6 +26,7 @@ struct Bounds {
   int signals = 0;
   int failed_writes = 0;
   int failed_dials = 0;
+  int power_loss = 0;
   bool is_likely = false;  // see Ladder::likely
 };
 

@@ -25,7 +25,7 @@ struct Uses : served::Uses {
     const auto is_taken = [&](kit::Detour one) {
       return fault.event == kit::detour_bounds[one] && detour[one] > 0;
     };
-    if (&fault == &faults::crash) return crash > 0;
+    if (&fault == &faults::crash || &fault == &faults::power_loss) return crash > 0;
     return &fault == &faults::signal ? signal > 0 : std::ranges::any_of(kit::detours, is_taken);
   }
 };
@@ -99,9 +99,13 @@ class Refiner {
 
   void list_needs(const Uses& uses, Finding& finding) const {
     const auto add = [&](const Fault& fault) {
-      if (uses.has(fault)) finding.add_need(std::string(fault.need), needed_.contains(&fault));
+      if (uses.has(fault)) finding.add_need(fault, needed_.contains(&fault));
     };
+    const Settings& settings = finding.attempt.check.settings;
+    const Setting* const power = faults::power_loss.row_in(settings);
+    const bool loses_power = power != nullptr && settings.get(*power) != 0;
     add(faults::crash);
+    if (loses_power) add(faults::power_loss);
     if (uses.pause) finding.add_need("a pause", false);
     if (uses.has(faults::preemption)) {
       finding.needs.push_back({"a preemption", needed_.contains(&faults::preemption), "a delay"});
@@ -180,6 +184,7 @@ class Refiner {
   }
 
   void drop_needs() {
+    try_without(faults::power_loss);
     try_without(faults::crash);
     try_without(faults::preemption);
     for (const Fault* one : faults::events) try_without(*one);
@@ -238,7 +243,9 @@ LeastBounds least_bounds_of(const Check& check, const served::Settings& settings
   LeastBounds least = offer_of(check).own_least_bounds(settings, path);
   const Uses uses{served::uses_of(settings, path)};
   for (const Fault* one : offer_of(check).faults()) {
-    if ((one == &faults::crash || one->event != nullptr) && !uses.has(*one)) least[one] = 0;
+    const bool is_known =
+        one == &faults::crash || one == &faults::power_loss || one->event != nullptr;
+    if (is_known && !uses.has(*one)) least[one] = 0;
   }
   return least;
 }

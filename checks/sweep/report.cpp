@@ -47,6 +47,7 @@ bool is_worth_a_row(const Climb& climb, const Row& row) {
 std::string head_of(const Ladder& ladder, const Axis& axis, bool is_short) {
   std::string head = axis.keys.size() > 1 ? "max_inputs" : printable(axis.key());
   if (!is_short || &axis == &ladder.servers()) return head;
+  if (!head.starts_with("max_")) return head.substr(0, head.find('_'));
   head.erase(0, std::string_view("max_").size());
   if (head.ends_with("_failures")) head.replace(head.find('_'), head.npos, "s");
   return head;
@@ -143,7 +144,8 @@ std::string smallest_text(const Climb& climb, Status status) {
   Assignments bounds;
   for (const Axis& axis : climb.ladder.axes) {
     const std::string value = axis.text_at(rows[0]->rung.place_on(axis));
-    if (value != "0") bounds.emplace_back(head_of(climb.ladder, axis, false), value);
+    if (rows[0]->rung.value_on(axis) != 0)
+      bounds.emplace_back(head_of(climb.ladder, axis, false), value);
   }
   return text_of(bounds) + (rows.size() > 1 ? fmt::format("; {} more", rows.size() - 1) : "");
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "model/contract.h"
 #include "properties/ready_premises.h"
 
@@ -44,6 +46,11 @@ Finding Finding::of(Attempt violation, bool is_shortest) {
 
 void Finding::add_need(std::string need, bool is_sure) {
   needs.push_back({std::move(need), is_sure});
+}
+
+void Finding::add_need(const Fault& fault, bool is_sure) {
+  add_need(std::string(fault.need), is_sure);
+  if (fault.is_switch()) advice = fmt::format("{}, say --set {}=false", fault.advice, fault.key);
 }
 
 Climb::Climb(Ladder its_ladder) : ladder(std::move(its_ladder)) {

@@ -83,11 +83,13 @@ struct Finding {
   bool is_shortest = false;
   bool follows_panic = false;  // so its command has to continue after that
   std::vector<Need> needs = {};
-  std::string advice = {};  // the ways on, if a node without a disk goes down in its run
+  std::string advice = {};  // the ways on, if the user may not count the run's fault as one
 
   /// Keeps the violation that a report shows, and drops the other properties.
   [[nodiscard]] static Finding of(Attempt violation, bool is_shortest);
   void add_need(std::string need, bool is_sure);
+  /// Also says how to switch the fault off, if it is a switch.
+  void add_need(const Fault& fault, bool is_sure);
   [[nodiscard]] const CheckedProperty& property() const { return attempt.outcome.properties.at(0); }
 };
 

@@ -100,6 +100,9 @@ class SweepCommand final : public Command {
     if (!result.climbs.empty() && !result.climbs[0].ladder.raised.empty()) {
       invocation_ = invocation_of(usual_check(result.climbs[0].ladder.raised, streams));
     }
+    std::erase_if(invocation_.not_varied, [&](const auto& one) {
+      return !result.climbs.empty() && result.climbs[0].ladder.axis_of(one.first) != nullptr;
+    });
     write_results(result, check, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(result.verdict);

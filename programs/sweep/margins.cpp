@@ -263,9 +263,14 @@ class MarginSearch {
     climb_.row_at(found.searched).status = Status::violated;
     for (const Axis& axis : climb_.ladder.axes) {
       if (!rung.raises(axis)) continue;
-      finding.add_need(is_of_time(axis) ? texts_at(axis, rung.place_on(axis)).need
-                                        : std::string(side_text(axis)),
-                       &axis == raised);
+      const bool is_sure = &axis == raised;
+      if (is_of_time(axis)) {
+        finding.add_need(texts_at(axis, rung.place_on(axis)).need, is_sure);
+      } else if (axis.fault != nullptr) {
+        finding.add_need(*axis.fault, is_sure);
+      } else {
+        finding.add_need(std::string(side_text(axis)), is_sure);
+      }
     }
     return finding;
   }
@@ -354,19 +359,16 @@ class MarginSearch {
     return passing;
   }
 
-  // Only a restart reads the disk, so a failed write comes with a crash.
   [[nodiscard]] Rung with_side(const Rung& rung, const Axis& axis) const {
-    const Axis* const crashes = climb_.ladder.axis_of(sweep::faults::crash);
-    const bool needs_crash = crashes != nullptr && axis.fault == &sweep::faults::failed_write;
-    return (needs_crash ? rung.with(*crashes, 1) : rung).with(axis, 1);
+    return climb_.ladder.with_one_more(rung, axis);
   }
 
   // Every lease falls to some pause or drift. What falls without any is a plain bug, and so it is
   // the finding to show.
   void try_events() {
-    for (const sweep::Fault* one : sweep::faults::events) {
-      const Axis* const axis = climb_.ladder.axis_of(*one);
-      if (axis == nullptr) continue;
+    for (const Axis* axis : sides()) {
+      const bool is_event = std::ranges::count(sweep::faults::events, axis->fault) > 0;
+      if (!is_event && !axis->is_switch()) continue;
       const Rung rung = with_side(base_, *axis);
       if (search(rung, share_of_event) == Result::violated) count(finding_at(rung, axis));
     }

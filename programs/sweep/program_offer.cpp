@@ -27,8 +27,6 @@ namespace faults = sweep::faults;
 
 constexpr Fault failed_call = {"max_failures", "a failed call"};
 constexpr Fault orphan = {"max_orphans", "a call that lands after its end"};
-// A setting of the program's own, as in Go. The sweep does not raise it, but says that it was off.
-constexpr Fault power_loss = {"power_loss", "a power loss"};
 
 class ProgramOffer : public sweep::Offer {
  public:
@@ -40,24 +38,19 @@ class ProgramOffer : public sweep::Offer {
   }
 
   [[nodiscard]] std::span<const Fault* const> faults() const override {
-    static constexpr std::array all = {&faults::crash,
-                                       &time_faults::slow_call,
-                                       &time_faults::pause,
-                                       &time_faults::slow_clock,
-                                       &failed_call,
-                                       &orphan,
-                                       &faults::preemption,
-                                       &faults::signal,
-                                       &faults::failed_write,
-                                       &faults::failed_dial,
-                                       &power_loss};
+    static constexpr std::array all = {&faults::crash,        &time_faults::slow_call,
+                                       &time_faults::pause,   &time_faults::slow_clock,
+                                       &failed_call,          &orphan,
+                                       &faults::preemption,   &faults::signal,
+                                       &faults::failed_write, &faults::failed_dial,
+                                       &faults::power_loss,   &faults::store_error};
     return all;
   }
 
   // Without time and a service, a setting with the key of such a fault is the program's own.
   [[nodiscard]] bool can_happen(const Fault& fault, const Check& check) const override {
     if (!Offer::can_happen(fault, check)) return false;
-    if (&fault == &power_loss) return can_happen(faults::failed_write, check);  // it writes files
+    if (&fault == &faults::power_loss) return can_happen(faults::failed_write, check);
     if (fault.event != nullptr) return rows_of(check).has_event(fault.event->budget);
     return &fault == &faults::crash || program_->environment() != Environment{};
   }
@@ -101,6 +94,17 @@ class ProgramOffer : public sweep::Offer {
 
  protected:
   [[nodiscard]] CheckedProgram& program() const { return *program_; }
+
+  // A switch stays on if the adapter has switched it on. And it changes only what a crash or a
+  // failed call does, which the user may have ruled out.
+  [[nodiscard]] static bool may_raise(const Fault& fault, const Check& check,
+                                      const sweep::Target& target) {
+    if (!sweep::offer_of(check).can_happen(fault, check)) return false;
+    if (!fault.is_switch()) return true;
+    const std::string cause((&fault == &faults::power_loss ? faults::crash : failed_call).key);
+    return check.settings[fault.key] == 0 &&
+           (check.settings[cause] != 0 || !target.fixed.contains(cause));
+  }
 
   static void begin_ladder(Ladder& ladder) {
     ladder.needs_trial = true;
@@ -148,13 +152,14 @@ class ProgramOffer : public sweep::Offer {
     maker.leave_out_counters(room);
     const Check roomy = maker.check_with(room);
     const auto add = [&](const Fault& fault, int Bounds::*column) {
-      if (sweep::offer_of(roomy).can_happen(fault, roomy)) maker.add(usual, fault, column);
+      if (may_raise(fault, roomy, maker.target)) maker.add(usual, fault, column);
     };
     add(faults::crash, &Bounds::crashes);
     add(faults::preemption, &Bounds::preemptions);
     add(faults::signal, &Bounds::signals);
     add(faults::failed_write, &Bounds::failed_writes);
     add(faults::failed_dial, &Bounds::failed_dials);
+    add(faults::power_loss, &Bounds::power_loss);
     maker.ladder.elections_only = budgets_of_leaders(usual, maker.target);
     maker.add_budgets(room);
     maker.ladder.has_short_heads = std::ranges::any_of(
@@ -219,9 +224,10 @@ class LeaseOffer final : public ProgramOffer {
     maker.add({{"servers"}, {2, 3}});
     maker.keep_servers(usual);
     if (program().environment().has_time()) add_time_axes(maker, usual.settings);
-    for (const Fault* one : {&orphan, &faults::crash, &faults::preemption, &faults::signal,
-                             &faults::failed_write, &faults::failed_dial}) {
-      if (!can_happen(*one, usual)) continue;
+    for (const Fault* one :
+         {&orphan, &faults::crash, &faults::preemption, &faults::signal, &faults::failed_write,
+          &faults::failed_dial, &faults::power_loss, &faults::store_error}) {
+      if (!may_raise(*one, usual, maker.target)) continue;
       maker.add({{std::string(one->row_in(usual.settings)->key)}, {0, 1}, one});
     }
     const sweep::Rung lowest(maker.ladder.axes.size());
