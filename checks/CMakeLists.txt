@@ -38,7 +38,7 @@ target_sources(scrutineer_words PRIVATE
   suite/reports/suite_report.cpp suite/reports/text.cpp
   sweep/climbing.cpp sweep/ladder.cpp sweep/ladder_maker.cpp sweep/offer.cpp sweep/proofs_worth.cpp
   sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/recovering.cpp
-  sweep/refining.cpp
+  sweep/pairs.cpp sweep/refining.cpp
   sweep/report.cpp sweep/results.cpp sweep/scheduler.cpp sweep/target.cpp sweep/violations.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checks/sweep/pairs.h"
 #include "checks/sweep/proofs_worth.h"
 #include "checks/sweep/proving.h"
 #include "checks/sweep/violations.h"
@@ -16,6 +17,7 @@ constexpr double share_of_short_hunts = 0.1;
 constexpr double end_of_likely_hunts = 0.4;
 constexpr double share_of_likely_hunts = 0.12;
 constexpr double end_of_proofs = 0.85;
+constexpr double end_of_pairs = 0.96;
 constexpr double end_of_hunts = 0.99;
 constexpr double share_of_late_hunt = 0.03;
 
@@ -129,6 +131,33 @@ void hunt_likely(Scheduler& scheduler, Climb& climb, const Deadline& end) {
   hunt_in_rounds(scheduler, climb, likely_rows(climb), own_end);
 }
 
+// Where a crash is the only fault, the table of rungs has it with each size of cluster.
+void hunt_pairs(Scheduler& scheduler, Climb& climb, const Deadline& end) {
+  const Ladder& ladder = climb.ladder;
+  std::vector<const Axis*> axes;
+  for (const Axis& axis : ladder.other_axes()) {
+    if (axis.fault != nullptr) axes.push_back(&axis);
+  }
+  if (std::ranges::all_of(axes, [](const Axis* one) { return one->fault == &faults::crash; }))
+    return;
+  const Rung& base = ladder.likely.front();
+  if (base.place_on(ladder.servers()) < ladder.servers().last_place())
+    axes.push_back(&ladder.servers());
+  const auto hunt = [&](const Rung& rung, Seconds time_max, std::uint64_t states_max) {
+    Row row{rung};
+    if (!scheduler.has_open_invariant || has_proof(climb, rung) || !is_open_to_search(climb, row))
+      return PairHunts::Result::needless;
+    const auto attempt = search_row(scheduler, climb, row, Method::hunt, time_max, states_max);
+    if (row.status != Status::violated)
+      return attempt ? PairHunts::result_of(*attempt) : PairHunts::Result::missed;
+    climb.row_at(rung).status = Status::violated;
+    return PairHunts::Result::needless;
+  };
+  const auto pairs = std::make_shared<PairHunts>(ladder.varied);
+  climb.sections.push_back(pairs);
+  pairs->run(scheduler, ladder, base, axes, end, hunt);
+}
+
 // The smallest rungs that have no proof.
 void hunt_longer(Scheduler& scheduler, Climb& climb, const Deadline& end) {
   std::vector<Row*> open;
@@ -147,11 +176,9 @@ class Climbing final : public Strategy {
     const auto prove = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
       prove_rungs(scheduler, climb, end, judging_);
     };
-    return {{end_of_first_hunts, hunt_first},
-            {end_of_short_hunts, hunt_briefly},
-            {end_of_likely_hunts, hunt_likely},
-            {end_of_proofs, prove},
-            {end_of_hunts, hunt_longer}};
+    return {{end_of_first_hunts, hunt_first},   {end_of_short_hunts, hunt_briefly},
+            {end_of_likely_hunts, hunt_likely}, {end_of_proofs, prove},
+            {end_of_pairs, hunt_pairs},         {end_of_hunts, hunt_longer}};
   }
 
   void look_further(Scheduler& scheduler, Climb& climb, const Deadline& end) override {

@@ -132,6 +132,12 @@ void Estimates::seek(const sweep::Rung& base, std::span<const sweep::Rung> other
   take_traces();
 }
 
+void Estimates::sample(const sweep::Rung& rung, sweep::Seconds time_max) {
+  constexpr int runs = 200;
+  probe(rung, runs, within(time_max));
+  take_traces();
+}
+
 bool Estimates::falls_within(const sweep::Rung& rung) const {
   return violations_.within(rung) != nullptr || std::ranges::any_of(tried_, [&](const auto& one) {
            return one.second.least && rung.includes(*one.second.least);

@@ -32,6 +32,9 @@ class Estimates {
   void seek(const sweep::Rung& base, std::span<const sweep::Rung> others,
             std::span<const sweep::Axis* const> axes, sweep::Seconds time_max);
 
+  /// Takes a few runs on one rung, and then the trace of a violation.
+  void sample(const sweep::Rung& rung, sweep::Seconds time_max);
+
   /// How many runs on this rung have met no violation; 0 if a violation within it is known.
   [[nodiscard]] int clean_runs(const sweep::Rung& rung) const;
   /// The hunt that repeats the first of these runs. REQUIRES: there are some.

@@ -5,10 +5,11 @@
 #pragma once
 
 #include <deque>
-#include <tuple>
+#include <string>
 #include <utility>
 
 #include "checks/sweep/searches.h"
+#include "programs/wire/wire.h"
 
 namespace scrutineer::node {
 
@@ -18,7 +19,15 @@ struct KnownViolation {
   sweep::Attempt attempt;
 
   [[nodiscard]] bool is_shortest() const { return attempt.check.method == Method::check; }
+  /// `raised`: an axis of the climb on which the next lower value holds, if any is known.
+  [[nodiscard]] sweep::Finding finding(const sweep::Climb& climb, const Environment& environment,
+                                       const sweep::Axis* raised) const;
 };
+
+/// Returns "a crash" or "three servers", for an axis that is not one of time.
+[[nodiscard]] std::string_view side_text(const sweep::Axis& axis);
+/// Returns "single_leader is violated in 9 steps".
+[[nodiscard]] std::string fall_of(const sweep::Finding& finding);
 
 class KnownViolations {
  public:
@@ -26,22 +35,10 @@ class KnownViolations {
   KnownViolations(sweep::Ladder its_ladder, const sweep::Searches& searches)
       : ladder(std::move(its_ladder)), searches_(searches) {}
 
-  void add(const sweep::Rung& searched, sweep::Attempt attempt) {
-    sweep::Rung least = ladder.lowered(searched, searches_.least_bounds_of(attempt));
-    all_.push_back({searched, std::move(least), std::move(attempt)});
-  }
+  void add(const sweep::Rung& searched, sweep::Attempt attempt);
 
   /// The best one to show for this rung; null if it has none. The pointer stays valid.
-  [[nodiscard]] const KnownViolation* within(const sweep::Rung& rung) const {
-    const auto rank = [&](const KnownViolation& one) {
-      return std::tuple(rung.includes(one.searched), one.is_shortest());
-    };
-    const KnownViolation* best = nullptr;
-    for (const KnownViolation& one : all_) {
-      if (rung.includes(one.least) && (best == nullptr || rank(one) > rank(*best))) best = &one;
-    }
-    return best;
-  }
+  [[nodiscard]] const KnownViolation* within(const sweep::Rung& rung) const;
   /// Null if there is none.
   [[nodiscard]] const KnownViolation* first() const {
     return all_.empty() ? nullptr : &all_.front();

@@ -31,7 +31,7 @@ void MarginSection::add_to(Json& result, const sweep::Invocation& invocation) co
     return !value ? Json() : *value == no_bound ? Json("any") : Json(*value);
   };
   for (const Margin& one : margins) {
-    result["margins"].push_back(
+    result[one.is_joint ? "joint_margins" : "margins"].push_back(
         {{"setting", stored_key(invocation.settings, one.key)},
          {"varied", invocation.json_of(varied)},
          {"holds", bound(one.held)},

@@ -16,6 +16,7 @@ struct Margin {
   std::optional<int> estimate = {};  // a greater one, at which directed runs have met no violation
   std::optional<sweep::Finding> finding = {};  // at the least value that is known to fail
   std::string text = {};  // "holds while a call takes at most 1 s; at 2 s, ..."
+  bool is_joint = false;  // its finding needs other bounds to rise too
 };
 
 struct MarginSection final : sweep::Section {

@@ -7,10 +7,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/sweep/pairs.h"
 #include "checks/sweep/scheduler.h"
 #include "programs/sweep/estimates.h"
 #include "programs/sweep/margin_section.h"
 #include "programs/sweep/time_axes.h"
+#include "traces/explain/wording.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::node {
@@ -20,6 +22,7 @@ using sweep::Assignments;
 using sweep::Axis;
 using sweep::Climb;
 using sweep::Finding;
+using sweep::PairHunts;
 using sweep::Row;
 using sweep::Rung;
 using sweep::Scheduler;
@@ -34,22 +37,13 @@ constexpr double share_of_usual = 0.5;
 constexpr double share_of_event = 0.1;
 constexpr double share_of_bounded_side = 0.2;  // the margins of time are still to come
 constexpr double share_of_patience = 0.05;     // a search that takes longer calls for estimates
+constexpr double share_of_together = 0.4;      // for all searches under several conditions
 constexpr double share_of_estimates = 0.3;
 constexpr double share_of_last_estimates = 0.6;  // no proof is to come
 constexpr double share_of_shortest = 0.1;        // where a directed run has fallen already
 // One bound on time may take so many times its even share.
 constexpr double shares_of_bound = 1.5;
 constexpr std::uint64_t states_of_long_lease = 100'000;
-
-std::string_view side_text(const Axis& axis) {
-  return axis.fault == nullptr ? "three servers" : axis.fault->need;
-}
-
-std::string fall_of(const Finding& finding) {
-  return fmt::format("{} is violated in {}{}", finding.property().name,
-                     steps_text(finding.property().length()),
-                     finding.is_shortest ? "" : " or fewer");
-}
 
 std::string estimate_text(int runs) {
   return fmt::format("estimate: no violation in {} runs", count_text(at(runs)));
@@ -82,7 +76,7 @@ class MarginSearch {
       is_bounded_ |= scheduler.searches.target.fixed.contains(axis.key());
     }
     section_->varied = climb.ladder.varied;
-    climb.sections.push_back(section_);
+    climb.sections.insert(climb.sections.end(), {section_, pairs_});
   }
 
   void run() {
@@ -233,13 +227,11 @@ class MarginSearch {
   void only_estimate() {
     if (!lasting_.estimates) return;
     if (!falls(base_) && time_left() > Seconds()) estimate(share_of_last_estimates);
+    if (!falls(base_)) try_together(share_of_together);
     if (falls(base_)) return count(finding_at(base_));
     count_plain_bugs();
     for (const Axis* axis : time_axes_) add_margin(*axis, std::nullopt, std::nullopt);
-    for (const Axis* axis : sides()) {
-      const Rung rung = with_side(base_, *axis);
-      add_side(rung, *axis, falls(rung) ? Result::violated : Result::open);
-    }
+    add_sides();
   }
 
   void count_plain_bugs() {
@@ -255,24 +247,10 @@ class MarginSearch {
     return time_texts(axis, place, environment_);
   }
 
-  // `raised`: the axis on which the value before this one holds, if there is one.
   [[nodiscard]] Finding finding_at(const Rung& outer, const Axis* raised = nullptr) {
     const KnownViolation& found = *violations_.within(outer);
-    const Rung& rung = found.least;
-    Finding finding = Finding::of(found.attempt, found.is_shortest());
     climb_.row_at(found.searched).status = Status::violated;
-    for (const Axis& axis : climb_.ladder.axes) {
-      if (!rung.raises(axis)) continue;
-      const bool is_sure = &axis == raised;
-      if (is_of_time(axis)) {
-        finding.add_need(texts_at(axis, rung.place_on(axis)).need, is_sure);
-      } else if (axis.fault != nullptr) {
-        finding.add_need(*axis.fault, is_sure);
-      } else {
-        finding.add_need(std::string(side_text(axis)), is_sure);
-      }
-    }
-    return finding;
+    return found.finding(climb_, environment_, raised);
   }
 
   void count(const Finding& finding) {
@@ -373,6 +351,8 @@ class MarginSearch {
       if (search(rung, share_of_event) == Result::violated) count(finding_at(rung, axis));
     }
     count_plain_bugs();
+    try_together(share_of_event);
+    count_plain_bugs();
   }
 
   // A third server costs most, and comes last.
@@ -388,18 +368,31 @@ class MarginSearch {
   void raise_sides() {
     for (const Axis* axis : sides()) {
       const Rung rung = with_side(base_, *axis);
-      add_side(rung, *axis, search(rung, is_bounded_ ? share_of_bounded_side : share_of_usual));
+      const Result result = search(rung, is_bounded_ ? share_of_bounded_side : share_of_usual);
+      if (result == Result::violated) count(finding_at(rung, axis));
+      if (result == Result::ended) (void)judge(rung);
     }
+    try_together(share_of_together);
+    add_sides();
   }
 
-  void add_side(const Rung& rung, const Axis& axis, Result result) {
+  void add_sides() {
+    for (const Axis* axis : sides()) add_side(with_side(base_, *axis), *axis);
+    std::ranges::move(joint_margins_, std::back_inserter(section_->margins));
+    const Rung all = with_all_sides();
+    if (lasting_.estimates) lacks_trace_ |= lasting_.estimates->falls_within(all) && !falls(all);
+    if (open_sides().size() > 1 && clean_runs(all) > 0)
+      climb_.clean_hunts.push_back(lasting_.estimates->clean_hunt(all));
+  }
+
+  void add_side(const Rung& rung, const Axis& axis) {
     Margin& margin = section_->margins.emplace_back(Margin{axis.key()});
-    if (result == Result::violated) {
+    if (falls(rung)) {
       margin.finding = finding_at(rung, climb_.row_at(base_).is_judged() ? &axis : nullptr);
       margin.text = fmt::format("with {}, {}", side_text(axis), fall_of(*margin.finding));
-      spared_.emplace_back(margin.key, axis.text_at(0));
+      spare(axis);
       count(*margin.finding);
-    } else if (result == Result::ended && judge(rung) && holds(rung)) {
+    } else if (holds(rung)) {
       margin.held = rung.value_on(axis);
       margin.text = fmt::format("holds with {}", side_text(axis));
     } else {
@@ -413,6 +406,80 @@ class MarginSearch {
       margin.text +=
           "; " + estimate_text(runs) + (is_alone ? " without delay, pause or drift" : "");
     }
+  }
+
+  void spare(const Axis& axis) {
+    spared_ = sweep::with_changes(std::move(spared_), {{axis.key(), axis.text_at(0)}});
+  }
+
+  // ---- several conditions at once
+
+  // The sides that no known violation rules out.
+  [[nodiscard]] std::vector<const Axis*> open_sides() const {
+    std::vector<const Axis*> all = sides();
+    std::erase_if(all, [&](const Axis* one) {
+      return falls(with_side(base_, *one)) || sweep::has_key(spared_, one->key());
+    });
+    return all;
+  }
+
+  [[nodiscard]] Rung with_all_sides() const {
+    Rung all = base_;
+    for (const Axis* axis : open_sides()) all = with_side(all, *axis);
+    return all;
+  }
+
+  // A hunt finds short runs of any kind, and directed runs find the ones that outlast a lease.
+  void try_together(double share) {
+    if (open_sides().size() < 2 || std::exchange(joined_from_, base_) == base_) return;
+    const Seconds half = time_left() * share / 2;
+    const Deadline end = Deadline(scheduler_.searches.now()).later_by(half);
+    pairs_->run(scheduler_, climb_.ladder, base_, open_sides(), end,
+                [&](const Rung& rung, Seconds time_max, std::uint64_t states_max) {
+                  return hunt_pair(rung, time_max, states_max);
+                });
+    if (!lasting_.estimates || open_sides().size() < 2) return;
+    const Rung all = with_all_sides();
+    lasting_.estimates->sample(all, std::min(half, time_left()));
+    if (falls(all)) add_joint_margin(all);
+  }
+
+  PairHunts::Result hunt_pair(const Rung& rung, Seconds time_max, std::uint64_t states_max) try {
+    const Rung all = with_all_sides();
+    const auto is_ruled_out = [&](const Axis* one) {
+      return rung.raises(*one) && !all.raises(*one);
+    };
+    if (std::ranges::any_of(sides(), is_ruled_out)) return PairHunts::Result::needless;
+    Row row{rung};
+    auto attempt = scheduler_.search(climb_, row, Method::hunt, time_max, states_max);
+    if (!attempt) return PairHunts::Result::missed;
+    if (attempt->violated() == nullptr) return PairHunts::result_of(*attempt);
+    violations_.add(rung, *std::move(attempt));
+    add_joint_margin(rung);
+    return PairHunts::Result::needless;
+  } catch (const kit::RuleFault& fault) {
+    climb_.row_at(rung).refuse({"some bounds", fault.what()});
+    return PairHunts::Result::missed;
+  }
+
+  // If one of the run's conditions is enough for a violation, its own margin says so.
+  void add_joint_margin(const Rung& rung) {
+    std::vector<const Axis*> needed = sides();
+    const Rung& least = violations_.within(rung)->least;
+    std::erase_if(needed, [&](const Axis* one) { return !least.raises(*one); });
+    std::vector<std::string> texts;
+    for (const Axis* axis : needed) {
+      if (search(with_side(base_, *axis), share_of_event) == Result::violated) return;
+      texts.emplace_back(side_text(*axis));
+    }
+    if (needed.empty()) return;
+    const Finding finding = finding_at(rung);
+    joint_margins_.push_back({.key = needed[0]->key(),
+                              .finding = finding,
+                              .text = fmt::format("with {}, {}", listed(texts), fall_of(finding)),
+                              .is_joint = true});
+    spare(*needed[0]);
+    count(finding);
   }
 
   // ---- the end
@@ -460,10 +527,12 @@ class MarginSearch {
   bool has_finding_ = false;
   bool lacks_trace_ = false;  // of a violation that would count
   Rung base_ = lowest_;       // from which a bound rises
-  std::optional<Rung> estimated_from_;
+  std::optional<Rung> estimated_from_, joined_from_;
+  std::vector<Margin> joint_margins_;
   KnownViolations& violations_ = *lasting_.violations;
   Assignments spared_;  // the other bounds that must not rise
   std::shared_ptr<MarginSection> section_ = std::make_shared<MarginSection>();
+  std::shared_ptr<PairHunts> pairs_ = std::make_shared<PairHunts>(climb_.ladder.varied);
 };
 
 class Margins final : public sweep::Strategy {

@@ -4,7 +4,8 @@
 // Idea: a client with a flag falls to a long enough pause, and every lease to enough drift. So a
 // bare *violated* tells little, and no fixed bound suits all. Each bound on time rises alone, from
 // the user's bounds if they hold, else from 0. The other faults and a third node follow one at a
-// time, within bounds on time that are known to hold.
+// time, within bounds on time that are known to hold. Then come hunts with two of them at once
+// (`checks/sweep/pairs.h`), and directed runs with all of them.
 //
 // As soon as one search takes long, directed runs look at all bounds (`estimates.h`). The searches
 // then go on, and what they decide takes the place of an estimate.

@@ -1,0 +1,41 @@
+// Hunts under two conditions at once. A *condition* is one fault, or one more server.
+//
+// Each condition may be harmless alone. For example, a follower that gets SIGTERM deletes the
+// leader's key, and only a third server can then take it. There are too many pairs to prove them,
+// so each gets a short hunt, and then a longer one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checks/sweep/scheduler.h"
+
+namespace scrutineer::sweep {
+
+/// The hunts of one climb, and what a report says of them.
+class PairHunts final : public Section {
+ public:
+  /// `needless`: the rung has a proof, or a violation that the report shows.
+  enum class Result : std::uint8_t { missed, clean, needless };
+  using Hunt = FunctionRef<Result(const Rung&, Seconds time_max, std::uint64_t states_max)>;
+
+  explicit PairHunts(Assignments varied) : varied_(std::move(varied)) {}
+
+  /// Calls `hunt` for the base with each two of these axes raised.
+  void run(const Scheduler& scheduler, const Ladder& ladder, const Rung& base,
+           std::span<const Axis* const> axes, const Deadline& end, Hunt hunt);
+  /// The result of a hunt without a violation. One that has hardly begun has missed its pair.
+  [[nodiscard]] static Result result_of(const Attempt& hunt);
+
+  [[nodiscard]] std::string text() const override;
+  void add_to(nlohmann::ordered_json& result, const Invocation& invocation) const override;
+
+ private:
+  Assignments varied_;
+  std::map<std::pair<std::string, std::string>, Result> results_;  // by the keys of the axes
+};
+
+}  // namespace scrutineer::sweep

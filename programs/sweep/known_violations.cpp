@@ -1,0 +1,60 @@
+#include "programs/sweep/known_violations.h"
+
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "checks/sweep/proving.h"
+#include "programs/sweep/time_axes.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::node {
+
+using sweep::Axis;
+using sweep::Finding;
+
+std::string_view side_text(const Axis& axis) {
+  return axis.fault == nullptr ? "three servers" : axis.fault->need;
+}
+
+std::string fall_of(const Finding& finding) {
+  return fmt::format("{} is violated in {}{}", finding.property().name,
+                     steps_text(finding.property().length()),
+                     finding.is_shortest ? "" : " or fewer");
+}
+
+Finding KnownViolation::finding(const sweep::Climb& climb, const Environment& environment,
+                                const Axis* raised) const {
+  Finding made = Finding::of(attempt, is_shortest());
+  for (const Axis& axis : climb.ladder.axes) {
+    if (!least.raises(axis)) continue;
+    const bool is_sure =
+        &axis == raised || sweep::has_proof(climb, least.with(axis, least.place_on(axis) - 1));
+    if (is_of_time(axis)) {
+      made.add_need(time_texts(axis, least.place_on(axis), environment).need, is_sure);
+    } else if (axis.fault != nullptr) {
+      made.add_need(*axis.fault, is_sure);
+    } else {
+      made.add_need(std::string(side_text(axis)), is_sure);
+    }
+  }
+  return made;
+}
+
+void KnownViolations::add(const sweep::Rung& searched, sweep::Attempt attempt) {
+  sweep::Rung least = ladder.lowered(searched, searches_.least_bounds_of(attempt));
+  all_.push_back({searched, std::move(least), std::move(attempt)});
+}
+
+const KnownViolation* KnownViolations::within(const sweep::Rung& rung) const {
+  const auto rank = [&](const KnownViolation& one) {
+    return std::tuple(rung.includes(one.searched), one.is_shortest());
+  };
+  const KnownViolation* best = nullptr;
+  for (const KnownViolation& one : all_) {
+    if (rung.includes(one.least) && (best == nullptr || rank(one) > rank(*best))) best = &one;
+  }
+  return best;
+}
+
+}  // namespace scrutineer::node
