@@ -40,10 +40,10 @@ TEST_CASE("released: checkpoints of format 2 go on from where they were") {
 }
 
 // The checkpoints of programs in Python are in `programs_slow_test.cpp`.
-TEST_CASE("released: the checkpoints of de478f2 and 0840cc01 go on") {
+TEST_CASE("released: the checkpoints from de478f2 on go on") {
   std::vector<StoredJob> jobs = jobs_of_both;
   jobs.push_back({"job-lua", "check log.lua", 302'846});
-  for (const char* commit : {"de478f2", "0840cc01"}) {
+  for (const char* commit : {"de478f2", "0840cc01", "2210e3a5"}) {
     const ReleasedCopy copy(commit);
     for (const StoredJob& job : jobs)
       CHECK_MESSAGE((goes_on(copy, job) || !has_released_tables), commit << "/" << job.folder);
@@ -52,9 +52,11 @@ TEST_CASE("released: the checkpoints of de478f2 and 0840cc01 go on") {
 
 TEST_CASE("released: the checkpoint of a package in Go goes on, and its adapter still holds") {
   if (!has_tool("go")) return;
-  const ReleasedCopy copy("0840cc01");
-  CHECK((goes_on(copy, {"job-go", "check", 1627, " --go correct"}) || !has_released_tables));
-  CHECK(parse_json(read_file(copy.path("result"))).at("verdict") == "holds");
+  for (const char* commit : {"0840cc01", "2210e3a5"}) {
+    const ReleasedCopy copy(commit);
+    CHECK((goes_on(copy, {"job-go", "check", 1627, " --go correct"}) || !has_released_tables));
+    CHECK(parse_json(read_file(copy.path("result"))).at("verdict") == "holds");
+  }
 }
 
 TEST_CASE("released: checkpoints of format 1, or with other tables, are searched again") {

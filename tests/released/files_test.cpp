@@ -20,8 +20,7 @@ std::vector<std::string> traces_in(const ReleasedCopy& copy) {
 // The option that names the program of a trace; empty for the trace of a protocol.
 std::string program_of(const std::string& trace) {
   if (trace.starts_with("node")) return " --node 'python3 node.py'";
-  if (trace == "go-race.json") return " --go race";
-  if (trace == "go-lease.json") return " --go lease";
+  if (trace.starts_with("go-")) return " --go " + trace.substr(3, trace.find('.') - 3);
   if (trace == "two-torn-types.json") {
     return " --node 'python3 " SCRUTINEER_SOURCE_DIR "/tests/nodes/corners.py two_torn_types'";
   }
@@ -44,8 +43,8 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       INFO(commit << "/" << name);
       ++count;
       const std::string node = program_of(name);
-      // `programs_slow_test.cpp` replays the one that needs redis-py.
-      const bool can_replay = name != "redis.json" &&
+      // `programs_slow_test.cpp` replays the ones that need packages of Python.
+      const bool can_replay = name != "redis.json" && name != "python-peers.json" &&
                               (node.empty() || has_tool(has(node, "--go") ? "go" : "python3"));
       if (can_replay) {
         const ProgramResult replayed = copy.run("scrutineer replay " + name + node);
@@ -63,7 +62,7 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       if (can_replay) CHECK(replay_status(copy, shown, node) == 0);
     }
   }
-  CHECK(count >= 34);
+  CHECK(count >= 38);
 }
 
 TEST_CASE("released: a trace with an environment is still judged, member by member") {

@@ -2,6 +2,8 @@
 // long, or need MPI or packages of Python.
 #include <doctest/doctest.h>
 
+#include <fstream>
+
 #include "tests/released/stored_job.h"
 #include "tests/skipping.h"
 
@@ -71,6 +73,34 @@ TEST_CASE("released: the suite that a sweep wrote passes") {
   const ProgramResult result = ReleasedCopy("0840cc01").run("scrutineer suite swept.toml");
   CHECK_MESSAGE(result.exit_status == 0, result.out << result.err);
   CHECK(has(result.out, "3 runs: 3 passed"));
+}
+
+TEST_CASE("released: a gate for Go passes, and a kept finding fails until its fix") {
+  if (!has_tool("go")) return;
+  const ReleasedCopy copy("2210e3a5");
+  const auto status_of = [&](const std::string& command) {
+    return copy.run("XDG_CACHE_HOME='" SCRUTINEER_ARTEFACTS "/go-cache' " + command).exit_status;
+  };
+  CHECK(status_of("scrutineer suite swept.toml --strict") == 0);
+  CHECK(status_of("scrutineer suite kept/gate.toml --strict") == 3);
+  (void)copy.run(R"(sed -i 's/if granted /if granted \&\& n.term == term /' tutorial/election.go)");
+  CHECK(status_of("scrutineer suite kept/gate.toml --strict") == 0);
+}
+
+// In the trace, a crash takes back a term that no other node has heard of.
+TEST_CASE("released: the files of --python open, and a harmless finding passes if it was kept") {
+  if (!has_python_modules({"greenlet"})) return;
+  const ReleasedCopy copy("2210e3a5");
+  const std::string adapter = "peers/scrutineer_adapter.py";
+  std::ofstream(copy.path("kept.toml"))
+      << "[[run]]\ntrace = 'python-peers.json'\npython = '" << adapter << "'\n";
+  for (const std::string& command : {"replay python-peers.json --python " + adapter,
+                                     "resume job-python --max-states none --python " + adapter,
+                                     std::string("suite kept.toml --strict")}) {
+    const ProgramResult result =
+        copy.run("PYTHON=\"${PYTHON:-/usr/bin/python3}\" scrutineer " + command);
+    CHECK_MESSAGE(result.exit_status == 0, command << result.out << result.err);
+  }
 }
 
 TEST_CASE("released: the adapters in Go find their bugs again") {
