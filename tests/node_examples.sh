@@ -106,7 +106,7 @@ lint_js() {
 lint_python_types() {
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
     examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py
-  for example in redis-lock kubernetes sql peers; do
+  for example in redis-lock kubernetes sql peers heartbeats; do
     mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done
 }

@@ -86,7 +86,7 @@ std::vector<std::string> run_python_script(const char* name, const std::string& 
     return tool_answer(python, {python, "-B", script, file}, deadline);
   } catch (const kit::Refusal&) {
     throw ConfigurationError(fmt::format(
-        "'{}' cannot be started; install Python 3.11 to 3.13, or set PYTHON to its path", python));
+        "'{}' cannot be started; install Python 3.11 to 3.15, or set PYTHON to its path", python));
   }
 }
 

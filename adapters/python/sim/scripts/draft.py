@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 if sys.version_info < (3, 11):
-    sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 to 3.13")
+    sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 to 3.15")
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 ADAPTER = "scrutineer_adapter.py"
@@ -258,26 +258,38 @@ class Draft:
             return [guessed(f"run={owner}.{name},")]
         return self.call_lines(f"run=lambda: {owner}.{name}", wanted, ",")
 
+    def role_value(self, owner: str, pattern: str) -> str:
+        """Returns an expression for the value that the code assigns for such a role, or ""."""
+        role = self.scope.reading(ROLE).strip("_()")
+        for name, value in assignments(ast.walk(self.tree)):
+            text = ast.unparse(value)
+            if (role and name.removeprefix("self.").lstrip("_") == role
+                    and re.fullmatch(rf"[\w.']*({pattern})'?", text, re.I)):
+                return (self.text_of(value) if text.startswith("'") else
+                        owner + text[4:] if text.startswith("self.") else f"{self.alias}.{text}")
+        return ""
+
     def view_lines(self, owner: str) -> list[str]:
         scope, lines = self.scope, []
         members = {} if self.store else {"term": scope.reading(TERM),
                                          "voted_for": scope.reading(VOTE)}
-        role = scope.reading(ROLE)
-        leaders = [value for name, value in assignments(ast.walk(self.tree))
-                   if role and name.removeprefix("self.").lstrip("_") == role.strip("_()")
-                   and re.fullmatch(r"[\w.']*(leader|leading|master|primary)'?",
-                                    ast.unparse(value), re.I)]
-        if scope.leadership():
-            lines.append(guessed(f"leads=lambda: {owner}.{scope.leadership()},"))
-        elif leaders:
-            text = ast.unparse(leaders[0])
-            value = (self.text_of(leaders[0]) if text.startswith("'") else
-                     owner + text[4:] if text.startswith("self.") else f"{self.alias}.{text}")
-            lines.append(guessed(f"leads=lambda: {owner}.{role} == {value},"))
+        shown = [f'"{name}": {owner}.{one}' for name, one in members.items() if one]
+        role = f"{owner}.{scope.reading(ROLE)}"
+        leader = self.role_value(owner, "leader|leading|master|primary")
+        candidate = self.role_value(owner, "candidate")
+        leads = (f"{owner}.{scope.leadership()}" if scope.leadership() else
+                 f"{role} == {leader}" if leader else
+                 fill_in("whether the node acts as the leader now"))
+        # With `leads` alone, a trace would show a candidate as a follower.
+        if self.store or not candidate:
+            lines.append(guessed(f"leads=lambda: {leads},"))
+        elif leads == f'{role} == "leader"':
+            shown.insert(0, f'"role": {role}')
         else:
-            lines.append(f"leads=lambda: {fill_in('whether the node acts as the leader now')},")
-        if shown := [f'"{name}": {owner}.{one}' for name, one in members.items() if one]:
-            lines.append(guessed(f"view=lambda: {{{', '.join(shown)}}},"))
+            shown.insert(0, f'"role": "leader" if {leads} else '
+                            f'"candidate" if {role} == {candidate} else "follower"')
+        if shown:
+            lines += ["view=lambda: {", *indented([guessed(one + ",") for one in shown]), "},"]
         return lines
 
     def message_lines(self, owner: str) -> list[str]:
