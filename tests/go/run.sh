@@ -234,7 +234,7 @@ case $entry in
       # The other bugs are in code that both transports share.
       [ $transport = http ] || [ -n "${SCRUTINEER_TEST_ALL:-}" ] || continue
       finds $transport truncate 'right after n. truncates data/state.json (store/store.go:36)'
-      finds $transport no-sync 'nothing has synced the data of data/state' --set power_loss=true
+      finds $transport no-sync 'nothing has synced the data of data/state'
     done
     ;;
   hashicorp)

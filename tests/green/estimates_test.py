@@ -8,6 +8,7 @@ from running import HERE, ROOT, expect, folder_of, python, result_of, run, sampl
 
 SHORT = python(ROOT / "examples/nodes/lease/node.py")
 LONG = python(HERE / "estimates/long_lease.py")
+BLIND = python(HERE / "estimates/blind_renewal.py")
 PUNCTUAL = {"servers": 2, "max_delay": 0, "max_pause": 0, "max_drift": 0}
 # With `hoards`, memory ends each exhaustive search. So no result depends on the clock.
 NO_PROOFS = ["--no-recovery", "--time-limit", "30m", "--max-memory", "24M", "--threads", 1]
@@ -22,6 +23,15 @@ def sweep(**settings):
     result = result_of("sweep", *LONG, *NO_PROOFS,
                        *sets(hoards="true", servers=2, max_orphans=0, **settings))
     return result, {one["setting"]: one for one in result["margins"]}
+
+
+def violated_margin(key, *words):
+    for seconds in 8, 24, 72, 216:  # a slow machine gets more time
+        result = result_of("sweep", *words, "--no-recovery", "--time-limit", f"{seconds}s")
+        for one in result.get("margins", ()):
+            if one["setting"] == key and one["command"]:
+                return one
+    raise AssertionError(result)
 
 
 class DirectedRuns(unittest.TestCase):
@@ -39,6 +49,11 @@ class DirectedRuns(unittest.TestCase):
                 expect(search("check", program, **below), 0)
                 expect(search("hunt", program, directed_runs=64, **below), 2, "nothing is proved")
                 expect(search("hunt", program, directed_runs=1024, **at), 1, "not proved shortest")
+
+    def test_a_larger_bound_finds_what_a_smaller_one_does(self):
+        for delay in sample(2, (63, 255, 7, 5, 15, 31)):
+            with self.subTest(delay):
+                expect(search("hunt", BLIND, directed_runs=500, max_delay=delay, memory=11), 1)
 
     def test_their_trace_is_the_same_for_any_threads_and_can_be_replayed(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -58,6 +73,15 @@ class Sweeps(unittest.TestCase):
         expect(run(*shlex.split(finding["command"])[1:]), 1, f"in {finding['length']} steps")
         self.assertNotIn("passes_with", result)
         self.assertIsNone(margins["max_signals"]["estimate"])
+
+    def test_no_estimate_reaches_the_slowest_call_of_a_finding(self):
+        delay = violated_margin("max_delay", *BLIND)
+        self.assertIn("at 5 s, single_leader is violated", delay["text"])
+        self.assertLess(delay["estimate"] or 0, 5)
+
+    def test_there_are_directed_runs_after_the_sweep_has_left_out_a_counter(self):
+        delay = violated_margin("max_delay", *LONG, *sets(counts="true", servers=2, max_orphans=0))
+        self.assertIn("leave_out.ticks=true", delay["command"])
 
     def test_estimates_are_not_green(self):
         result, margins = sweep(max_delay=0, max_signals=0)

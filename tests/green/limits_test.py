@@ -1,4 +1,4 @@
-"""Limits hold while Go builds: a time limit that the user gives, and Ctrl-C."""
+"""A time limit and a signal end each phase, from the build of Go to the replay of a finding."""
 import os
 import pathlib
 import shutil
@@ -6,8 +6,9 @@ import signal
 import subprocess
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
-from running import ROOT, expect, folder_of, run
+from running import ROOT, expect, folder_of, quirky, quirky_suite, run, sample
 
 PACKAGE = ROOT / "examples/go/incident/correct"
 # A build that never ends. It has a child, as the real one has its compilers.
@@ -71,6 +72,78 @@ class Builds(unittest.TestCase):
                 os.killpg(process.pid, signal.SIGINT)
                 self.assertIn(process.wait(60), (130, -signal.SIGINT))
                 self.expect_no_compiler()
+
+
+class SlowPrograms(unittest.TestCase):
+    """The program stalls for an hour at some request, so only the limit can end the command."""
+
+    def start(self, command, quirks, answers):
+        count = folder_of(self) / "count"
+        count.touch()
+        program = [] if command[0] == "suite" else quirky("stalls " + quirks)
+        process = subprocess.Popen(
+            [os.environ["SCRUTINEER"], *map(str, command), *program, "--node-timeout", "2h"],
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+            env={**os.environ, "COUNT": str(count), "ANSWERS": str(answers)})
+        self.addCleanup(process.kill)
+        return process, lambda: count.stat().st_size
+
+    def cases(self):
+        """Returns commands, each with places all over its requests."""
+        small = ["--servers", 2, "--max-term", 1, "--threads", 1]
+        cases = []
+        for command, quirks in ((["check"], ""), (["check"], "votes_twice"), (["check"], "hides"),
+                                (["check", "--search", "cover"], "votes_twice"),
+                                (["check", "--property", "recovers"], ""),
+                                (["hunt"], "votes_twice"), (["possible"], ""),
+                                (["simulate", "--seed", 1], "votes_twice"),
+                                (["sweep", "--no-recovery"], "votes_twice")):
+            process, requests = self.start(command + small, quirks, 10**9)
+            process.communicate()
+            cases += [(command + small, quirks, (requests() - 1) * percent // 100)
+                      for percent in (10, 30, 50, 70, 90, 100)]
+        return sample(5, cases)
+
+    def end_by_limit(self, command, quirks, answers):
+        process, _ = self.start([*command, "--time-limit", "2s"], quirks, answers)
+        report = process.communicate(timeout=120)[0]
+        # A sweep of two servers can never hold, and says so with 3.
+        undecided = 3 if command[0] == "sweep" else 2
+        self.assertIn(process.returncode, (1, 2, undecided) if quirks else (2,), report)
+
+    def end_by_signal(self, command, quirks, answers):
+        process, requests = self.start(command, quirks, answers)
+        wait_until(lambda: requests() > answers)
+        process.terminate()
+        report = process.communicate(timeout=120)[0]
+        self.assertIn(process.returncode, (143, -signal.SIGTERM), report)
+        self.assertNotIn("HOLDS", report)
+
+    def test_a_limit_and_a_signal_end_any_request(self):
+        with ThreadPoolExecutor(8) as pool:
+            ends = [(case, pool.submit(end, *case)) for case in self.cases()
+                    for end in (self.end_by_limit, self.end_by_signal)]
+        for case, end in ends:
+            with self.subTest(case):
+                end.result()
+
+    def test_the_budget_of_a_run_ends_its_spot_checks(self):
+        suite = quirky_suite(folder_of(self), "stalls",
+                             'servers = 2\nmax_term = 1\nbudget = { time = "2s" }')
+        process, _ = self.start(["suite", suite], "", 1000)
+        report = process.communicate(timeout=120)[0]
+        self.assertEqual(process.returncode, 2, report)
+
+    def test_a_growing_list_takes_few_requests_before_the_search(self):
+        process, requests = self.start(["hunt", "--max-term", 1], "grows votes_twice", 10**9)
+        self.assertIn("VIOLATED: election_safety in 6 steps", process.communicate()[0])
+        self.assertLess(requests(), 2000)
+
+    def test_only_the_first_step_of_a_process_may_be_slow(self):
+        words = ["check", "--servers", 2, "--max-term", 1, "--threads", 1]
+        expect(run(*words, *quirky("cold"), COLD="2.2"), 0)
+        expect(run(*words, *quirky("cold"), "--node-timeout", "20ms", COLD="3600"), 1,
+               "did not answer within 0.3 s (--node-timeout allows more)")
 
 
 if __name__ == "__main__":

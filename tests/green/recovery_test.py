@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from running import HERE, ROOT, RUNS_ALL, expect, folder_of, python, result_of, run, sets
+from running import HERE, ROOT, RUNS_ALL, expect, folder_of, python, quirky, result_of, run, sets
 
 INCIDENT = ROOT / "examples" / "go" / "incident"
 FAULTS = {
@@ -65,6 +65,13 @@ class Recovery(unittest.TestCase):
                 expect(found, 1, "VIOLATED: recovers", *words)
                 expect(run("show", trace), 0, *words)
                 expect(run("replay", trace, *program), 0, "so recovers is violated")
+
+    def test_a_bound_in_any_run_leaves_the_situation_undecided(self):
+        words = ["check", "--property", "recovers", "--servers", 2]
+        expect(run(*words, *quirky("repeats")), 1, "VIOLATED: recovers")
+        done = run(*words, *quirky("repeats withholds"))
+        self.assertNotEqual(done.returncode, 1, done.stdout)
+        expect(done, done.returncode, "that is not confirmed", "no new term")
 
     def test_code_that_recovers_slowly_is_no_finding(self):
         for name, is_slow in CORRECT.items():

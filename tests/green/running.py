@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -44,6 +45,19 @@ def result_of(*words, cwd=ROOT, **variables):
 def python(path):
     """Returns the options that name a program in Python."""
     return ["--node", f"'{sys.executable}' '{path}'"]
+
+
+def quirky(quirks):
+    """Returns the options that name quirks/election.py with these quirks."""
+    option, command = python(HERE / "quirks/election.py")
+    return [option, f"{command} {quirks}"]
+
+
+def quirky_suite(folder, quirks, lines):
+    """Writes a suite with one run of that program, and returns its path."""
+    command = json.dumps(shlex.split(quirky(quirks)[1]))
+    (folder / "suite.toml").write_text(f"[[run]]\nnode = {command}\n{lines}\n")
+    return folder / "suite.toml"
 
 
 def sets(**settings):

@@ -1,7 +1,7 @@
 """Signals, failures and exits on the wire: in every search, in traces, and in sweeps."""
 import unittest
 
-from running import HERE, expect, folder_of, python, result_of, run, sample, sets
+from running import HERE, expect, folder_of, python, quirky, quirky_suite, result_of, run, sample, sets
 
 VOTER = python(HERE / "wire/voter.py")
 SAFETY = ["--max-term", 1, "--property", "election_safety"]
@@ -27,6 +27,16 @@ class Checks(Folder):
         done = run("check", *VOTER, *SAFETY, *sets(bug="dial"))
         expect(done, 0, "max_dial_failures 0 leaves out that a dial may fail",
                "max_write_failures 0 leaves out", "max_signals 0 leaves out")
+
+    def test_short_reports_name_fixed_choices_and_warnings(self):
+        words = [*quirky("tells"), *sets(servers=3, max_term=2, max_crashes=0)]
+        for command in ["check"], ["sweep", "--no-recovery"]:
+            expect(run(*command, *words), 0, "fixed the order of a set at a.py:1, a.py:2",
+                   "library 9 is not tested")
+        self.assertEqual(len(result_of("check", *words)["code"]["fixed_choices"]), 3)
+        self.assertNotIn("fixed", run("check", *quirky("")).stdout)
+        gate = quirky_suite(self.folder, "tells", 'allow = ["max_term"]')
+        expect(run("suite", gate, "--strict"), 0)
 
     def test_a_bound_for_an_event_that_never_happens_is_not_green(self):
         done = run("check", *VOTER, *SAFETY, *sets(bug="forgets", max_write_failures=1))

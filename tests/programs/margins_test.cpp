@@ -63,6 +63,17 @@ TEST_CASE("margins: each bound rises alone, and only the ones that hold together
         "passes with  --set max_delay=2 --set max_pause=any --set max_drift=0\n");
 }
 
+TEST_CASE(
+    "margins: a violation with calls of any length counts at the length of its slowest call") {
+  const sweep::Target target = lease_within({{"max_delay", "0"}});
+  FakeLease fake(target, 4);
+  fake.least_bounds = {{&node::time_faults::slow_call, 5}};
+  fake.cost_of_proof = [](const Settings& one) { return one["max_delay"] > 1 ? 1000 : 0.01; };
+  CHECK(fake.margins().climbs.at(0).sections.at(0)->margin_texts().at(1) ==
+        "holds while a call takes at most 1 s; 2 s is undecided; at 5 s, election_safety is "
+        "violated in 0 steps");
+}
+
 TEST_CASE("margins: within the user's bounds it holds only with a proof of them, in time") {
   const auto verdict_of = [](int delay, double cost) {
     const sweep::Target target = lease_within({{"max_delay", std::to_string(delay)}});

@@ -13,13 +13,14 @@ node.HELLO.update(events=True, settings={
     "lease": {"default": 20}, "deadline": {"default": 10}, "jitter": {"default": 3},
     "hoards": {"default": False, "sentence": "jobs pile up within a tick, and fill any memory"},
     "hoards_at_exit": {"default": False, "sentence": "the same, but only after a signal"},
+    "counts": {"default": False, "sentence": "it counts its ticks, and never reads the count"},
     "releases_early": node.bug("after a signal it works on while it gives the lease back")})
 
 
 class Client:
     def __init__(self):
         self.phase, self.leads, self.sleep, self.trust = "new", False, 0, 0
-        self.jobs, self.backlog = 0, ""
+        self.jobs, self.backlog, self.ticks = 0, "", 0
 
     def handle(self, request):
         name = request.get("name", "")
@@ -28,6 +29,9 @@ class Client:
         if self.jobs:
             return []
         if request["type"] == "tick":
+            self.ticks += node.settings["counts"]
+            if node.settings["counts"] and self.phase == "calls":
+                self.phase = "worries"  # a new role, which the first runs cannot know
             self.sleep, self.trust = max(self.sleep - 1, 0), max(self.trust - 1, 0)
         elif request["type"] == "deliver":
             self.hear(request["body"])
@@ -62,7 +66,8 @@ class Client:
         takes_jobs = is_idle and node.settings["hoards"] and self.trust == node.settings["deadline"]
         takes_jobs |= self.phase == "leaves" and node.settings["hoards_at_exit"]
         job = f"job{self.jobs % 2}"  # one name would be repeated in search of a counter
-        return {"view": {"role": "leader" if self.leads else "follower"}, "due": due,
+        role = "worried" if self.phase == "worries" else "follower"
+        return {"view": {"role": "leader" if self.leads else role}, "due": due,
                 "inputs": ["begin"] if self.phase == "new" else [job] * takes_jobs,
                 "signals": ["SIGTERM"] if is_idle else []}
 
