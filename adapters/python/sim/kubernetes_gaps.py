@@ -1,22 +1,25 @@
 """Refuses what the fake of Kubernetes lacks, where a client would get None or an error."""
 import importlib
 import os
+import re
 import sys
 import time
 from typing import Any
 
 from kubernetes import client, config
 
-from wire import Json
-
+from . import loggers
 from .clock import Datetime
-from .gaps import Gap, refusal, refuse_options
+from .gaps import Gap, refusal
 from .places import refuse
 from .state import PARTS
 
 MODELS = os.path.dirname(client.__file__) + os.sep
-HARMLESS_OPTIONS = ("_request_timeout", "pretty", "field_manager", "field_validation")
-USUAL_OPTIONS = {"async_req": False, "_preload_content": True, "_return_http_data_only": True}
+# From version 37 on, the models are built on pydantic, and have no private copy of each member.
+HAS_PYDANTIC = hasattr(client.V1ObjectMeta, "model_fields")
+PREFIX = "" if HAS_PYDANTIC else "_"
+LOST_MEMBERS = ("uid", "creation_timestamp", "managed_fields", "owner_references", "finalizers")
+LOADERS = re.compile(r"load_(kube_|incluster_)?config(_from_dict)?")
 
 
 class Version(str):
@@ -34,26 +37,38 @@ PARTS[Version] = lambda version: {"version": str.__str__(version)}
 
 def lost_member(name: str) -> property:
     """The client's own code reads all members, to print or to compare an object."""
-    real = getattr(client.V1ObjectMeta, name)
-
     def read(metadata: Any) -> Any:
-        value = real.fget(metadata)
+        value = vars(metadata)[PREFIX + name]
         if value is None and not sys._getframe(1).f_code.co_filename.startswith(MODELS):
             refuse(f"metadata.{name} is read, which the fake does not keep",
                    "it has the name, the namespace, the version, annotations and labels")
         return value
-    return property(read, real.fset)
+
+    def write(metadata: Any, value: Any) -> None:
+        vars(metadata)[PREFIX + name] = value
+    return property(read, write)
 
 
-Metadata = type("V1ObjectMeta", (client.V1ObjectMeta,), {name: lost_member(name) for name in (
-    "uid", "creation_timestamp", "managed_fields", "owner_references", "finalizers")})
+Metadata = type("V1ObjectMeta", (client.V1ObjectMeta,), {"__module__": __name__})
 
 
-def check_options(verb: str, options: Json) -> None:
-    refuse_options(verb.lower(), {
-        name: one for name, one in options.items()
-        if name not in HARMLESS_OPTIONS and one not in (None, USUAL_OPTIONS.get(name))
-    }, "leave it out")
+def guard_model(model: Any) -> Any:
+    metadata: Any = getattr(model, "metadata", None)
+    version = getattr(metadata, "resource_version", None)
+    if version and version.startswith("(made-up"):
+        vars(metadata)[PREFIX + "resource_version"] = Version(version)
+        object.__setattr__(metadata, "__class__", Metadata)
+    return model
+
+
+def refuse_asyncio(module: Any) -> None:
+    """Takes the module `config` or `api_client` of a client for asyncio, which uses aiohttp."""
+    stand_in = refusal("a Kubernetes client for asyncio is used",
+                       "the fake plays only kubernetes.client, also under asyncio.to_thread")
+    for name in filter(LOADERS.fullmatch, dir(module)):
+        setattr(module, name, stand_in)
+    if hasattr(module, "ApiClient"):
+        module.ApiClient.__init__ = stand_in
 
 
 def guard_parser(owner: Any, name: str) -> None:
@@ -76,8 +91,15 @@ def close_gaps() -> None:
     for owner, name in ((Datetime, "fromisoformat"), (Datetime, "strptime"), (time, "strptime"),
                         (dateutil, "parse"), (dateutil, "isoparse")):
         guard_parser(owner, name)
-    for name in ("rest_client", "pool"):
-        gap = Gap(f"ApiClient.{name}", "use CoreV1Api or CoordinationV1Api")
-        setattr(client.ApiClient, name, gap)
+    for name in LOST_MEMBERS:
+        setattr(Metadata, name, lost_member(name))
+    deserialize = client.ApiClient.deserialize
+    client.ApiClient.deserialize = lambda *args, **more: guard_model(deserialize(*args, **more))
+    client.ApiClient.pool = client.ApiClient._get_pool = Gap("async_req", "leave it out")
+    for package in "kubernetes.aio", "kubernetes_asyncio":
+        for name in f"{package}.config", f"{package}.client.api_client":
+            loggers.LIBRARIES[name] = refuse_asyncio
+            if name in sys.modules:
+                refuse_asyncio(sys.modules[name])
     config.list_kube_config_contexts = config.kube_config.list_kube_config_contexts = refusal(
         "the contexts of a kubeconfig are listed", "let the adapter name the namespace")

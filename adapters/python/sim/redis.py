@@ -1,41 +1,32 @@
 """A Redis server as the store. Importing this file connects every client of redis-py to it.
 
+redis_connection.py is the side of the client, and this file is the side of the server.
 redis_commands.py and redis_scripts.py run a call, but the keys and their expiry are kept here.
 Redis keeps a key at its last instant. There that is a millisecond; here it would be a whole tick.
 """
 import functools
-import hashlib
 import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-import redis
-import redis.asyncio
-
 from wire import Json, WireStep
 
-from . import jitter, redis_scripts, store
+from . import backoff, redis_scripts, store
 from .clock import Clock, whole_ticks
-from .gaps import refusal
-from .places import refuse
-from .redis_commands import INTEGER, SEE_LIST, SHAPES, Error, Session, ask, engine
+from .redis_commands import INTEGER, NO_SCRIPT, Error, Session, ask, engine, pairs_of, parts_of
+from .redis_connection import connect_clients
 from .redis_watches import Watches
-from .scheduler import Scheduler
-from .state import make_opaque
 from .store import Calls
 
 # How to read and write each type of value.
 ACCESS = {"string": (["GET"], "SET"), "hash": (["HGETALL"], "HSET"), "set": (["SMEMBERS"], "SADD"),
           "list": (["LRANGE", "0", "-1"], "RPUSH"),
           "zset": (["ZRANGE", "0", "-1", "WITHSCORES"], "ZADD")}
-ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
 # Whether these spoil a watch on a key that exists and stays as it is. fakeredis gets that wrong.
 IDLE_WRITES = {"SADD": False, "SETBIT": False, "SMOVE": False, "LTRIM": True, "SDIFFSTORE": True,
                "SINTERSTORE": True, "SUNIONSTORE": True}
-NO_SCRIPT = "No matching script. Please use EVAL."
 # A key's name, type and contents, the ms that it has left or -1, and the most that TTL may show.
 Key = tuple[str, str, tuple[str, ...], int, int]
-imported_scripts: dict[str, str] = {}  # by their hashes
 
 
 class Store(store.Store):
@@ -43,6 +34,7 @@ class Store(store.Store):
 
     hides = ("script", "rounds")
     tells_renewals = True
+    settings = store.ERROR_SETTINGS
 
     def __init__(self, lease: str, protects: str | None = None) -> None:
         self.lease, self.protects, self.is_fenced = lease, protects, protects is not None
@@ -50,7 +42,8 @@ class Store(store.Store):
 
     def assumes(self, settings: Json) -> list[str]:
         return ["all clients reach one database of one Redis server, which never loses a write",
-                "redis-py does not repeat a failed command by itself"]
+                "to connect, to check a connection's health and to load a script take no time",
+                backoff.ASSUMES, store.assumption_on_errors(settings, "READONLY or BUSY")]
 
     def start(self) -> None:
         self.data = {"keys": (), "holder": None}
@@ -141,16 +134,6 @@ class Store(store.Store):
                 "ttl": -(-entry[3] // round(Clock.tick_s * 1000)) if entry else 0}
 
 
-def parts_of(body: Json) -> list[Json]:
-    """Returns the commands of a transaction, or else the one command."""
-    parts: list[Json] = body.get("commands", [body])
-    return parts
-
-
-def pairs_of(parts: Sequence[str]) -> list[tuple[str, str]]:
-    return list(zip(parts[::2], parts[1::2]))
-
-
 def with_sorted_fields(key: Key) -> Key:
     """Redis shows the fields of a small hash in the order of their arrival."""
     if key[1] != "hash":
@@ -231,126 +214,4 @@ def reply_to(session: Session, name: str, *words: str) -> Any:
     return str(value) if isinstance(value, str) else value
 
 
-def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
-    """A random lifetime takes each whole tick of its range."""
-    words = list(arguments)
-    for place, one in enumerate(words):
-        if isinstance(one, jitter.Drawn):
-            unit = str(words[place - 1 if words[0] in ("SET", "GETEX") else 0])
-            if unit in ("EX", "PX") or place == 2 and re.fullmatch("P?(EXPIRE|SETEX)", unit):
-                words[place] = round(jitter.in_ticks(one, 1000 if unit[0] == "P" else 1))
-    return words
-
-
-def body_of(client: Any, arguments: Sequence[Any]) -> Json:
-    store.need_store(Store)
-    encoder = client.get_encoder()
-    command, rest = arguments[0], with_whole_ticks(arguments)[1:]
-    texts: list[str] = (command.decode() if isinstance(command, bytes) else command).split()
-    name, *words = texts + [bytes(encoder.encode(one)).decode("latin-1") for one in rest]
-    body: Json = {"type": name.upper(), "args": words}
-    if body["type"] == "EVALSHA" and words and (script := script_of(words[0])):
-        body["type"], words[0] = "EVAL", script
-    used = [] if body["type"] in ("EVALSHA", "SCRIPT") else [body["type"]]
-    if body["type"] == "EVAL" and words:
-        used = re.findall(r"""redis\.p?call\(\s*["'](\w+)["']\s*[,)]""", words[0])
-        body.update(script=words.pop(0), calls=" ".join(dict.fromkeys(used)))
-    for one in used:
-        if one.upper() not in SHAPES:
-            refuse(f"the Redis command {one.upper()} is used", SEE_LIST)
-    reads_ttl = body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I)
-    if reads_ttl and not Calls.is_first_edition:
-        body["rounds"] = ROUNDINGS[store.pick_before_call(*ROUNDINGS)]
-    return body
-
-
-def script_of(digest: str) -> str | None:
-    """Scripts travel with each call, so only their node must remember them."""
-    return imported_scripts.get(digest.lower()) or Calls.kept.get(f"script {digest.lower()}")
-
-
-def answer_locally(body: Json) -> Any:
-    """Returns the reply to SCRIPT."""
-    verb, *words = body["args"] or [""]
-    if verb.upper() == "EXISTS" and words:
-        return [int(script_of(digest) is not None) for digest in words]
-    if verb.upper() != "LOAD" or len(words) != 1:
-        refuse(f"the Redis command SCRIPT {verb.upper()} is used", SEE_LIST)
-    digest = hashlib.sha1(words[0].encode("latin-1")).hexdigest()
-    if Scheduler.current is Scheduler.outside:
-        imported_scripts[digest] = words[0]
-    else:
-        Calls.kept[f"script {digest}"] = words[0]
-    return digest
-
-
-def result_of(client: Any, command: str, value: Any, options: Json) -> Any:
-    def raw(part: Any) -> Any:
-        if isinstance(part, dict):
-            kind = redis.exceptions.NoScriptError if part["error"] == NO_SCRIPT else None
-            return (kind or redis.ResponseError)(part["error"])
-        if isinstance(part, str):
-            return client.get_encoder().decode(part.encode("latin-1"))
-        return [raw(one) for one in part] if isinstance(part, list) else part
-
-    result = raw(value)
-    if isinstance(result, Exception):
-        raise result
-    callback = client.response_callbacks.get(command)
-    options = {name: one for name, one in options.items() if name != "keys"}
-    return callback(result, **options) if callback else result
-
-
-def timeout_of(client: Any) -> Any:
-    return client.connection_pool.connection_kwargs.get("socket_timeout")
-
-
-def failure_of(error: OSError) -> Any:
-    return (redis.TimeoutError if isinstance(error, TimeoutError) else redis.ConnectionError)(error)
-
-
-def execute_command(client: Any, *arguments: Any, **options: Any) -> Any:
-    if "EMPTY_RESPONSE" in options:  # MGET without keys, whose error redis-py hides
-        return options["EMPTY_RESPONSE"]
-    body, command = body_of(client, arguments), arguments[0]
-    try:
-        value = (answer_locally(body) if body["type"] == "SCRIPT"
-                 else store.call(body, timeout_of(client))["value"])
-    except OSError as error:
-        raise failure_of(error) from None
-    return result_of(client, command, value, options)
-
-
-async def execute_async(client: Any, *arguments: Any, **options: Any) -> Any:
-    if "EMPTY_RESPONSE" in options:
-        return options["EMPTY_RESPONSE"]
-    body, command = body_of(client, arguments), arguments[0]
-    try:
-        value = (answer_locally(body) if body["type"] == "SCRIPT"
-                 else (await store.acall(body, timeout_of(client)))["value"])
-    except OSError as error:
-        raise failure_of(error) from None
-    return result_of(client, command, value, options)
-
-
-def run_script(script: Any, keys: Any = None, args: Any = None, client: Any = None) -> Any:
-    client = script.registered_client if client is None else client
-    return client.eval(script.script, len(keys or ()), *keys or (), *args or ())
-
-
-def connect_clients() -> None:
-    from .redis_pipelines import pipeline  # it builds on the functions above
-
-    for module, method in ((redis, execute_command), (redis.asyncio, execute_async)):
-        setattr(module.Redis, "execute_command", method)
-        setattr(module.Redis, "pipeline", pipeline)
-        for name in ("pubsub", "monitor"):
-            setattr(module.Redis, name, refusal(
-                "a subscription or a connection of Redis is used",
-                "the fake takes commands, scripts and transactions"))
-        make_opaque(module.Redis, module.ConnectionPool)
-    for name in ("Script", "AsyncScript"):
-        setattr(getattr(redis.commands.core, name), "__call__", run_script)
-
-
-connect_clients()
+connect_clients(Store)

@@ -6,10 +6,12 @@ depend on the data reach the client.
 """
 import functools
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 import redis
+
+from wire import Json
 
 from .store import Unsupported
 
@@ -32,19 +34,38 @@ SHAPES = {name: shape for shape, names in {
     "..<LEFT|RIGHT><LEFT|RIGHT>": "LMOVE",
     "..<NX|XX|GT|LT>?": "EXPIRE PEXPIRE",
     ".(<EX|PX>.|<PERSIST>)?": "GETEX",
-    "..(<NX|XX|GET|KEEPTTL>|<EX|PX>.)*": "SET",
+    "..(<NX|XX|GET|KEEPTTL>|<EX|PX|IFEQ|IFNE>.)*": "SET",
+    ".(<IFEQ|IFNE>.)?": "DELEX",
     ".<NX|XX>?<CH>?(<[-+0-9.E]+|[-+]?INF>.)+": "ZADD",
     "...<WITHSCORES>?": "ZRANGE ZREVRANGE",
     "...(<WITHSCORES>|<LIMIT>..)*": "ZRANGEBYSCORE ZREVRANGEBYSCORE",
     "<0>(<MATCH|COUNT>.)*": "SCAN",
     ".<0>(<MATCH|COUNT>.)*": "HSCAN SSCAN ZSCAN",
 }.items() for name in names.split()}
+WRITES = frozenset("""
+    APPEND DECR DECRBY DEL DELEX EXPIRE FLUSHALL FLUSHDB GETDEL GETEX GETSET HDEL HINCRBY
+    HINCRBYFLOAT HMSET HSET HSETNX INCR INCRBY INCRBYFLOAT LINSERT LMOVE LPOP LPUSH LPUSHX LREM LSET
+    LTRIM MSET MSETNX PERSIST PEXPIRE PSETEX RENAME RENAMENX RPOP RPOPLPUSH RPUSH RPUSHX SADD
+    SDIFFSTORE SET SETBIT SETEX SETNX SETRANGE SINTERSTORE SMOVE SREM SUNIONSTORE UNLINK ZADD
+    ZINCRBY ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE""".split())
 STATUS_REPLIES = "FLUSHALL FLUSHDB HMSET LSET LTRIM MSET PING RENAME TYPE".split()
 REAL_ERRORS = ("WRONGTYPE Operation against a key holding the wrong kind of value", "no such key",
                "value is not an integer or out of range", "value is not a valid float",
-               "index out of range", "increment or decrement would overflow")
+               "index out of range", "increment or decrement would overflow",
+               "hash value is not an integer", "hash value is not a float")
+NO_SCRIPT = "No matching script. Please use EVAL."
 INTEGER = re.compile(r"0|-?[1-9]\d{0,14}")
 SEE_LIST = "sim/redis_commands.py lists the commands and options that the fake has"
+
+
+def parts_of(body: Json) -> list[Json]:
+    """Returns the commands of a transaction, or else the one command."""
+    parts: list[Json] = body.get("commands", [body])
+    return parts
+
+
+def pairs_of(parts: Sequence[str]) -> list[tuple[str, str]]:
+    return list(zip(parts[::2], parts[1::2]))
 
 
 class Status(str):
@@ -64,7 +85,8 @@ def engine() -> Any:
     # A new redis-py asks for RESP3, whose replies have other shapes.
     options = {"protocol": 2} if redis.VERSION[0] >= 5 else {}
     pool = fakeredis.FakeStrictRedis(server=fakeredis.FakeServer(), **options).connection_pool
-    connections = pool.make_connection(), pool.make_connection()
+    # The pool's own connections would lead to our store.
+    connections = [pool.connection_class(**pool.connection_kwargs) for _ in range(2)]
     for connection in connections:
         connection.connect()
     return connections
@@ -122,6 +144,23 @@ def lifetime(command: str, unit: str, amount: str) -> int:
     return milliseconds(unit, amount)
 
 
+def options_of_set(words: Sequence[str]) -> dict[str, str]:
+    """Returns each option with its argument, which may itself look like an option."""
+    rest = iter(words)
+    pairs = [(name, next(rest) if name in ("EX", "PX", "IFEQ", "IFNE") else "")
+             for name in map(str.upper, rest)]
+    for rivals in ("EX", "PX", "KEEPTTL"), ("NX", "XX", "IFEQ", "IFNE"):
+        if sum(name in rivals for name, _ in set(pairs)) > 1:
+            raise Unsupported("the options of SET contradict each other", "mend the command")
+    return dict(pairs)
+
+
+def fails_comparison(key: str, options: dict[str, str]) -> bool:
+    if "IFEQ" in options:
+        return bool(ask("GET", key) != options["IFEQ"])
+    return "IFNE" in options and ask("GET", key) == options["IFNE"]
+
+
 class Session:
     """The commands of one call, during which the clock stands still.
 
@@ -153,22 +192,22 @@ class Session:
         self.fresh.add(key)
 
     def put(self, _: str, key: str, value: str, *words: str) -> Any:
-        options = [word.upper() for word in words]
-        units = [word for word in options if word in ("EX", "PX", "KEEPTTL")]
-        if len(units) > 1 or "NX" in options and "XX" in options:
-            raise Unsupported("the options of SET contradict each other", "mend the command")
-        ms = 0
-        if units and units != ["KEEPTTL"]:
-            ms = lifetime("SET", units[0], (*words, "")[options.index(units[0]) + 1])
+        options = options_of_set(words)
+        ms = sum(lifetime("SET", unit, options[unit]) for unit in ("EX", "PX") if unit in options)
         old, left = ask("GET", key) if "GET" in options else None, ask("PTTL", key)
-        if ("XX" if left == -2 else "NX") in options:
+        if ("XX" if left == -2 else "NX") in options or fails_comparison(key, options):
             return old
         ask("SET", key, value)
         if ms:
             self.give_time(key, ms)
-        elif units and left > 0:
+        elif "KEEPTTL" in options and left > 0:
             ask("PEXPIRE", key, str(left))
         return old if "GET" in options else Status("OK")
+
+    def delete_if(self, _: str, key: str, option: str = "", value: str = "") -> Any:
+        if option and ask("TYPE", key) not in ("string", "none"):
+            raise Error("Key should be of string type if conditions are specified")
+        return 0 if fails_comparison(key, {option.upper(): value}) else ask("DEL", key)
 
     def put_for(self, name: str, key: str, amount: str, value: str) -> Any:
         return self.put(name, key, value, "PX", str(lifetime(name, name, amount)))
@@ -212,4 +251,4 @@ class Session:
 OWN_COMMANDS: dict[str, Callable[..., Any]] = {
     "SET": Session.put, "SETEX": Session.put_for, "PSETEX": Session.put_for,
     "EXPIRE": Session.expire, "PEXPIRE": Session.expire, "TTL": Session.ttl,
-    "GETEX": Session.get_and_change, "GETDEL": Session.get_and_change}
+    "GETEX": Session.get_and_change, "GETDEL": Session.get_and_change, "DELEX": Session.delete_if}

@@ -6,11 +6,15 @@ from typing import Any
 from wire import Json, WireStep
 
 from . import jitter, stamps
+from .exits import Life
 from .places import refuse
 from .scheduler import Scheduler, Strand, alarms_after, block, lowest_free, pick, wake
 from .state import make_opaque
 
 REFUSED = "(refused)"  # in a reply
+ERROR_SETTINGS: Json = {"store_errors": {
+    "default": False,
+    "sentence": "a failed call may also be the server's own error, and not only a lost connection"}}
 
 
 class CallFailed(ConnectionError):
@@ -106,6 +110,23 @@ def pick_before_call(*names: str) -> str:
     """A store has no choices of its own, so its client picks for it and sends the pick along."""
     need_thread()
     return pick(*names)
+
+
+def assumption_on_errors(settings: Json, errors: str) -> str:
+    if settings["store_errors"]:
+        return f"a failed call may get {errors}, even if it has taken effect"
+    return f"a failed call never gets {errors} (store_errors)"
+
+
+def pick_failure(usual: Sequence[str], errors: Sequence[str]) -> str:
+    """Says how a call has failed. The server's own `errors` need the setting store_errors."""
+    names = [*usual, *(errors if Scheduler.host.settings["store_errors"] else ())]
+    return pick(*names) if len(names) > 1 else names[0]
+
+
+def has_retries() -> bool:
+    """In the traces of earlier editions, no client repeats a call by itself."""
+    return Life.edition >= 3
 
 
 def begin_call(body: Json, waiter: Any) -> int:

@@ -67,7 +67,9 @@ def fake_replies(store, plan):
 
 
 def start_server(case):
-    client = redis.Redis("127.0.0.1", port_of_new_server(case), decode_responses=True)
+    """Returns a client that leaves the replies of RESP2 as they are."""
+    client = redis.Redis("127.0.0.1", port_of_new_server(case), decode_responses=True,
+                         **({"protocol": 2} if redis.VERSION[0] >= 5 else {}))
     client.response_callbacks.clear()
     case.addCleanup(client.close)
     return client

@@ -103,9 +103,9 @@ async def main():
 asyncio.run(main())"""), ["True", "False"])
 
     def test_failures_are_those_of_redis_py(self):
-        self.node.begin("redis.Redis().ping()")
+        self.node.begin("redis.Redis(retry=None).ping()")
         self.assertRegex(self.node.reply(None)["panic"], "^ConnectionError: .* case.py:2$")
-        self.node.begin("redis.Redis(socket_timeout=2).ping()")
+        self.node.begin("redis.Redis(socket_timeout=2, retry=None).ping()")
         self.assertRegex(self.node.wake(2)["panic"], "^TimeoutError")
 
     def test_what_the_fake_lacks_is_refused(self):
@@ -113,13 +113,14 @@ asyncio.run(main())"""), ["True", "False"])
                    ("pcall(function() return cmsgpack end)", "cmsgpack"),
                    ("return struct.pack('i', 1)", "struct"), ("return os.time()", "uses os"),
                    ("redis.pcall('sp' .. 'op', 's')", "SPOP"), ("redis.setresp(3)", "setresp"),
-                   ("pcall(redis.call, 'set', 'a', 1, 'ifeq', 1)", "SET has arguments"),
+                   ("pcall(redis.call, 'set', 'a', 1, 'ifdeq', 1)", "SET has arguments"),
                    ("return math.random()", "math.random"), ("x = 1", "global variable x"),
                    ("return return", "does not compile"))
         self.expect_refusals(self.client, 2 * [  # a second call finds the result of the first
             *((f"r.eval({script!r}, 0)", text) for script, text in scripts),
-            ("r.pipeline(False).get('a').execute()", "without a transaction"),
-            ("r.pipeline().watch('a'), r.pipeline().discard()", "discard"),
+            ("r.execute_command('DELEX', 'a', 'IFDNE', 1)", "DELEX has arguments"),
+            ("r.execute_command('SET', 'a', 1, 'NX', 'IFEQ', 1)", "contradict"),
+            ("p = r.pipeline(); p.watch('a'), p.discard()", "DISCARD"),
             ("r.pubsub()", "a subscription"), ("r.blpop('l')", "BLPOP"), ("r.info()", "INFO"),
             ("r.zadd('z', {'a': 1}, gt=True)", "ZADD has arguments"), ("r.script_flush()", "FLUSH"),
             ("r.set('a', 1, exat=5)", "SET has arguments"),
@@ -156,6 +157,25 @@ except redis.exceptions.NoScriptError:
         ):
             self.assertEqual(self.renews(self.client + code, name), renews, code)
             self.store.tick()
+
+    def test_a_comparison_renews_releases_and_fences(self):
+        def send(command, name):
+            renews = self.renews(f"{self.client}r.get('leader'), r.execute_command({command!r})",
+                                 name)
+            view = self.store.tick()["view"]
+            return view["holder"], view["term"], view["write_term"], renews
+
+        for command, name, outcome in (
+                ("SET leader a NX EX 9", "n1", ("n1", 1, 0, False)),
+                ("SET leader a IFEQ a EX 9", "n1", ("n1", 1, 0, True)),
+                ("SET leader b IFEQ b EX 9", "n2", ("n1", 1, 0, False)),
+                ("SET data x IFEQ y", "n1", ("n1", 1, 0, False)),
+                ("SET data x IFNE y", "n1", ("n1", 1, 1, False)),
+                ("DELEX leader IFEQ b", "n2", ("n1", 1, 1, False)),
+                ("SET leader b IFNE b EX 9", "n2", ("n2", 2, 1, False)),
+                ("DELEX data IFEQ x", "n2", ("n2", 2, 2, False)),
+                ("DELEX leader IFEQ b", "n2", (None, 2, 2, False))):
+            self.assertEqual(send(command, name), outcome, command)
 
     def test_a_late_write_counts_for_the_grant_under_which_it_left(self):
         code = self.client + "r.set('leader', me, nx=True, ex=1), r.set('data', 'same')"
@@ -207,8 +227,10 @@ def attempt(body):
 
     def test_a_failure_may_be_a_connection_error(self):
         self.node.begin(self.create)
-        self.assertEqual(self.node.reply(None)["due"], ["http_error", "connection_error"])
-        self.assertRegex(self.node.input("connection_error")["panic"], "^MaxRetryError")
+        for _ in range(4):
+            self.assertEqual(self.node.reply(None)["due"], ["http_error", "connection_error"])
+            self.node.input("connection_error")
+        self.assertRegex(self.node.last["panic"], "^MaxRetryError")
         assumes = self.node.hello(connection_errors=False)["assumes"]
         self.assertIn("never a connection error", " ".join(assumes))
 
@@ -237,7 +259,8 @@ except kubernetes.client.ApiException as error:
         self.assertFalse(self.renews(replace, "n2"))
 
     def test_the_times_of_a_lease_travel(self):
-        api = "api = kubernetes.client.CoordinationV1Api()\nnow = datetime.datetime.now()\n"
+        api = ("api = kubernetes.client.CoordinationV1Api()\n"
+               "now = datetime.datetime.now(datetime.timezone.utc)\n")
         self.seen(api + "api.create_namespaced_lease('ns', {'metadata': {'name': 'lock'}, "
                   "'spec': {'holderIdentity': me, 'renewTime': now}})")
         self.assertEqual(self.store.tick(2)["view"], {"holder": "n1"})
@@ -249,9 +272,11 @@ except kubernetes.client.ApiException as error:
         self.expect_refusals(self.create + "\n", [
             ("api.list_pod_for_all_namespaces()", "GET /api/v1/pods"),
             (read + ", async_req=True)", "async_req"),
-            (read + ", _preload_content=False)", "_preload_content"),
+            (read + ", _preload_content=False).data", "raw response"),
             ("api.replace_namespaced_config_map('lock', 'ns', one, dry_run='All')", "dry_run"),
-            ("one.metadata.uid", "metadata.uid"), ("api.api_client.rest_client", "rest_client"),
+            ("one.metadata.uid", "metadata.uid"),
+            ("kubernetes.client.CoordinationV1Api().create_namespaced_lease("
+             "'ns', {'spec': {'renewTime': datetime.datetime.utcnow()}})", "no zone"),
             ("int(one.metadata.resource_version)", "read as a number"),
             ("datetime.datetime.fromisoformat('(made-up date 1)')", "is parsed"),
             ("api.replace_namespaced_config_map('a', 'ns', {'immutable': True})", "immutable"),

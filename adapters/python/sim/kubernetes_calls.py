@@ -1,0 +1,159 @@
+"""Turns the client's HTTP requests into calls to the store, and the replies into the API's JSON.
+
+kubernetes.py explains the bit that stands for a version.
+"""
+import datetime
+import json
+import re
+import urllib.parse
+from typing import Any
+
+from kubernetes import client
+
+from wire import Json
+
+from . import store
+from .clock import Datetime
+from .gaps import refuse_options
+from .places import refuse
+from .state import DATE
+from .store import Calls
+
+PATH = re.compile(r".*/(?:api/v1|apis/coordination.k8s.io/v1)/namespaces/([^/]+)/"
+                  r"(configmaps|leases)(?:/([^/]+))?")
+KINDS = {"configmaps": ("ConfigMap", "v1"), "leases": ("Lease", "coordination.k8s.io/v1")}
+VERBS = {"GET": "Read", "POST": "Create", "PUT": "Replace"}
+HARMLESS_OPTIONS = ("pretty", "fieldManager", "fieldValidation")
+SPEC_NAMES: dict[str, str] = client.V1LeaseSpec.attribute_map  # The values are the API's names.
+TIMES = ("acquire_time", "renew_time")
+HOLDER = re.compile(r'holder_?identity\\*": \\*"([^"\\]+)', re.IGNORECASE)
+ANY_DATE = re.compile(DATE + r"|\(made-up date \d+\)")
+LEFT_OUT = "(date)"
+
+
+def holder_in(record: Json) -> str | None:
+    match = HOLDER.search(json.dumps(record, default=str))
+    return match[1] if match else None
+
+
+def with_texts(value: Any, change: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: with_texts(part, change) for key, part in value.items()}
+    return change(value) if isinstance(value, str) else value
+
+
+class MadeUp:
+    """The state has only which made-up texts are equal, so this counter is no part of it."""
+
+    count = 0
+
+    @classmethod
+    def text(cls, what: str) -> str:
+        cls.count += 1
+        return f"(made-up {what} {cls.count})"
+
+    @classmethod
+    def time(cls) -> str:
+        """Returns a time that can be parsed, and that is too old to pass for a timestamp."""
+        cls.count += 1
+        return Datetime.fromtimestamp(cls.count, datetime.timezone.utc).isoformat()
+
+
+def time_of(text: Any) -> datetime.datetime:
+    try:
+        time = Datetime.fromisoformat(text)
+        if time.tzinfo or not store.has_retries():  # Earlier editions took a time without a zone.
+            return time
+    except (TypeError, ValueError):
+        pass
+    refuse("a time of a Lease has no zone or is malformed, which the API server rejects",
+           "pass a datetime such as datetime.now(timezone.utc)")
+
+
+def record_of(kind: str, body: Json, compares_times: bool) -> Json:
+    record = {name: body["metadata"].get(name) for name in ("annotations", "labels")}
+    if kind == "ConfigMap":
+        record["data"] = body.get("data")
+        if body.get("binaryData") or body.get("immutable"):
+            refuse("a ConfigMap has binary_data, or is immutable", "the fake keeps only its data")
+    else:
+        spec = {name: (body.get("spec") or {}).get(key) for name, key in SPEC_NAMES.items()}
+        record["spec"] = {name: time_of(one) if name in TIMES and one and not compares_times
+                          else one for name, one in spec.items()}
+    return {name: one for name, one in record.items() if one}
+
+
+class Request:
+    """One request with all of its attempts. While it is open, it stands for the client's frames.
+
+    With `compares_times`, the caller only tests the times of a Lease for equality. They then stay
+    at home like the dates in texts, and a reader gets made-up ones.
+    """
+
+    def __init__(self, method: str, url: str, text: str | None, compares_times: bool) -> None:
+        parts = urllib.parse.urlsplit(url)
+        match = PATH.fullmatch(urllib.parse.unquote(parts.path))
+        if not match or method not in VERBS or (method == "POST") == bool(match[3]):
+            refuse(f"{method} {parts.path} is called",
+                   "the fake can read, create and replace a ConfigMap or a Lease")
+        self.verb, self.compares_times = VERBS[method], compares_times
+        refuse_options(self.verb.lower(), {
+            re.sub("([A-Z])", r"_\1", name).lower(): one
+            for name, one in urllib.parse.parse_qsl(parts.query) if name not in HARMLESS_OPTIONS
+        }, "leave it out")
+        body = json.loads(text or "{}")
+        metadata = body["metadata"] = body.get("metadata") or {}
+        self.namespace, self.plural = match[1], match[2]
+        self.name = match[3] or metadata.get("name")
+        kind = KINDS[self.plural][0]
+        self.record = None if method == "GET" else record_of(kind, body, compares_times)
+        if not self.name:
+            refuse(f"a {kind} has no name", "the fake does not generate one")
+        version = metadata.get("resourceVersion")
+        is_newest = version == self.seen()["version"]
+        self.version = "none" if not version else "last seen" if is_newest else "stale"
+        self.limits: Any = None  # The pool notes its timeout here, and the retries that are left.
+
+    def key(self) -> str:
+        return f"{KINDS[self.plural][0]} {self.namespace}/{self.name}"
+
+    def seen(self) -> Json:
+        seen: Json = Calls.kept.get(self.key(), {"bit": None, "version": None})
+        return seen
+
+    def call(self) -> Json:
+        body: Json = {"type": self.verb, "name": self.key(), "bit": self.seen()["bit"]}
+        if self.record is not None:
+            body["record"] = with_texts(self.record, lambda text: ANY_DATE.sub(LEFT_OUT, text))
+            body["holder"] = holder_in(self.record)
+        if self.verb == "Replace" or self.version != "none":
+            body["version"] = self.version
+        return body
+
+    def take(self, reply: Json) -> Json:
+        """Takes a reply of the type OK, and returns the object."""
+        if reply["bit"] != self.seen()["bit"]:
+            Calls.kept[self.key()] = {"bit": reply["bit"], "version": MadeUp.text("version"),
+                                      "record": self.record or with_dates(reply["record"])}
+        record, (kind, api) = dict(self.seen()["record"]), KINDS[self.plural]
+        metadata = {name: record.pop(name) for name in ("annotations", "labels") if name in record}
+        metadata.update(name=self.name, namespace=self.namespace,
+                        resourceVersion=self.seen()["version"])
+        if "spec" in record:
+            record["spec"] = {SPEC_NAMES[name]: self.text_of_time(one) if name in TIMES else one
+                              for name, one in record["spec"].items() if one is not None}
+        return {"kind": kind, "apiVersion": api, "metadata": metadata, **record}
+
+    def text_of_time(self, time: Any) -> Any:
+        if isinstance(time, str) != self.compares_times:
+            refuse("both LeaseLock and other code use a Lease, whose times the fake has made up",
+                   "replace the function that uses this Lease directly")
+        return time if self.compares_times else time.isoformat()
+
+
+def with_dates(record: Json) -> Json:
+    date = MadeUp.text("date")  # It cannot be parsed, so code that tries to fails visibly.
+    filled: Json = with_texts(record, lambda text: text.replace(LEFT_OUT, date))
+    time, spec = MadeUp.time(), filled.get("spec", {})
+    spec.update({name: time for name in TIMES if isinstance(spec.get(name), str)})
+    return filled

@@ -1,0 +1,145 @@
+"""Turns the commands that a connection of redis-py sends into calls to the store.
+
+Each command is one call, and so is a whole transaction. A script travels with each call.
+"""
+import asyncio
+import hashlib
+import re
+from collections.abc import Sequence
+from typing import Any
+
+from wire import Json
+
+from . import jitter, store, tokens
+from .places import refuse
+from .redis_commands import SEE_LIST, SHAPES
+from .redis_replies import replies_to
+from .scheduler import Scheduler
+from .store import Calls
+
+ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
+imported_scripts: dict[str, str] = {}  # by their hashes
+
+
+def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
+    """A random lifetime takes each whole tick of its range."""
+    words = list(arguments)
+    for place, one in enumerate(words):
+        if isinstance(one, jitter.Drawn):
+            unit = str(words[place - 1 if words[0] in ("SET", "GETEX") else 0])
+            if unit in ("EX", "PX") or place == 2 and re.fullmatch("P?(EXPIRE|SETEX)", unit):
+                words[place] = round(jitter.in_ticks(one, 1000 if unit[0] == "P" else 1))
+    return words
+
+
+def body_of(encoder: Any, arguments: Sequence[Any]) -> Json:
+    command, rest = arguments[0], with_whole_ticks(arguments)[1:]
+    texts: list[str] = (command.decode() if isinstance(command, bytes) else command).split()
+    name, *words = texts + [bytes(encoder.encode(one)).decode("latin-1") for one in rest]
+    body: Json = {"type": name.upper(), "args": words}
+    if body["type"] == "EVALSHA" and words and (script := script_of(words[0])):
+        body["type"], words[0] = "EVAL", script
+    used = [] if body["type"] in ("EVALSHA", "SCRIPT", "WATCH", "UNWATCH") else [body["type"]]
+    if body["type"] == "EVAL" and words:
+        used = re.findall(r"""redis\.p?call\(\s*["'](\w+)["']\s*[,)]""", words[0])
+        body.update(script=words.pop(0), calls=" ".join(dict.fromkeys(used)))
+    for one in used:
+        if one.upper() not in SHAPES:
+            refuse(f"the Redis command {one.upper()} is used", SEE_LIST)
+    reads_ttl = body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I)
+    if reads_ttl and not Calls.is_first_edition:
+        body["rounds"] = ROUNDINGS[store.pick_before_call(*ROUNDINGS)]
+    return body
+
+
+def script_of(digest: str) -> str | None:
+    """Scripts travel with each call, so only their node must remember them."""
+    return imported_scripts.get(digest.lower()) or Calls.kept.get(f"script {digest.lower()}")
+
+
+def answer_locally(body: Json) -> Any:
+    """Returns the reply to SCRIPT."""
+    verb, *words = body["args"] or [""]
+    if verb.upper() == "EXISTS" and words:
+        return [int(script_of(digest) is not None) for digest in words]
+    if verb.upper() != "LOAD" or len(words) != 1:
+        refuse(f"the Redis command SCRIPT {verb.upper()} is used", SEE_LIST)
+    digest = hashlib.sha1(words[0].encode("latin-1")).hexdigest()
+    if Scheduler.current is Scheduler.outside:
+        imported_scripts[digest] = words[0]
+    else:
+        Calls.kept[f"script {digest}"] = words[0]
+    return digest
+
+
+def bodies_of(encoder: Any, commands: Sequence[Sequence[Any]]) -> list[Json]:
+    if len(commands) < 2 or (commands[0][0], commands[-1][0]) != ("MULTI", "EXEC"):
+        return [body_of(encoder, one) for one in commands]
+    return [{"type": "EXEC", "commands": [body_of(encoder, one) for one in commands[1:-1]]}]
+
+
+def owner_name() -> str:
+    task = asyncio._get_running_loop() and asyncio.current_task()
+    return f"t{Scheduler.current.number}" + (f".{hash(task)}" if task else "")
+
+
+class Link:
+    """All that changes in one connection. It is empty while the connection is idle."""
+
+    def __init__(self, protocol: int) -> None:
+        self.protocol = protocol
+        self.bodies: list[Json] = []  # Each becomes a call once the client waits for its reply.
+        self.replies: list[bytes] = []
+        self.watch = ""  # redis_watches.py explains this name.
+
+    def next_call(self) -> Json | None:
+        """Returns the call that brings the next reply, or None if that reply is there."""
+        if self.replies:
+            return None
+        if not self.bodies:
+            refuse("a connection of Redis is read without a command", "the fake never pushes")
+        body = self.bodies.pop(0)
+        if body["type"] == "SCRIPT":
+            self.take(body, answer_locally(body))
+        elif body["type"] == "UNWATCH" and (not self.watch or Scheduler.is_dropping):
+            self.take(body, "OK")
+        elif body["type"] in ("MGET", "WATCH") and not body["args"]:
+            text = f"wrong number of arguments for '{body['type'].lower()}' command"
+            self.take(body, {"error": text})
+        else:
+            return self.with_watch(body)
+        return None
+
+    def with_watch(self, body: Json) -> Json:
+        if body["type"] == "WATCH":
+            if self.watch:
+                return {**body, "watch": self.watch, "extends": True}
+            return {**body, "watch": f"{owner_name()} {tokens.new_bytes(4).hex()}"}
+        if not self.watch or body["type"] not in ("EXEC", "UNWATCH"):
+            return body
+        if body["type"] == "EXEC" and Calls.kept.get(self.owner()) != self.watch:
+            refuse("one thread or task has two pipelines that watch", "watch all keys with one")
+        return {**body, "watch": self.watch}
+
+    def take(self, body: Json, value: Any) -> None:
+        self.end_call(body, replies_to(body, value, self.protocol))
+
+    def end_call(self, body: Json, replies: list[bytes]) -> None:
+        self.replies = replies
+        if body["type"] in ("EXEC", "UNWATCH"):
+            self.end_watch()
+        elif "watch" in body and not self.watch:
+            self.watch = body["watch"]
+            Calls.kept[self.owner()] = self.watch
+
+    def owner(self) -> str:
+        return "watch of " + self.watch.partition(" ")[0]
+
+    def end_watch(self) -> None:
+        if Calls.kept.get(self.owner()) == self.watch:
+            del Calls.kept[self.owner()]
+        self.watch = ""
+
+    def close(self) -> None:
+        self.bodies, self.replies = [], []
+        self.end_watch()
