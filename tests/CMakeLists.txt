@@ -167,7 +167,7 @@ function(add_entry name)
   set(cost 1)
   if(name IN_LIST longest)
     set(cost 300)
-  elseif(name MATCHES "^(oracle|go|green|clients|nodes|released)/|_slow$|package")
+  elseif(name MATCHES "^(oracle|go|green|clients|newest|nodes|released)/|_slow$|package")
     set(cost 100)
   endif()
   # A filter that matches no case fails: doctest itself would call that a success.
@@ -236,6 +236,10 @@ foreach(folder green clients)
     add_entry(${folder}/${name} ${here}/${folder}/run.sh
       $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
   endforeach()
+endforeach()
+foreach(name redis kubernetes)
+  add_entry(newest/${name} ${here}/newest/run.sh
+    $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()
 # With an empty cache, each would compile Go's library at the same time.
 set_tests_properties(released/checkpoints released/files PROPERTIES DEPENDS go/first)
