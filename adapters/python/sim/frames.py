@@ -27,8 +27,7 @@ READS_ALL_VARIABLES = {"locals", "vars", "eval", "exec"}
 # of this package that may wait keeps the line that it was released with, wherever it has moved.
 RELEASED_LINES = {"wait_for": 219, "pick": 224, "randrange": 121, "choice": 151, "choices": 160,
                   "handle_in_loop": 202, "handle_in_thread": 207,
-                  "with_whole_ticks": 172, "redis.py body_of": 183,
-                  "execute_command": 250, "execute_async": 262, "run_script": 274}
+                  "pick_before_call": 105, "store.py call": 142, "acall": 155}
 
 
 def obstacle() -> str:

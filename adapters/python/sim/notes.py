@@ -14,6 +14,7 @@ from .deeds import Snapshot, deed_at, users_deeds, users_lines
 from .parties import NodeParty
 from .places import Failure, owner_of, place_in, place_of
 from .scheduler import Scheduler, Strand
+from .state import Plumbing
 
 
 def whereabouts(runner: Any) -> str:
@@ -51,6 +52,9 @@ class Narrator:
     def trace(self, frame: FrameType, event: str, _: object) -> Any:
         if Scheduler.is_viewing or owner_of(frame.f_code.co_filename) == "runtime":
             return None
+        module = frame.f_globals.get("__name__", "")
+        if module.startswith(Plumbing.modules) or module in Plumbing.variables:
+            return None  # A store's client runs thousands of lines, and none changes the view.
         # After a return, the rest of the caller's line runs.
         self.come_to(frame.f_back if event == "return" else frame)
         return self.trace
