@@ -8,7 +8,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 tools=$2/toolchains
 PYTHON=$("$here/provide.sh" "$tools" python)
 export PYTHON SCRUTINEER="$1" XDG_CACHE_HOME="$2"
-export PYTHONPATH="$here:$here/../green:$here/../nodes/sim:$here/../../adapters/python"
+export PYTHONPATH="$here:$here/../nodes/sim:$here/../green:$here/../../adapters/python"
 
 # Puts a server first on the PATH. Returns 1 if provide.sh has said SKIPPED.
 use_server() {
@@ -20,7 +20,7 @@ case $3 in
   redis)
     use_server redis-server || echo "Debian's redis-server takes the place of Redis 8"
     "$PYTHON" -B -m unittest verdicts_test.Redis stores_test.Redis redis_client_test \
-      real_redis_test transactions_test ${SCRUTINEER_TEST_ALL:+expiry_test}
+      real_redis_test ${SCRUTINEER_TEST_ALL:+transactions_test expiry_test}
     ;;
   kubernetes)
     "$PYTHON" -B -m unittest verdicts_test.Kubernetes stores_test.Kubernetes kubernetes_client_test

@@ -46,6 +46,7 @@ class Redis(Case):
     def test_a_hash_is_a_dict(self):
         expect(self.check(case="reads_a_hash"), *HOLDS)
 
+    @only_with_all
     def test_a_global_client_is_fresh_in_each_life(self):
         expect(self.check(case="global_client", max_crashes=1), *HOLDS)
 
@@ -71,6 +72,7 @@ class Redis(Case):
 class Kubernetes(Case):
     adapter = HERE / "lease_elector.py"
 
+    @only_with_all
     def test_a_short_lease_has_two_leaders(self):
         expect(self.check(lease=3, max_failures=2), *TWO_LEADERS)
 

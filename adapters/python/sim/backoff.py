@@ -5,6 +5,7 @@ alarms, and to drop each one would hide that ten of them take seconds. So the wa
 are added up, and a tick may pass whenever their longest sum has reached another whole tick.
 """
 import math
+import random
 from collections.abc import Callable
 from types import ModuleType
 
@@ -29,14 +30,13 @@ class End:
 
 
 def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) -> list[float]:
-    real = vars(module).get("random")
     setattr(module, "random", End(side))
     try:
         # A user's own backoff draws from our usual stand-in, whose numbers know their range.
         return [max(one.ends()[side] if isinstance(one, jitter.Drawn) else one, 0)
                 for one in waits()]
     finally:
-        setattr(module, "random", real)
+        setattr(module, "random", random)
 
 
 def ticks_in(waits: list[float]) -> int:

@@ -28,6 +28,7 @@ CALLS = ["read_namespaced_lease('a', 'ns')",
          "replace_namespaced_lease('a', 'ns', {'metadata': {'name': 'a'}})"]
 SETTINGS = ["", "c.retries = False", "c.retries = 1", "c.client_go_retries = True",
             "c.retries = urllib3.Retry(4, status_forcelist=[500], backoff_factor=0.1)"]
+LEASE_LOCK = "kubernetes.leaderelection.resourcelock.leaselock"
 CODES = {"http_error": 504, "leader_changed": 500, "too_many_requests": 429}
 
 
@@ -47,7 +48,7 @@ class Failing(http.server.BaseHTTPRequestHandler):
     do_POST = do_PUT = do_GET
 
 
-class Failures(stores_test.Case):
+class Client(stores_test.Case):
     fake = "kubernetes"
 
     def played(self, code, kind):
@@ -110,6 +111,29 @@ kind.set_default(own)
 seen.append(kubernetes.client.ApiClient().configuration.retries)"""
         for _ in range(2):
             self.assertEqual(self.seen(code), ["None", "7"])
+
+    def test_a_trace_of_an_earlier_edition_has_no_retries(self):
+        self.node.ask("hello", version=1, nodes=["n1"], edition=2,
+                      settings={"case": PROGRAM.format(port=1, setting="", call=CALLS[0])})
+        self.node.start(), self.node.input("begin"), self.node.reply(None)
+        self.assertEqual(self.node.input("connection_error")["view"]["seen"][0], "'MaxRetryError'")
+
+    @unittest.skipUnless(importlib.util.find_spec(LEASE_LOCK), "needs a newer client")
+    def test_a_lease_lock_sees_new_times_only_after_a_write(self):
+        lock = f"import {LEASE_LOCK} as locks\nlock = locks.LeaseLock('a', 'ns', me)\n"
+        create = self.node.begin(
+            lock + "now = str(datetime.datetime.now())\n"
+            "lock.create('a', 'ns', locks.LeaderElectionRecord(me, 4, now, now))")
+        body = create["send"][0]["body"]
+        bit = self.store.serve(body)["bit"]
+        self.seen(lock + "first = vars(lock.get('a', 'ns')[1])\nwhile True:\n"
+                  "    seen.append(vars(lock.get('a', 'ns')[1]) == first), sim.wait_for('go')",
+                  "n2")
+        self.store.serve({**body, "type": "Replace", "bit": bit, "version": "last seen"})
+        self.node.input("go")
+        self.assertEqual(self.settle("n2")["view"]["seen"], ["True", "False"])
+        self.assertIn("both LeaseLock and other code",
+                      self.refusal(f"{lock}lock.api_instance.{CALLS[0]}"))
 
     @unittest.skipUnless(importlib.util.find_spec("kubernetes.aio"), "needs a newer client")
     def test_the_client_for_asyncio_is_refused(self):

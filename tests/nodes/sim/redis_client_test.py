@@ -202,6 +202,20 @@ class Alone(stores_test.Case):
             self.assertEqual([self.ticks_until_it_gives_up(backoff, side) for side in (0, -1)],
                              ends, backoff)
 
+    def test_a_trace_of_an_earlier_edition_has_no_retries(self):
+        code = "redis.Redis(socket_timeout=1, retry_on_timeout=True).ping()"
+        for edition in 2, 3:
+            self.node.ask("hello", version=1, nodes=["n1"], edition=edition,
+                          settings={"case": code})
+            self.node.start(), self.node.input("begin")
+            self.assertEqual("panic" in self.node.wake(), edition == 2)
+
+    def test_a_retry_with_a_long_connect_gets_a_remark(self):
+        for seconds in 1, 5:
+            self.node.begin("redis.Redis(socket_timeout=1, retry_on_timeout=True, "
+                            f"socket_connect_timeout={seconds}).ping()")
+            self.assertEqual("connect may take" in self.node.wake().get("bound", ""), seconds > 1)
+
     def test_only_a_write_meets_a_replica(self):
         for call, errors in ("get('a')", ["busy"]), ("set('a', 1)", ["read_only", "busy"]):
             self.node.begin(f"redis.Redis().{call}", store_errors=True)
