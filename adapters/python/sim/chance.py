@@ -18,6 +18,7 @@ from types import FrameType
 from typing import Any
 
 from . import jitter, stamps, tokens
+from .choice import Kind, choose, may_withdraw, meet
 from .clock import Clock
 from .exits import Life
 from .places import owner_of, refuse
@@ -79,13 +80,16 @@ def next_seeded(generator: Any) -> tuple[int, int]:
 
 def end_of_range() -> int:
     """Returns 0 for the middle, or as a choice 1 for the lowest value and 2 for the highest."""
-    return 0 if Scheduler.current is Scheduler.outside else Scheduler.host.choose(3)
+    if Tokens.node:  # what the first import draws is drawn again
+        meet(Kind.RANDOM_NUMBER)
+    return 0 if Scheduler.current is Scheduler.outside else choose(Kind.END_OF_RANGE, 3)
 
 
 def with_range(low: int, high: int, value: float) -> Any:
     if Clock.jumps or low == high:  # among peers, any timer may fire at any time
         return value
     draw = jitter.Draw(low, high, value)
+    may_withdraw(draw)
     if Chance.is_importing:
         Chance.open_draws.append(draw)
     return jitter.number(draw, isinstance(value, int))

@@ -16,10 +16,15 @@ from typing import Any
 
 from wire import Json
 
+from . import set_order
+from .outline import Outline
 from .places import adapter_frame, owner_of
 
 MARKS = "__sim_ran__"
 RAN: dict[int, None] = {}  # the marks of this step
+WRITES: dict[int, str] = {}  # by mark, the place where a block first changes shared data
+# A state has the checksum of a function without set_order.py's calls, as released checkpoints do.
+UNWATCHED: dict[CodeType, CodeType] = {}
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.AsyncFor, ast.While, ast.With, ast.AsyncWith, ast.Try, ast.TryStar,
             ast.Match)
@@ -31,11 +36,15 @@ class File:
     def __init__(self, path: str, source: str, first_mark: int) -> None:
         self.path, self.first_mark = os.path.abspath(path), first_mark
         tree = ast.parse(source, path)
+        self.outline = Outline(tree)
         self.blocks: list[Json] = []
         self.add_block(list(top_level(tree.body)) or [ast.parse("pass").body[0]], "<module>", 0)
         for statement in tree.body:
             self.find_functions(statement, "")
+        unwatched = compile(tree, path, "exec", dont_inherit=True)
+        set_order.watch(tree)
         self.code: CodeType = compile(tree, path, "exec", dont_inherit=True)
+        UNWATCHED.update(zip(codes_in(self.code), codes_in(unwatched)))
 
     def add_block(self, statements: list[ast.stmt], function: str, entry: int) -> None:
         first, last = statements[0], statements[-1]
@@ -65,6 +74,8 @@ class File:
                          len(body))
             run, body = body[:count], body[count:]
             result += [mark_of(self.first_mark + len(self.blocks), run[0]), *run]
+            if not function.endswith("__init__") and (line := self.outline.first_write(run)):
+                WRITES[self.first_mark + len(self.blocks)] = f"{os.path.basename(self.path)}:{line}"
             self.add_block(run, function, entry)
             for statement in run:
                 if not isinstance(statement, BRANCHES):
@@ -73,6 +84,13 @@ class File:
                 for owner, member in branches_of(statement):
                     setattr(owner, member, self.marked(getattr(owner, member), function, entry))
         return result
+
+
+def codes_in(code: CodeType) -> Iterable[CodeType]:
+    for one in code.co_consts:
+        if isinstance(one, CodeType):
+            yield one
+            yield from codes_in(one)
 
 
 def branches_of(statement: ast.stmt) -> list[tuple[ast.AST, str]]:
@@ -107,6 +125,7 @@ class Coverage:
     files: dict[str, File] = {}  # by their paths
     adapter = ""
     marks = 0
+    tries_locks = False  # whether any file asks for a lock without waiting for ever
     counted: dict[str, File] = {}  # the user's own code, by its names on the wire
     imported: frozenset[int] = frozenset()  # the marks of the imports
 
@@ -116,6 +135,7 @@ def file_at(path: str) -> File:
         with tokenize.open(path) as source:
             Coverage.files[path] = File(path, source.read(), Coverage.marks)
         Coverage.marks += len(Coverage.files[path].blocks)
+        Coverage.tries_locks |= Coverage.files[path].outline.tries_locks
     return Coverage.files[path]
 
 
@@ -145,6 +165,7 @@ def install() -> None:
         return file_at(path).code if owner_of(path) == "user" else real(self, name)
 
     setattr(builtins, MARKS, RAN)
+    set_order.install()
     loader.get_code = get_code
     mark_adapter()
 

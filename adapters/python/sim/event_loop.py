@@ -11,11 +11,12 @@ from collections.abc import Callable
 from typing import Any
 
 from . import signals
-from .clock import monotonic
+from .choice import Kind, choose
+from .clock import Clock, monotonic
 from .exits import Life, excuse_of, judge
 from .places import Stop, panic
-from .scheduler import (Alarm, Scheduler, Strand, alarms_after, block, count_turn, lowest_free,
-                        spawn, wake)
+from .scheduler import (Alarm, Scheduler, Strand, alarms_after, block, count_turn, is_preempted,
+                        lowest_free, preempt, races, spawn, wake)
 from .versions import TESTED
 from .workers import hand_back, hand_over
 
@@ -97,6 +98,8 @@ class Loop(BaseLoop):  # type: ignore[misc]
         for alarm in alarms_after(when - self.time(), handle):
             bisect.insort(self.alarms, alarm, key=lambda one: float(one.handle.when()))
             Scheduler.born.append(alarm)
+            if not Clock.jumps:
+                choose(Kind.TIMER_TIE, sum(one.tick == alarm.tick for one in self.alarms))
         return handle
 
     def _timer_handle_cancelled(self, handle: asyncio.TimerHandle) -> None:
@@ -143,9 +146,8 @@ class Loop(BaseLoop):  # type: ignore[misc]
                 alarm = block(self.alarms)
             finally:
                 self.idle = None
-            if alarm in self.alarms:
-                self.alarms.remove(alarm)
-                self._ready.append(alarm.handle)
+            self.fire(alarm)
+        self.let_events_in()
         for _ in range(len(self._ready)):
             handle = self._ready.popleft()
             if not handle.cancelled():
@@ -153,6 +155,17 @@ class Loop(BaseLoop):  # type: ignore[misc]
                 if isinstance(task := getattr(handle._callback, "__self__", None), Task):
                     Scheduler.ran.append(task)
                 handle._run()
+
+    def fire(self, alarm: Alarm) -> None:
+        if alarm in self.alarms:
+            self.alarms.remove(alarm)
+            self._ready.append(alarm.handle)
+
+    def let_events_in(self) -> None:
+        """A real loop looks for messages, replies and timers before each round."""
+        may_come = self.alarms or Scheduler.has_open_call() or Scheduler.takes_messages or races()
+        if self._ready and may_come and is_preempted(Kind.BUSY_LOOP):
+            preempt(alarms=self.alarms)
 
     def forget_ended_tasks(self) -> None:
         for task in self.tasks:

@@ -77,6 +77,12 @@ def first_line(code: CodeType) -> int:
     return folder == os.path.dirname(__file__) and line or code.co_firstlineno
 
 
+def watches_sets(one: dis.Instruction) -> bool:
+    """The names of places do not count what set_order.py adds, again for the checkpoints."""
+    return one.opname in ("LOAD_GLOBAL", "PRECALL", "CALL") and bool(
+        one.positions and one.positions.end_col_offset == 0)
+
+
 def effect_of(one: dis.Instruction, jumps: bool) -> int:
     if one.opname == "RETURN_GENERATOR":  # the first resumption pushes a value
         return 1
@@ -168,8 +174,9 @@ class Flow:
             if READS_ALL_VARIABLES.intersection(code.co_names):
                 live.update(self.names)
             base = len(self.names)
+            number = index - sum(map(watches_sets, self.steps[:index]))
             self.layouts[offset] = (
-                f"{code.co_name}:{first_line(code)}+{index}",
+                f"{code.co_name}:{first_line(code)}+{number}",
                 [(name, slot) for slot, name in enumerate(self.names) if name in live],
                 range(base, base + self.settled_depth(index)))
         return self.layouts[offset]

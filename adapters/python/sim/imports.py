@@ -9,12 +9,13 @@ its closures would still lead to the objects of an earlier life.
 """
 import sys
 import types
+import weakref
 from collections.abc import Callable, Collection
 from typing import Any
 
 import wire
 
-from . import coverage, patches
+from . import choice, coverage, patches
 from .chance import SHARED, Chance
 from .clock import Clock
 from .exits import Life
@@ -41,9 +42,16 @@ class Import:
         self.seed = SHARED.getstate()
         self.tokens = list(Tokens.drawn)
         self.draws = [(draw, dict(vars(draw))) for draw in Chance.open_draws]
+        self.locks = [(weakref.ref(lock), dict(vars(lock))) for lock in EarlyThreads.locks]
+        self.met = list(choice.Step.met)
+
+    def restore_locks(self) -> None:
+        for lock, members in self.locks:
+            getattr(lock(), "__dict__", {}).update(members)
 
     def restore(self) -> None:
         self.globals.reset()
+        choice.Step.met = list(self.met)
         Signals.handlers, Life.at_exit = dict(self.handlers), list(self.at_exit)
         SHARED.setstate(self.seed)
         for draw, members in self.draws:
@@ -84,6 +92,7 @@ class Imports:
         self.token_count = 0  # the most that an import has drawn
 
     def begin_life(self) -> Import:
+        self.current.restore_locks()
         chosen = self.first
         if self.first.threads or Chance.import_has_drawn and Life.edition > 1:
             chosen = self.again.get(self.key()) or self.repeat()
@@ -118,6 +127,7 @@ class Imports:
         SHARED.setstate(None)
         Import.is_repeating = Chance.is_importing = True
         EarlyThreads.waiting = []
+        is_replay, wire.WireStep.is_replay = wire.WireStep.is_replay, False  # later starts use it
         try:
             with patches.open_for_imports():
                 exec(self.code or "", vars(main))
@@ -133,7 +143,7 @@ class Imports:
             failure = f"{type(error).__name__}: {error}"
         finally:
             Import.is_repeating = Chance.is_importing = False
-            Clock.ticks, EarlyThreads.waiting = ticks, None
+            Clock.ticks, EarlyThreads.waiting, wire.WireStep.is_replay = ticks, None, is_replay
             coverage.RAN.clear()
             coverage.RAN.update(ran)
             sys.modules.update(self.current.modules)

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 import wire
 
-from . import stamps
+from . import choice, stamps
 from .clock import Clock, duration_text
 from .places import here, refuse
 from .scheduler import Scheduler, pick
@@ -156,6 +156,7 @@ def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
         wire.bound(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
                                          "takes only the whole ticks") + f" of {tick}")
     ticks = first
+    choice.withdraw(value.draw)
     if first < last:
         ticks = ticks_of(pick(*map(name_of, range(first, last + 1))), first)
     if value.is_open():  # another thread may have fixed it meanwhile
@@ -188,6 +189,7 @@ def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
         return rounding(value.plain())
     if last - first >= FEW or Scheduler.current is Scheduler.outside:
         return number(Draw(first, last, rounding(value.plain())), is_int=True)
+    choice.withdraw(value.draw)
     result = one_of(range(first, last + 1))
     value.narrow(*[min(max(result, low + SLACK), high - SLACK)] * 2)
     return result

@@ -72,6 +72,8 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
         return False
     if Life.has_signal:
         return True
+    if Scheduler.has_resumed:  # what `run` has just done lies in an earlier step
+        return False
     loop = Scheduler.current.loop
     others: list[Strand | Task | Alarm] = [
         one for one in Scheduler.strands.values() if one is not Scheduler.current]

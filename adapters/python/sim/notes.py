@@ -20,6 +20,8 @@ from .state import Plumbing
 def whereabouts(runner: Any) -> str:
     if isinstance(runner, Strand):
         who, has_ended = f"thread {runner.label}", runner.green.dead
+        if runner.preempted:
+            return f"{who} is preempted at {runner.place()}".removesuffix(" at ")
         place = place_of(runner.green.gr_frame)
     else:
         who, has_ended = f"task {runner.get_name()}", runner.done()
@@ -100,7 +102,8 @@ class Narrator:
         if self.lines and not self.deeds:
             self.deeds.append(deed_at(self.lines, "the step ends here"))
         WireStep.places += users_deeds(self.deeds)
-        runners = {id(one): one for one in Scheduler.ran}.values()
+        late = [one for one in Scheduler.strands.values() if one.preempted and WireStep.choice]
+        runners = {id(one): one for one in [*Scheduler.ran, *late]}.values()
         WireStep.notes[:0] = filter(None, map(whereabouts, runners))
 
 

@@ -15,6 +15,7 @@ from .event_loop import Unread
 from .exits import Life
 from .imports import Import, Imports
 from .places import refuse
+from .preemptions import Turn
 from .scheduler import Scheduler
 from .signals import Signals
 from .state import Dumper, pass_over
@@ -57,6 +58,7 @@ class NodeParty:
         self.has_led = False  # before this step; known only if the end of `run` asks for it
         Signals.handlers, Signals.sleeper, Unread.tasks = {}, [], []
         Workers.may_be_held, Workers.overtakers = False, 0
+        Turn.view, Scheduler.has_open_call = self.view, lambda: bool(Calls.open)
 
     def begin(self) -> None:
         self.imported = self.imports.begin_life()
@@ -68,6 +70,9 @@ class NodeParty:
         self.imported.start_threads()
         node = self.node = checked(self.imported.start(self.host))
         Workers.may_be_held = Life.edition > 1
+        Scheduler.takes_messages = node.on_message is not None
+        Scheduler.preempts_start = Clock.jumps and self.host.settings["preempt_start"]
+        Turn.begin()  # the node has a view from now on
         Life.may_return = node.run is not None and node.on_message is None
         return main_thread.run(node.run, inspect.iscoroutinefunction(node.on_message),
                                self.has_just_won)
@@ -114,6 +119,8 @@ class NodeParty:
             workers.overtake()
         if Clock.jumps and isinstance(value, scheduler.Alarm):
             Clock.ticks += 1
+        if strand.preempted:  # only an event loop keeps its timers meanwhile
+            value.handle._loop.fire(value)
         scheduler.wake(strand, value)
 
     def take_message(self, src: str, body: Json) -> None:
@@ -122,8 +129,9 @@ class NodeParty:
         handler = self.node.on_message
         if handler is None:
             refuse("a message arrives", "give sim.Node an on_message")
-        loops = [one.loop for one in Scheduler.strands.values() if one.loop]
-        loop = next((one for one in loops if one.is_running()), None)
+        if inspect.iscoroutinefunction(handler) and not scheduler.running_loop() and workers.held():
+            workers.finish()  # the loop is about to run
+        loop = scheduler.running_loop()
         waiting = sum(one.is_handler for one in Scheduler.strands.values())
         waiting += sum(task.get_name() == "on_message" for task in loop.tasks) if loop else 0
         if waiting >= HANDLERS_MAX and Clock.real_s is None:  # copies of a message would pile up
@@ -139,7 +147,8 @@ class NodeParty:
     def offers(self) -> dict[str, tuple[scheduler.Strand, Any, bool]]:
         timer = "wake" if not Clock.jumps else "heartbeat" if self.is_leader() else "timeout"
         offers = scheduler.offers(timer)
-        if workers.has_no_room():
+        if workers.has_no_room() and any(may_overtake(*one[:2]) for one in offers.values()):
+            workers.note_end_of_delay()
             return {name: one for name, one in offers.items() if not may_overtake(*one[:2])}
         return offers
 

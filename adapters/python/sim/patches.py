@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
-from . import (chance, clock, coverage, event_loop, iterators, jitter, loggers, shutdown, signals,
-               threads)
+from . import (chance, clock, coverage, event_loop, iterators, jitter, loggers, preemptions,
+               shutdown, signals, threads)
 from .event_loop import Loop
 from .gaps import refusal
 from .places import owner_of, refuse
@@ -93,6 +93,7 @@ def install() -> None:
         getattr(sys, "set_lazy_imports_filter")(may_be_lazy)
     coverage.install()
     loggers.install()
+    preemptions.install()
     sys.addaudithook(audit)
 
 

@@ -1,9 +1,10 @@
 """Finds the user's line in a stack, and ends a step with it: as refused, or as a panic."""
 import functools
+import logging
 import os
 import sys
 import traceback
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from types import FrameType
 from typing import NoReturn
 
@@ -13,6 +14,8 @@ import wire
 
 RUNTIME = (os.path.dirname(__file__) + os.sep, wire.__file__, "<")
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
+# The runtime adapts these packages. Loggers run only for traces, so nothing may depend on them.
+SERVICES = {"logging", "loguru", "structlog", "redis", "fakeredis", "kubernetes", "urllib3"}
 
 
 class Stop(KeyboardInterrupt):
@@ -31,9 +34,36 @@ def owner_of(file: str) -> str:
     """Returns "runtime" for this package and Python's own library, else "library" or "user"."""
     if file.startswith(RUNTIME):
         return "runtime"
-    if "site-packages" in file or "dist-packages" in file:
+    if {"site-packages", "dist-packages"}.intersection(file.split(os.sep)):
         return "library"
     return "runtime" if file.startswith(STANDARD_LIBRARY) else "user"
+
+
+def outward(frame: FrameType | None) -> Iterator[FrameType]:
+    while frame:
+        yield frame
+        frame = frame.f_back
+
+
+def package_of(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__")).partition(".")[0]
+
+
+def is_service(frame: FrameType) -> bool:
+    return package_of(frame) in SERVICES and owner_of(frame.f_code.co_filename) != "user"
+
+
+def is_in_service(frame: FrameType) -> bool:
+    """`logging` also calls the user's handlers and `__str__`."""
+    return is_service(frame) or any(one.f_code.co_filename == logging.__file__
+                                    for one in outward(frame))
+
+
+def line_of_function(function: object) -> str:
+    code = getattr(getattr(function, "func", function), "__code__", None)
+    if code is None or owner_of(code.co_filename) != "user":
+        return ""
+    return f"{os.path.basename(code.co_filename)}:{code.co_firstlineno}"
 
 
 def place_in(stack: Iterable[tuple[FrameType, int]]) -> str:

@@ -12,7 +12,7 @@ from typing import Any, NoReturn
 import wire
 from wire import Json
 
-from . import coverage, patches, shutdown, versions
+from . import choice, coverage, patches, shutdown, versions
 from .clock import Clock
 from .exits import Life
 from .imports import Import, Repeated
@@ -75,8 +75,8 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         sys.exit("sim.main: assumes, hides, leave_out and may_exit must be lists of texts")
     own = {key: one if isinstance(one, dict) else {"default": one}
            for key, one in (settings or {}).items()}
-    ours = {**TOKENS, **MEMORY, **store.settings} if store else dict(TOKENS)
-    ours.update(versions.SETTINGS)
+    ours = {**TOKENS, **({**MEMORY, **store.settings} if store else choice.SETTINGS_OF_PEERS),
+            **versions.SETTINGS}
     for key in own.keys() & ours.keys():
         sys.exit(f"sim.main: the setting {key} exists already; give yours another name")
     hello: Json = {"name": name, "sentence": sentence or name, "settings": {**own, **ours},

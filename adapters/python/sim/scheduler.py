@@ -10,9 +10,11 @@ import greenlet
 
 import wire
 
+from . import choice
+from .choice import Kind
 from .clock import Clock, whole_ticks
 from .exits import Life, judge
-from .places import Failure, Stop, refuse
+from .places import Failure, Stop, line_of_function, place_of, refuse
 
 STRANDS_MAX = 32
 REAL_STRANDS_MAX = 1000  # in real time
@@ -77,6 +79,13 @@ class Strand:
         self.client = 0  # the number of the thread that waits for its work
         self.must_be_held = False
         self.held: list[Any] = []  # if it could run but is held: what its wait will return
+        self.preempted: object = None  # if that is why it is held: what it was about to do
+        self.locks = 0  # how many the user's code holds in it
+
+    def place(self) -> str:
+        """Returns the line where it waits, or where it will begin."""
+        functions = (getattr(self.thread, name, None) for name in ("_target", "function", "run"))
+        return place_of(self.green.gr_frame) or max(map(line_of_function, functions))
 
 
 class Scheduler:
@@ -93,6 +102,13 @@ class Scheduler:
     has_held = False  # whether any strand has ever been held; most programs need not look for one
     main_strand: Strand | None = None  # while it lives
     interrupted: Strand | None = None  # it stands still while a signal's handler runs
+    has_resumed = False  # whether a preempted strand has gone on in this step
+    is_hurrying = False  # whether the held strands are finishing their work, with no further delay
+    takes_messages = False
+    preempts_start = False  # the setting, once the node is made
+    has_open_call: Callable[[], bool]
+    before_turn: Callable[[], None]
+    after_turn: Callable[[Strand], None]
     turns = 0
     abandons = False  # whether this step has dropped a message that real code would handle
     is_viewing = False
@@ -165,6 +181,50 @@ def wake(strand: Strand, value: Any = None) -> None:
 def resume(strand: Strand) -> None:
     if strand.held:
         Scheduler.ready.append((strand, strand.held.pop()))
+        Scheduler.has_resumed |= bool(strand.preempted)
+        strand.preempted, strand.alarms = None, ()
+
+
+def running_loop() -> Any:
+    loops = (one.loop for one in Scheduler.strands.values() if one.loop)
+    return next((one for one in loops if one.is_running()), None)
+
+
+def races() -> bool:
+    """Says whether the node has two threads, or a message may start a second one."""
+    return len(Scheduler.strands) > 1 or Scheduler.takes_messages and not running_loop()
+
+
+def is_preempted(kind: Kind, place: str = "") -> bool:
+    # A signal's handler that has no main thread to interrupt would get no input.
+    if Scheduler.is_hurrying or Scheduler.is_dropping or not choice.is_tried(kind) or (
+            Scheduler.interrupted not in (None, Scheduler.main_strand)):
+        return False
+    if choice.Step.is_start and (Scheduler.preempts_start or not Scheduler.ready):
+        return bool(Scheduler.ready)
+    return choice.choose(kind, 2, place) == 1
+
+
+def hold_ready() -> None:
+    Scheduler.has_held = True
+    while Scheduler.ready:
+        strand, value = Scheduler.ready.popleft()
+        strand.held, strand.preempted, strand.must_be_held = [value], True, False
+
+
+def preempt(pending: object = True, alarms: Sequence[Alarm] = ()) -> None:
+    """Holds the running strand and all that are ready, which ends the step."""
+    hold_ready()
+    Scheduler.current.preempted = pending
+    block(alarms, is_held=True)
+
+
+def give_way() -> None:
+    """Lets the ready strands run first, within this step."""
+    if Scheduler.ready and not Scheduler.interrupted:
+        Scheduler.ready.append((Scheduler.current, None))
+        block()
+        Scheduler.current.is_waiting = False
 
 
 def count_turn() -> None:
@@ -176,7 +236,12 @@ def count_turn() -> None:
 def run_ready() -> None:
     while Scheduler.ready and not Failure.answer and not Life.exit:
         count_turn()
-        first = Scheduler.host.choose(len(Scheduler.ready))
+        place = Scheduler.ready[-1][0].place() if choice.Step.is_start else ""
+        # The first strand of a step needs no delay, since its event may come later.
+        if Scheduler.ran and races() and not all(one.must_be_held for one, _ in Scheduler.ready):
+            if is_preempted(Kind.LATE_THREAD, place):
+                return hold_ready()
+        first = choice.choose(Kind.NEXT_THREAD, len(Scheduler.ready), place)
         strand, value = Scheduler.ready[first]
         del Scheduler.ready[first]
         if strand.must_be_held or strand is Scheduler.interrupted is Scheduler.main_strand:
@@ -184,7 +249,9 @@ def run_ready() -> None:
             continue
         Scheduler.current, Scheduler.woken, Scheduler.served = strand, [], None
         Scheduler.ran.append(strand)
+        Scheduler.before_turn()
         strand.green.switch(value)
+        Scheduler.after_turn(strand)
         asyncio._set_running_loop(None)
         Scheduler.current = Scheduler.outside
         if strand.green.dead:
@@ -204,12 +271,13 @@ def offers(timer: str) -> dict[str, tuple[Strand, Any, bool]]:
         found[next(name for name in names if name not in found)] = strand, value, is_due
 
     for _, strand in sorted(Scheduler.strands.items()):
-        for alarm in strand.alarms if Clock.jumps else strand.alarms[:1]:
+        for alarm in choice.explore(Kind.TIMER, strand.alarms[:None if Clock.jumps else 1]):
             if Clock.jumps or alarm.tick <= Clock.ticks:
                 add(timer, strand, alarm, not Clock.jumps)
-        if strand.held and strand is not Scheduler.interrupted:
-            add("worker", strand, None, not Clock.jumps)
-        for word in strand.inputs:
+        if strand is not Scheduler.interrupted:
+            for _ in choice.explore(Kind.HELD_THREAD, strand.held):
+                add("resume" if strand.preempted else "worker", strand, None, not Clock.jumps)
+        for word in choice.explore(Kind.PICK, strand.inputs):
             add(word, strand, word, strand.are_inputs_due and not Clock.jumps)
     return found
 
@@ -231,6 +299,7 @@ def drop_all() -> None:
     Scheduler.strands, Scheduler.cleanups, Scheduler.is_dropping = {}, [], False
     Scheduler.main_strand = Scheduler.interrupted = Scheduler.served = None
     Scheduler.ready.clear()
+    Scheduler.takes_messages = Scheduler.preempts_start = Scheduler.is_hurrying = False
     Never.in_loops = []
 
 

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 import wire
 from wire import Json, WireStep
 
-from . import coverage, foresight, scheduler, stamps, versions, waits
+from . import choice, coverage, foresight, scheduler, stamps, versions, waits
 from .chance import Chance
 from .clock import Clock, duration_text
 from .event_loop import Unread
@@ -34,10 +34,7 @@ ANCIENT_S = 100_000
 MEMORY_TICKS_MIN = 4
 STARTS_PER_COLLECTION = 100
 ASSUMES = [
-    "threads and tasks switch only where they wait",
-    "only one message, reply or timer comes while a worker thread is held up",
-    "a random number is near the middle of its range, unless it is a lease's jitter",
-    "a token (uuid, urandom) may come again once no state or message shows it",
+    *choice.assumptions(),
     "the code does not depend on the globals of libraries, what imports have put into closures, "
     "the order of dicts, or what a function in C keeps while code that it has called waits",
     "the code depends only on differences of times, never on the absolute time",
@@ -187,7 +184,8 @@ class Server(wire.WireServer):
             WireStep.gaps |= self.remarks[1]
             members = {"state": self.state, **self.party.report()}
         more = {"faults": Writes.count and {"write": Writes.count}, "tokens": Tokens.report(),
-                "ran": coverage.report(is_start), "abandons": Scheduler.abandons}
+                "ran": coverage.report(is_start), "abandons": Scheduler.abandons,
+                "fixed": isinstance(self.party, NodeParty) and choice.report()}
         members.update((name, one) for name, one in more.items() if one)
         if Failure.answer:  # the view has caught its refusal
             raise Stop
@@ -218,7 +216,7 @@ class Server(wire.WireServer):
         RealChance.end()
         Life.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
-        Scheduler.host = host = Host(name, self.nodes, self.settings, disk)
+        Scheduler.host = choice.Step.host = host = Host(name, self.nodes, self.settings, disk)
         self.history = []
         if self.adapter.store and name == "store":
             Tokens.node, self.party = 0, StoreParty(self.adapter.store)
@@ -358,7 +356,8 @@ def begin_step(request: Json, is_replay: bool) -> None:
     coverage.RAN.clear()
     Failure.answer, Scheduler.ran, Scheduler.born, Scheduler.served = None, [], [], None
     Clock.readings = Scheduler.turns = Chance.tokens_in_step = Writes.count = 0
-    Scheduler.abandons = False
+    Scheduler.abandons = Scheduler.has_resumed = False
+    choice.Step.is_start, choice.Step.met = request.get("type") == "start", []
     Writes.failing = request["at"] if request.get("fail") == "write" else 0
 
 

@@ -21,6 +21,7 @@ import wire
 
 from . import stamps
 from .clock import WALL_EPOCH, Clock, RealDatetime, duration_text, is_between_ticks
+from .coverage import UNWATCHED
 from .event_loop import Loop
 from .frames import read_frame
 from .jitter import Drawn
@@ -34,14 +35,22 @@ VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinM
 DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
 # A started thread is in the frames. Any other is made on demand, even by a line of logging.
-NO_STATE = ("green", "number", "is_waiting", "thread")
+NO_STATE = ("green", "number", "is_waiting", "thread", "locks")
 opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
 passing_codes: set[int] = set()
+wrapper_codes: set[int] = set()
 
 
 def pass_over(*functions: Callable[..., object]) -> None:
     """Leaves the frames of these functions out of the state, since the inner ones say it all."""
     passing_codes.update(id(function.__code__) for function in functions)
+
+
+def see_through(wrapper: Callable[..., Any]) -> Callable[..., Any]:
+    """Lets the state have the wrapped function, and neither the wrapper nor its frames."""
+    pass_over(wrapper)
+    wrapper_codes.add(id(wrapper.__code__))
+    return wrapper
 
 
 def make_opaque(*classes: type) -> None:
@@ -93,6 +102,9 @@ class Dumper(wire.WireDumper):
             return [self.tree(part, name) for part in gc.get_referents(value)]
         if isinstance(value, types.MethodType):
             return self.members({"method": value.__func__, "of": value.__self__})
+        if kind is types.FunctionType and "__wrapped__" in vars(value) and (
+                id(value.__code__) in wrapper_codes):
+            return self.tree(value.__wrapped__, name)
         if shape != "value":
             address = object.__hash__(value)  # id() would call the audit hook
             if address in self.seen:
@@ -105,7 +117,7 @@ class Dumper(wire.WireDumper):
         if isinstance(value, types.FunctionType):
             cells = zip(value.__code__.co_freevars, value.__closure__ or ())
             defaults = {"(defaults)": value.__defaults__, "(keywords)": value.__kwdefaults__}
-            return {"function": wire.wire_code_name(value.__code__),
+            return {"function": wire.wire_code_name(UNWATCHED.get(value.__code__, value.__code__)),
                     **self.members({**vars(value), **dict(cells),
                                     **{key: one for key, one in defaults.items() if one}})}
         if shape == "attributes":  # most objects; wire.py would look for slots each time

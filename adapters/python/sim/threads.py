@@ -9,13 +9,14 @@ import queue
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterable, Mapping
+import weakref
+from collections.abc import Callable, Iterable, Mapping, MutableSequence
 from typing import Any
 
-from . import jitter
+from . import choice, jitter
 from .exits import Life
 from .gaps import refusal, stands_in_for
-from .places import refuse
+from .places import here, refuse
 from .scheduler import Scheduler, Strand, alarms_after, block, spawn, wake
 from .workers import hand_back, hand_over
 
@@ -41,11 +42,20 @@ def wait_in(waiters: list[Strand], timeout: float | None) -> bool:
     return not is_left
 
 
+def choose_waiter(waiters: MutableSequence[Any]) -> None:
+    """Puts the waiter that is served next at the front."""
+    if not Scheduler.is_dropping and (at := choice.choose(choice.Kind.WAITER, len(waiters))):
+        Scheduler.host.note(f"waiter {at + 1} of {len(waiters)} is served first{here()}")
+        waiters.insert(0, waiters[at])
+        del waiters[at + 1]
+
+
 @stands_in_for(_thread.LockType, ADVICE)
 class Lock:
     def __init__(self) -> None:
         self.is_held = False
         self.waiters: list[Strand] = []
+        EarlyThreads.note_lock(self)
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         if Scheduler.is_viewing:  # the view passes all locks
@@ -67,6 +77,7 @@ class Lock:
         if self.waiters:
             hand_back(self.waiters[0])
         if self.waiters:
+            choose_waiter(self.waiters)
             wake(self.waiters.pop(0))
         else:
             self.is_held = False
@@ -91,6 +102,10 @@ PythonRLock: Any = getattr(threading, "_PyRLock")
 
 @stands_in_for(type(threading.RLock()), ADVICE)
 class RLock(PythonRLock):  # type: ignore[misc]  # the stubs lack this private class
+    def __init__(self) -> None:
+        super().__init__()
+        EarlyThreads.note_lock(self)
+
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         return Scheduler.is_viewing or bool(super().acquire(blocking, timeout))
 
@@ -303,6 +318,13 @@ class EarlyThreads:
     """The threads that an import starts. They begin with the node; see imports.py."""
 
     waiting: list[Thread] | None = []  # None while no import runs
+    locks: weakref.WeakSet[Any] = weakref.WeakSet()
+
+    @classmethod
+    def note_lock(cls, lock: object) -> None:
+        """A lock in a closure or a library outlives a node, which may end while it is held."""
+        if cls.waiting is not None:
+            cls.locks.add(lock)
 
     @classmethod
     def add(cls, thread: Thread) -> None:

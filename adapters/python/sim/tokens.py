@@ -12,7 +12,7 @@ from collections.abc import Sequence
 
 import wire
 
-from . import stamps
+from . import choice, stamps
 
 NUMBERS = 8
 TEXT_MIN = 8
@@ -45,6 +45,7 @@ class Tokens:
 
 
 def next_number() -> int:
+    choice.meet(choice.Kind.RANDOM_ID)
     if free := Tokens.free():
         return free[0]
     wire.bound(f"a node has only {NUMBERS} different tokens (uuid, urandom) at a time")

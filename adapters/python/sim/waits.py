@@ -1,8 +1,8 @@
 """What each thread and task waits for, in words, for a report that no leader comes."""
 import asyncio
+import inspect
 import os
 import threading
-import traceback
 from collections.abc import Iterator
 from types import FrameType
 from typing import Any
@@ -11,8 +11,9 @@ from . import store, threads
 from .clock import duration_text
 from .event_loop import Loop
 from .frames import read_frame
-from .places import owner_of
+from .places import line_of_function, outward, owner_of
 from .scheduler import Alarm, Never, Scheduler, Strand
+from .state import wrapper_codes
 
 TEXTS_MAX = 6
 FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # the most telling first
@@ -41,8 +42,7 @@ def waits_in(strand: Strand) -> Iterator[tuple[str, Wait]]:
 
 
 def stack_of_strand(strand: Strand) -> Stack:
-    frame = strand.green.gr_frame
-    return [one for one, _ in traceback.walk_stack(frame)] if frame else []
+    return [one for one in outward(strand.green.gr_frame) if id(one.f_code) not in wrapper_codes]
 
 
 def stack_of_task(task: Any) -> Stack:
@@ -59,7 +59,8 @@ def stack_of_task(task: Any) -> Stack:
 
 def owner_in(stack: Stack, method: Any) -> Any:
     """Returns the object whose method runs in the stack, or None."""
-    return next((one.f_locals["self"] for one in stack if one.f_code is method.__code__), None)
+    code = inspect.unwrap(method).__code__
+    return next((one.f_locals["self"] for one in stack if one.f_code is code), None)
 
 
 def is_users(frame: FrameType) -> bool:
@@ -69,13 +70,6 @@ def is_users(frame: FrameType) -> bool:
 def user_line(stack: Stack) -> str:
     frame = next(filter(is_users, stack), None)
     return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}" if frame else ""
-
-
-def line_of_function(function: Any) -> str:
-    code = getattr(getattr(function, "func", function), "__code__", None)
-    if code is None or owner_of(code.co_filename) != "user":
-        return ""
-    return f"{os.path.basename(code.co_filename)}:{code.co_firstlineno}"
 
 
 def place_of_strand(strand: Strand) -> str:

@@ -5,12 +5,13 @@ handed over some work. The worker is then held twice: before it begins, and befo
 client. Each time the step ends, and the input `worker` lets it go on. Beside a store that input is
 due, so time passes there only in a pause.
 """
-from . import scheduler
+from . import choice, scheduler
 from .exits import Life
 from .scheduler import Scheduler, Strand
 
 # Queues would grow without end if any number of events could pass a worker that is held.
 OVERTAKERS_MAX = 1
+OVERTAKERS_OF_PREEMPTED_MAX = 2
 
 
 class Workers:
@@ -43,17 +44,30 @@ def held() -> list[Strand]:
 
 
 def has_no_room() -> bool:
-    return Workers.overtakers >= OVERTAKERS_MAX
+    if Workers.overtakers < OVERTAKERS_MAX:
+        return False
+    return Workers.overtakers >= OVERTAKERS_OF_PREEMPTED_MAX or not any(
+        strand.preempted for strand in held())
+
+
+def note_end_of_delay() -> None:
+    choice.meet(choice.Kind.LONG_DELAY, max((strand.place() for strand in held()), default=""))
+
+
+def finish() -> None:
+    note_end_of_delay()
+    may_be_held, Workers.may_be_held, Scheduler.is_hurrying = Workers.may_be_held, False, True
+    for strand in held():
+        scheduler.resume(strand)
+    scheduler.run_ready()
+    Workers.may_be_held |= may_be_held  # the node may have been made meanwhile
+    Workers.overtakers, Scheduler.is_hurrying = 0, False
 
 
 def overtake() -> None:
     """An event comes. If too many have passed the held workers, these finish first."""
     if has_no_room():
-        Workers.may_be_held = False
-        for strand in held():
-            scheduler.resume(strand)
-        scheduler.run_ready()
-        Workers.may_be_held, Workers.overtakers = True, 0
+        finish()
     elif Scheduler.has_held and held():
         Workers.overtakers += 1
 

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
+CHOICES_MAX = 32  # Scrutineer tries no more in a step
 
 
 class Player:
@@ -53,6 +54,29 @@ class Player:
         while "worker" in self.last.get("inputs", []) + self.last.get("due", []):
             self.input("worker")
         return self.last
+
+    def search(self, most=None):
+        """Yields the answer to each input and choice in each state, with the preemptions before it.
+
+        The runs with fewer preemptions come first. It never takes the input `never`.
+        """
+        known, later, preemptions = set(), [[{"type": "start", "node": "n1"}]], 0
+        while later and (most is None or preemptions <= most):
+            runs, later = later, []
+            while runs:
+                *before, step = runs.pop()
+                requests = [*({**one, "replay": True} for one in before), step]
+                print(*map(json.dumps, requests), sep="\n", file=self.process.stdin, flush=True)
+                answer = json.loads([self.process.stdout.readline() for _ in requests][-1])
+                yield preemptions, answer
+                if before and "choice" not in step:
+                    later += [[*before, {**step, "choice": one + 1}]
+                              for one in range(min(answer.get("choices", 0), CHOICES_MAX))]
+                if (state := json.dumps(answer.get("state"))) not in known:
+                    known.add(state)
+                    runs += [[*before, step, {"type": "input", "name": name}]
+                             for name in answer.get("inputs", ()) if name != "never"]
+            preemptions += 1
 
     def reply(self, body, call="c1", **members):
         return self.ask("deliver", src="store", call=call, body=body, **members)

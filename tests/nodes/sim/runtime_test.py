@@ -169,9 +169,15 @@ class Threads(Case):
         self.assertNotIn("bound", self.node.last)
 
     def test_a_choice_runs_another_thread_first(self):
-        self.assertEqual(self.node.begin("races")["choices"], 1)
+        self.assertEqual(self.node.begin("races")["choices"], 5)
         self.assertEqual(self.seen(), ["a", "b"])
-        self.node.start(), self.node.input("begin", choice=1)
+        self.node.start(), self.node.input("begin", choice=4)
+        self.assertEqual(self.seen(), ["b", "a"])
+
+    def test_an_older_edition_keeps_the_numbers_of_its_choices(self):
+        self.node.ask("hello", nodes=["n1", "n2"], settings={"case": "races"}, edition=2)
+        self.node.start()
+        self.assertEqual(self.node.input("begin", choice=1)["choices"], 1)
         self.assertEqual(self.seen(), ["b", "a"])
 
     def test_asyncio(self):

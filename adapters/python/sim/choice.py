@@ -1,0 +1,122 @@
+"""All that Python leaves open, and what a search does about each kind.
+
+An explored choice is a set of inputs, and the search takes each. A preemption has a usual way, and
+the search takes the other ways up to `max_preemptions` times in a run. A fixed choice has one way,
+so the answer names it wherever it had another. The report's assumptions come from this table.
+
+CPython leaves less open than its manual does. A Condition wakes its longest waiter, and an event
+loop runs its callbacks and serves the waiters of its locks and queues in order. We keep these
+orders, since another one would be a false alarm. Preemptions vary who comes first to wait.
+"""
+import enum
+import sys
+from collections.abc import Iterable
+from typing import TypeVar
+
+from wire import Host, Json, WireStep
+
+from .clock import Clock
+from .exits import Life
+from .places import place_of
+
+Candidate = TypeVar("Candidate")
+EXPLORED, PREEMPTION, FIXED = "explored", "preemption", "fixed"
+SETTINGS_OF_PEERS: Json = {"preempt_start": {
+    "default": False,
+    "sentence": "the threads that a start leaves behind begin in any order, and at any time"}}
+
+
+class Kind(enum.Enum):
+    """A row has a name, a treatment, an assumption, and the first edition that tries it."""
+
+    TIMER = "the next due timer", EXPLORED
+    HELD_THREAD = "the turn of a worker or of a preempted thread", EXPLORED
+    PICK = "a lease's jitter, or a pick", EXPLORED
+
+    NEXT_THREAD = "the next thread", PREEMPTION, "ready threads run in the order of their waking"
+    LATE_THREAD = "a late new or woken thread", PREEMPTION, "", 3
+    OPERATION = "a switch at an operation", PREEMPTION, "a thread runs until it waits", 3
+    WAITER = ("the waiter of a lock, a queue or a semaphore", PREEMPTION,
+              "the longest waiter is served first", 3)
+    BUSY_LOOP = ("an event at a busy event loop", PREEMPTION,
+                 "an event loop takes an event only when it is idle", 3)
+    END_OF_RANGE = ("an end of a random range", PREEMPTION,
+                    "a random number is near the middle of its range")
+
+    RANDOM_NUMBER = ("a random number", FIXED, "only the middle and the ends of a random range "
+                     "matter, except for a lease's jitter")
+    RANDOM_ID = ("a random id", FIXED, "the value of a token (uuid, urandom) decides nothing, and "
+                 "it may come again once no state or message shows it")
+    SHARED_ID = ("one id for all nodes", FIXED,
+                 "a library that cannot be imported twice draws no id of the node at its import")
+    SET_ORDER = "the order of a set", FIXED, "the order of a set decides nothing"
+    TIMER_TIE = ("the order of equal timers", FIXED,
+                 "an event loop's timers of one tick fire in the order in which they were set")
+    PLAIN_WRITE = ("a write without a lock", FIXED, "no thread is preempted between plain accesses")
+    LIBRARY = "a race inside a library", FIXED, "no thread is preempted inside an installed library"
+    HALF_DONE = ("a race inside a change of the view", FIXED,
+                 "no event comes while a thread is in the middle of changing the view")
+    START = "a race in the start", FIXED, "a start has no preemption (but see preempt_start)"
+    LONG_DELAY = ("the length of a delay", FIXED, "only one message, reply or timer comes while a "
+                  "worker thread is held up, and only two while a thread is preempted")
+
+    def __init__(self, text: str, treatment: str, assumes: str = "", edition: int = 1) -> None:
+        self.text, self.treatment, self.assumes, self.edition = text, treatment, assumes, edition
+
+
+class Step:
+    host: Host
+    is_start = False  # the wire gives a start no choices
+    met: list[tuple[str, object]] = []  # the fixed choices, each with what `withdraw` knows it by
+
+
+def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
+    """Returns the candidates that become inputs."""
+    assert kind.treatment == EXPLORED
+    return candidates
+
+
+def is_tried(kind: Kind) -> bool:
+    """An old trace has the numbers of its edition's choices, and real time has no choices."""
+    return Life.edition >= kind.edition and Clock.real_s is None
+
+
+def choose(kind: Kind, count: int, place: str = "") -> int:
+    """Returns the number of a candidate. The usual one is 0."""
+    if count < 2 or not is_tried(kind):
+        return 0
+    if kind.treatment == FIXED:
+        meet(kind, place)
+    elif not Step.is_start:
+        return Step.host.choose(count)
+    elif kind is not Kind.END_OF_RANGE:  # the caller names its number
+        meet(Kind.START, place)
+    return 0
+
+
+def meet(kind: Kind, place: str = "") -> None:
+    """Notes that a fixed choice has several candidates, by default at the running line."""
+    assert kind.treatment == FIXED
+    if not WireStep.is_replay:
+        place = (place or place_of(sys._getframe(1))).rpartition("called from ")[2]
+        Step.met.append((f"{kind.text} at {place}" if place else kind.text, None))
+
+
+def may_withdraw(key: object) -> None:
+    """The choice that was met last may turn out to be explored after all."""
+    if Step.met:
+        Step.met[-1] = Step.met[-1][0], key
+
+
+def withdraw(key: object) -> None:
+    Step.met = [one for one in Step.met if one[1] is not key]
+
+
+def report() -> list[str]:
+    return list(dict.fromkeys(text for text, _ in Step.met))
+
+
+def assumptions() -> list[str]:
+    usual = [kind.assumes for kind in Kind if kind.treatment == PREEMPTION and kind.assumes]
+    return [f"but for preemptions, {', '.join(usual[:-1])}, and {usual[-1]}",
+            *(kind.assumes for kind in Kind if kind.treatment == FIXED)]

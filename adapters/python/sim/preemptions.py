@@ -1,0 +1,192 @@
+"""Lets a thread be preempted before and after each operation by which threads work together.
+
+An operation is a call from the user's code to a lock, a queue, an event, a thread or a future. What
+Python's library does inside it is atomic, unless it waits. A preemption holds the running thread
+and all that are ready, so the step ends. Each then has its own input `resume`, in which the next
+preemption may come. Thus a search reaches each order of operations with one choice in a step.
+"""
+import concurrent.futures
+import contextlib
+import functools
+import itertools
+import queue
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from types import FrameType
+from typing import Any
+
+from wire import WireStep
+
+from . import choice, coverage, scheduler, state, threads
+from .choice import Kind
+from .event_loop import Loop
+from .places import is_in_service, outward, owner_of
+from .scheduler import Scheduler, Strand
+
+BEFORE, AFTER, TAKES, FREES = 1, 2, 4, 8
+GUARD = {"acquire": BEFORE | AFTER | TAKES, "__enter__": BEFORE | TAKES,
+         "release": AFTER | FREES, "__exit__": AFTER | FREES}
+
+
+def around(names: str) -> dict[str, int]:
+    return dict.fromkeys(names.split(), BEFORE | AFTER)
+
+
+QUEUE = around("put put_nowait get get_nowait empty full qsize task_done join shutdown")
+OPERATIONS: dict[Any, dict[str, int]] = {
+    threads.Lock: {**GUARD, **around("locked")},
+    threads.RLock: {**GUARD, **around("locked"), "_acquire_restore": BEFORE},
+    threading.Condition: {**GUARD, "_acquire_restore": BEFORE},
+    threading.Semaphore: {**GUARD, **around("acquire release")},
+    threading.BoundedSemaphore: around("release"),
+    threading.Event: around("set clear is_set wait"),
+    threading.Barrier: around("wait reset abort"),
+    queue.Queue: QUEUE,
+    getattr(queue, "_PySimpleQueue"): QUEUE,
+    threads.Thread: {"start": AFTER, "join": AFTER, **around("is_alive")},
+    threads.Timer: around("cancel"),
+    concurrent.futures.Future: around("result exception done running cancel cancelled set_result "
+                                      "set_exception add_done_callback"),
+    Loop: {"run_in_executor": AFTER, **around("call_soon_threadsafe")},
+}
+WAITS = (threading.Condition.wait.__code__, threading.Condition.wait_for.__code__)
+
+
+class Turn:
+    """Watches the thread that runs now.
+
+    The view passes all locks. So if a step ended between two changes that belong together, the
+    properties would see what no other thread can. A change counts as complete once the thread has
+    freed the lock under which it has made it.
+    """
+
+    view: Callable[[], object] = dict
+    settled = ""  # the view after the last complete change; only a step with a choice needs it
+    was_settled: list[bool] = []  # when it took each lock of this turn
+    marks = 0  # how many of the step's blocks have been searched for writes
+
+    @classmethod
+    def read_view(cls) -> str:
+        try:
+            return repr(cls.view())
+        except Exception:
+            return ""
+
+    @classmethod
+    def is_settled(cls) -> bool:
+        return cls.read_view() == cls.settled != ""
+
+    @classmethod
+    def begin(cls) -> None:
+        cls.was_settled, cls.marks = [], len(coverage.RAN)
+        if WireStep.choice or choice.Step.is_start and Scheduler.preempts_start:
+            cls.settled = cls.read_view()
+
+    @classmethod
+    def take_lock(cls, strand: Strand) -> None:
+        cls.find_plain_write(strand)
+        strand.locks += 1
+        if WireStep.choice:
+            cls.was_settled.append(cls.is_settled())
+
+    @classmethod
+    def free_lock(cls, strand: Strand) -> None:
+        cls.find_plain_write(strand)
+        strand.locks = max(strand.locks - 1, 0)
+        if WireStep.choice and cls.was_settled in ([], [True]):
+            cls.settled = cls.read_view()
+        del cls.was_settled[-1:]
+
+    @classmethod
+    def find_plain_write(cls, strand: Strand) -> None:
+        first, cls.marks = cls.marks, len(coverage.RAN)
+        if not (WireStep.is_replay or strand.locks or choice.Step.is_start) and scheduler.races():
+            marks = itertools.islice(coverage.RAN, first, None)
+            if place := next(filter(None, map(coverage.WRITES.get, marks)), ""):
+                choice.meet(Kind.PLAIN_WRITE, place)
+
+
+def own_frames(frame: FrameType) -> Iterator[FrameType]:
+    return (one for one in outward(frame) if owner_of(one.f_code.co_filename) != "runtime")
+
+
+def is_edge_of_handler(caller: FrameType, side: int) -> bool:
+    """A handler that has done nothing yet is like a late message. One that is done needs no
+    preemption either."""
+    def is_edge(frame: FrameType) -> bool:
+        file = coverage.Coverage.files.get(frame.f_code.co_filename)
+        return file is not None and (frame.f_code.co_name, frame.f_lineno) in (
+            file.outline.first_lines if side == BEFORE else file.outline.last_lines)
+    return Scheduler.current.is_handler and all(map(is_edge, own_frames(caller)))
+
+
+def offer(caller: FrameType, pending: object) -> None:
+    """`pending` has what the state needs of the operation, whose own frame it lacks."""
+    if not scheduler.races() or is_in_service(caller):
+        return
+    if owner_of(caller.f_code.co_filename) == "library":
+        # Its globals outlive a node, so the number of its operations may depend on earlier runs.
+        return choice.meet(Kind.LIBRARY)
+    if not scheduler.is_preempted(Kind.OPERATION):
+        return
+    if Turn.is_settled():
+        return scheduler.preempt(pending)
+    choice.meet(Kind.HALF_DONE)
+    scheduler.give_way()
+
+
+def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
+    is_reentry = real.__name__ == "_acquire_restore"
+
+    @functools.wraps(real)
+    def call(*args: Any, **options: Any) -> Any:
+        caller: Any = sys._getframe(1)
+        while caller.f_code.co_filename == contextlib.__file__ or (
+                is_reentry and caller.f_code in WAITS):
+            caller = caller.f_back
+        strand, code = Scheduler.current, caller.f_code
+        if strand is Scheduler.outside or Scheduler.is_dropping or (
+                owner_of(code.co_filename) == "runtime" and code is not threads.Timer.run.__code__):
+            return real(*args, **options)
+        # Only code that tries a lock can tell that another thread stands still inside it.
+        if flags & BEFORE and not is_edge_of_handler(caller, BEFORE) or (
+                flags & FREES and coverage.Coverage.tries_locks):
+            offer(caller, (real, args, options))
+        try:
+            result = real(*args, **options)
+        except Exception:
+            offer(caller, "raises")
+            raise
+        if flags & TAKES and result:
+            Turn.take_lock(strand)
+        elif flags & FREES:
+            Turn.free_lock(strand)
+        if flags & AFTER and not is_edge_of_handler(caller, AFTER):
+            offer(caller, [result])
+        return result
+
+    return state.see_through(call)
+
+
+def with_any_waiter(real: Callable[..., None]) -> Callable[..., None]:
+    """Nobody can see when a thread has begun to wait at a queue or a semaphore. So each waiter may
+    have been the first."""
+    @functools.wraps(real)
+    def notify(self: Any, n: int = 1) -> None:
+        if len(self._waiters) > n and owner_of(sys._getframe(1).f_code.co_filename) == "runtime":
+            threads.choose_waiter(self._waiters)
+        real(self, n)
+
+    return state.see_through(notify)
+
+
+def install() -> None:
+    # The pool's module makes a lock, so it must not be imported before the stand-ins are in place.
+    pool = {concurrent.futures.ThreadPoolExecutor: around("submit shutdown")}
+    for kind, methods in {**OPERATIONS, **pool}.items():
+        for name, flags in methods.items():
+            if hasattr(kind, name):  # it depends on the class and the version
+                setattr(kind, name, operation(getattr(kind, name), flags))
+    setattr(threading.Condition, "notify", with_any_waiter(threading.Condition.notify))
+    Scheduler.before_turn, Scheduler.after_turn = Turn.begin, Turn.find_plain_write

@@ -1,0 +1,65 @@
+"""Notices when the user's code walks a set, whose order differs between real processes.
+
+Python has no hook for that. So an import wraps each expression that may be walked in a call, which
+looks at the value and returns it.
+"""
+import ast
+import builtins
+import weakref
+from typing import Any
+
+from . import choice
+from .scheduler import Scheduler
+
+# The results of these functions and methods depend on the order of their arguments.
+WALKERS = {"list", "tuple", "iter", "enumerate", "zip", "map", "filter", "dict", "fromkeys", "join",
+           "extend", "deque", "chain", "cycle", "islice", "reduce", "combinations", "permutations",
+           "product", "str", "repr"}
+SORTERS = {"min", "max", "sorted"}  # with a key, the order decides ties
+SETS = (set, frozenset, weakref.WeakSet)
+
+
+def walks(value: Any) -> Any:
+    if isinstance(value, SETS) and not Scheduler.is_viewing:
+        choice.choose(choice.Kind.SET_ORDER, len(value))
+    return value
+
+
+def walks_as_set(value: Any) -> Any:
+    choice.choose(choice.Kind.SET_ORDER, len(value) if hasattr(value, "__len__") else 2)
+    return value
+
+
+def watched(node: ast.expr, hook: str = "__sim_walks__") -> ast.expr:
+    """The call has no columns, by which frames.py knows its instructions."""
+    if isinstance(node, (ast.Starred, ast.Constant)) or hook == "__sim_walks__" and isinstance(
+            node, (ast.Tuple, ast.List, ast.ListComp, ast.GeneratorExp, ast.Lambda)):
+        return node
+    at: Any = dict(lineno=node.lineno, end_lineno=node.lineno, col_offset=0, end_col_offset=0)
+    return ast.Call(ast.Name(hook, ast.Load(), **at), [node], [], **at)
+
+
+def watch_call(call: ast.Call) -> None:
+    name = getattr(call.func, "id", None) or getattr(call.func, "attr", "")
+    if name in WALKERS or name in SORTERS and any(one.arg == "key" for one in call.keywords):
+        call.args = [watched(one) for one in call.args]
+    elif name == "as_completed" and call.args:  # it puts its futures into a set
+        call.args[0] = watched(call.args[0], "__sim_walks_as_set__")
+    elif name == "pop" and not call.args and isinstance(call.func, ast.Attribute):
+        call.func.value = watched(call.func.value)
+
+
+def watch(tree: ast.Module) -> None:
+    for node in list(ast.walk(tree)):
+        if isinstance(node, (ast.For, ast.comprehension)):
+            node.iter = watched(node.iter)
+        elif isinstance(node, ast.Call):
+            watch_call(node)
+        elif (isinstance(node, ast.YieldFrom)
+              or isinstance(node, ast.Starred) and isinstance(node.ctx, ast.Load)
+              or isinstance(node, ast.Assign) and hasattr(node.targets[0], "elts")):
+            node.value = watched(node.value)
+
+
+def install() -> None:
+    vars(builtins).update(__sim_walks__=walks, __sim_walks_as_set__=walks_as_set)
