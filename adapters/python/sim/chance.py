@@ -14,14 +14,13 @@ import socket
 import sys
 import uuid
 from collections.abc import Callable, Sequence
-from types import FrameType
 from typing import Any
 
-from . import jitter, stamps, tokens
+from . import import_draws, jitter, lazy_ids, stamps, tokens
 from .choice import Kind, choose, may_withdraw, meet
 from .clock import Clock
 from .exits import Life
-from .places import owner_of, refuse
+from .places import is_service, owner_of, refuse
 from .real_chance import RealChance
 from .scheduler import Scheduler
 from .tokens import Tokens, noise
@@ -37,7 +36,6 @@ real_sample: Any = random.Random.sample
 
 class Chance:
     is_importing = True
-    import_has_drawn = False  # then each node needs an import of its own
     open_draws: list[jitter.Draw] = []  # of an import
     # For edition 1, in which a token depends on the node, the thread and the step's earlier ones.
     tokens_in_step = 0
@@ -47,17 +45,11 @@ class Chance:
 
 def is_plain() -> bool:
     """Says whether to draw as edition 1 does. So do the store and the first import."""
-    if Chance.is_importing and not Chance.import_has_drawn:
-        Chance.import_has_drawn = is_in_users_import(sys._getframe(1))
+    if not Chance.is_importing:
+        lazy_ids.note_draw()
+    elif Tokens.node == 0:
+        import_draws.note(sys._getframe(1))
     return Life.edition == 1 or Tokens.node == 0
-
-
-def is_in_users_import(frame: FrameType | None) -> bool:
-    while frame and frame.f_code.co_name != "<module>":
-        if frame.f_globals.get("__package__") == __package__ and frame.f_globals is not globals():
-            return False  # a store sets itself up
-        frame = frame.f_back
-    return frame is not None and owner_of(frame.f_code.co_filename) == "user"
 
 
 def set_seed(generator: Any, a: object = None, version: int = 2) -> None:
@@ -274,7 +266,9 @@ def machine_stand_ins() -> list[tuple[Any, str, Any]]:
 
     def pid() -> int:
         # Loggers and pools ask for it too, which is no reason to import anything again.
-        if Chance.is_importing and owner_of(sys._getframe(1).f_code.co_filename) != "user":
+        caller = sys._getframe(1)
+        if Chance.is_importing and (owner_of(caller.f_code.co_filename) == "runtime"
+                                    or is_service(caller)):
             return real_pid()
         return real_pid() if is_plain() else 1000 + Tokens.node
 

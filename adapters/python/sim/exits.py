@@ -21,6 +21,7 @@ class Life:
     edition = 1  # until hello names one
     may_return = False  # whether the end of `run` can end the process without a signal or a failure
     is_first_step = True
+    is_constructing = False  # whether the adapter's `start` has yet to return
     has_signal = False
     has_failure = False
     # A thread that is no daemon has ended unjoined. It may stand for work that goes on.
@@ -68,20 +69,30 @@ def is_meant(status: object, text: str) -> bool:
         return False
     if status in (0, None) or Life.has_signal or Life.has_failure:
         return True
+    return may_exit(text)
+
+
+def may_exit(text: str) -> bool:
     if isinstance(Life.may_exit, bool):
         return Life.may_exit
     return any(part in text for part in Life.may_exit)
 
 
-def excuse_of(error: BaseException) -> str:
-    """Describes an uncaught exception that is no bug. Returns "" for any other."""
+def text_of(error: BaseException) -> str:
     place = place_in(reversed(list(traceback.walk_tb(error.__traceback__))))
     place = place and f" ({place})"
     if isinstance(error, SystemExit):
-        text = f"sys.exit({'' if error.code is None else repr(error.code)}){place}"
+        return f"sys.exit({'' if error.code is None else repr(error.code)}){place}"
+    return f"uncaught {type(error).__name__}{place}"
+
+
+def excuse_of(error: BaseException) -> str:
+    """Describes an uncaught exception that is no bug. Returns "" for any other."""
+    text = text_of(error)
+    if isinstance(error, SystemExit):
         return text if is_meant(error.code, f"{text} {error.code}") else ""
     if is_injected(error) or isinstance(error, KeyboardInterrupt) and Life.has_signal:
-        return f"uncaught {type(error).__name__}{place}"
+        return text
     return ""
 
 

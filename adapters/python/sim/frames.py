@@ -26,6 +26,14 @@ READS_ALL_VARIABLES = {"locals", "vars", "eval", "exec"}
 # A state names a function by its first line, and checkpoints keep hashes of states. So a function
 # of this package that may wait keeps the line that it was released with, wherever it has moved.
 RELEASED_LINES = {"wait_for": 219, "pick": 224, "randrange": 121, "choice": 151, "choices": 160,
+                  "sleep": 23, "wait_in": 30, "Lock.acquire": 48, "Lock.release": 60,
+                  "Lock.__enter__": 77, "Lock.__exit__": 80, "RLock.acquire": 92,
+                  "RLock.release": 95, "Thread._live": 131, "Thread._wake_joiners": 140,
+                  "Thread.run": 147, "Thread.join": 151, "Timer.cancel": 208, "Timer.run": 211,
+                  "Loop._call_soon": 103, "Loop.run_forever": 113, "Loop.run_round": 130,
+                  "Loop.run_in_executor.<locals>.run": 167, "Loop.cancel_tasks": 202,
+                  "hand_back": 30, "waited": 174, "combine": 196, "Timedelta.__new__": 293,
+                  "one_of": 134, "in_ticks": 139, "whole": 180, "jitter.py compare": 228,
                   "handle_in_loop": 202, "handle_in_thread": 207,
                   "pick_before_call": 105, "store.py call": 142, "acall": 155}
 

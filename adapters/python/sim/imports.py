@@ -2,7 +2,8 @@
 
 One import serves all nodes, unless it draws a token or asks for the host's name. Such a value may
 end up anywhere: in a global, a default argument, a closure or a hash. So each node then gets the
-user's modules imported anew, once for each set of tokens.
+user's modules imported anew, once for each set of tokens. So does an installed library whose import
+has drawn, if it can be imported twice.
 
 If the import starts a thread, each start imports anew. A copy of the thread would be cheaper, but
 its closures would still lead to the objects of an earlier life.
@@ -15,10 +16,11 @@ from typing import Any
 
 import wire
 
-from . import choice, coverage, patches
+from . import choice, coverage, import_draws, patches
 from .chance import SHARED, Chance
 from .clock import Clock
 from .exits import Life
+from .import_draws import ImportDraws
 from .module_globals import ModuleGlobals
 from .places import Stop, adapter_frame, refuse
 from .signals import Signals
@@ -38,6 +40,7 @@ class Import:
         self.start, self.threads = start, EarlyThreads.take()
         self.globals = ModuleGlobals(is_used_once=bool(self.threads))
         self.modules = own_modules(self.globals.modules)
+        self.libraries = import_draws.libraries()
         self.handlers, self.at_exit = dict(Signals.handlers), list(Life.at_exit)
         self.seed = SHARED.getstate()
         self.tokens = list(Tokens.drawn)
@@ -90,21 +93,33 @@ class Imports:
         self.code = frame and frame.f_code
         self.again: dict[tuple[Any, ...], Import] = {}
         self.token_count = 0  # the most that an import has drawn
+        self.can_repeat_libraries = bool(self.first.libraries)
+
+    def repeats_libraries(self) -> bool:
+        return self.can_repeat_libraries and Life.edition >= 3
 
     def begin_life(self) -> Import:
         self.current.restore_locks()
-        chosen = self.first
-        if self.first.threads or Chance.import_has_drawn and Life.edition > 1:
-            chosen = self.again.get(self.key()) or self.repeat()
+        chosen = self.for_node()
+        if chosen is not self.first:
             Tokens.drawn = list(chosen.tokens)
         if chosen is not self.current:
-            sys.modules.update(chosen.modules)
+            sys.modules.update(chosen.modules | chosen.libraries)
         self.current = chosen
         chosen.restore()
+        for package, place in ImportDraws.by_libraries.items():
+            if not (self.repeats_libraries() and package in chosen.libraries):
+                choice.meet(choice.Kind.SHARED_ID, place)
         return chosen
 
+    def for_node(self) -> Import:
+        has_drawn = ImportDraws.by_user and Life.edition > 1 or self.repeats_libraries()
+        if has_drawn or self.first.threads:
+            return self.again.get(self.key()) or self.repeat()
+        return self.first
+
     def key(self) -> tuple[Any, ...]:
-        return Tokens.node, *Tokens.free()[:self.token_count]
+        return Life.edition, Tokens.node, *Tokens.free()[:self.token_count]
 
     def keep(self, made: Import) -> None:
         if len(made.threads) < len(self.first.threads):
@@ -117,7 +132,8 @@ class Imports:
             wire.wire_native_base.cache_clear()
 
     def repeat(self) -> Import:
-        for name in self.current.modules:
+        libraries = import_draws.libraries() if self.repeats_libraries() else {}
+        for name in self.current.modules | libraries:
             del sys.modules[name]
         main = sys.modules["__main__"] = types.ModuleType("__main__")
         vars(main).update({name: one for name, one in vars(self.first.modules["__main__"]).items()
@@ -146,7 +162,11 @@ class Imports:
             Clock.ticks, EarlyThreads.waiting, wire.WireStep.is_replay = ticks, None, is_replay
             coverage.RAN.clear()
             coverage.RAN.update(ran)
-            sys.modules.update(self.current.modules)
+            sys.modules.update(self.current.modules | libraries)
+        if libraries:
+            self.can_repeat_libraries, self.again, choice.Step.met = False, {}, []
+            Tokens.begin_step(Tokens.taken)
+            return self.for_node()
         if self.first.threads:
             refuse(f"an import starts a thread, so each start needs its own, but a second one "
                    f"fails ({failure})", "start the thread in a function that the adapter calls")

@@ -52,6 +52,11 @@ class Drawn:
     def is_open(self) -> bool:
         return self.draw.low < self.draw.high
 
+    def explore(self) -> bool:
+        """Says whether the number is open. The caller then tries each of its ticks."""
+        choice.withdraw(self.draw)
+        return self.is_open()
+
     def ends(self) -> list[float]:
         return sorted(self.offset + self.scale * one for one in (self.draw.low, self.draw.high))
 
@@ -138,7 +143,7 @@ def one_of(values: range) -> int:
 
 def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
     """Fixes a duration at one whole tick of its range."""
-    if not value.is_open() or not can_pick():
+    if not value.explore() or not can_pick():
         return value.plain()
     low, high = (one / per_second for one in value.ends())
     rounds_up = is_wait and Clock.rounds_up
@@ -156,7 +161,6 @@ def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
         wire.bound(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
                                          "takes only the whole ticks") + f" of {tick}")
     ticks = first
-    choice.withdraw(value.draw)
     if first < last:
         ticks = ticks_of(pick(*map(name_of, range(first, last + 1))), first)
     if value.is_open():  # another thread may have fixed it meanwhile
@@ -189,7 +193,6 @@ def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
         return rounding(value.plain())
     if last - first >= FEW or Scheduler.current is Scheduler.outside:
         return number(Draw(first, last, rounding(value.plain())), is_int=True)
-    choice.withdraw(value.draw)
     result = one_of(range(first, last + 1))
     value.narrow(*[min(max(result, low + SLACK), high - SLACK)] * 2)
     return result

@@ -10,7 +10,7 @@ import os
 from collections.abc import Callable
 from typing import Any
 
-from . import exits, shutdown, threads
+from . import exits, fatal_errors, shutdown, threads
 from .event_loop import Task
 from .exits import Life
 from .places import Stop, owner_of
@@ -49,7 +49,7 @@ def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
     except Stop:
         raise
     except BaseException as error:
-        if not Scheduler.is_dropping and exits.excuse_of(error):
+        if not Scheduler.is_dropping and (exits.excuse_of(error) or fatal_errors.excuse_of(error)):
             loop.cancel_tasks()
         raise
     Life.is_ending = True

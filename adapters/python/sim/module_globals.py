@@ -1,6 +1,7 @@
 """The globals and class attributes of the user's modules: each start gets a fresh copy."""
 import copy
 import enum
+import functools
 import random
 import sys
 import types
@@ -17,12 +18,25 @@ MISSING = object()
 CONSTANTS = (str, bytes, int, float, bool, type(None))
 
 
+def is_pythons(name: str) -> bool:
+    return name.startswith("__") and name.endswith("__") or name == "_abc_impl"
+
+
+def classes_in(owner: Any, module: str, found: dict[type, None]) -> None:
+    for one in vars(owner).values():
+        if isinstance(one, type) and one.__module__ == module and one not in found and (
+                not issubclass(one, enum.Enum)):
+            found[one] = None
+            classes_in(one, module, found)
+
+
 def is_data(name: str, value: Any) -> bool:
     kind: Any = type(value)
     if isinstance(value, types.MethodType) and isinstance(value.__self__, random.Random):
         return False  # as after `from random import choice`; a copy would miss a later seed
-    return not (name.startswith(("__", "_abc_")) or isinstance(value, (type, types.ModuleType))
-                or hasattr(kind, "__get__") or shape_of(kind) == "opaque"
+    return not (is_pythons(name) or isinstance(value, (type, types.ModuleType))
+                or hasattr(kind, "__get__") and kind is not functools.partial
+                or shape_of(kind) == "opaque"
                 or kind.__module__ in ("typing", "types", "__future__")
                 and not isinstance(value, types.SimpleNamespace))
 
@@ -33,10 +47,14 @@ class ModuleGlobals:
     def __init__(self, is_used_once: bool) -> None:
         self.modules = user_modules()
         self.module_count = len(sys.modules)
-        classes = [one for module in self.modules for one in vars(module).values()
-                   if isinstance(one, type) and one.__module__ == module.__name__
-                   and not issubclass(one, enum.Enum)]
-        owners: list[Any] = [*self.modules, *dict.fromkeys(classes)]
+        classes: dict[type, None] = {}
+        for module in self.modules:
+            classes_in(module, module.__name__, classes)
+        owners: list[Any] = [*self.modules, *classes]
+        self.labels: dict[Any, str] = {}
+        for owner in owners:  # two classes may have one name
+            is_taken = owner.__name__ in self.labels.values()
+            self.labels[owner] = owner.__name__ + f"#{len(self.labels)}" * is_taken
         self.originals = [(owner, dict(vars(owner))) for owner in owners]
         self.mutable: list[tuple[Any, str, Any]] = []
         self.shared: list[tuple[Any, str]] = []  # they cannot be copied, so all starts share them
@@ -56,7 +74,7 @@ class ModuleGlobals:
         """Returns the names that are new or rebound, each with its original value."""
         return [(owner, name, values.get(name, MISSING)) for owner, values in self.originals
                 for name, value in vars(owner).items()
-                if values.get(name, MISSING) is not value and not name.startswith("__")]
+                if values.get(name, MISSING) is not value and not is_pythons(name)]
 
     def reset(self) -> None:
         for owner, name, original in self.changed():
@@ -76,5 +94,5 @@ class ModuleGlobals:
                            "import it in the adapter, so that each start resets its globals")
             self.module_count = len(sys.modules)
         names = [(owner, name) for owner, name, _ in self.changed()] + self.shared
-        return {f"{owner.__name__}.{name}": vars(owner)[name] for owner, name in names
+        return {f"{self.labels[owner]}.{name}": vars(owner)[name] for owner, name in names
                 if name not in leave_out}

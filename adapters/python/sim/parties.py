@@ -8,7 +8,7 @@ from typing import Any
 import wire
 from wire import Json
 
-from . import exits, main_thread, scheduler, shutdown, signals, stamps, workers
+from . import disk, exits, lazy_ids, main_thread, scheduler, shutdown, signals, stamps, workers
 from .chance import Chance
 from .clock import Clock
 from .event_loop import Unread
@@ -36,7 +36,12 @@ class Node:
 
 
 class Host(wire.Host):
-    """Refuses time stamps: the receiver, or the next start, has another clock."""
+    """The host that the user's code gets. A message must have no timestamp, since its receiver
+    has another clock. disk.py treats those on the disk."""
+
+    def __init__(self, plain: wire.Host) -> None:
+        super().__init__(plain.name, plain.nodes, plain.settings, None)
+        self._plain = plain
 
     def send(self, dest: str, body: Json) -> None:
         if dest not in self.nodes:
@@ -45,13 +50,19 @@ class Host(wire.Host):
             super().send(dest, stamps.to_wire(body, False, "a message"))
 
     def store(self, value: Any) -> None:
-        value = stamps.to_wire(value, False, "the disk")
+        value = disk.to_disk(value)
         exits.begin_write()
-        super().store(value)
+        self._plain.store(value)
+
+    def load(self) -> Any:
+        return disk.from_disk(self._plain.load())
+
+    def crash_point(self) -> None:
+        self._plain.crash_point()
 
 
 class NodeParty:
-    def __init__(self, host: Host, imports: Imports) -> None:
+    def __init__(self, host: wire.Host, imports: Imports) -> None:
         self.host, self.imports = host, imports
         self.imported: Import | None = None  # once the node has begun
         self.node: Node | None = None
@@ -68,7 +79,9 @@ class NodeParty:
     def run_main(self) -> str:
         assert self.imported
         self.imported.start_threads()
-        node = self.node = checked(self.imported.start(self.host))
+        Life.is_constructing = True
+        node = self.node = checked(self.imported.start(Host(self.host)))
+        Life.is_constructing = False
         Workers.may_be_held = Life.edition > 1
         Scheduler.takes_messages = node.on_message is not None
         Scheduler.preempts_start = Clock.jumps and self.host.settings["preempt_start"]
@@ -178,7 +191,8 @@ class NodeParty:
         parts = {"node": self.node and vars(self.node), **self.imported.state(dumper.leave_out),
                  **Life.state(), "calls": Calls.open, "grant": Calls.heard, "client": Calls.kept,
                  "token": Chance.turn, "has_begun": True, "signals": Signals.handlers,
-                 "overtakers": Workers.overtakers, "unread": Unread.remaining()}
+                 "overtakers": Workers.overtakers, "unread": Unread.remaining(),
+                 "ids": lazy_ids.state()}
         dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})
         for number, strand in sorted(Scheduler.strands.items()):

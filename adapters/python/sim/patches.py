@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
-from . import (chance, clock, coverage, event_loop, iterators, jitter, loggers, preemptions,
-               shutdown, signals, threads)
+from . import (chance, clock, coverage, event_loop, import_draws, iterators, jitter, loggers,
+               preemptions, shutdown, signals, threads)
 from .event_loop import Loop
 from .gaps import refusal
 from .places import owner_of, refuse
@@ -91,6 +91,7 @@ def install() -> None:
     setattr(concurrent.futures.ThreadPoolExecutor, "_counter", staticmethod(lambda: 0))
     if hasattr(sys, "set_lazy_imports_filter"):
         getattr(sys, "set_lazy_imports_filter")(may_be_lazy)
+    import_draws.note_early_draws()
     coverage.install()
     loggers.install()
     preemptions.install()

@@ -24,9 +24,9 @@ from .event_loop import Loop
 from .places import is_in_service, outward, owner_of
 from .scheduler import Scheduler, Strand
 
-BEFORE, AFTER, TAKES, FREES = 1, 2, 4, 8
-GUARD = {"acquire": BEFORE | AFTER | TAKES, "__enter__": BEFORE | TAKES,
-         "release": AFTER | FREES, "__exit__": AFTER | FREES}
+BEFORE, AFTER, TAKES, FREES, WITH = 1, 2, 4, 8, 16
+GUARD = {"acquire": BEFORE | AFTER | TAKES, "__enter__": BEFORE | TAKES | WITH,
+         "release": AFTER | FREES, "__exit__": AFTER | FREES | WITH}
 
 
 def around(names: str) -> dict[str, int]:
@@ -84,17 +84,17 @@ class Turn:
             cls.settled = cls.read_view()
 
     @classmethod
-    def take_lock(cls, strand: Strand) -> None:
+    def take_lock(cls, strand: Strand, is_with: bool) -> None:
         cls.find_plain_write(strand)
-        strand.locks += 1
+        strand.locks, strand.withs = strand.locks + 1, strand.withs + is_with
         if WireStep.choice:
             cls.was_settled.append(cls.is_settled())
 
     @classmethod
-    def free_lock(cls, strand: Strand) -> None:
+    def free_lock(cls, strand: Strand, is_with: bool) -> None:
         cls.find_plain_write(strand)
-        strand.locks = max(strand.locks - 1, 0)
-        if WireStep.choice and cls.was_settled in ([], [True]):
+        strand.locks, strand.withs = max(strand.locks - 1, 0), strand.withs - is_with
+        if WireStep.choice and not strand.withs and cls.was_settled in ([], [True]):
             cls.settled = cls.read_view()
         del cls.was_settled[-1:]
 
@@ -159,9 +159,9 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
             offer(caller, "raises")
             raise
         if flags & TAKES and result:
-            Turn.take_lock(strand)
+            Turn.take_lock(strand, bool(flags & WITH))
         elif flags & FREES:
-            Turn.free_lock(strand)
+            Turn.free_lock(strand, bool(flags & WITH))
         if flags & AFTER and not is_edge_of_handler(caller, AFTER):
             offer(caller, [result])
         return result

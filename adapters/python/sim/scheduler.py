@@ -80,7 +80,8 @@ class Strand:
         self.must_be_held = False
         self.held: list[Any] = []  # if it could run but is held: what its wait will return
         self.preempted: object = None  # if that is why it is held: what it was about to do
-        self.locks = 0  # how many the user's code holds in it
+        self.locks = 0  # how many the user's code holds in it, as far as we can tell
+        self.withs = 0  # how many of these by a `with`, which follows from its frames
 
     def place(self) -> str:
         """Returns the line where it waits, or where it will begin."""

@@ -216,7 +216,7 @@ class Server(wire.WireServer):
         RealChance.end()
         Life.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
-        Scheduler.host = choice.Step.host = host = Host(name, self.nodes, self.settings, disk)
+        Scheduler.host = choice.Step.host = host = wire.Host(name, self.nodes, self.settings, disk)
         self.history = []
         if self.adapter.store and name == "store":
             Tokens.node, self.party = 0, StoreParty(self.adapter.store)

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from . import exits, scheduler, threads
+from . import exits, fatal_errors, scheduler, threads
 from .exits import Life
 from .places import Failure, Stop, here, owner_of, place_of, refuse
 from .scheduler import Scheduler, Strand
@@ -22,7 +22,7 @@ def run_as_main(work: Callable[[], object]) -> None:
     except Stop:
         raise
     except BaseException as error:
-        how = "" if Scheduler.is_dropping else exits.judge(error)
+        how = "" if Scheduler.is_dropping else fatal_errors.excuse_of(error) or exits.judge(error)
     if how:
         end(str(how))
 

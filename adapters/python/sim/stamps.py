@@ -14,19 +14,24 @@ from typing import Any
 from .clock import MONOTONIC_EPOCH, WALL_EPOCH, Clock, Datetime, RealDatetime
 from .places import refuse
 
-WINDOW_S = 1_000_000  # a number this close to a clock's epoch is a stamp
+WINDOW_S = 1_000_000  # a number this close to a clock's epoch, or to its reading, is a stamp
 UNITS = {"s": 1, "ms": 10**3, "us": 10**6, "ns": 10**9}
 # The wall clock's window as digits, or as a date.
 IN_TEXT = re.compile(r"(?<![0-9a-f])177[67]\d{6}(\d{3}){0,3}(?![0-9a-f])|2026-0[45]-\d\d[ T]\d\d:")
 Stamp = tuple[float, Any, str]  # the distance from now in seconds, the object, and its name
 
 
-def scale_of(number: float) -> tuple[int, str] | None:
-    """Returns the epoch and the unit of a number that is a stamp."""
-    if 1e9 < number < 2e18:
+def scale_of(number: float, elapsed_s: float | None = None) -> tuple[int, str] | None:
+    """Returns the epoch and the unit of a number that is a stamp.
+
+    Among peers each timer takes an hour, so a long run leaves the window around the epoch.
+    """
+    if 1e9 < number < 9e18:
+        elapsed_s = Clock.elapsed_s() if elapsed_s is None else elapsed_s
         for unit, factor in UNITS.items():
             for epoch in (WALL_EPOCH, MONOTONIC_EPOCH):
-                if abs(number / factor - epoch) < WINDOW_S:
+                since = number / factor - epoch
+                if abs(since - elapsed_s) < WINDOW_S or abs(since) < WINDOW_S:
                     return epoch, unit
     return None
 
@@ -34,7 +39,7 @@ def scale_of(number: float) -> tuple[int, str] | None:
 def distance_of(value: Any) -> float | None:
     """Returns the seconds from now to a stamp, or None for any other value."""
     if isinstance(value, RealDatetime):
-        value = value.timestamp() if value.year == 2026 else 0
+        value = value.timestamp() if 2026 <= value.year < 2200 else 0
     scale = scale_of(value) if type(value) in (int, float) else None
     if scale is None:
         return None
@@ -82,7 +87,7 @@ def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
         return value
     distance = distance_of(value)
     if distance is None:
-        if not isinstance(value, (int, float)):
+        if not issubclass(type(value), (int, float)):
             refuse(f"{where} has an object of the class {type(value).__name__}",
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
         return getattr(value, "plain")() if hasattr(value, "draw") else value  # see jitter.py

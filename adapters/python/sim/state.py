@@ -35,7 +35,7 @@ VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinM
 DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
 # A started thread is in the frames. Any other is made on demand, even by a line of logging.
-NO_STATE = ("green", "number", "is_waiting", "thread", "locks")
+NO_STATE = ("green", "number", "is_waiting", "thread", "locks", "withs")
 opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
 passing_codes: set[int] = set()
 wrapper_codes: set[int] = set()

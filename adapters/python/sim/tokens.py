@@ -89,7 +89,7 @@ def number_of(key: object, start: int, width: int) -> int:
     for attempt in range(20):
         digest = hashlib.shake_128(repr((key, attempt)).encode()).digest(width.bit_length())
         value = start + width - 1 - int.from_bytes(digest, "big") % (width // 2)
-        if not stamps.scale_of(value) and not stamps.IN_TEXT.search(digits_of(value)):
+        if not stamps.scale_of(value, 0) and not stamps.IN_TEXT.search(digits_of(value)):
             break
     return value
 

@@ -6,6 +6,7 @@ if "sim" in sys.argv:
 
 import asyncio
 import concurrent.futures
+import contextvars
 import copy
 import datetime
 import inspect
@@ -53,17 +54,32 @@ def of_threads():
     seen.append(thread.native_id)
     thread.start()
     thread.join()
-    return [*seen, thread.is_alive(), mine.name, threading.active_count()]
+    return [*seen, thread.is_alive(), mine.name, threading.active_count(), of_contexts()]
+
+
+def of_contexts():
+    seen, variable = [], contextvars.ContextVar("variable", default="unset")
+    variable.set("set")
+    given = [{"context": contextvars.copy_context()}] if sys.version_info >= (3, 14) else []
+    for options in [{}, *given]:
+        thread = threading.Thread(target=lambda: seen.append(variable.get()), **options)
+        thread.start()
+        thread.join()
+    return seen
 
 
 async def of_asyncio():
     loop = asyncio.get_running_loop()
     task = asyncio.create_task(asyncio.sleep(0))
+    tasks = [len(asyncio.all_tasks()), asyncio.current_task() in asyncio.all_tasks()]
     await task
+    async with asyncio.TaskGroup() as group:
+        options = {"eager_start": True} if sys.version_info >= (3, 14) else {}
+        tasks.append(group.create_task(asyncio.Lock().acquire(), **options).done())
     loop.add_signal_handler(signal.SIGHUP, print)
     loop.set_default_executor(concurrent.futures.ThreadPoolExecutor(1, "own"))
     return [isinstance(task, asyncio.Task), isinstance(loop.create_future(), asyncio.Future),
-            [loop.remove_signal_handler(signal.SIGHUP) for _ in "ab"],
+            [loop.remove_signal_handler(signal.SIGHUP) for _ in "ab"], tasks,
             await asyncio.to_thread(lambda: threading.current_thread().name),
             sorted(members(loop)), sorted(members(task))]
 

@@ -100,6 +100,12 @@ def waits_nine_by_date(seen):
     waits_nine(seen, datetime.datetime.now, datetime.timedelta(seconds=9))
 
 
+def renews_deadlines(seen):
+    while True:
+        LOG[:] = [time.monotonic() + 0.3, time.time_ns(), datetime.datetime.now()]
+        time.sleep(0.1)
+
+
 def compares_old_stamps(seen):
     first = time.time()
     sim.wait_for("second")

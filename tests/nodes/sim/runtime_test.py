@@ -108,7 +108,7 @@ class Time(Case):
         self.assertIn(f"a call has a timestamp at {at('# sends a stamp')}",
                       self.node.begin("sends_stamp")["unsupported"])
         self.assertIn("inside a text", self.node.begin("sends_date")["unsupported"])
-        self.assertIn("the disk has a timestamp", self.node.begin("saves_stamp")["unsupported"])
+        self.assertEqual(self.node.begin("saves_stamp")["disk"], "(a time)")
 
 
 class Tenths(Case):
@@ -264,6 +264,13 @@ class Peers(Case):
         self.assertEqual(self.node.start()["inputs"], ["timeout"])
         self.node.input("timeout")
         self.assertEqual(self.seen(), ["late"])
+
+    def test_a_deadline_stays_a_timestamp_in_a_long_run(self):
+        self.node.hello(case="renews_deadlines")
+        first = self.node.start()["state"]
+        for _ in range(6500):  # the clock comes to the next year
+            self.node.ask("input", name="timeout", replay=True)
+        self.assertEqual(self.node.ask("input", name="timeout")["state"], first)
 
     def test_any_timer_of_a_loop_may_fire_first(self):
         self.node.hello(case="has_two_timers")

@@ -1,0 +1,118 @@
+"""Timestamps on a node's disk.
+
+Nobody knows for how long a node is down, and the disk must not differ with the time of a write. So
+the disk has only a mark for each timestamp. The code may load it, keep it, log it and store it
+again. Whatever needs its value is refused.
+"""
+import json
+import operator
+import re
+import sys
+from typing import Any, NoReturn
+
+from . import stamps
+from .clock import WALL_EPOCH, Datetime, RealDatetime
+from .places import package_of, refuse
+from .state import PARTS
+
+MARKS = {float: "(a time)", int: "(a whole time)", str: "(a time as a text)"}
+KINDS = {mark: kind for kind, mark in MARKS.items()}
+DATE = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.+Z-]*")
+
+
+def refuse_use(*_: object) -> NoReturn:
+    refuse("the code uses a timestamp from the disk", "its age is unknown, so let the adapter "
+           "replace it by a time before now, such as one of a sim.pick")
+
+
+class StoredTime:
+    def __init__(self, mark: str) -> None:
+        self.mark = mark
+
+    __class__: Any = property(lambda self: KINDS[self.mark])  # isinstance asks this too
+
+    def __reduce_ex__(self, _: object) -> Any:
+        return StoredTime, (self.mark,)
+
+    def __format__(self, _: str = "") -> str:
+        return self.mark
+
+    __repr__ = __format__
+
+    def __bool__(self) -> bool:
+        return True
+
+    def __index__(self) -> int:
+        return 0 if package_of(sys._getframe(1)) == "logging" else refuse_use()
+
+    def __getattr__(self, name: str) -> Any:
+        if hasattr(KINDS[self.mark], name):
+            refuse_use()
+        raise AttributeError(name)
+
+
+def compare(name: str, other: object) -> Any:
+    """Code often asks only whether the time is set."""
+    is_unset = type(other) is not StoredTime and not other
+    return getattr(operator, name)(WALL_EPOCH, other) if is_unset else refuse_use()
+
+
+def define_operators() -> None:
+    for name in "eq ne lt le gt ge".split():
+        setattr(StoredTime, f"__{name}__", lambda _, other, name=name: compare(name, other))
+    for name in ("add radd sub rsub mul rmul truediv rtruediv floordiv rfloordiv mod rmod divmod "
+                 "neg abs round trunc hash len getitem").split():
+        setattr(StoredTime, f"__{name}__", refuse_use)
+
+
+def guarded(real: Any) -> Any:
+    def call(*args: Any) -> Any:
+        return refuse_use() if StoredTime in map(type, args) else real(*args)
+    return call
+
+
+def guard_parsers() -> None:
+    """These would raise a TypeError, which the code might catch or be blamed for."""
+    for name in ("fromisoformat", "strptime"):
+        setattr(Datetime, name, classmethod(guarded(vars(RealDatetime)[name])))
+    setattr(json.JSONEncoder, "default", guarded(json.JSONEncoder.default))
+
+
+define_operators()
+guard_parsers()
+PARTS[StoredTime] = vars
+
+
+def is_time(value: object) -> bool:
+    if type(value) is str and DATE.fullmatch(value):
+        try:
+            return stamps.distance_of(RealDatetime.fromisoformat(value)) is not None
+        except ValueError:
+            return False
+    return type(value) in MARKS and stamps.distance_of(value) is not None
+
+
+def with_marks(value: Any) -> Any:
+    if type(value) is StoredTime:
+        return value.mark
+    if isinstance(value, dict):
+        return {key: with_marks(part) for key, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [with_marks(part) for part in value]
+    return MARKS[type(value)] if is_time(value) else value
+
+
+def to_disk(value: Any) -> Any:
+    try:
+        value = with_marks(value)
+    except RecursionError:
+        pass  # to_wire names the cycle
+    return stamps.to_wire(value, False, "the disk")
+
+
+def from_disk(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: from_disk(part) for key, part in value.items()}
+    if isinstance(value, list):
+        return [from_disk(part) for part in value]
+    return StoredTime(value) if value in KINDS else value

@@ -1,0 +1,52 @@
+"""Tells a store's error that ends the process from a bug.
+
+A service that cannot reach its store while it is constructed ends, and a supervisor starts it
+again. With `may_exit` it may do so at any time. A slip in the handler of that error is still a bug.
+"""
+import dis
+import traceback
+
+from . import exits
+from .exits import Life
+from .places import is_service, owner_of
+
+STORE = f"{__package__}.store"  # that module imports this one by way of others
+
+
+def is_passed_on(error: BaseException) -> bool:
+    """Says whether the code has raised this error on purpose, for the one that it was handling."""
+    if isinstance(error, SystemExit):
+        return True
+    last = error.__traceback__
+    while last and last.tb_next:
+        last = last.tb_next
+    if last is None or isinstance(error, AssertionError):
+        return False
+    code = last.tb_frame.f_code
+    is_ours = last.tb_frame.f_globals.get("__package__") == __package__
+    return dis.opname[code.co_code[last.tb_lasti]] == "RAISE_VARARGS" and (
+        owner_of(code.co_filename) == "user" or is_service(last.tb_frame)
+        or is_ours and error.__suppress_context__)
+
+
+def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
+    if error is None or depth > 20:
+        return False
+    if isinstance(error, BaseExceptionGroup):
+        return all(comes_from_store(one, depth + 1) for one in error.exceptions)
+    # The timeout of asyncio.wait_for has the cancellation of the call as its cause.
+    is_timeout = isinstance(error, TimeoutError) or not isinstance(error, Exception) and depth > 0
+    if (type(error).__module__, type(error).__name__) == (STORE, "CallFailed") or is_timeout and any(
+            frame.f_globals.get("__name__") == STORE
+            for frame, _ in traceback.walk_tb(error.__traceback__)):
+        return True
+    cause = error.__cause__ or (error.__context__ if is_passed_on(error) else None)
+    return comes_from_store(cause, depth + 1)
+
+
+def excuse_of(error: BaseException) -> str:
+    """Describes an error of the main thread that is an exit. Returns "" for any other."""
+    if Life.edition < 3 or not comes_from_store(error):
+        return ""
+    text = exits.text_of(error)
+    return text if Life.is_constructing or exits.may_exit(f"{text} {error}") else ""

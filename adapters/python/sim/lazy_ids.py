@@ -1,0 +1,115 @@
+"""Ids that the code draws at their first use, and keeps where no start would reset them.
+
+One process plays all nodes. So an id in a `functools.cache`, a closure, a default argument or a
+library's global would be the id of them all. When the code draws, we note the empty places of that
+kind which the running functions can reach. What they then get is a part of the state, and the next
+start empties them again.
+"""
+import functools
+import gc
+import sys
+import types
+from collections.abc import Iterator
+from typing import Any
+
+from .exits import Life
+from .places import is_in_service, is_service, outward, owner_of
+from .scheduler import Scheduler
+
+CACHE: Any = type(functools.cache(id))
+
+
+class LazyIds:
+    # Each holder comes with a name, and with the keys that were filled before the draw.
+    holders: dict[int, tuple[str, Any, set[Any]]] = {}
+    stacks: set[tuple[types.CodeType, ...]] = set()  # from which this life has drawn
+
+
+def contents_of(holder: Any) -> dict[Any, Any]:
+    if type(holder) is CACHE:
+        own = (holder.__wrapped__, vars(holder))
+        return dict(enumerate(one for one in gc.get_referents(holder)
+                              if type(one) not in (type, object) and id(one) not in map(id, own)))
+    if type(holder) in (list, types.CellType):
+        return dict(enumerate(holder if type(holder) is list else gc.get_referents(holder)))
+    return dict(vars(holder) if isinstance(holder, type) else holder)
+
+
+def filled(holder: Any) -> dict[Any, Any]:
+    return {key: one for key, one in contents_of(holder).items()
+            if one is not None and (type(one) not in (str, bytes, int, bool) or one)
+            and type(one) is not types.ModuleType
+            and not (type(key) is str and key.startswith("__") and key.endswith("__"))}
+
+
+def empty_again(holder: Any, before: dict[Any, Any], kept: set[Any]) -> None:
+    if type(holder) is CACHE:
+        holder.cache_clear()
+    elif type(holder) is list:
+        holder[:] = before.values()
+    else:
+        for key in filled(holder).keys() - kept:
+            if type(holder) is types.CellType:
+                holder.cell_contents = before.get(key)
+            elif isinstance(holder, type):
+                setattr(holder, key, before[key]) if key in before else delattr(holder, key)
+            else:
+                holder.update({key: before[key]}) if key in before else holder.pop(key)
+
+
+def holders_in_function(value: Any, running: tuple[types.CodeType, ...]) -> Iterator[Any]:
+    if type(value) in (staticmethod, classmethod, property):
+        value = value.fget if type(value) is property else value.__func__
+    if type(value) is CACHE and getattr(value.__wrapped__, "__code__", None) in running:
+        yield value
+    elif type(value) is types.FunctionType and value.__code__ in running:
+        cells = value.__closure__ or ()
+        parts = [vars(value), *gc.get_referents(*cells), *(value.__defaults__ or ()),
+                 *(value.__kwdefaults__ or {}).values()]
+        yield from (*cells, *(one for one in parts if type(one) in (dict, list)))
+
+
+def holders_in_module(module: dict[str, Any],
+                      running: tuple[types.CodeType, ...]) -> Iterator[tuple[str, Any]]:
+    """module_globals.py takes care of the plain data in the user's modules."""
+    is_library = owner_of(module.get("__file__") or "<") == "library"
+    used = {name for code in running for name in (*code.co_names, *code.co_qualname.split("."))}
+    classes = [one for one in module.values()
+               if issubclass(type(one), type) and one.__module__ == module["__name__"]]
+    if is_library:
+        yield "globals", module
+    for name, value in [*module.items(), *(pair for one in classes for pair in vars(one).items())]:
+        yield from ((name, one) for one in holders_in_function(value, running))
+        if is_library and name in used and (
+                type(value) in (dict, list) or any(value is one for one in classes)):
+            yield name, value
+        elif is_library and type(value) in classes and type(value).__name__ in used:
+            yield name, getattr(value, "__dict__", {})
+
+
+def note_draw() -> None:
+    if Scheduler.current is Scheduler.outside or Life.edition < 3 or is_in_service(sys._getframe()):
+        return
+    frames = [one for one in outward(sys._getframe())
+              if owner_of(one.f_code.co_filename) != "runtime"]
+    running = tuple(one.f_code for one in frames)
+    if running in LazyIds.stacks or not frames or is_service(frames[0]):
+        return
+    if not LazyIds.stacks:
+        Scheduler.cleanups += [LazyIds.stacks.clear, LazyIds.holders.clear]
+    LazyIds.stacks.add(running)
+    for prefix, module in {one.f_globals.get("__name__"): one.f_globals for one in frames}.items():
+        for name, holder in holders_in_module(module, running) if prefix else ():
+            if id(holder) not in LazyIds.holders:
+                kept = set() if type(holder) is CACHE else set(filled(holder))
+                LazyIds.holders[id(holder)] = f"{prefix}.{name}", holder, kept
+                Scheduler.cleanups.append(
+                    functools.partial(empty_again, holder, contents_of(holder), kept))
+
+
+def state() -> dict[str, list[Any]]:
+    found: dict[str, list[Any]] = {}
+    for name, holder, kept in LazyIds.holders.values():
+        if new := {key: one for key, one in filled(holder).items() if key not in kept}:
+            found.setdefault(name, []).append(new)
+    return found
