@@ -18,9 +18,9 @@ def lease(case, **variables):
 class Peers(unittest.TestCase):
     def test_a_polled_deadline_and_a_time_on_the_disk(self):
         expect(ballot("correct", "--search", "cover", max_crashes=1), 0,
-               "a random number at ballot.py:23")
+               "a random number at ballot.py:25")
         expect(ballot("votes_twice"), 1, "VIOLATED: election_safety")
-        expect(ballot("trusts_time", max_crashes=1), 65, "timestamp from the disk at ballot.py:14")
+        expect(ballot("trusts_time", max_crashes=1), 65, "timestamp from the disk at ballot.py:16")
 
     def test_a_message_comes_between_two_locks(self):
         trace = folder_of(self) / "trace.json"

@@ -21,6 +21,10 @@ from .places import place_of
 
 Candidate = TypeVar("Candidate")
 EXPLORED, PREEMPTION, FIXED = "explored", "preemption", "fixed"
+SETTINGS: Json = {"preempt_depth": {
+    "default": 1, "min": 1, "max": 8,
+    "sentence": "the messages, replies and timers that may come while a thread is preempted; all "
+                "but the last of them may be preempted too"}}
 SETTINGS_OF_PEERS: Json = {"preempt_start": {
     "default": False,
     "sentence": "the threads that a start leaves behind begin in any order, and at any time"}}
@@ -58,7 +62,8 @@ class Kind(enum.Enum):
                  "no event comes while a thread is in the middle of changing the view")
     START = "a race in the start", FIXED, "a start has no preemption (but see preempt_start)"
     LONG_DELAY = ("the length of a delay", FIXED, "only one message, reply or timer comes while a "
-                  "worker thread is held up, and only two while a thread is preempted")
+                  "worker thread is held up, and preempt_depth bounds those that pass a "
+                  "preempted thread")
 
     def __init__(self, text: str, treatment: str, assumes: str = "", edition: int = 1) -> None:
         self.text, self.treatment, self.assumes, self.edition = text, treatment, assumes, edition
@@ -74,6 +79,11 @@ def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
     """Returns the candidates that become inputs."""
     assert kind.treatment == EXPLORED
     return candidates
+
+
+def is_idle() -> bool:
+    """Most steps are replays of the usual way, whose choices nobody counts."""
+    return WireStep.is_replay and not WireStep.choice and not Step.is_start
 
 
 def is_tried(kind: Kind) -> bool:

@@ -24,7 +24,7 @@ MARKS = "__sim_ran__"
 RAN: dict[int, None] = {}  # the marks of this step
 WRITES: dict[int, str] = {}  # by mark, the place where a block first changes shared data
 # A state has the checksum of a function without set_order.py's calls, as released checkpoints do.
-UNWATCHED: dict[CodeType, CodeType] = {}
+UNWATCHED: dict[int, CodeType] = {}  # by address
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.AsyncFor, ast.While, ast.With, ast.AsyncWith, ast.Try, ast.TryStar,
             ast.Match)
@@ -44,7 +44,7 @@ class File:
         unwatched = compile(tree, path, "exec", dont_inherit=True)
         set_order.watch(tree)
         self.code: CodeType = compile(tree, path, "exec", dont_inherit=True)
-        UNWATCHED.update(zip(codes_in(self.code), codes_in(unwatched)))
+        UNWATCHED.update(zip(map(object.__hash__, codes_in(self.code)), codes_in(unwatched)))
 
     def add_block(self, statements: list[ast.stmt], function: str, entry: int) -> None:
         first, last = statements[0], statements[-1]

@@ -4,16 +4,21 @@ Nobody knows for how long a node is down, and the disk must not differ with the 
 the disk has only a mark for each timestamp. The code may load it, keep it, log it and store it
 again. Whatever needs its value is refused.
 """
+import contextlib
+import functools
 import json
 import operator
 import re
 import sys
+from collections.abc import Callable
 from typing import Any, NoReturn
+
+import wire
 
 from . import stamps
 from .clock import WALL_EPOCH, Datetime, RealDatetime
 from .places import package_of, refuse
-from .state import PARTS
+from .state import PARTS, see_through
 
 MARKS = {float: "(a time)", int: "(a whole time)", str: "(a time as a text)"}
 KINDS = {mark: kind for kind, mark in MARKS.items()}
@@ -102,12 +107,13 @@ def with_marks(value: Any) -> Any:
     return MARKS[type(value)] if is_time(value) else value
 
 
-def to_disk(value: Any) -> Any:
-    try:
-        value = with_marks(value)
-    except RecursionError:
-        pass  # to_wire names the cycle
-    return stamps.to_wire(value, False, "the disk")
+def marks_times(real: Callable[[Any, Any], None]) -> Callable[..., None]:
+    @functools.wraps(real)
+    def store(self: Any, value: Any) -> None:
+        with contextlib.suppress(RecursionError):  # `real` names the cycle
+            value = with_marks(value)
+        real(self, value)
+    return see_through(store)
 
 
 def from_disk(value: Any) -> Any:
@@ -116,3 +122,20 @@ def from_disk(value: Any) -> Any:
     if isinstance(value, list):
         return [from_disk(part) for part in value]
     return StoredTime(value) if value in KINDS else value
+
+
+class Host(wire.Host):
+    """The user's code gets this host. The runtime keeps the plain one, whose disk is JSON."""
+
+    def __init__(self, plain: wire.Host) -> None:
+        super().__init__(plain.name, plain.nodes, plain.settings, None)
+        self._plain = plain
+
+    def store(self, value: Any) -> None:
+        self._plain.store(value)
+
+    def load(self) -> Any:
+        return from_disk(self._plain.load())
+
+    def crash_point(self) -> None:
+        self._plain.crash_point()

@@ -22,14 +22,16 @@ CACHE: Any = type(functools.cache(id))
 class LazyIds:
     # Each holder comes with a name, and with the keys that were filled before the draw.
     holders: dict[int, tuple[str, Any, set[Any]]] = {}
-    stacks: set[tuple[types.CodeType, ...]] = set()  # from which this life has drawn
+    idle_stacks: set[object] = set()  # they reach no holder, as with most draws
 
 
 def contents_of(holder: Any) -> dict[Any, Any]:
     if type(holder) is CACHE:
-        own = (holder.__wrapped__, vars(holder))
-        return dict(enumerate(one for one in gc.get_referents(holder)
-                              if type(one) not in (type, object) and id(one) not in map(id, own)))
+        # A bounded cache shows its keys and results directly, and its dict has only links.
+        is_bounded = holder.cache_info().maxsize is not None
+        parts = [one for one in gc.get_referents(holder) if type(one) not in (type, object)
+                 and one is not holder.__wrapped__ and one is not vars(holder)]
+        return dict(enumerate(parts[:-1] if is_bounded else parts))
     if type(holder) in (list, types.CellType):
         return dict(enumerate(holder if type(holder) is list else gc.get_referents(holder)))
     return dict(vars(holder) if isinstance(holder, type) else holder)
@@ -64,7 +66,9 @@ def holders_in_function(value: Any, running: tuple[types.CodeType, ...]) -> Iter
         yield value
     elif type(value) is types.FunctionType and value.__code__ in running:
         cells = value.__closure__ or ()
-        parts = [vars(value), *gc.get_referents(*cells), *(value.__defaults__ or ()),
+        if value.__name__ in value.__code__.co_names:  # it may set its own attributes
+            yield vars(value)
+        parts = [*gc.get_referents(*cells), *(value.__defaults__ or ()),
                  *(value.__kwdefaults__ or {}).values()]
         yield from (*cells, *(one for one in parts if type(one) in (dict, list)))
 
@@ -75,7 +79,7 @@ def holders_in_module(module: dict[str, Any],
     is_library = owner_of(module.get("__file__") or "<") == "library"
     used = {name for code in running for name in (*code.co_names, *code.co_qualname.split("."))}
     classes = [one for one in module.values()
-               if issubclass(type(one), type) and one.__module__ == module["__name__"]]
+               if issubclass(type(one), type) and one.__module__ == module.get("__name__")]
     if is_library:
         yield "globals", module
     for name, value in [*module.items(), *(pair for one in classes for pair in vars(one).items())]:
@@ -88,23 +92,26 @@ def holders_in_module(module: dict[str, Any],
 
 
 def note_draw() -> None:
-    if Scheduler.current is Scheduler.outside or Life.edition < 3 or is_in_service(sys._getframe()):
+    if Scheduler.current is Scheduler.outside or Life.edition < 3:
         return
-    frames = [one for one in outward(sys._getframe())
-              if owner_of(one.f_code.co_filename) != "runtime"]
+    frames = [one for one in outward(sys._getframe(2))
+              if owner_of(one.f_globals.get("__file__") or "<") != "runtime"]
+    stack = tuple([(one.f_globals["__file__"], one.f_lineno) for one in frames])
+    if stack in LazyIds.idle_stacks or not frames or is_in_service(sys._getframe()):
+        return
     running = tuple(one.f_code for one in frames)
-    if running in LazyIds.stacks or not frames or is_service(frames[0]):
-        return
-    if not LazyIds.stacks:
-        Scheduler.cleanups += [LazyIds.stacks.clear, LazyIds.holders.clear]
-    LazyIds.stacks.add(running)
-    for prefix, module in {one.f_globals.get("__name__"): one.f_globals for one in frames}.items():
-        for name, holder in holders_in_module(module, running) if prefix else ():
-            if id(holder) not in LazyIds.holders:
-                kept = set() if type(holder) is CACHE else set(filled(holder))
-                LazyIds.holders[id(holder)] = f"{prefix}.{name}", holder, kept
-                Scheduler.cleanups.append(
-                    functools.partial(empty_again, holder, contents_of(holder), kept))
+    modules = {one.f_globals.get("__name__"): one.f_globals for one in frames
+               if not is_service(one)}
+    found = [(f"{prefix}.{name}", holder) for prefix, module in modules.items()
+             for name, holder in holders_in_module(module, running)]
+    if not found:
+        LazyIds.idle_stacks.add(stack)
+    for name, holder in found:
+        if id(holder) not in LazyIds.holders:
+            kept = set() if type(holder) is CACHE else set(filled(holder))
+            LazyIds.holders[id(holder)] = name, holder, kept
+            empty = functools.partial(empty_again, holder, contents_of(holder), kept)
+            Scheduler.cleanups += [empty, LazyIds.holders.clear]
 
 
 def state() -> dict[str, list[Any]]:

@@ -1,21 +1,23 @@
 """Reads from the user's source what preemptions.py needs to know."""
 import ast
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 MUTATORS = {"add", "append", "appendleft", "discard", "extend", "insert", "pop", "popleft",
             "remove", "setdefault", "update"}
+JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Raise)
+EDGE, SLEEP, OTHER = -1, -2, -3  # the function's beginning or end, time.sleep, and other code
 
 
 class Outline:
-    """A line is known by its function's name and its number.
+    """Knows what runs just before and just after each line that is only a call or a `with`.
 
-    A first line makes a call or takes a lock before its function has done anything else. After the
-    call or the `with` of a last line, the function only returns.
+    That is EDGE, SLEEP, OTHER or the number of another such line. The keys have the name of the
+    function too, because a lambda shares its line.
     """
 
     def __init__(self, tree: ast.Module) -> None:
-        self.first_lines: set[tuple[str, int]] = set()
-        self.last_lines: set[tuple[str, int]] = set()
+        self.before: dict[tuple[str, int], int] = {}
+        self.after: dict[tuple[str, int], int] = {}
         self.globals: set[str] = set()
         self.tries_locks = False
         for node in ast.walk(tree):
@@ -29,11 +31,22 @@ class Outline:
                 self.tries_locks |= node.func.attr == "locked" or (
                     node.func.attr == "acquire" and bool(node.args or node.keywords))
 
-    def add(self, name: str, body: Sequence[ast.stmt]) -> None:
-        lines = [one.lineno for top in body for one in ast.walk(top) if isinstance(one, ast.stmt)]
-        for found, statements in ((self.first_lines, body[:1]), (self.last_lines, tails(body))):
-            found.update((name, one.lineno) for one in statements
-                         if is_one_call(one) and lines.count(one.lineno) == 1)
+    def add(self, name: str, body: Sequence[ast.stmt], first: int = EDGE, last: int = EDGE) -> None:
+        marks = [first, *map(mark_of, body), last]
+        for before, one, mark, after in zip(marks, body, marks[1:], marks[2:]):
+            key = name, one.lineno
+            is_known = mark != OTHER and key not in self.before
+            self.before[key], self.after[key] = (before, after) if is_known else (OTHER, OTHER)
+            if after != EDGE and any(isinstance(part, JUMPS) for part in ast.walk(one)):
+                self.after[key] = OTHER
+            if isinstance(one, ast.If):
+                test = one.test.operand if isinstance(one.test, ast.UnaryOp) else one.test
+                is_call = isinstance(test, ast.Call) and is_path(test.func)
+                for branch in one.body, one.orelse:
+                    self.add(name, branch, test.lineno if is_call else OTHER, after)
+            elif isinstance(one, ast.While):
+                is_endless = isinstance(one.test, ast.Constant)
+                self.add(name, one.body, OTHER, mark_of(one.body[0]) if is_endless else OTHER)
 
     def first_write(self, block: list[ast.stmt]) -> int:
         """Returns the first line that may change shared data before a lock is taken, or 0."""
@@ -49,12 +62,11 @@ class Outline:
         return 0
 
 
-def tails(body: Sequence[ast.stmt]) -> Iterator[ast.stmt]:
-    for last in body[-1:]:
-        yield last
-        if isinstance(last, ast.If):
-            yield from tails(last.body)
-            yield from tails(last.orelse)
+def mark_of(statement: ast.stmt) -> int:
+    if not is_one_call(statement):
+        return OTHER
+    is_sleep = isinstance(statement, ast.Expr) and ast.unparse(statement).startswith("time.sleep(")
+    return SLEEP if is_sleep else statement.lineno
 
 
 def is_one_call(statement: ast.stmt) -> bool:

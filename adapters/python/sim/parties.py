@@ -35,13 +35,8 @@ class Node:
     on_message: Callable[[str, Json], Any] | None = None  # takes a message of a peer
 
 
-class Host(wire.Host):
-    """The host that the user's code gets. A message must have no timestamp, since its receiver
-    has another clock. disk.py treats those on the disk."""
-
-    def __init__(self, plain: wire.Host) -> None:
-        super().__init__(plain.name, plain.nodes, plain.settings, None)
-        self._plain = plain
+class Host(disk.Host):
+    """Refuses a timestamp in a message, since the receiver has another clock."""
 
     def send(self, dest: str, body: Json) -> None:
         if dest not in self.nodes:
@@ -49,16 +44,11 @@ class Host(wire.Host):
         if not wire.WireStep.is_replay:
             super().send(dest, stamps.to_wire(body, False, "a message"))
 
+    @disk.marks_times
     def store(self, value: Any) -> None:
-        value = disk.to_disk(value)
+        value = stamps.to_wire(value, False, "the disk")
         exits.begin_write()
-        self._plain.store(value)
-
-    def load(self) -> Any:
-        return disk.from_disk(self._plain.load())
-
-    def crash_point(self) -> None:
-        self._plain.crash_point()
+        super().store(value)
 
 
 class NodeParty:
@@ -68,7 +58,7 @@ class NodeParty:
         self.node: Node | None = None
         self.has_led = False  # before this step; known only if the end of `run` asks for it
         Signals.handlers, Signals.sleeper, Unread.tasks = {}, [], []
-        Workers.may_be_held, Workers.overtakers = False, 0
+        Workers.may_be_held, Scheduler.overtakers = False, 0
         Turn.view, Scheduler.has_open_call = self.view, lambda: bool(Calls.open)
 
     def begin(self) -> None:
@@ -191,7 +181,7 @@ class NodeParty:
         parts = {"node": self.node and vars(self.node), **self.imported.state(dumper.leave_out),
                  **Life.state(), "calls": Calls.open, "grant": Calls.heard, "client": Calls.kept,
                  "token": Chance.turn, "has_begun": True, "signals": Signals.handlers,
-                 "overtakers": Workers.overtakers, "unread": Unread.remaining(),
+                 "overtakers": Scheduler.overtakers, "unread": Unread.remaining(),
                  "ids": lazy_ids.state()}
         dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})

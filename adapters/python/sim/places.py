@@ -55,8 +55,7 @@ def is_service(frame: FrameType) -> bool:
 
 def is_in_service(frame: FrameType) -> bool:
     """`logging` also calls the user's handlers and `__str__`."""
-    return is_service(frame) or any(one.f_code.co_filename == logging.__file__
-                                    for one in outward(frame))
+    return is_service(frame) or any(one.f_globals is logging.__dict__ for one in outward(frame))
 
 
 def line_of_function(function: object) -> str:

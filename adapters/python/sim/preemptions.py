@@ -21,6 +21,7 @@ from wire import WireStep
 from . import choice, coverage, scheduler, state, threads
 from .choice import Kind
 from .event_loop import Loop
+from .outline import EDGE, OTHER, SLEEP
 from .places import is_in_service, outward, owner_of
 from .scheduler import Scheduler, Strand
 
@@ -50,6 +51,7 @@ OPERATIONS: dict[Any, dict[str, int]] = {
                                       "set_exception add_done_callback"),
     Loop: {"run_in_executor": AFTER, **around("call_soon_threadsafe")},
 }
+THREADING = vars(threading)
 WAITS = (threading.Condition.wait.__code__, threading.Condition.wait_for.__code__)
 
 
@@ -64,6 +66,7 @@ class Turn:
     view: Callable[[], object] = dict
     settled = ""  # the view after the last complete change; only a step with a choice needs it
     was_settled: list[bool] = []  # when it took each lock of this turn
+    last: object = None  # the code and the line after which a preemption has just been offered
     marks = 0  # how many of the step's blocks have been searched for writes
 
     @classmethod
@@ -79,7 +82,7 @@ class Turn:
 
     @classmethod
     def begin(cls) -> None:
-        cls.was_settled, cls.marks = [], len(coverage.RAN)
+        cls.was_settled, cls.last, cls.marks = [], None, len(coverage.RAN)
         if WireStep.choice or choice.Step.is_start and Scheduler.preempts_start:
             cls.settled = cls.read_view()
 
@@ -107,33 +110,48 @@ class Turn:
                 choice.meet(Kind.PLAIN_WRITE, place)
 
 
-def own_frames(frame: FrameType) -> Iterator[FrameType]:
-    return (one for one in outward(frame) if owner_of(one.f_code.co_filename) != "runtime")
+def neighbour_of(caller: FrameType, side: int) -> tuple[FrameType, int]:
+    """Returns what runs next to an operation. At the edge of a function, its caller decides."""
+    for frame in outward(caller):
+        code = frame.f_code
+        if file := coverage.Coverage.files.get(code.co_filename):
+            lines = file.outline.before if side == BEFORE else file.outline.after
+            if (neighbour := lines.get((code.co_name, frame.f_lineno), OTHER)) != EDGE:
+                return frame, neighbour
+        elif owner_of(code.co_filename) != "runtime":
+            return frame, OTHER
+    return caller, EDGE
 
 
-def is_edge_of_handler(caller: FrameType, side: int) -> bool:
-    """A handler that has done nothing yet is like a late message. One that is done needs no
-    preemption either."""
-    def is_edge(frame: FrameType) -> bool:
-        file = coverage.Coverage.files.get(frame.f_code.co_filename)
-        return file is not None and (frame.f_code.co_name, frame.f_lineno) in (
-            file.outline.first_lines if side == BEFORE else file.outline.last_lines)
-    return Scheduler.current.is_handler and all(map(is_edge, own_frames(caller)))
+def is_needless(caller: FrameType, side: int) -> bool:
+    """A delay at the edge of a handler is like a late message, and one beside a sleep is like a
+    late timer. Between two operations in a row, one preemption is enough."""
+    frame, neighbour = neighbour_of(caller, side)
+    return (neighbour == SLEEP or neighbour == EDGE and Scheduler.current.is_handler
+            or side == BEFORE and Turn.last == (frame.f_code, neighbour))
 
 
-def offer(caller: FrameType, pending: object) -> None:
+def offer(caller: FrameType, pending: object, side: int = 0) -> None:
     """`pending` has what the state needs of the operation, whose own frame it lacks."""
-    if not scheduler.races() or is_in_service(caller):
+    if choice.is_idle() or not scheduler.races():
+        return
+    if side and is_needless(caller, side) or is_in_service(caller):
         return
     if owner_of(caller.f_code.co_filename) == "library":
         # Its globals outlive a node, so the number of its operations may depend on earlier runs.
         return choice.meet(Kind.LIBRARY)
-    if not scheduler.is_preempted(Kind.OPERATION):
-        return
+    if scheduler.is_preempted(Kind.OPERATION):
+        delay(pending)
+    frame = neighbour_of(caller, AFTER)[0]
+    Turn.last = side == AFTER and (frame.f_code, frame.f_lineno)
+
+
+def delay(pending: object) -> None:
     if Turn.is_settled():
-        return scheduler.preempt(pending)
-    choice.meet(Kind.HALF_DONE)
-    scheduler.give_way()
+        scheduler.preempt(pending)
+    else:
+        choice.meet(Kind.HALF_DONE)
+        scheduler.give_way()
 
 
 def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
@@ -142,17 +160,17 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
     @functools.wraps(real)
     def call(*args: Any, **options: Any) -> Any:
         caller: Any = sys._getframe(1)
-        while caller.f_code.co_filename == contextlib.__file__ or (
-                is_reentry and caller.f_code in WAITS):
+        if caller.f_globals is THREADING and not is_reentry:  # this is most calls
+            return real(*args, **options)
+        while caller.f_globals is vars(contextlib) or is_reentry and caller.f_code in WAITS:
             caller = caller.f_back
         strand, code = Scheduler.current, caller.f_code
         if strand is Scheduler.outside or Scheduler.is_dropping or (
                 owner_of(code.co_filename) == "runtime" and code is not threads.Timer.run.__code__):
             return real(*args, **options)
         # Only code that tries a lock can tell that another thread stands still inside it.
-        if flags & BEFORE and not is_edge_of_handler(caller, BEFORE) or (
-                flags & FREES and coverage.Coverage.tries_locks):
-            offer(caller, (real, args, options))
+        if flags & BEFORE or flags & FREES and coverage.Coverage.tries_locks:
+            offer(caller, (real, args, options), flags & BEFORE)
         try:
             result = real(*args, **options)
         except Exception:
@@ -162,8 +180,8 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
             Turn.take_lock(strand, bool(flags & WITH))
         elif flags & FREES:
             Turn.free_lock(strand, bool(flags & WITH))
-        if flags & AFTER and not is_edge_of_handler(caller, AFTER):
-            offer(caller, [result])
+        if flags & AFTER:
+            offer(caller, [result], AFTER)
         return result
 
     return state.see_through(call)
@@ -189,4 +207,5 @@ def install() -> None:
             if hasattr(kind, name):  # it depends on the class and the version
                 setattr(kind, name, operation(getattr(kind, name), flags))
     setattr(threading.Condition, "notify", with_any_waiter(threading.Condition.notify))
+    state.pass_over(offer, delay)
     Scheduler.before_turn, Scheduler.after_turn = Turn.begin, Turn.find_plain_write

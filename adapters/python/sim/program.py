@@ -76,7 +76,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     own = {key: one if isinstance(one, dict) else {"default": one}
            for key, one in (settings or {}).items()}
     ours = {**TOKENS, **({**MEMORY, **store.settings} if store else choice.SETTINGS_OF_PEERS),
-            **versions.SETTINGS}
+            **choice.SETTINGS, **versions.SETTINGS}
     for key in own.keys() & ours.keys():
         sys.exit(f"sim.main: the setting {key} exists already; give yours another name")
     hello: Json = {"name": name, "sentence": sentence or name, "settings": {**own, **ours},

@@ -78,7 +78,7 @@ class RealTime:
         return {}
 
     def begin(self, seed: int) -> None:
-        Clock.real_s, Workers.may_be_held, Workers.overtakers = 0.0, False, 0
+        Clock.real_s, Workers.may_be_held, Scheduler.overtakers = 0.0, False, 0
         RealChance.begin(seed, self.party.host.name)
         for strand in workers.held():
             scheduler.resume(strand)

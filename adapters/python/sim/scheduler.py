@@ -103,6 +103,7 @@ class Scheduler:
     has_held = False  # whether any strand has ever been held; most programs need not look for one
     main_strand: Strand | None = None  # while it lives
     interrupted: Strand | None = None  # it stands still while a signal's handler runs
+    overtakers = 0  # the messages, replies and timers since no strand was held
     has_resumed = False  # whether a preempted strand has gone on in this step
     is_hurrying = False  # whether the held strands are finishing their work, with no further delay
     takes_messages = False
@@ -203,6 +204,9 @@ def is_preempted(kind: Kind, place: str = "") -> bool:
         return False
     if choice.Step.is_start and (Scheduler.preempts_start or not Scheduler.ready):
         return bool(Scheduler.ready)
+    # Scrutineer lists a node's states whatever its budget, so nested preemptions multiply them.
+    if Scheduler.overtakers >= Scheduler.host.settings["preempt_depth"]:
+        kind, place = Kind.LONG_DELAY, Scheduler.ready[0][0].place() if Scheduler.ready else ""
     return choice.choose(kind, 2, place) == 1
 
 
@@ -235,9 +239,10 @@ def count_turn() -> None:
 
 
 def run_ready() -> None:
+    is_named = choice.Step.is_start and not wire.WireStep.is_replay
     while Scheduler.ready and not Failure.answer and not Life.exit:
         count_turn()
-        place = Scheduler.ready[-1][0].place() if choice.Step.is_start else ""
+        place = Scheduler.ready[-1][0].place() if is_named else ""
         # The first strand of a step needs no delay, since its event may come later.
         if Scheduler.ran and races() and not all(one.must_be_held for one, _ in Scheduler.ready):
             if is_preempted(Kind.LATE_THREAD, place):

@@ -115,9 +115,10 @@ class Dumper(wire.WireDumper):
         if kind is dict and "class" not in value and wire.wire_are_words(value):
             return {key: self.tree(part, name) for key, part in sorted(value.items())}
         if isinstance(value, types.FunctionType):
-            cells = zip(value.__code__.co_freevars, value.__closure__ or ())
+            code = value.__code__
+            cells = zip(code.co_freevars, value.__closure__ or ())
             defaults = {"(defaults)": value.__defaults__, "(keywords)": value.__kwdefaults__}
-            return {"function": wire.wire_code_name(UNWATCHED.get(value.__code__, value.__code__)),
+            return {"function": wire.wire_code_name(UNWATCHED.get(object.__hash__(code), code)),
                     **self.members({**vars(value), **dict(cells),
                                     **{key: one for key, one in defaults.items() if one}})}
         if shape == "attributes":  # most objects; wire.py would look for slots each time

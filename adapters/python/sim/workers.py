@@ -11,12 +11,10 @@ from .scheduler import Scheduler, Strand
 
 # Queues would grow without end if any number of events could pass a worker that is held.
 OVERTAKERS_MAX = 1
-OVERTAKERS_OF_PREEMPTED_MAX = 2
 
 
 class Workers:
     may_be_held = False
-    overtakers = 0  # the messages, replies and timers since no worker was held
 
 
 def hand_over() -> None:
@@ -44,9 +42,9 @@ def held() -> list[Strand]:
 
 
 def has_no_room() -> bool:
-    if Workers.overtakers < OVERTAKERS_MAX:
+    if Scheduler.overtakers < OVERTAKERS_MAX:
         return False
-    return Workers.overtakers >= OVERTAKERS_OF_PREEMPTED_MAX or not any(
+    return Scheduler.overtakers >= Scheduler.host.settings["preempt_depth"] or not any(
         strand.preempted for strand in held())
 
 
@@ -61,7 +59,7 @@ def finish() -> None:
         scheduler.resume(strand)
     scheduler.run_ready()
     Workers.may_be_held |= may_be_held  # the node may have been made meanwhile
-    Workers.overtakers, Scheduler.is_hurrying = 0, False
+    Scheduler.overtakers, Scheduler.is_hurrying = 0, False
 
 
 def overtake() -> None:
@@ -69,9 +67,9 @@ def overtake() -> None:
     if has_no_room():
         finish()
     elif Scheduler.has_held and held():
-        Workers.overtakers += 1
+        Scheduler.overtakers += 1
 
 
 def end_step() -> None:
-    if Workers.overtakers and not held():
-        Workers.overtakers = 0
+    if Scheduler.overtakers and not held():
+        Scheduler.overtakers = 0

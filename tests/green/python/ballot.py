@@ -6,6 +6,8 @@ import random
 import threading
 import time
 
+POLLS = ("correct", "votes_twice", "trusts_time")
+
 
 class Node:
     def __init__(self, host):
@@ -20,7 +22,7 @@ class Node:
                 threading.Thread(target=self.work, args=[is_idle], daemon=True).start()
 
     def wait(self):
-        self.deadline = time.monotonic() + random.uniform(0.3, 0.6)
+        self.deadline = time.monotonic() + random.uniform(0.3, 0.6) if self.case in POLLS else 0
 
     def save(self, term, vote):
         self.host.store((term, vote, time.time()))
@@ -36,7 +38,7 @@ class Node:
         while True:
             time.sleep(0.1)
             with self.lock:
-                if self.role != "leader" and time.monotonic() > self.deadline:
+                if self.role == "follower" and time.monotonic() > self.deadline:
                     self.save(self.term + 1, self.host.name)
                     self.role = "candidate"
                     self.wait()
@@ -69,5 +71,5 @@ def start(host):
                     view=lambda: {"role": node.role, "term": node.term})
 
 
-CASES = ["correct", "votes_twice", "trusts_time", "unlocks", "second_worker", "idle_worker"]
+CASES = [*POLLS, "unlocks", "second_worker", "idle_worker"]
 sim.main("ballot", start, settings={"case": {"default": "correct", "choices": CASES}})

@@ -37,7 +37,7 @@ THREADS = [
      "try:\n    seen.append(simple.get_nowait())\nexcept queue.Empty:\n    simple.put(9)": ""},
     {"seen.append(future.done())": "", "seen.append(future.done())\nfuture.cancel()": ""},
 ]
-# A thread has at most one timer, since only two events may pass a preempted thread.
+# A thread has at most one timer, so that a small preempt_depth reaches each schedule.
 TIMED = ["seen.append(flag.wait(TICK))\nseen.append(flag.is_set())", "time.sleep(TICK)\nflag.set()",
          "with changed:\n    seen.append([changed.wait(TICK), len(log)])"]
 TASKS = ["await asyncio.sleep(0)", "async with lock:\n    await asyncio.sleep(0)",

@@ -55,7 +55,7 @@ class Generated(unittest.TestCase):
         excused = preempted = 0
         for seed in SEEDS:
             with self.subTest(seed=seed):
-                node.hello(case=f"program_{seed}")
+                node.hello(case=f"program_{seed}", preempt_depth=3)
                 missing, fixed, preemptions = search(node, real[f"program_{seed}"])
                 if any(one.startswith(EXCUSES) for one in fixed):
                     excused += 1
