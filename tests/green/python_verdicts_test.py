@@ -24,17 +24,18 @@ class Peers(unittest.TestCase):
 
     def test_a_message_comes_between_two_locks(self):
         trace = folder_of(self) / "trace.json"
-        expect(ballot("unlocks", "--trace", trace, max_preemptions=1), 1,
+        expect(ballot("unlocks", "--trace", trace, servers=2, max_preemptions=2), 1,
                "VIOLATED: election_safety", "is preempted at ballot.py:")
         expect(run("replay", trace, *BALLOT), 0)
 
     def test_the_second_worker_gets_the_job(self):
-        expect(ballot("idle_worker", max_preemptions=1), 1, "waiter 2 of 2 is served first")
+        expect(ballot("hasty_worker", servers=2, max_preemptions=2), 1,
+               "waiter 2 of 2 is served first")
 
     @only_with_all
     def test_the_correct_twins_hold_with_preemptions(self):
         for case in ("correct", "second_worker"):
-            expect(ballot(case, max_preemptions=1), 0)
+            expect(ballot(case, servers=2, max_preemptions=2), 0)
 
 
 class Leases(unittest.TestCase):

@@ -42,11 +42,16 @@ class Outline:
             if isinstance(one, ast.If):
                 test = one.test.operand if isinstance(one.test, ast.UnaryOp) else one.test
                 is_call = isinstance(test, ast.Call) and is_path(test.func)
+                if is_one_call(ast.Expr(test)) and one.body[0].lineno > one.lineno:
+                    self.before[key] = before
                 for branch in one.body, one.orelse:
                     self.add(name, branch, test.lineno if is_call else OTHER, after)
             elif isinstance(one, ast.While):
-                is_endless = isinstance(one.test, ast.Constant)
-                self.add(name, one.body, OTHER, mark_of(one.body[0]) if is_endless else OTHER)
+                if isinstance(one.test, ast.Constant):
+                    end = mark_of(one.body[-1])  # the first round does not follow its sleep
+                    self.add(name, one.body, OTHER if end == SLEEP else end, mark_of(one.body[0]))
+                else:
+                    self.add(name, one.body, OTHER, OTHER)
 
     def first_write(self, block: list[ast.stmt]) -> int:
         """Returns the first line that may change shared data before a lock is taken, or 0."""
@@ -82,5 +87,7 @@ def is_path(node: ast.expr) -> bool:
 
 
 def is_plain(node: ast.expr) -> bool:
+    if isinstance(node, ast.Call) and ast.unparse(node.func).startswith("random."):
+        return all(map(is_plain, node.args))
     return isinstance(node, (ast.Name, ast.Constant)) or (
         isinstance(node, ast.Tuple) and all(map(is_plain, node.elts)))

@@ -88,6 +88,7 @@ class NodeParty:
             return
         self.has_led = Life.may_return and bool(Scheduler.main_strand) and self.is_leader()
         Life.is_first_step = self.imported is None
+        view = Clock.jumps and workers.only_preempted() and Turn.read_view()
         if request["type"] == "start":
             # With a common clock, nodes that all began at once would poll in step for ever.
             if Clock.jumps:
@@ -101,6 +102,12 @@ class NodeParty:
             else:
                 self.take_message(request["src"], stamps.from_wire(request["body"], 0))
         scheduler.run_ready()
+        # No further event may pass it, so a state before its turn would show nothing new.
+        if view and workers.has_no_room() and (last := workers.only_preempted()) and (
+                not Life.exit and view == Turn.read_view()):
+            workers.note_end_of_delay()
+            scheduler.resume(last)
+            scheduler.run_ready()
         if Life.has_signal and not Life.is_ending and main_thread.has_last_thread_ended():
             scheduler.spawn(lambda: shutdown.end("the last thread ends"), "main").is_main = True
             scheduler.run_ready()

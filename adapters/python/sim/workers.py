@@ -41,6 +41,12 @@ def held() -> list[Strand]:
             if strand.held and strand is not Scheduler.interrupted]
 
 
+def only_preempted() -> Strand | None:
+    """Returns the preempted strand, if no other one is held."""
+    strands = held() if Scheduler.has_held else []
+    return strands[0] if len(strands) == 1 and strands[0].preempted else None
+
+
 def has_no_room() -> bool:
     if Scheduler.overtakers < OVERTAKERS_MAX:
         return False

@@ -1,4 +1,4 @@
-"""An election with a polled deadline, a time on its disk, and workers that record its votes."""
+"""An election with a polled deadline, a time on its disk, and two workers at one queue."""
 import sim
 
 import queue
@@ -18,8 +18,8 @@ class Node:
         self.lock, self.jobs = threading.Lock(), queue.Queue()
         self.wait()
         if self.case.endswith("worker"):
-            for is_idle in False, self.case == "idle_worker":
-                threading.Thread(target=self.work, args=[is_idle], daemon=True).start()
+            for is_hasty in False, self.case == "hasty_worker":
+                threading.Thread(target=self.work, args=[is_hasty], daemon=True).start()
 
     def wait(self):
         self.deadline = time.monotonic() + random.uniform(0.3, 0.6) if self.case in POLLS else 0
@@ -28,11 +28,10 @@ class Node:
         self.host.store((term, vote, time.time()))
         self.term, self.vote = term, vote
 
-    def work(self, is_idle):
-        job = self.jobs.get()
-        if not is_idle:
-            self.save(*job)
-        self.jobs.task_done()
+    def work(self, is_hasty):
+        self.jobs.get()
+        if is_hasty:
+            self.role = "leader"
 
     def run(self):
         while True:
@@ -44,13 +43,11 @@ class Node:
                     self.wait()
                     for peer in self.host.peers:
                         self.host.send(peer, {"type": "Ask", "term": self.term})
+                    if self.case.endswith("worker"):
+                        self.jobs.put("stands")
 
     def grant(self, src, term):
-        if self.case.endswith("worker"):
-            self.jobs.put((term, src))
-            self.jobs.join()
-        else:
-            self.save(term, src)
+        self.save(term, src)
         self.host.send(src, {"type": "Yes", "term": term})
 
     def receive(self, src, message):
@@ -71,5 +68,5 @@ def start(host):
                     view=lambda: {"role": node.role, "term": node.term})
 
 
-CASES = [*POLLS, "unlocks", "second_worker", "idle_worker"]
+CASES = [*POLLS, "unlocks", "second_worker", "hasty_worker"]
 sim.main("ballot", start, settings={"case": {"default": "correct", "choices": CASES}})
