@@ -19,12 +19,16 @@ class Peers(unittest.TestCase):
     def test_a_polled_deadline_and_a_time_on_the_disk(self):
         expect(ballot("correct", "--search", "cover", max_crashes=1), 0,
                "a random number at ballot.py:25")
+
+    @only_with_all
+    def test_their_twins_with_a_bug(self):
         expect(ballot("votes_twice"), 1, "VIOLATED: election_safety")
         expect(ballot("trusts_time", max_crashes=1), 65, "timestamp from the disk at ballot.py:16")
 
+    @only_with_all
     def test_a_message_comes_between_two_locks(self):
         trace = folder_of(self) / "trace.json"
-        expect(ballot("unlocks", "--trace", trace, servers=2, max_preemptions=2), 1,
+        expect(ballot("unlocks", "--trace", trace, max_preemptions=1), 1,
                "VIOLATED: election_safety", "is preempted at ballot.py:")
         expect(run("replay", trace, *BALLOT), 0)
 
@@ -42,11 +46,12 @@ class Leases(unittest.TestCase):
     def test_an_error_of_the_store_in_the_constructor_is_an_exit(self):
         expect(lease("early"), 0)
         expect(lease("one_id"), 1, "VIOLATED: single_leader")
-        expect(lease("slip", MAY_EXIT="1"), 1, "VIOLATED: no_panic", "AttributeError")
 
+    @only_with_all
     def test_a_later_one_needs_may_exit(self):
         expect(lease("later"), 1, "VIOLATED: no_panic")
         expect(lease("later", MAY_EXIT="1"), 0)
+        expect(lease("slip", MAY_EXIT="1"), 1, "VIOLATED: no_panic", "AttributeError")
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import operator
 import re
 import sys
 from collections.abc import Callable
-from typing import Any, NoReturn
+from typing import Any, NoReturn, TypeVar, cast
 
 import wire
 
@@ -20,6 +20,7 @@ from .clock import WALL_EPOCH, Datetime, RealDatetime
 from .places import package_of, refuse
 from .state import PARTS, see_through
 
+Method = TypeVar("Method", bound=Callable[..., None])
 MARKS = {float: "(a time)", int: "(a whole time)", str: "(a time as a text)"}
 KINDS = {mark: kind for kind, mark in MARKS.items()}
 DATE = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.+Z-]*")
@@ -107,13 +108,13 @@ def with_marks(value: Any) -> Any:
     return MARKS[type(value)] if is_time(value) else value
 
 
-def marks_times(real: Callable[[Any, Any], None]) -> Callable[..., None]:
+def marks_times(real: Method) -> Method:
     @functools.wraps(real)
     def store(self: Any, value: Any) -> None:
         with contextlib.suppress(RecursionError):  # `real` names the cycle
             value = with_marks(value)
         real(self, value)
-    return see_through(store)
+    return cast(Method, see_through(store))
 
 
 def from_disk(value: Any) -> Any:

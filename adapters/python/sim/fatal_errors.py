@@ -36,7 +36,8 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
         return all(comes_from_store(one, depth + 1) for one in error.exceptions)
     # The timeout of asyncio.wait_for has the cancellation of the call as its cause.
     is_timeout = isinstance(error, TimeoutError) or not isinstance(error, Exception) and depth > 0
-    if (type(error).__module__, type(error).__name__) == (STORE, "CallFailed") or is_timeout and any(
+    kind = type(error)
+    if (kind.__module__, kind.__name__) == (STORE, "CallFailed") or is_timeout and any(
             frame.f_globals.get("__name__") == STORE
             for frame, _ in traceback.walk_tb(error.__traceback__)):
         return True

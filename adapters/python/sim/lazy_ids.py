@@ -40,7 +40,7 @@ def contents_of(holder: Any) -> dict[Any, Any]:
 def filled(holder: Any) -> dict[Any, Any]:
     return {key: one for key, one in contents_of(holder).items()
             if one is not None and (type(one) not in (str, bytes, int, bool) or one)
-            and type(one) is not types.ModuleType
+            and not isinstance(one, types.ModuleType)
             and not (type(key) is str and key.startswith("__") and key.endswith("__"))}
 
 
@@ -51,7 +51,7 @@ def empty_again(holder: Any, before: dict[Any, Any], kept: set[Any]) -> None:
         holder[:] = before.values()
     else:
         for key in filled(holder).keys() - kept:
-            if type(holder) is types.CellType:
+            if isinstance(holder, types.CellType):
                 holder.cell_contents = before.get(key)
             elif isinstance(holder, type):
                 setattr(holder, key, before[key]) if key in before else delattr(holder, key)
@@ -64,7 +64,7 @@ def holders_in_function(value: Any, running: tuple[types.CodeType, ...]) -> Iter
         value = value.fget if type(value) is property else value.__func__
     if type(value) is CACHE and getattr(value.__wrapped__, "__code__", None) in running:
         yield value
-    elif type(value) is types.FunctionType and value.__code__ in running:
+    elif issubclass(type(value), types.FunctionType) and value.__code__ in running:
         cells = value.__closure__ or ()
         if value.__name__ in value.__code__.co_names:  # it may set its own attributes
             yield vars(value)

@@ -102,8 +102,10 @@ class Narrator:
         if self.lines and not self.deeds:
             self.deeds.append(deed_at(self.lines, "the step ends here"))
         WireStep.places += users_deeds(self.deeds)
-        late = [one for one in Scheduler.strands.values() if one.preempted and WireStep.choice]
-        runners = {id(one): one for one in [*Scheduler.ran, *late]}.values()
+        WireStep.places += [{"text": whereabouts(one), "why": True, "quiet": one in Scheduler.ran}
+                            for one in Scheduler.strands.values()
+                            if one.preempted and WireStep.choice]
+        runners = {id(one): one for one in Scheduler.ran}.values()
         WireStep.notes[:0] = filter(None, map(whereabouts, runners))
 
 

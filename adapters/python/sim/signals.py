@@ -76,7 +76,8 @@ def catches_interrupt() -> bool:
 
 
 def listened_for() -> list[str]:
-    if Life.edition == 1 or Scheduler.interrupted or getattr(Scheduler.main_strand, "preempted", 0):
+    main = Scheduler.main_strand
+    if Life.edition == 1 or Scheduler.interrupted or main and main.preempted:
         return []
     names = [name for name in SENT if name in Signals.handlers or name == "SIGINT"]
     return [name for name in names if is_listening(name, get_handler(getattr(signal, name)))]

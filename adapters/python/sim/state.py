@@ -102,9 +102,9 @@ class Dumper(wire.WireDumper):
             return [self.tree(part, name) for part in gc.get_referents(value)]
         if isinstance(value, types.MethodType):
             return self.members({"method": value.__func__, "of": value.__self__})
-        if kind is types.FunctionType and "__wrapped__" in vars(value) and (
+        if isinstance(value, types.FunctionType) and "__wrapped__" in vars(value) and (
                 id(value.__code__) in wrapper_codes):
-            return self.tree(value.__wrapped__, name)
+            return self.tree(vars(value)["__wrapped__"], name)
         if shape != "value":
             address = object.__hash__(value)  # id() would call the audit hook
             if address in self.seen:

@@ -79,7 +79,7 @@ class Frames(unittest.TestCase):
             for code in codes_in(module.__loader__.get_code(module.__name__)):
                 flow = frames.Flow(code)
                 for index, depth in flow.depth.items():
-                    effects = {frames.effect_of(flow.steps[index], jumps) for jumps in (False, True)}
+                    effects = {frames.effect_of(flow.steps[index], way) for way in (False, True)}
                     for later in flow.next[index]:
                         self.assertIn(flow.depth[later] - depth, effects, code)
 

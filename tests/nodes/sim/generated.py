@@ -18,14 +18,16 @@ TICK = 1
 """
 SHARED = """log, lock, rlock = [], threading.Lock(), threading.RLock()
 jobs, simple, flag = queue.Queue(), queue.SimpleQueue(), threading.Event()
-gate, changed, future = threading.Semaphore(0), threading.Condition(), concurrent.futures.Future()"""
+gate, changed = threading.Semaphore(0), threading.Condition()
+future = concurrent.futures.Future()"""
 # Each family has the pieces that a thread may run, and what the main thread adds for each piece, so
 # that no thread waits for ever.
 THREADS = [
     {"with lock:\n    log.append(me)": "",
      "with lock:\n    count = len(log)\nwith lock:\n    log.append(count)": "",
      "if lock.acquire(False):\n    log.append(me)\n    lock.release()": ""},
-    {"seen.append(jobs.get())": "jobs.put({})", "jobs.put(me)": "", "seen.append(jobs.qsize())": ""},
+    {"seen.append(jobs.get())": "jobs.put({})", "jobs.put(me)": "",
+     "seen.append(jobs.qsize())": ""},
     {"flag.set()": "", "flag.clear()": "", "seen.append(flag.is_set())": "",
      "seen.append(flag.is_set())\nflag.set()": ""},
     {"gate.acquire()\nwith rlock:\n    log.append(me)": "gate.release()",
@@ -61,7 +63,7 @@ def with_threads(bodies, main):
 def with_tasks(chance):
     parts = ["log, lock = [], asyncio.Lock()"]
     for me in range(2):
-        waits = [chance.choice(["await asyncio.sleep(TICK)"] * 2 + ["await asyncio.to_thread(int)"]),
+        waits = ["await asyncio." + chance.choice(["sleep(TICK)", "sleep(TICK)", "to_thread(int)"]),
                  *chance.choices(TASKS, k=chance.randint(1, 2))]
         parts += [f"async def work_{me}():", indented(f"{one}\nlog.append({me})" for one in waits)]
     return [*parts, "async def main():\n    await asyncio.gather(work_0(), work_1())",
