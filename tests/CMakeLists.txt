@@ -237,7 +237,7 @@ foreach(folder green clients)
       $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
   endforeach()
 endforeach()
-foreach(name redis kubernetes)
+foreach(name redis kubernetes python)
   add_entry(newest/${name} ${here}/newest/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()

@@ -1,7 +1,8 @@
 #!/bin/sh
-# Tests one store of Python with the newest client and server. nodes/sim has Debian's.
+# Tests one store of Python with the newest client and server, or the runtime with the newest
+# Python. nodes/sim has Debian's.
 #
-#   run.sh PROGRAM CACHE redis|kubernetes
+#   run.sh PROGRAM CACHE redis|kubernetes|python
 set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
@@ -30,5 +31,16 @@ case $3 in
       done
     fi
     ;;
-  *) echo "usage: run.sh PROGRAM CACHE redis|kubernetes" >&2 && exit 64 ;;
+  python)
+    cd "$here/../nodes/sim" # tests/green has files of the same names
+    for minor in 15 ${SCRUTINEER_TEST_ALL:+14 13 12}; do
+      PYTHON=$("$here/provide.sh" "$tools" "python3.$minor")
+      "$PYTHON" -B -m unittest frames_test alike_test runtime_test.State runtime_test.Threads \
+        events_test.Peers chance_test.Jitter projects_test.Names projects_test.Versions
+      [ -z "${SCRUTINEER_TEST_ALL:-}" ] ||
+        "$PYTHON" -B -m unittest runtime_test events_test chance_test projects_test races_test \
+          generated_test
+    done
+    ;;
+  *) echo "usage: run.sh PROGRAM CACHE redis|kubernetes|python" >&2 && exit 64 ;;
 esac
