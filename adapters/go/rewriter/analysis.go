@@ -21,12 +21,13 @@ type analysis struct {
 	isReplaced map[types.Object]bool // by sim.Replace
 	usesStore  bool
 	sharing    *sharing // only while the code is rewritten
+	races
 }
 
 func analyse(p *project) *analysis {
 	a := &analysis{p, map[*types.Package]bool{}, map[types.Object]bool{},
 		map[types.Object]*ast.BlockStmt{}, map[types.Object]bool{}, map[token.Pos]bool{},
-		map[types.Object]bool{}, p.client.name != "", nil}
+		map[types.Object]bool{}, p.client.name != "", nil, races{}}
 	for _, one := range p.packages {
 		a.isSource[one.types] = true
 		for _, file := range one.files {
@@ -39,15 +40,21 @@ func analyse(p *project) *analysis {
 	for _, o := range p.info.Implicits {
 		a.noteShadow(o)
 	}
+	a.spread(a.mayWait)
+	a.findRaces()
+	return a
+}
+
+// spread adds each function that waits to the set, which `waits` reads in turn.
+func (a *analysis) spread(set map[types.Object]bool) {
 	for hasGrown := true; hasGrown; {
 		hasGrown = false
 		for function, body := range a.bodies {
-			if !a.mayWait[function] && a.waits(body) {
-				a.mayWait[function], hasGrown = true, true
+			if !set[function] && a.waits(body) {
+				set[function], hasGrown = true, true
 			}
 		}
 	}
-	return a
 }
 
 func (a *analysis) survey(n ast.Node) bool {
@@ -219,7 +226,7 @@ func (a *analysis) replacedBy(call *ast.CallExpr) types.Object {
 	return f
 }
 
-// waits says whether the code may wait, or needs its place to be known, as a new timer does.
+// waits says whether the code may wait or be preempted, or needs its place, as a new timer does.
 func (a *analysis) waits(code ast.Node) (does bool) {
 	if code == nil {
 		return false
@@ -246,7 +253,7 @@ func (a *analysis) waits(code ast.Node) (does bool) {
 			over := a.info.TypeOf(n.X)
 			does = does || is[*types.Chan](over) || is[*types.Signature](over)
 		case *ast.CallExpr:
-			does = does || a.callWaits(n)
+			does = does || a.callStops(n)
 		}
 		return !does
 	})
@@ -372,7 +379,7 @@ func (a *analysis) temporaries(code ast.Node) (all []ast.Expr) {
 	}
 	var waiting []ast.Expr
 	ast.Inspect(code, func(n ast.Node) bool {
-		if call, ok := n.(*ast.CallExpr); ok && a.callWaits(call) {
+		if call, ok := n.(*ast.CallExpr); ok && a.callStops(call) {
 			waiting = append(waiting, call)
 		} else if receive, ok := n.(*ast.UnaryExpr); ok && receive.Op == token.ARROW {
 			waiting = append(waiting, receive)

@@ -155,7 +155,8 @@ func (r *rewriter) at(place token.Pos, code ast.Node) string {
 		hidden = append(hidden, "*"+r.kept[e]+".Cleared()")
 	}
 	more := r.sharing.ofSite(place, r.function.body)
-	return "__f.At(" + r.site(place, r.live(r.function, place), more, hidden...) + ")"
+	at := "__f.At(" + r.site(place, r.live(r.function, place), more, hidden...) + ")"
+	return r.racing(at, place, code)
 }
 
 // noting returns an expression in the head of a statement, with its own At if it may wait.
@@ -323,7 +324,7 @@ func (r *rewriter) builtin(call *ast.CallExpr) string {
 //	=> use(__s.Recovered(recover()))
 //
 //	use(len(c), cap(c), len(s)); close(c)
-//	=> use(__s.Len(c), __s.Cap(c), len(s)); __s.Close(c)
+//	=> use(__s.Len(c), __s.Cap(c), len(s)); ... __s.Close(c)
 //
 //	sim.Replace(work, func(int) {})
 //	=> __s.Replace("example.work", work, func(int) {...})

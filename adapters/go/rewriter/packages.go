@@ -395,10 +395,12 @@ func (r *rewriter) writeMain() {
 	}
 	directives, hasNewTimers := r.debugDirectives()
 	facts := fmt.Sprintf("Language: %d, Toolchain: %d, Foreign: %q, HasOtherVersions: %s, "+
-		"HasNewTimers: %s, HasFiles: %s, HasServers: %s, Durations: __s.Durations{%s}",
+		"HasNewTimers: %s, HasFiles: %s, HasServers: %s, TriesLocks: %s, "+
+		"Durations: __s.Durations{%s}",
 		r.root.version, toolchain, strings.Join(sortedKeys(r.foreign), ", "),
 		truth(r.hasOtherVersions), truth(hasNewTimers), truth(r.writesFiles),
-		truth(r.usedStandIns["net/http"] || r.usedStandIns[grpcPath]), r.durations())
+		truth(r.usedStandIns["net/http"] || r.usedStandIns[grpcPath]), truth(r.triesLocks),
+		r.durations())
 	text += fmt.Sprintf("func main() { __s.SetBuild(__s.Facts{%s}); %s; %s }\n", facts,
 		r.coverage.registration(), entry)
 	r.write(r.mainPath, "zz_scrutineer_main.go", []byte(directives+text))

@@ -156,6 +156,7 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 		if r.builtin(n.Call) == "recover" { // it recovers nothing, but Recovered around it would
 			return r.raw(n.Pos(), n.End())
 		}
+		return r.deferred(n)
 	}
 	return r.splice(n, r.text)
 }

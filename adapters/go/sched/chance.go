@@ -16,6 +16,8 @@ package sched
 import (
 	"fmt"
 	"math/rand"
+
+	"scrutineer/choice"
 )
 
 var (
@@ -29,6 +31,7 @@ var (
 
 // UseEdition takes the edition that Scrutineer asks for; 0 for the present one.
 func UseEdition(number int) {
+	choice.IsOldEdition = number == 1 || number == 2
 	if IsFirstEdition, epoch = number == 1, usualEpoch; IsFirstEdition {
 		epoch = firstEpoch
 	}
@@ -72,6 +75,23 @@ func (d Dice) Read(bytes []byte) (int, error) {
 	}
 	return len(bytes), nil
 }
+
+// Shuffler is the source of Perm and Shuffle, whose draws the rewriter does not see.
+type Shuffler struct{}
+
+func (Shuffler) dice() Dice {
+	meet(choice.RandomNumber)
+	return Dice{IsShared: true}
+}
+
+// Int63 is that of Dice.
+func (s Shuffler) Int63() int64 { return s.dice().Int63() }
+
+// Uint64 is that of Dice.
+func (s Shuffler) Uint64() uint64 { return s.dice().Uint64() }
+
+// Seed changes nothing.
+func (Shuffler) Seed(int64) {}
 
 // A Purpose is a set of the things that the code does with a draw, or that hold of a seed.
 type Purpose int
@@ -132,15 +152,20 @@ func (d Draw) Below(n uint64, real func(rand.Source64) uint64) uint64 {
 	case (isID || isLetter || isShown) && d.From.isForeseen():
 		return real(d.From.real())
 	case isLetter:
+		meet(choice.RandomID)
 		return nextLetter(n)
 	case isID:
+		meet(choice.RandomID)
 		return tokenBelow(n)
 	case mayJitter() && d.has(ForTime):
 		return uint64(d.jitter(float64(n), true))
 	case mayJitter() && d.has(ForBranch) && n <= fewValues:
-		return uint64(chooseValue(int(n)))
+		return uint64(chooseValue(choice.Jitter, int(n)))
 	}
 	value := real(Dice{IsShared: true})
+	if n > 1 {
+		meet(choice.RandomNumber)
+	}
 	if isShown && Watching {
 		drew(fmt.Sprintf("%d, as all nodes do from only %d values", value%n, n))
 	} else if !isShown {
@@ -172,6 +197,7 @@ func (d Draw) Fraction(middle float64, real func(rand.Source64) float64) float64
 	case mayJitter() && d.has(ForTime):
 		return d.jitter(1, false)
 	case d.has(ForTime) || !d.has(ForText|ForLetter):
+		meet(choice.RandomNumber)
 		noteFixedDraw()
 		return middle
 	case d.From.isForeseen():
@@ -190,10 +216,12 @@ func (d Draw) Fill(bytes []byte) (int, error) {
 		return Dice{}.Read(bytes)
 	case d.has(ForTime) && !d.has(ForText):
 		d.RefuseJitter("comes from random bytes")
+		meet(choice.RandomNumber)
 		return Dice{IsShared: true}.Read(bytes)
 	case d.From.isForeseen():
 		return rand.New(d.From.real()).Read(bytes)
 	}
+	meet(choice.RandomID)
 	fillToken(bytes)
 	return len(bytes), nil
 }

@@ -5,6 +5,8 @@ package sched
 import (
 	"reflect"
 	"unsafe"
+
+	"scrutineer/choice"
 )
 
 type channel struct {
@@ -15,14 +17,15 @@ type channel struct {
 	owner    any    // the stand-in that closes it, so a goroutine that waits for it is never dead
 	timer    *Timer // that sends on it
 
-	hadSender bool `state:"-"` // most channels never have one that waits
+	hadSender   bool `state:"-"` // most channels never have one that waits
+	mayBeSignal bool `state:"-"` // see queues.go
 }
 
 func channelOf(v reflect.Value) *channel {
 	key := unsafe.Pointer(v.Pointer())
 	c := Live.channels[key]
 	if c == nil && key != nil {
-		c = &channel{room: v.Cap()}
+		c = &channel{room: v.Cap(), mayBeSignal: mayBeSignal(v.Type().Elem())}
 		Live.channels[key] = c
 	}
 	return c
@@ -140,7 +143,7 @@ func (c *channel) waiter(isSend bool) *Goroutine {
 	if isSend && !c.hadSender {
 		return nil
 	}
-	return first(func(g *Goroutine) bool { return g.caseOn(c, isSend) >= 0 })
+	return queue{&c.Mark, isSend}.first(func(g *Goroutine) bool { return g.caseOn(c, isSend) >= 0 })
 }
 
 // wake ends the wait of a sender or a receiver, and returns its case.
@@ -148,6 +151,9 @@ func (c *channel) wake(isSend bool) *Case {
 	g := c.waiter(isSend)
 	if g == nil {
 		return nil
+	} else if !c.isClosed {
+		g = queue{&c.Mark, isSend}.choose(choice.ChannelWaiter, g,
+			func(g *Goroutine) bool { return g.caseOn(c, isSend) >= 0 })
 	}
 	g.chosen = g.caseOn(c, isSend)
 	taken := g.cases[g.chosen]
@@ -194,13 +200,7 @@ func TrySelect(cases ...*Case) int { return selectAmong(cases, true) }
 
 func selectAmong(cases []*Case, hasDefault bool) int {
 	g := me
-	// In an event loop, a send has the role of a lock.
-	for _, one := range cases {
-		if one.isSend {
-			mayBeDelayed("send")
-			break
-		}
-	}
+	g.beforeSelect(cases, hasDefault)
 	g.IsFresh = false
 	ready := make([]int, 0, 8)
 	for i, one := range cases {
@@ -214,8 +214,8 @@ func selectAmong(cases []*Case, hasDefault bool) int {
 		chosen = ready[0]
 		if chance := realChance(); chance != nil {
 			chosen = ready[chance.Intn(len(ready))]
-		} else if len(ready) > 1 {
-			chosen = ready[choose(len(ready), g.site())]
+		} else {
+			chosen = ready[g.choose(choice.SelectCase, len(ready))]
 		}
 		if chosen != ready[0] {
 			Say("the select at " + g.Where() + " takes another of its ready cases")

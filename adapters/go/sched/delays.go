@@ -1,51 +1,11 @@
-// Where a goroutine may be delayed.
-//
-// A step has two rows of choices. The further choices are numbered after all others of the step,
-// so that a stored trace that knows none of them keeps its meaning. They are the delays
-//   - of a timer's function before it begins,
-//   - of a fresh goroutine that has touched what others change,
-//   - under a lock,
-//   - before the end of the process.
+// Where one goroutine may be delayed while the others go on.
 
 package sched
 
-// A loop that polls comes to the same place hundreds of times in a step.
-const visitsMax = 2
+import "scrutineer/choice"
 
-// A timer's function may run as often. But code often has one timer for each peer.
+// A timer's function may run hundreds of times in a step. But code often has one for each peer.
 const callbacksMax = 4
-
-func (g *Goroutine) enterStep() {
-	if g.step != Live.number {
-		g.step, g.visits, g.furtherVisits = Live.number, g.visits[:0], g.furtherVisits[:0]
-	}
-}
-
-func choose(n int, site *Site) int {
-	g := me
-	if g == outside || Live.number == 0 {
-		return 0
-	}
-	g.enterStep()
-	// A loop starts a goroutine for each peer, and each may be the late one.
-	if site == g.site() && countOf(site, g.visits) >= visitsMax {
-		return 0
-	}
-	g.visits = append(g.visits, site)
-	return Choose(n)
-}
-
-func (g *Goroutine) choosesFurther() bool {
-	if g == outside || Live.number == 0 || Live.isEnding || g.repeatsIn == Live.number || g.Hurries {
-		return false
-	}
-	if g.enterStep(); countOf(g.site(), g.furtherVisits) >= visitsMax {
-		return false
-	}
-	g.furtherVisits = append(g.furtherVisits, g.site())
-	Live.FurtherChoices++
-	return Live.FurtherChoices == Live.way.FurtherChoice
-}
 
 func countOf(site *Site, all []*Site) (count int) {
 	for _, one := range all {
@@ -93,20 +53,28 @@ func (g *Goroutine) Refresh() {
 
 func mayBeDelayed(what string) {
 	g, isDelayed := me, false
-	if !g.IsFresh && len(g.locks) == 0 {
-		isDelayed = choose(2, g.site()) == 1
+	if g.printing > 0 {
+		return
+	} else if !g.IsFresh && len(g.locks) == 0 {
+		isDelayed = g.isLate(choice.LockOrSend)
 	} else {
 		isDelayed = g.takesFurtherDelay()
 	}
 	if isDelayed {
-		g.hold(g.name() + " is preempted before the " + what + " at " + g.Where())
-		Park(nil)
+		g.stopBefore(what)
+	} else {
+		g.mayStall(nextOperation{what: what})
 	}
 	g.IsFresh = false
 }
 
+// In a start, mayStall decides whether a delay could matter.
+func (g *Goroutine) isLate(kind choice.Kind) bool {
+	return Live.number > 0 && g.choose(kind, 2) == 1
+}
+
 func (g *Goroutine) takesFurtherDelay() bool {
-	return (!g.IsFresh || g.hasTouched) && g.choosesFurther() && !g.isHalfDone()
+	return (!g.IsFresh || g.hasTouched) && g.isLate(choice.FirstOrInnerLock) && !g.isHalfDone()
 }
 
 var ofCallbacks = &Site{Where: "a timer's function", Names: []string{"function"}}
@@ -123,7 +91,7 @@ func GoLater(site *Site, f func()) *Goroutine {
 	g.thread.enter().At(ofCallbacks, &f)
 	if Live.callbacks = append(Live.callbacks, site); countOf(site, Live.callbacks) > callbacksMax {
 		g.repeatsIn, Live.callbacks = Live.number, Live.callbacks[:len(Live.callbacks)-1]
-	} else if g.choosesFurther() {
+	} else if g.isLate(choice.Callback) {
 		g.hold(g.name() + " is preempted before it begins, though it is too late to stop it")
 	}
 	return g
@@ -140,17 +108,24 @@ type observation struct {
 	text     string
 	taken    []*RWMutex // by the view
 	guarding []*RWMutex // their present owners have changed the text under them
+
+	isUnguarded bool // the running goroutine has changed the text without a lock
+}
+
+func isObserving() bool {
+	step := &Live.Choices
+	return step.Stalls || step.Way.Group > choice.First && step.IsWayAhead()
 }
 
 func beginObserving() {
-	if Live.way.FurtherChoice > Live.FurtherChoices {
-		Live.seen.text = Observe()
+	if isObserving() {
+		Live.seen.text, Live.seen.isUnguarded = Observe(), false
 	}
 }
 
 // observe comes before each change of the goroutine's locks.
 func (g *Goroutine) observe() {
-	if Live.way.FurtherChoice > Live.FurtherChoices {
+	if isObserving() {
 		g.noteChanges()
 	}
 }
@@ -161,6 +136,7 @@ func (g *Goroutine) noteChanges() {
 	before := seen.text
 	seen.taken = nil
 	if seen.text = Observe(); seen.text == before || len(g.locks) == 0 {
+		seen.isUnguarded = seen.isUnguarded || seen.text != before
 		return
 	}
 	if seen.taken == nil {
@@ -178,6 +154,7 @@ func (g *Goroutine) isHalfDone() bool {
 	g.noteChanges()
 	for _, m := range Live.seen.guarding {
 		if m.owners[0] == g {
+			meet(choice.HalfDone)
 			return true
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand"
 	"testing"
+
+	"scrutineer/choice"
 )
 
 func TestEachWayChangesOneChoice(t *testing.T) {
@@ -20,10 +22,12 @@ func TestEachWayChangesOneChoice(t *testing.T) {
 		}
 		start(func() {})
 		for number := range want {
-			step(Way{Choice: number}, func() {
-				expect(t, [3]int{Choose(sizes[0]), Choose(sizes[1]), Choose(sizes[2])}, want[number])
+			step(Way{Choice: choice.Way{Number: number}}, func() {
+				for place, size := range sizes {
+					expect(t, Choose(choice.SelectCase, size), want[number][place])
+				}
 			})
-			expect(t, Live.Choices, len(want)-1)
+			expect(t, Live.Choices.Counts[choice.First], len(want)-1)
 		}
 	})
 }
@@ -49,9 +53,9 @@ func TestWhereAStepHasChoices(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			start(one.code)
-			expect(t, Live.Choices+Live.FurtherChoices, 0)
+			expect(t, Live.Choices.Counts.Offered(), 0)
 			step(Way{}, one.code)
-			expect(t, [2]int{Live.Choices, Live.FurtherChoices}, [2]int{one.choices, one.further})
+			expect(t, Live.Choices.Counts[:choice.Third], []int{one.choices, one.further})
 		})
 	}
 }
@@ -108,7 +112,7 @@ func TestNoDelayShowsAChangeHalfDone(t *testing.T) {
 	for change, held := range []int{1, 0} {
 		var outer, inner RWMutex
 		start(func() {})
-		step(Way{FurtherChoice: 1}, func() {
+		step(Way{Choice: choice.Way{Group: choice.Second, Number: 1}}, func() {
 			outer.Take(writing)
 			term += change
 			inner.Take(writing)

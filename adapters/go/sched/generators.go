@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"time"
 	"unsafe"
+
+	"scrutineer/choice"
 )
 
 // A Generator is the source inside each rand.Rand of the code.
@@ -134,7 +136,9 @@ func (c counted) Uint64() uint64 {
 func (g *Generator) Int63() int64 {
 	if source := g.inRealTime(1); source != nil {
 		return source.Int63()
-	} else if noteFixedDraw(); g.seed == "" || IsFirstEdition {
+	}
+	meet(choice.RandomNumber)
+	if noteFixedDraw(); g.seed == "" || IsFirstEdition {
 		return Dice{}.Int63()
 	}
 	hash := fnv.New32a()

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 	"unsafe"
+
+	"scrutineer/choice"
 )
 
 // A Life is all that happens between a start of the program and its crash.
@@ -61,12 +63,18 @@ type Goroutine struct {
 	shares    []share // see groups.go
 	cause     string  // what has woken it, for the trail
 
-	visits, furtherVisits []*Site // where it has had a choice in this step
-	step                  int     // of the visits
-	repeatsIn             int     // the step in which it is one of many runs of a timer's function
+	visits    []visit // where it has had a choice in this step
+	step      int     // of the visits
+	repeatsIn int     // the step in which it is one of many runs of a timer's function
 
 	// Hurries is set by a client's patch around code that must not be delayed under its lock.
 	Hurries bool
+
+	// See operations.go.
+	stoppedBefore       string
+	pending             []*Case // of the select that it is about to begin
+	hasJustLocked       bool
+	deferring, printing int
 
 	// What it waits for.
 	isParked    bool
@@ -83,6 +91,7 @@ type Goroutine struct {
 
 	turns, polls              int // since it last waited
 	isResting, isDone, isDead bool
+	hasBegun, isInQueueOfMark bool
 }
 
 // A thread is a real goroutine. Threads are used again, since a new stack takes long to grow.
@@ -157,9 +166,18 @@ func Go(f func(), site *Site, variables ...any) {
 	if Watching {
 		Did("starts " + g.name())
 	}
-	if choose(2, site) == 1 {
+	if me.hasJustLocked = false; me.startsLate(site) {
 		g.hold(g.name() + " is preempted before it begins")
 	}
+}
+
+// A loop starts a goroutine for each peer, and each may be the late one. So visits do not count,
+// unless the goroutine starts its own successor.
+func (g *Goroutine) startsLate(site *Site) bool {
+	if site == g.site() {
+		return g.isLate(choice.Birth)
+	}
+	return g != outside && Live.number > 0 && Choose(choice.Birth, 2) == 1
 }
 
 // Spawn starts a goroutine that no delay holds at its birth.
@@ -225,6 +243,7 @@ func Park(on *Mark) {
 		panic(killed{})
 	}
 	g.isParked, g.on, g.turns, g.polls, g.IsFresh = true, on, 0, 0, false
+	g.hasJustLocked = false
 	if g.keepShares(); g.lock == nil { // it keeps its place in the queue of a lock
 		g.ticket = Live.nextTicket()
 	}
@@ -266,14 +285,6 @@ func WakeAll(on *Mark) {
 	}
 }
 
-// WakeOne wakes one of them, if there is any.
-func WakeOne(on *Mark) {
-	Touch()
-	if g := first(func(g *Goroutine) bool { return g.on == on }); g != nil {
-		g.Wake("")
-	}
-}
-
 // Age is no part of the state. So among goroutines of one place, their variables decide.
 func first(isMeant func(*Goroutine) bool) (best *Goroutine) {
 	if IsTimeReal() {
@@ -302,7 +313,7 @@ func first(isMeant func(*Goroutine) bool) (best *Goroutine) {
 }
 
 func (g *Goroutine) resume() {
-	me = g
+	me, g.hasBegun = g, true
 	g.thread.wake <- g
 	<-yielded
 	me = outside
@@ -316,11 +327,23 @@ func (g *Goroutine) release() {
 
 func canRun(g *Goroutine) bool { return !g.isParked && g != loader }
 
+// nextToRun returns nil if all wait. A new goroutine has had its choice at its birth, and one that
+// polls runs again after the others anyway.
+func nextToRun() *Goroutine {
+	g := first(canRun)
+	if g == nil || !g.hasBegun || g.isResting {
+		return g
+	} else if g.lock != nil {
+		return queue{}.choose(choice.LockWaiter, g, canRun)
+	}
+	return queue{}.choose(choice.NextGoroutine, g, canRun)
+}
+
 // Settle runs goroutines until all wait. It returns false if none could run.
 func Settle() (hasRun bool) {
 	hasNews := false
 	for turns := 0; !Live.IsOver(); turns++ {
-		g := first(canRun)
+		g := nextToRun()
 		if g == nil && !hasNews {
 			break
 		}

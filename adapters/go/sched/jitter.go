@@ -11,6 +11,8 @@ import (
 	"math"
 	"math/rand"
 	"time"
+
+	"scrutineer/choice"
 )
 
 const (
@@ -38,6 +40,7 @@ func (d Draw) unbounded(mean float64, real func(*rand.Rand) float64) float64 {
 		return real(rand.New(source))
 	}
 	d.RefuseJitter("has no bound")
+	meet(choice.RandomNumber)
 	return mean
 }
 
@@ -60,7 +63,7 @@ func isWhole(x float64) bool { return math.Abs(x-math.Round(x)) < 1e-6 }
 func (d Draw) jitter(end float64, isInteger bool) float64 {
 	unit, grain, tick := math.Abs(d.Unit), math.Abs(d.Grain), float64(Tick)
 	if isInteger && (unit == 0 && end <= fewValues || end == 1) {
-		return float64(chooseValue(int(end)))
+		return float64(chooseValue(choice.Jitter, int(end)))
 	} else if d.Unit == 0 && d.Grain != 0 { // the code has set its jitter to nothing
 		return 0
 	} else if unit == 0 || math.IsNaN(unit) || math.IsInf(unit, 0) {
@@ -100,7 +103,7 @@ func chooseTick(count float64) int {
 		Refuse(fmt.Sprintf("this jitter has %.0f whole ticks; accepted: up to %d. Give %s a longer "+
 			"Tick, or give the code a shorter jitter", count, valuesMax, StoreCall))
 	}
-	return chooseValue(int(count))
+	return chooseValue(choice.Jitter, int(count))
 }
 
 // AnyTicks stands for the jitter of a client library, whose factor the user cannot choose. It
@@ -138,11 +141,11 @@ type openDraw struct {
 var draws = &Site{Where: "a random draw", Names: []string{"draw"}}
 
 // chooseValue waits for a number below `values`.
-func chooseValue(values int) int {
+func chooseValue(kind choice.Kind, values int) int {
 	if values < 2 {
 		return 0
 	}
-	g, draw, wasFresh := me, &openDraw{values: values}, me.IsFresh
+	g, draw, wasFresh := me, &openDraw{values: kind.Inputs(values)}, me.IsFresh
 	frame := Enter()
 	defer frame.Leave()
 	frame.At(draws, draw)

@@ -5,6 +5,8 @@ package sched
 import (
 	"fmt"
 	"strings"
+
+	"scrutineer/choice"
 )
 
 // RWMutex is the lock behind the stand-ins of sync.
@@ -31,7 +33,7 @@ func (m *RWMutex) blockers(reads bool) []*Goroutine {
 // Take is Lock or RLock.
 func (m *RWMutex) Take(reads bool) {
 	g := me
-	if g == outside && Live.way.FurtherChoice > 0 {
+	if g == outside && (Live.way.Choice.Group > choice.First || Live.Choices.Stalls) {
 		Live.seen.taken = append(Live.seen.taken, m)
 	}
 	if g == outside || Live.isEnding {
@@ -43,7 +45,9 @@ func (m *RWMutex) Take(reads bool) {
 		g.lock, g.reads, g.isUntouched = m, reads, isUntouched
 		Park(&m.mark)
 		g.lock = nil
+		g.mayStall(nextOperation{what: "lock"})
 	}
+	g.hasJustLocked = !Build.TriesLocks
 }
 
 // In real time, a lock goes to the goroutine that has waited longest. Go does so after 1 ms.
@@ -81,6 +85,7 @@ func (m *RWMutex) Give(reads bool) {
 		abort("fatal error: sync: unlock of unlocked mutex")
 	}
 	me.observe()
+	me.hasJustLocked = false
 	Live.seen.guarding = Without(Live.seen.guarding, m)
 	owner := m.owners[0]
 	for _, g := range m.owners {

@@ -107,6 +107,8 @@ func (d *dumper) isBefore(a, b *part) bool {
 			d.lengthen(a)
 		} else if !b.isWhole && strings.HasPrefix(a.text, b.text) {
 			d.lengthen(b)
+		} else if a.text == b.text { // freezeTwins, which reads the texts, needs the order of age
+			return d.isQuick && a.goroutine.isAheadOf(b.goroutine)
 		} else {
 			return a.text < b.text
 		}

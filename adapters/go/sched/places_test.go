@@ -62,11 +62,11 @@ func TestAPointerWithAPlainGoalAddsNothing(t *testing.T) {
 func TestGoroutinesThatPointToEqualElementsAreNoTwins(t *testing.T) {
 	texts := map[string]bool{}
 	for _, order := range [][]int{{0, 1}, {1, 0}, {0, 0}} {
-		peers, never := make([]pair, 2), make(chan int)
+		peers, never := make([]pair, 2), Mark{}
 		start(func() { Roots = []Global{{"peers", &peers}, {"never", &never}} })
 		for _, k := range order {
 			own := &peers[k]
-			step(Way{}, func() { spawn(1, func() { receive(never) }, &own) })
+			step(Way{}, func() { spawn(1, func() { Park(&never) }, &own) })
 		}
 		texts[State()] = true
 	}

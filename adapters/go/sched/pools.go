@@ -11,6 +11,8 @@ import (
 	"reflect"
 	"strings"
 	"unsafe"
+
+	"scrutineer/choice"
 )
 
 // A Slot is the inside of a pool.
@@ -63,6 +65,9 @@ func (s *Slot) Put(value any) {
 // Get is Pool.Get. `create` may be nil.
 func (s *Slot) Get(create func() any) (value any) {
 	if value = s.value; value != nil && !bypassesPools() {
+		if Live.Choices.Place != nil && s.isUsed() {
+			meet(choice.PoolValue)
+		}
 		s.keep(nil)
 		return value
 	} else if create == nil {

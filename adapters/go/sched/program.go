@@ -42,6 +42,7 @@ type Facts struct {
 	HasOtherVersions     bool      // they come from a GOPATH, and not from where go.mod says
 	HasNewTimers         bool      // the build chooses those of Go 1.23
 	HasFiles, HasServers bool      // it names the stand-ins of these
+	TriesLocks           bool      // it calls TryLock or TryRLock
 	Durations            Durations // its constants, if it uses a store
 }
 

@@ -5,6 +5,8 @@ package sched
 import (
 	"reflect"
 	"sort"
+
+	"scrutineer/choice"
 )
 
 // Range is what a range loop knows. It also serves for a temporary.
@@ -78,6 +80,8 @@ func sortedEntries(m reflect.Value) []entry {
 	new(dumper).sortEntries(m, all)
 	if chance := realChance(); chance != nil {
 		chance.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	} else if len(all) > 1 {
+		meet(choice.MapOrder)
 	}
 	return all
 }

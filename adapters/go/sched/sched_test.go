@@ -82,11 +82,8 @@ func outcomes(program func() (result func() string)) []string {
 		var result func() string
 		start(func() {})
 		step(ways[0], func() { result = program() })
-		for k := 1; ways[0] == (Way{}) && k <= Live.Choices; k++ {
-			ways = append(ways, Way{Choice: k})
-		}
-		for k := 1; ways[0] == (Way{}) && k <= Live.FurtherChoices; k++ {
-			ways = append(ways, Way{FurtherChoice: k})
+		for k := 1; ways[0] == (Way{}) && k <= Live.Choices.Counts.Offered(); k++ {
+			ways = append(ways, Way{Choice: Live.Choices.Counts.Way(k)})
 		}
 		finish()
 		text := Live.Panic + Live.Unsupported

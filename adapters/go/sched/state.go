@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"time"
 	"unsafe"
+
+	"scrutineer/choice"
 )
 
 var (
@@ -69,6 +71,7 @@ func (d *dumper) walk(without []*Goroutine) []part {
 	d.roots(Packages)
 	d.rootsSize = len(d.text)
 	parts := d.liveParts(without)
+	d.queues(parts)
 	d.ranks()
 	d.innerPointers(0)
 	d.close("}")
@@ -166,6 +169,12 @@ func (d *dumper) head(g *Goroutine) {
 			d.note("delay", strconv.Itoa(i+1))
 		}
 	}
+	if !choice.IsOldEdition {
+		d.note("before", g.stoppedBefore)
+		if g.isInQueueOfMark { // after its signal, it waits for the lock at the same line
+			d.put(`"needs a signal":true,`)
+		}
+	}
 	if g.Leads {
 		d.put(`"leads":true,`)
 	}
@@ -190,9 +199,13 @@ func (d *dumper) goroutine(g *Goroutine) {
 		d.put(",")
 	}
 	d.close("],")
-	if len(g.cases) > 0 && !d.isShallow {
+	cases := g.cases
+	if g.stoppedBefore != "" && !choice.IsOldEdition {
+		cases = g.pending
+	}
+	if len(cases) > 0 && !d.isShallow {
 		d.put(`"waits for":[`)
-		for _, one := range g.cases {
+		for _, one := range cases {
 			d.channel(one.channel)
 			if d.put(","); one.isSend {
 				d.value(reflect.ValueOf(&one.value).Elem())

@@ -5,40 +5,46 @@ package sched
 import (
 	"sort"
 	"time"
+
+	"scrutineer/choice"
 )
 
 // Step is what the current event has met.
 type Step struct {
-	Choices        int      // in how many other ways it could have gone so far
-	FurtherChoices int      // see delays.go
-	Writes, Dials  int      // that could have failed
-	Failure        string   // the one that has
-	Bounds         []string // what was cut
-	Abandons       bool     // a call or a goroutine was dropped, where real code would go on
-	Trail          []string // what has happened, while Watching
-	Deeds          []Deed   // and where; also where a step has panicked
+	Choices       choice.Step
+	Writes, Dials int      // that could have failed
+	Failure       string   // the one that has
+	Bounds        []string // what was cut
+	Abandons      bool     // a call or a goroutine was dropped, where real code would go on
+	Trail         []string // what has happened, while Watching
+	Deeds         []Deed   // and where; also where a step has panicked
 	Draws
 
-	births    []*Site
-	callbacks []*Site
-	way       Way
-	seen      observation
-	number    int // 0 for the start
-	loopTurns int
-	turnsMax  int // 0: no limit
+	births     []*Site
+	callbacks  []*Site
+	way        Way
+	seen       observation
+	lastChoice *Site
+	number     int // 0 for the start
+	loopTurns  int
+	turnsMax   int // 0: no limit
 }
 
 // A Way says how a step is to differ from the usual one. The numbers count from 1.
 type Way struct {
-	Choice, FurtherChoice int
-	Fault                 Fault
-	FaultAt               int
-	CountsFaults          bool // a replay need not
+	Choice       choice.Way
+	Fault        Fault
+	FaultAt      int
+	CountsFaults bool // a replay need not, and it names no fixed choice
+	IsRepeated   bool // the step takes no preemption, and nobody asks for their number
 }
 
 // BeginStep begins the next event of a node. The start is the first.
 func BeginStep(isStart bool, way Way) {
 	Live.Step = Step{way: way, number: Live.number + 1, turnsMax: 20000}
+	if Live.Choices.Way = way.Choice; way.CountsFaults {
+		Live.Choices.Place = placeOfChoice
+	}
 	if isStart {
 		Live.number = 0
 	}
@@ -78,19 +84,6 @@ func Remark(text string) {
 	if !IsTimeReal() {
 		Bound(text)
 	}
-}
-
-// Choose returns a number below n. The usual way is 0.
-func Choose(n int) int {
-	if Live.number == 0 || Live.isEnding || n < 2 {
-		return 0
-	}
-	way := Live.way.Choice - Live.Choices
-	Live.Choices += n - 1
-	if way < 0 || way >= n {
-		return 0
-	}
-	return way
 }
 
 // Poll says that the running goroutine has looked at something that others change.

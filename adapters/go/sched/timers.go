@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"sort"
 	"time"
+
+	"scrutineer/choice"
 )
 
 // HasSynchronousTimers is set if timers are those of Go 1.23: Stop and Reset empty the channel.
@@ -72,7 +74,7 @@ func Sleep(length time.Duration) {
 	// A handler that sleeps before all else mostly plays a slow network. But it may have read
 	// something without a lock, so it is a choice that the sleep lasts.
 	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0 && Tick == 0 && !IsTimeReal()
-	if length <= 0 || isFirst && choose(2, me.site()) == 0 {
+	if length <= 0 || isFirst && !me.isLate(choice.HandlerSleep) {
 		Poll()
 		return
 	}
@@ -141,9 +143,24 @@ func (t *Timer) IsDue() bool { return t.isActive && t.When <= Live.Now }
 // Fire also fires the due timers of the same place and length. Code often has one for each peer,
 // and an order among them would tell the peers apart.
 func (t *Timer) Fire() {
+	t.noteTies()
 	for _, one := range append([]*Timer(nil), Live.timers...) {
 		if one.IsDue() && one.IsLike(t) {
 			one.FireAlone()
+		}
+	}
+}
+
+// A sleeper or a function can still be preempted after its timer has fired. But a select takes the
+// case of the timer that fires first.
+func (t *Timer) noteTies() {
+	if Live.Choices.Place == nil || t.sleeper != nil || t.f != nil {
+		return
+	}
+	for _, one := range Live.timers {
+		isTied := one != t && one.IsDue() && (one.IsLike(t) || IsClockExact)
+		if isTied && one.IsAwaited() && t.IsAwaited() {
+			ChooseAt(t.Site, choice.TimerTie, 2)
 		}
 	}
 }
@@ -172,7 +189,7 @@ func (t *Timer) FireAlone() {
 	} else if tick := (Case{channel: t.channel, isSend: true, value: Now()}); tick.isReady() {
 		tick.take()
 	}
-	if Watching && g != nil {
+	if Watching && g != nil && g.cases == nil {
 		g.cause = "woken by " + t.String()
 	}
 }

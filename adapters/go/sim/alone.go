@@ -23,3 +23,14 @@ func SendFailure(kind string, at int) {
 	requireAlone()
 	sched.BeginStep(false, sched.Way{Fault: sched.Fault(kind), FaultAt: at})
 }
+
+// IsQuiet says that no goroutine is preempted or waits for a timer. A test that compares a search
+// with plain Go learns from it that its program has come to an end.
+func IsQuiet() bool {
+	for _, t := range sched.Timers() {
+		if t.IsAwaited() {
+			return false
+		}
+	}
+	return len(sched.Live.Held) == 0
+}

@@ -5,6 +5,7 @@ package sim
 import (
 	"strings"
 
+	"scrutineer/choice"
 	"scrutineer/disk"
 	"scrutineer/loggers"
 	"scrutineer/sched"
@@ -22,29 +23,16 @@ func (p *program) assumptions() []string {
 			all = append(all, text)
 		}
 	}
+	all = append(all, choice.Assumptions(hasTicks())...)
 	if hasTicks() {
-		all = append(all, "a goroutine runs until it waits, unless max_preemptions allows a race",
-			"a step has at most one preemption, at a goroutine's first two visits of a line",
+		all = append(all,
 			"the code reads its clock only at whole ticks of "+tickText(),
 			"the code does not depend on how the sum of a duration and a timestamp older than "+
 				sched.Memory.String()+" compares with a later timestamp, once both are that old",
 			"the store takes each call in one step, never loses a write, and drops a key on time")
 		all = append(all, played.assumptions()...)
-	} else {
-		all = append(all, "apart from preemptions, a goroutine runs until it waits, a handler's "+
-			"first sleep takes no time, and time passes until the node sends or its view changes",
-			"a step has at most one preemption, at a goroutine's first two visits of a line or "+
-				"before the first four timers")
 	}
-	chance := "maps are walked in the order of their keys, random ids never collide, and other " +
-		"random numbers are fixed"
-	if hasTicks() {
-		chance += " except for jitter"
-	}
-	all = append(all, chance,
-		"apart from preemptions, the open calls of a node fail together",
-		"no goroutine is preempted between two atomic accesses, or under a lock once it has "+
-			"changed the view there",
+	all = append(all,
 		"the code does not depend on which slices share an array, or on what a pending defer "+
 			"has evaluated")
 	add(assumedOfExits() != "", assumedOfExits())

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"time"
 
+	"scrutineer/choice"
 	"scrutineer/sched"
 )
 
@@ -28,13 +29,18 @@ func (l *life) passTime() {
 	shows := func(t *sched.Timer) bool {
 		t.Fire()
 		hasRun := sched.Settle()
-		return len(sched.Live.Held) != held ||
+		return len(sched.Live.Held) != held || sched.Live.Choices.Stalls ||
 			hasRun && (sched.Live.IsOver() || l.hasSentBeyond(open) || l.view().text != view)
 	}
 	last, begin := "", sched.Live.Now
+	known := map[*sched.Site]bool{}
 	for round := 1; ; round++ {
+		timers := timersInReach()
+		if t := firstNew(timers, known); t != nil && round > 1 && isLate(t, choice.NewTimer) {
+			return
+		}
 		l.spareDeadlines()
-		if passRound(timersInReach(), round == 1, shows) || len(l.sent) > 0 {
+		if passRound(timers, round == 1, shows) || len(l.sent) > 0 {
 			return
 		}
 		if round >= roundsMax && (!sched.IsClockExact || sched.Live.Now-begin > 10*time.Second) {
@@ -49,6 +55,27 @@ func (l *life) passTime() {
 			last = state
 		}
 	}
+}
+
+// firstNew returns an awaited timer of a line that is not known, or nil. It adds all such lines.
+func firstNew(timers []*sched.Timer, known map[*sched.Site]bool) (first *sched.Timer) {
+	for _, t := range timers {
+		if !known[t.Site] && t.IsAwaited() {
+			if known[t.Site] = true; first == nil {
+				first = t
+			}
+		}
+	}
+	return first
+}
+
+// isLate says whether the step ends before this timer.
+func isLate(t *sched.Timer, kind choice.Kind) bool {
+	if sched.ChooseAt(t.Site, kind, 2) == 0 {
+		return false
+	}
+	sched.Say(fmt.Sprint("time passes, but ", t, " does not fire yet"))
+	return true
 }
 
 func timersInReach() []*sched.Timer {
@@ -68,8 +95,7 @@ func passRound(timers []*sched.Timer, mayChoose bool, shows func(*sched.Timer) b
 	stops := 0
 	ends := func(t *sched.Timer) bool {
 		if mayChoose && t.WouldWake() && stops < stopsMax {
-			if stops++; sched.Choose(2) == 1 {
-				sched.Say(fmt.Sprint("time passes, but ", t, " does not fire yet"))
+			if stops++; isLate(t, choice.PendingTimer) {
 				return true
 			}
 		}
@@ -121,7 +147,7 @@ func withChosenFirst(timers []*sched.Timer) []*sched.Timer {
 			rivals = append(rivals, t)
 		}
 	}
-	chosen := sched.Choose(len(rivals))
+	chosen := sched.Choose(choice.FirstTimer, len(rivals))
 	if chosen == 0 {
 		return timers
 	}
@@ -153,20 +179,18 @@ func (p *program) pauseIn(r *request, sent []sentMessage) (why string) {
 		p.replay(p.history)
 	}()
 	// The same race has another number under the other clock.
-	choices, further := 0, 0
-	for k := 0; k <= choices+further; k++ {
+	var counts choice.Counts
+	for k := 0; k <= counts.Offered(); k++ {
 		other := *r
-		if other.Choice, other.furtherChoice = k, 0; k > choices {
-			other.Choice, other.furtherChoice = 0, k-choices
-		}
+		other.preemption = counts.Way(k)
 		history := append(p.exactHistory[:len(p.exactHistory):len(p.exactHistory)], &other)
 		p.replay(history)
 		if live.visible(live.sent) == expected {
 			p.exactHistory = history
 			return ""
 		}
-		if k == 0 && r.Choice+r.furtherChoice > 0 {
-			choices, further = sched.Live.Choices, sched.Live.FurtherChoices
+		if k == 0 && r.Choice > 0 {
+			counts = sched.Live.Choices.Counts
 		}
 	}
 	p.exactHistory = nil

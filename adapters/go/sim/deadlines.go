@@ -10,6 +10,7 @@ package sim
 import (
 	"sort"
 
+	"scrutineer/choice"
 	"scrutineer/sched"
 	"scrutineer/standin/context"
 )
@@ -54,7 +55,7 @@ func (l *life) endedBy(input string) (all []*openCall) {
 func (l *life) endCalls(input string) {
 	all := l.endedBy(input)
 	if len(all) > 1 {
-		if k := sched.Choose(len(all) + 1); k > 0 {
+		if k := sched.Choose(choice.FailingCall, len(all)+1); k > 0 {
 			sched.Say("only one of the open calls ends")
 			all = all[k-1 : k]
 		}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"scrutineer/choice"
 	"scrutineer/disk"
 	"scrutineer/sched"
 )
@@ -66,9 +67,9 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		defer sched.Debug(r.Debug == 1)()
 	}
 	l.sent, l.crashPoints, l.hasWritten, l.isReplay = nil, nil, false, isReplay
-	l.way = mixed(r.after(l.way), uint64(r.Choice)<<32|uint64(r.furtherChoice))
+	l.way = mixed(r.after(l.way), uint64(r.preemption.Group)<<32|uint64(r.preemption.Number))
 	begins := !l.hasBegun && (r.Type == "start" && !hasTicks() || r.Name == "begin")
-	sched.BeginStep(begins, sched.Way{Choice: r.Choice, FurtherChoice: r.furtherChoice,
+	sched.BeginStep(begins, sched.Way{Choice: r.preemption, IsRepeated: isReplay && r.Choice == 0,
 		Fault: r.Fail, FaultAt: r.At, CountsFaults: !isReplay})
 	sched.BeginDraws(r.Taken)
 	if sched.Live.IsOver() || !l.hasBegun && !begins {
@@ -106,7 +107,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		p.refuseStillCluster()
 	}
 	if sched.Settle(); isRefusal(r.Name) {
-		sched.Live.Choices, sched.Live.FurtherChoices = 0, 0
+		sched.Live.Choices.Counts = choice.Counts{}
 	}
 	l.endDiskStep()
 	l.fitMemory(0)
@@ -147,6 +148,7 @@ func (p *program) begin(node int) {
 	g := sched.Spawn(starts, func() {
 		sched.Initialise()
 		l.Node, hasStarted = p.start(host), true
+		sched.Live.Choices.Stalls = sched.Live.Choices.Stalls || p.settings.PreemptsStart
 	})
 	if sched.Settle(); g.IsDrawing() { // it goes on in the next step
 		return

@@ -17,14 +17,9 @@ const stillCluster = "no node ever sends or waits for a timer, so no election ca
 // isStill says whether only a message could move the node after its start.
 func (l *life) isStill() bool {
 	s := sched.Live
-	if s.IsOver() || l.View == nil || sched.AwaitedSignals() != nil ||
-		len(l.sent)+len(l.picks)+len(s.Held)+s.Choices+s.FurtherChoices+s.Dials > 0 {
+	if s.IsOver() || l.View == nil || sched.AwaitedSignals() != nil || !IsQuiet() ||
+		len(l.sent)+len(l.picks)+s.Choices.Counts.Offered()+s.Dials > 0 {
 		return false
-	}
-	for _, t := range sched.Timers() {
-		if t.IsAwaited() {
-			return false
-		}
 	}
 	for _, g := range sched.Goroutines() {
 		if g.IsDrawing() {

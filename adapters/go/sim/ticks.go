@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"scrutineer/choice"
 	"scrutineer/sched"
 )
 
@@ -81,7 +82,7 @@ func tickText() string {
 // dueInputs returns what a node does at once, unless it pauses.
 func dueInputs(survey *sched.Survey) []string {
 	all := live.pickInputs(true)
-	for i := range survey.Due {
+	for i := 0; i < choice.DueTimer.Inputs(len(survey.Due)); i++ {
 		all = append(all, numbered("wake", i))
 	}
 	for i := range sched.Live.Held {

@@ -13,16 +13,17 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
-	"strconv"
 	"strings"
 	"time"
 
+	"scrutineer/choice"
 	"scrutineer/disk"
 	"scrutineer/sched"
 )
 
-// Traces of edition 1 have other random numbers.
-const edition = 2
+// Traces of edition 1 have other random numbers. Up to edition 2, waiters have no queue, and
+// steps have fewer choices.
+const edition = 3
 
 type request struct {
 	Type, Node, Name, Src, Call string
@@ -37,15 +38,15 @@ type request struct {
 	Seed                        int64
 	Now                         *int64 // microseconds of real time
 
-	node          int // that starts, or has sent
-	disk          any
-	message       *message
-	key           string // of the call
-	hash          uint64 // of all but Replay
-	usualHash     uint64 // of all but Replay and Choice
-	furtherChoice int    // see withOwnChoice
-	wasTakenBack  bool   // the last time
-	timesKept     int    // see stepThatSeemsKept; -1 if it has ever needed the undo
+	node         int // that starts, or has sent
+	disk         any
+	message      *message
+	key          string     // of the call
+	hash         uint64     // of all but Replay
+	usualHash    uint64     // of all but Replay and Choice
+	preemption   choice.Way // see withOwnChoice
+	wasTakenBack bool       // the last time
+	timesKept    int        // see stepThatSeemsKept; -1 if it has ever needed the undo
 }
 
 // after returns a hash of a history that ends with this request.
@@ -56,13 +57,14 @@ func mixed(first, second uint64) uint64 {
 }
 
 type settings struct {
-	Clock       string
-	Undo        bool
-	PowerLoss   bool `json:"power_loss"`
-	MaxHandlers int  `json:"max_handlers"`
-	MaxWrites   int  `json:"max_writes"`
-	Memory      int
-	text        string // has the adapter's own too
+	Clock         string
+	Undo          bool
+	PowerLoss     bool `json:"power_loss"`
+	PreemptsStart bool `json:"preempt_start"`
+	MaxHandlers   int  `json:"max_handlers"`
+	MaxWrites     int  `json:"max_writes"`
+	Memory        int
+	text          string // has the adapter's own too
 }
 
 // A description is what an answer says of the node itself.
@@ -91,11 +93,11 @@ type program struct {
 	home         home            // see stays.go
 	given        map[uint64]bool // the digests whose texts Scrutineer has got since its hello
 	keptWays     map[uint64]bool
-	firstChoices map[uint64]int // how many come before the further ones, by usualWay
-	exactHistory []*request     // see pauseIn; nil after a pause
-	text         []byte         // the buffer of answers
-	rest         []byte         // the buffer of restWithout
-	lastDump     []byte         // of the live node, if the undo has just made one
+	choices      map[uint64]choice.Counts // by usualWay
+	exactHistory []*request               // see pauseIn; nil after a pause
+	text         []byte                   // the buffer of answers
+	rest         []byte                   // the buffer of restWithout
+	lastDump     []byte                   // of the live node, if the undo has just made one
 }
 
 func serve(p *program) {
@@ -177,6 +179,8 @@ func (p *program) hello(r *request) []byte {
 				"counts as lost; this saves most states"},
 		"power_loss": Object{"default": p.settings.PowerLoss,
 			"sentence": "a crash may also drop what the files have not synced"},
+		"preempt_start": Object{"default": p.settings.PreemptsStart,
+			"sentence": "the goroutines that a start leaves behind begin in any order, and at any time"},
 		"max_handlers": Object{"default": p.settings.MaxHandlers, "min": 1, "max": 8,
 			"sentence": "handlers that wait at one node, at most"},
 		"max_writes": Object{"default": p.settings.MaxWrites, "min": 0, "max": 8,
@@ -193,7 +197,7 @@ func (p *program) hello(r *request) []byte {
 		}
 	}
 	p.servers, p.explains, p.keptWays = len(r.Nodes), r.Explain, map[uint64]bool{}
-	p.firstChoices, p.given = map[uint64]int{}, nil
+	p.choices, p.given = map[uint64]choice.Counts{}, nil
 	p.settings.text = string(r.Settings)
 	sched.ForgetSurveys()
 	p.takeTimeAndChance(r)
@@ -407,9 +411,7 @@ func (p *program) appendEffects(text []byte, done effects) []byte {
 		text = closed(text, ']')
 	}
 	text = appendCrashPoints(text, done.crashPoints, p.disk, &step)
-	if choices := step.Choices + step.FurtherChoices; choices > 0 {
-		text = append(text, `,"choices":`+strconv.Itoa(choices)...)
-	}
+	text = appendChoices(text, &step.Choices)
 	if step.Writes+step.Dials > 0 {
 		text = fmt.Appendf(text, `,"faults":{"write":%d,"dial":%d}`, step.Writes, step.Dials)
 	}

@@ -105,7 +105,7 @@ func init() {
 		place := place
 		cases["reads "+place] = func(n *node) { flagIn(n, place).offer("Early") }
 	}
-	cases["reads nothing"] = func(n *node) { flagIn(n, "").offer("Plain") }
+	cases["reads nothing"] = func(n *node) { (&Ballot{n: n, take: func() {}}).offer("Plain") }
 	cases["reads after a reply"] = func(n *node) {
 		b := flagIn(n, "")
 		b.serve(func(c *rpc.Client, k int) {

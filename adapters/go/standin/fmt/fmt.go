@@ -11,6 +11,8 @@ func Print(values ...any) (int, error) {
 	if !sched.Verbose {
 		return 0, nil
 	}
+	sched.Printing(1)
+	defer sched.Printing(-1)
 	return fmt.Print(values...)
 }
 
@@ -18,6 +20,8 @@ func Println(values ...any) (int, error) {
 	if !sched.Verbose {
 		return 0, nil
 	}
+	sched.Printing(1)
+	defer sched.Printing(-1)
 	return fmt.Println(values...)
 }
 
@@ -25,5 +29,7 @@ func Printf(format string, values ...any) (int, error) {
 	if !sched.Verbose {
 		return 0, nil
 	}
+	sched.Printing(1)
+	defer sched.Printing(-1)
 	return fmt.Printf(format, values...)
 }

@@ -23,18 +23,24 @@ func matters() bool { return sched.Verbose || log.Writer() != io.Writer(os.Stder
 
 func Print(values ...any) {
 	if matters() {
+		sched.Printing(1)
+		defer sched.Printing(-1)
 		_ = log.Output(2, fmt.Sprint(values...))
 	}
 }
 
 func Println(values ...any) {
 	if matters() {
+		sched.Printing(1)
+		defer sched.Printing(-1)
 		_ = log.Output(2, fmt.Sprintln(values...))
 	}
 }
 
 func Printf(format string, values ...any) {
 	if matters() {
+		sched.Printing(1)
+		defer sched.Printing(-1)
 		_ = log.Output(2, fmt.Sprintf(format, values...))
 	}
 }

@@ -40,7 +40,7 @@ func (c *Cond) Broadcast()        { sched.WakeAll(&c.mark) }
 
 func (c *Cond) Wait() {
 	c.L.Unlock()
-	sched.Await(&c.mark, "a sync.Cond")
+	sched.AwaitInQueue(&c.mark, "a sync.Cond")
 	c.L.Lock()
 }
 

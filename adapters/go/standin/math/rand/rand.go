@@ -112,7 +112,7 @@ var dice, plain = rand.New(sched.Dice{IsShared: true}), For(sched.Use{Purpose: s
 // These serve where the code takes a function as a value.
 var (
 	NewSource, Seed, Read   = plain.NewSource, plain.Seed, plain.Read
-	Perm, Shuffle           = dice.Perm, dice.Shuffle
+	Perm, Shuffle           = rand.New(sched.Shuffler{}).Perm, rand.New(sched.Shuffler{}).Shuffle
 	Int, Int31, Int63       = plain.Int, plain.Int31, plain.Int63
 	Intn, Int31n, Int63n    = plain.Intn, plain.Int31n, plain.Int63n
 	Uint32, Uint64          = plain.Uint32, plain.Uint64

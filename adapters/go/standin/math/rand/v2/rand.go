@@ -138,7 +138,7 @@ var dice, plain = rand.New(sched.Dice{IsShared: true}), For(sched.Use{Purpose: s
 // These serve where the code takes a function as a value.
 var (
 	NewPCG, NewChaCha8      = plain.NewPCG, plain.NewChaCha8
-	Perm, Shuffle           = dice.Perm, dice.Shuffle
+	Perm, Shuffle           = rand.New(sched.Shuffler{}).Perm, rand.New(sched.Shuffler{}).Shuffle
 	Int, Int32, Int64       = plain.Int, plain.Int32, plain.Int64
 	IntN, Int32N, Int64N    = plain.IntN, plain.Int32N, plain.Int64N
 	Uint, Uint32, Uint64    = plain.Uint, plain.Uint32, plain.Uint64

@@ -1,0 +1,66 @@
+package choice
+
+import (
+	"fmt"
+	"os"
+	"reflect"
+	"regexp"
+	"testing"
+)
+
+func expect[T any](t *testing.T, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("\n got %#v\nwant %#v", got, want)
+	}
+}
+
+func TestTheManualHasTheTable(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/go-support.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows []string
+	for _, entry := range Table {
+		rows = append(rows, fmt.Sprintf("| %s | %s |", entry.Name, entry.Treatment))
+	}
+	row := regexp.MustCompile(`(?m)^\| [^|]+ \| (explored|preemption|fixed) \|`)
+	expect(t, row.FindAllString(string(page), -1), rows)
+}
+
+func TestEachFixedKindHasAnAssumption(t *testing.T) {
+	for _, entry := range Table {
+		if entry.Treatment == Fixed && entry.assumes == "" {
+			t.Error(entry.Name)
+		}
+	}
+}
+
+// ways returns what each number on the wire means in a step with four choices.
+func ways() (all []string) {
+	var counts Counts
+	for number := 0; number <= counts.Offered(); number++ {
+		s := Step{Way: counts.Way(number)}
+		places := fmt.Sprint(s.Choose(Operation, 2), s.Choose(Callback, 2), s.Choose(SelectCase, 3),
+			s.Choose(MapOrder, 2))
+		all, counts = append(all, fmt.Sprint(places, " ", s.Stalls)), s.Counts
+	}
+	return all
+}
+
+func TestNewChoicesFollowThoseOfStoredTraces(t *testing.T) {
+	old := []string{"0 0 0 0 false", "0 0 1 0 false", "0 0 2 0 false", "0 1 0 0 false"}
+	expect(t, ways(), append(old, "1 0 0 0 true", "0 0 1 0 true", "0 0 2 0 true"))
+	IsOldEdition = true
+	defer func() { IsOldEdition = false }()
+	expect(t, ways(), old)
+}
+
+func TestAStepNamesWhatItCannotOffer(t *testing.T) {
+	s := Step{Place: func() string { return "a.go:1" }}
+	s.Choose(NextGoroutine, 33)
+	expect(t, s.Fixed, nil)
+	s.Choose(NextGoroutine, 2)
+	expect(t, s.Fixed, []string{"a race late in a long step at a.go:1"})
+	expect(t, s.Counts.Offered(), 32)
+}

@@ -1,0 +1,113 @@
+// Package choice lists all that Go leaves open, and says what a search does with each kind. The
+// scheduler counts the candidates, and asks this package which one to take.
+package choice
+
+// A Treatment is what a search does with a kind of choice.
+type Treatment string
+
+const (
+	// Explored means that each candidate is an input of the node, so every search tries it.
+	Explored Treatment = "explored"
+	// Preemption means that each candidate but the usual one counts towards max_preemptions.
+	Preemption Treatment = "preemption"
+	// Fixed means that only the usual candidate is taken, and that the report names the place.
+	Fixed Treatment = "fixed"
+)
+
+// A Kind is an index into the Table.
+type Kind int
+
+const (
+	NextGoroutine Kind = iota
+	Birth
+	LockOrSend
+	Callback
+	FirstOrInnerLock
+	Operation
+	Stall
+	ChannelWaiter
+	LockWaiter
+	SelectCase
+	FirstTimer
+	PendingTimer
+	NewTimer
+	HandlerSleep
+	FailingCall
+	DueTimer
+	Jitter
+	StoreAnswer
+	MapOrder
+	RandomNumber
+	RandomID
+	PoolValue
+	TimerTie
+	Start
+	HalfDone
+	Unstoppable
+	Surplus
+	kinds
+)
+
+// An Entry describes one kind.
+type Entry struct {
+	Name      string // a noun phrase, which " at FILE:LINE" may follow
+	Treatment Treatment
+
+	assumes   string // what a search does unless it takes another candidate; it may be empty
+	group     Group
+	stalls    stalling
+	isUntimed bool // the kind does not occur beside a store
+	isLimit   bool // a step names only the first place, since the others mostly follow from it
+}
+
+// Table has each kind. A test compares it with docs/go-support.md.
+//
+// The waiter that Cond.Signal wakes is not a choice. The code can know the order of these waiters,
+// since they hold the lock when they join the queue, and Go always wakes the first.
+var Table = [kinds]Entry{
+	NextGoroutine: {Name: "the next goroutine", Treatment: Preemption, group: Third,
+		assumes: "a goroutine runs until it waits"},
+	Birth:      {Name: "a late new goroutine", Treatment: Preemption, group: First},
+	LockOrSend: {Name: "a late lock or send", Treatment: Preemption, group: First},
+	Callback:   {Name: "a late function of a timer", Treatment: Preemption, group: Second},
+	FirstOrInnerLock: {Name: "a late first lock, inner lock or exit", Treatment: Preemption,
+		group: Second},
+	Operation: {Name: "another late operation", Treatment: Preemption, group: Third, stalls: always},
+	Stall:     {Name: "several late goroutines", Treatment: Preemption, group: Last, stalls: always},
+	ChannelWaiter: {Name: "the waiter of a channel", Treatment: Preemption, group: Third,
+		stalls: optionally, assumes: "waiters are served in one order"},
+	LockWaiter: {Name: "the waiter of a lock", Treatment: Preemption, group: Third},
+	SelectCase: {Name: "the case of a select", Treatment: Preemption, group: First,
+		stalls: optionally, assumes: "a select takes its first ready case"},
+	FirstTimer: {Name: "the first timer", Treatment: Preemption, group: First, stalls: optionally},
+	PendingTimer: {Name: "a late timer", Treatment: Preemption, group: First, isUntimed: true,
+		assumes: "time passes until the node sends or its view changes"},
+	NewTimer: {Name: "a late new timer", Treatment: Preemption, group: Third},
+	HandlerSleep: {Name: "a handler's first sleep", Treatment: Preemption, group: First,
+		isUntimed: true, assumes: "a handler's first sleep takes no time"},
+	FailingCall: {Name: "the call that fails", Treatment: Preemption, group: First,
+		stalls: optionally, assumes: "the open calls of a node fail together"},
+
+	DueTimer:    {Name: "the next due timer beside a store", Treatment: Explored},
+	Jitter:      {Name: "a jitter beside a store", Treatment: Explored},
+	StoreAnswer: {Name: "a detail of a store's answer", Treatment: Explored},
+
+	MapOrder: {Name: "the order of a map", Treatment: Fixed,
+		assumes: "maps are walked in the order of their keys"},
+	RandomNumber: {Name: "a random number", Treatment: Fixed,
+		assumes: "random numbers are fixed unless they are a lease's jitter"},
+	RandomID: {Name: "a random id", Treatment: Fixed, assumes: "random ids never collide"},
+	PoolValue: {Name: "the value of a sync.Pool", Treatment: Fixed,
+		assumes: "a sync.Pool keeps one value"},
+	TimerTie: {Name: "the order of equal timers", Treatment: Fixed, isUntimed: true,
+		assumes: "equal timers fire in one order"},
+	Start: {Name: "a race in the start", Treatment: Fixed, isLimit: true,
+		assumes: "a start has no preemption (but see preempt_start)"},
+	HalfDone: {Name: "a race inside a change of the view", Treatment: Fixed, isLimit: true,
+		assumes: "no goroutine is preempted inside a change of the view"},
+	Unstoppable: {Name: "a race inside a statement", Treatment: Fixed, isLimit: true,
+		assumes: "no goroutine is preempted between plain accesses, inside a statement, or before " +
+			"a deferred cancel or Stop"},
+	Surplus: {Name: "a race late in a long step", Treatment: Fixed, isLimit: true,
+		assumes: "a race late in a long step may need several preemptions"},
+}

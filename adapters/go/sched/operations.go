@@ -1,0 +1,166 @@
+// Preemptions before the operations by which goroutines affect each other.
+//
+// In code without a data race, what runs between two operations concerns no other goroutine. So it
+// is enough to stop a goroutine just before each one. delays.go has the preemptions that stop one
+// goroutine before a lock or a send. The ones here stall the node; see package choice.
+
+package sched
+
+import (
+	"runtime"
+	"strings"
+
+	"scrutineer/choice"
+)
+
+// TakesCalls says whether a message or a client may start a goroutine at this node.
+var TakesCalls = func() bool { return true }
+
+// Races comes before a statement with an operation that never waits, such as an atomic access. The
+// first argument is its At. `count` says how many operations the statement has.
+func Races(_ bool, what string, count int) bool {
+	g := me
+	if g.mayStall(nextOperation{what: what, isOwnChoice: true}); count > 1 && len(g.locks) == 0 {
+		meet(choice.Unstoppable)
+	}
+	return true
+}
+
+// Deferring stands around a deferred call, with 1 and then -1, if the results of the function have
+// no names. The state lacks such results, so the goroutine must not stop in that call.
+func Deferring(change int) { me.deferring += change }
+
+// Printing stands around the formatting of a line that only a trace shows. That may call the user's
+// methods, and yet the step must have the same choices as in the search.
+func Printing(change int) {
+	if !choice.IsOldEdition {
+		me.printing += change
+	}
+}
+
+type nextOperation struct {
+	what        string
+	isOwnChoice bool // delays.go has no preemption before it
+	wouldWait   bool
+}
+
+// mayStall comes before each operation.
+func (g *Goroutine) mayStall(next nextOperation) {
+	if g == outside || g == loader || g.printing > 0 || choice.IsOldEdition || Live.isEnding {
+		return
+	}
+	// To stop just after a lock shows nothing that a stop before that lock does not.
+	followsLock := g.hasJustLocked
+	if g.hasJustLocked = false; followsLock || g.Hurries || IsTimeReal() {
+		return
+	}
+	if !Live.Choices.Stalls && !Live.way.IsRepeated {
+		g.offerStall(next)
+	}
+	switch {
+	case !Live.Choices.Stalls:
+	case g.deferring > 0 || isCalledBack():
+		meet(choice.Unstoppable)
+	case g.isHalfDone():
+	case Live.seen.isUnguarded && next.isOwnChoice && !next.wouldWait:
+		meet(choice.HalfDone)
+	default:
+		g.stopBefore(next.what)
+	}
+}
+
+func (g *Goroutine) offerStall(next nextOperation) {
+	hasRival := false
+	for _, other := range Live.all {
+		hasRival = hasRival || other != g && canRun(other)
+	}
+	if Live.number == 0 {
+		if hasRival || g.born.Order > 0 && !g.isAlone() {
+			meet(choice.Start)
+		}
+	} else if next.isOwnChoice && (!g.IsFresh || g.hasTouched) && !g.isAlone() {
+		g.choose(choice.Operation, 2)
+	} else if hasRival {
+		g.choose(choice.Stall, 2)
+	}
+}
+
+// isAlone says whether nothing else could run while the goroutine is held up. Only time could pass,
+// and beside a store that is a pause, which has a bound of its own.
+func (g *Goroutine) isAlone() bool {
+	if Tick == 0 || TakesCalls() || len(Live.listeners) > 0 {
+		return false
+	}
+	for _, t := range Live.timers {
+		if t.f != nil {
+			return false
+		}
+	}
+	for _, other := range Live.all {
+		if other != g && (!other.mayDie() || other.on == &inputs) {
+			return false
+		}
+		for _, one := range other.cases {
+			if one.channel != nil && one.channel.owner != nil {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (g *Goroutine) stopBefore(what string) {
+	note := g.name() + " is preempted before the " + what
+	if !strings.Contains(what, " at ") {
+		note += " at " + g.Where()
+	}
+	g.stoppedBefore = what
+	g.hold(note)
+	Park(nil)
+	g.stoppedBefore = ""
+}
+
+// isCalledBack says whether a panic, or a package that runs as it is, stands between two calls of
+// rewritten code. The state lacks what these know, and such a package may hold a real lock. The
+// router of a server only passes a request on.
+func isCalledBack() bool {
+	counters := make([]uintptr, 128)
+	frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
+	hasForeign := false
+	for more := true; more; {
+		var frame runtime.Frame
+		if frame, more = frames.Next(); packageOf(frame.File) == nil {
+			name := frame.Function
+			hasForeign = hasForeign || !strings.HasPrefix(name, "scrutineer/") &&
+				!strings.HasSuffix(name, ".ServeHTTP") && name != "runtime.deferreturn"
+		} else if hasForeign {
+			return true
+		}
+	}
+	return false
+}
+
+// beforeSelect is the place where a goroutine may stop before any use of channels.
+func (g *Goroutine) beforeSelect(cases []*Case, hasDefault bool) {
+	if Live.way.IsRepeated && !Live.Choices.Stalls {
+		return
+	}
+	g.pending = append(g.pending[:0], cases...)
+	defer func() { g.pending = g.pending[:0] }()
+	wouldWait, contexts, others := !hasDefault, 0, 0
+	for _, one := range cases {
+		if c := one.channel; one.isSend {
+			mayBeDelayed("send")
+			return
+		} else if c != nil && c.owner != nil {
+			contexts++
+		} else if c != nil && c.timer == nil {
+			others++
+		}
+		wouldWait = wouldWait && !one.isReady()
+	}
+	// Nobody can tell whether a goroutine has begun to wait for timers and the end of a context.
+	if !wouldWait || others > 0 || contexts > 1 {
+		g.mayStall(nextOperation{what: "receive", isOwnChoice: true, wouldWait: wouldWait})
+	}
+}
