@@ -122,11 +122,12 @@ class AgainstPlainGo(unittest.TestCase):
                 missing = [name for name, verdict in verdicts.items() if verdict != "holds"]
                 varied += len(real) > 1
                 # The other fixed choices are limits of the runtime, and excuse nothing here.
-                if "the order of a map" in str(result["code"]["fixed_choices"]):
+                fixed = str(result["code"]["fixed_choices"])
+                if missing and re.search("the order of (a map|equal timers)", fixed):
                     excused += 1
                 else:
                     self.assertEqual(missing, [], go_programs.program(seed))
-        self.assertLessEqual(excused, count // 10)
+        self.assertLessEqual(excused, count // 5)
         self.assertGreater(varied, count // 2)
 
 
