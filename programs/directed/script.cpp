@@ -1,5 +1,6 @@
 #include "programs/directed/script.h"
 
+#include <algorithm>
 #include <climits>
 #include <utility>
 
@@ -40,6 +41,20 @@ std::vector<Mood> moods_of_mishap(ScriptDice& dice) {
   std::vector<Mood> moods = {{.calls = 1 + dice.below(6)}, {}, {}};
   moods[1] = dice.one_in(2) ? lucky_mood(dice, 2) : unlucky_mood(dice, 1);
   return moods;
+}
+
+// A few calls fail at once, and the next one reaches the store as late as it can. By then the lease
+// may be a rival's.
+void end_with_late_call(ScriptDice& dice, int span, Script& script) {
+  const int failures = dice.below(dice.one_in(4) ? span : 3);
+  script.nodes[at(script.victim)].moods = {
+      {.calls = 1 + dice.below(4)},
+      {.calls = failures, .fails = Often::always},
+      {.is_slow = Often::always, .is_served_late = Often::always}};
+  for (Casting& node : script.nodes) node.begin.mood = std::min<std::size_t>(node.begin.mood, 2);
+  script.is_partial = Often::never;
+  script.takes_long_bounds = true;
+  script.beats_timer = dice.often(0, 1, 3);
 }
 
 Cue cue_among(ScriptDice& dice, std::size_t moods, int span) {
@@ -86,8 +101,9 @@ Script Script::drawn(ScriptDice& dice, int servers, int span) {
   script.steps_before_blow = dice.below(4);
   script.downtime = dice.one_in(2) ? 0 : dice.below(2 * span);
   script.steps_per_detour = 1 << dice.below(5);
-  script.takes_long_bounds = dice.one_in(2);
-  script.beats_timer = dice.often(5, 1, 2);
+  script.takes_long_bounds = !dice.one_in(3);
+  script.beats_timer = dice.often(6, 1, 1);
+  if (dice.one_in(6)) end_with_late_call(dice, span, script);
   return script;
 }
 

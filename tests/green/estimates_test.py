@@ -1,5 +1,6 @@
 """Directed runs, and the estimates that a sweep makes of them for a long lease."""
 import pathlib
+import re
 import shlex
 import tempfile
 import unittest
@@ -76,8 +77,9 @@ class Sweeps(unittest.TestCase):
 
     def test_no_estimate_reaches_the_slowest_call_of_a_finding(self):
         delay = violated_margin("max_delay", *BLIND)
-        self.assertIn("at 5 s, single_leader is violated", delay["text"])
-        self.assertLess(delay["estimate"] or 0, 5)
+        found = re.search("at ([45]) s, single_leader is violated", delay["text"])
+        self.assertTrue(found, delay)
+        self.assertLess(delay["estimate"] or 0, int(found[1]))
 
     def test_there_are_directed_runs_after_the_sweep_has_left_out_a_counter(self):
         delay = violated_margin("max_delay", *LONG, *sets(counts="true", servers=2, max_orphans=0))
