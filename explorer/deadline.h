@@ -18,6 +18,7 @@ namespace scrutineer {
 struct WorkStopped {
   StopReason reason;
   const char* moment = "before the work was done";
+  bool loses_finding = false;  // a violation was found, so nothing may be said to hold
 
   /// For work that has no result to report.
   [[nodiscard]] std::string text() const {

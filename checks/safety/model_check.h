@@ -121,7 +121,8 @@ bool tell_tidiest(const Searched& searched, Search<Searched>& search, std::size_
 // one.
 template <class Told, class Searched, class Teller>
 void tell_trace(const Searched& searched, Search<Searched>& search, std::size_t p,
-                const Teller& teller, const TraceLimits& limits, PropertyOutcome<Told>& outcome) {
+                const Teller& teller, const TraceLimits& limits,
+                PropertyOutcome<Told>& outcome) try {
   const auto& property = search.properties()[p];
   const Finding<Searched>& finding = *search.result().properties[p].finding;
   try {
@@ -131,6 +132,9 @@ void tell_trace(const Searched& searched, Search<Searched>& search, std::size_t 
     if (!search.store().ranks().is_alone()) throw;
   }
   outcome.trace = translate_path<Told>(path_to(searched, search, property, finding), teller);
+} catch (const WorkStopped& stopped) {
+  if (outcome.kind == PropertyKind::reachable) throw;
+  throw WorkStopped{stopped.reason, "before the trace of a finding was made", true};
 }
 
 template <class Told, class Searched>

@@ -43,7 +43,8 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations,
       }
     } while (state_ == State::restarting);
     if (state_ == State::stopped && has_finding()) look_further(strategies);
-  } catch (const WorkStopped&) {
+  } catch (const WorkStopped& stopped) {
+    if (stopped.loses_finding) lost_finding_ = stopped.text();
     if (result_.climbs.empty() && !has_finding()) throw;
   }
   for (Climb& climb : result_.climbs) {
@@ -205,6 +206,11 @@ void Scheduler::conclude(std::size_t planned) {
   result_.closed = searches.closed;
   result_.is_interrupted = searches.deadline.is_interrupted();
   result_.verdict = earned_verdict(evidence, has_finding());
+  if (!lost_finding_.empty() && !has_finding()) {
+    result_.verdict = Verdict::incomplete;
+    result_.reason = lost_finding_;
+    return;
+  }
   if (result_.verdict == Verdict::holds || result_.verdict == Verdict::violated) return;
   result_.reason = "some varied settings were not tried";
   for (const Climb& climb : result_.climbs) {

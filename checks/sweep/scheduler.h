@@ -98,6 +98,7 @@ class Scheduler {
   bool looks_further_ = false;
   Assignments raised_, guessed_;
   int restarts_ = 0;
+  std::string lost_finding_;  // why a violation did not become a finding; usually empty
   SweepResult result_;
 };
 

@@ -52,7 +52,7 @@ std::optional<Attempt> search_if_fit(Scheduler& scheduler, Climb& climb, Row& ro
 }
 
 // Any restart lowers the term of a node without a disk. Two leaders show what that does.
-Attempt with_harm(Scheduler& scheduler, Attempt found) {
+Attempt with_harm(Scheduler& scheduler, Attempt found) try {
   Searches& searches = scheduler.searches;
   if (found.violated()->stops_search || searches.fault_that_erases(found) == nullptr) return found;
   for (const CheckedProperty& other : found.outcome.properties) {
@@ -65,6 +65,8 @@ Attempt with_harm(Scheduler& scheduler, Attempt found) {
                                   .only = other.name});
     if (worse.violated() != nullptr) return worse;
   }
+  return found;
+} catch (const WorkStopped&) {
   return found;
 }
 

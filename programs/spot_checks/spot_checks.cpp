@@ -5,8 +5,10 @@
 #include <bit>
 #include <set>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "model/kit/condition.h"
 #include "programs/spot_checks/spot_plan.h"
 
 namespace scrutineer::node {
@@ -120,7 +122,7 @@ class SpotChecks {
 
   // Nobody can read a history of hundreds of steps. So it loses each stretch that ends in the local
   // state where it began, as long as some answer stays wrong.
-  [[noreturn]] void refuse(RowGraph::Edges edges, Mismatch mismatch) const {
+  [[noreturn]] void refuse(RowGraph::Edges edges, Mismatch mismatch) const try {
     edges.resize(mismatch.place + 1);
     int tries = 200;
     std::vector<std::uint64_t> ignored;
@@ -141,6 +143,13 @@ class SpotChecks {
       }
     }
     program_.refuse_state(*edges.back()->row, requests_in(edges), mismatch.effect);
+  } catch (const WorkStopped& stopped) {
+    // An earlier proof of a sweep must not outlive this difference.
+    throw kit::Refusal(fmt::format(
+        "the node program answers one event in one state in two ways, so its state lacks something "
+        "or it is not deterministic. The event is: {}. With more time Scrutineer can say more, but "
+        "{}",
+        history_text({&edges.back()->row->request, 1}), stopped.text()));
   }
 
   Program& program_;

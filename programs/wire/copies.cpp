@@ -71,8 +71,10 @@ Process::Heard Copies::ask(Process& process, std::string_view text, std::size_t 
     const auto reason =
         overtime.reason_to_stop(deadline, is_replay ? Overtime::of_replay : Overtime::of_search);
     if (!reason) return;
-    throw WorkStopped{*reason, is_replay ? "before the node program could confirm a finding"
-                                         : "while the node program was busy"};
+    throw WorkStopped{*reason,
+                      is_replay ? "before the node program could confirm a finding"
+                                : "while the node program was busy",
+                      is_replay};
   });
 }
 

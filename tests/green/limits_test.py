@@ -108,15 +108,16 @@ class SlowPrograms(unittest.TestCase):
         process, _ = self.start([*command, "--time-limit", "2s"], quirks, answers)
         report = process.communicate(timeout=120)[0]
         # A sweep of two servers can never hold, and says so with 3.
-        undecided = 3 if command[0] == "sweep" else 2
-        self.assertIn(process.returncode, (1, 2, undecided) if quirks else (2,), report)
+        others = {"": [], "votes_twice": [1, 3], "hides": [65]}[quirks]
+        self.assertIn(process.returncode, [2, *others], report)
 
     def end_by_signal(self, command, quirks, answers):
         process, requests = self.start(command, quirks, answers)
         wait_until(lambda: requests() > answers)
         process.terminate()
         report = process.communicate(timeout=120)[0]
-        self.assertIn(process.returncode, (143, -signal.SIGTERM), report)
+        self.assertIn(process.returncode, [143, -signal.SIGTERM] + [65] * (quirks == "hides"),
+                      report)
         self.assertNotIn("HOLDS", report)
 
     def test_a_limit_and_a_signal_end_any_request(self):

@@ -320,6 +320,18 @@ TEST_CASE("scheduler: its table gets short heads if it would be too wide") {
   CHECK(heads().size() <= 100);
 }
 
+TEST_CASE("scheduler: proofs do not hold beside a violation that a limit has left unconfirmed") {
+  for (const bool loses_finding : {false, true}) {
+    const sweep::Target target = fake_target();
+    FakeSearches fake(target, 100);
+    fake.bug = [&](const Settings& one, Method method) -> std::string {
+      if (method == Method::hunt || one["servers"] < 5) return "";
+      throw WorkStopped{StopReason::time_limit, "too early", loses_finding};
+    };
+    CHECK(fake.sweep().verdict == (loses_finding ? Verdict::incomplete : Verdict::holds));
+  }
+}
+
 TEST_CASE("scheduler: with random costs, it keeps its time, and holds only with a large proof") {
   const sweep::Target target = fake_target();
   std::set<Verdict> seen;
