@@ -81,6 +81,7 @@ class PartialSearchCommand : public Command {
   int run(const Streams& streams) override try {
     require_start_for_at(target_);
     limit_programs(deadline(), limits().memory_bytes_max);
+    limit_first_walks(1.0 / 3);
     if (was_typed(option::time_limit)) limit_builds(deadline());
     Check check = check_of_target(target_, streams);
     begun_ += unlimited_build_time();

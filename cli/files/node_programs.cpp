@@ -30,6 +30,7 @@ struct Programs {
   std::map<node::Command, std::vector<std::string>> built;  // the words that each command lacks
   Deadline deadline;
   std::optional<std::uint64_t> memory_bytes_max;
+  std::optional<double> share_of_walks;
   Deadline end_of_builds;
   std::chrono::steady_clock::duration build_time{};
 };
@@ -56,7 +57,13 @@ const node::ProgramSubject& program_of(const node::Command& command, std::set<st
   std::erase_if(keys, [](const std::string& key) { return key.find('.') == std::string::npos; });
   const node::ProgramSubject*& subject = programs().current[{command, keys}];
   std::shared_ptr<node::Copies>& copies = programs().copies[command];
-  if (copies == nullptr) copies = std::make_shared<node::Copies>(command);
+  if (copies == nullptr) {
+    copies = std::make_shared<node::Copies>(command);
+    if (const std::optional<double> share = programs().share_of_walks) {
+      copies->walks_end =
+          Deadline(Deadline::Clock::now()).later_by(programs().deadline.left() * *share);
+    }
+  }
   limit(*copies);
   if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(copies, keys));
   return *subject;
@@ -162,6 +169,8 @@ void limit_programs(const Deadline& deadline, std::optional<std::uint64_t> memor
   for (const auto& [command, copies] : programs().copies) limit(*copies);
 }
 
+void limit_first_walks(double share) { programs().share_of_walks = share; }
+
 void limit_builds(const Deadline& deadline) { programs().end_of_builds = deadline; }
 
 std::chrono::steady_clock::duration unlimited_build_time() {
@@ -245,6 +254,7 @@ void end_programs() {
   programs().built.clear();
   limit_programs({});
   limit_builds({});
+  programs().share_of_walks.reset();
   programs().build_time = {};
   node_options() = {};
 }
