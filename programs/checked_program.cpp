@@ -131,6 +131,8 @@ void CheckedProgram::read_settings(const json& hello) {
       row.max = usual.is_boolean() ? 1 : static_cast<int>(row.choices.size()) - 1;
     }
     row.usual = value_of_text(row, setting_text(usual));
+    row.is_optional = own.value("optional", json()) == true;
+    row.is_off_at_0 = row.is_optional && usual == false;
     if (!own.contains("for_progress")) continue;
     for_progress_[row.key] = value_of_text(row, setting_text(own["for_progress"]));
   }

@@ -201,6 +201,7 @@ class SweepCommand final : public Command {
     if (offer == nullptr) return all;
     for (const Setting& row : offer->own_settings()) {
       if (std::ranges::count(varied_, row.key) > 0) continue;
+      if (row.is_optional && check.settings[row.key] == row.usual) continue;
       all.not_varied.emplace_back(row.key, value_text(row, check.settings[row.key]));
     }
     all.assumptions = offer->assumptions(check);
