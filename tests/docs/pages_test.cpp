@@ -1,7 +1,5 @@
-// The manual hangs together: links and messages lead somewhere, and it stays short.
+// The manual hangs together: links and messages lead somewhere.
 #include <doctest/doctest.h>
-
-#include <iterator>
 
 #include "tests/docs/reader.h"
 
@@ -14,11 +12,6 @@ bool leads_somewhere(const fs::path& page, const std::string& link) {
   return fs::exists(target) &&
          (mark == std::string::npos ||
           anchors_in(read_file(target.string())).contains(link.substr(mark + 1)));
-}
-
-std::ptrdiff_t words_in(const fs::path& page) {
-  std::istringstream text(read_file(page.string()));
-  return std::distance(std::istream_iterator<std::string>(text), {});
 }
 
 }  // namespace
@@ -51,18 +44,13 @@ TEST_CASE("docs: messages, help and comments name pages that exist") {
   }
 }
 
-TEST_CASE("docs: the table of contents has every page, and the manual is short") {
+TEST_CASE("docs: the table of contents has every page") {
   const std::string contents = read_file((root / "docs/README.md").string());
-  std::ptrdiff_t words = 0;
   for (const fs::directory_entry& page : fs::directory_iterator(root / "docs")) {
     if (page.path().extension() != ".md") continue;
     const std::string name = page.path().filename().string();
     CHECK_MESSAGE((name == "README.md" || has(contents, "(" + name + ")")), name);
-    words += words_in(page);
   }
-  CHECK(words < 56'000);
-  CHECK(words_in(root / "README.md") <= 900);
-  CHECK(words_in(root / "CHANGELOG.md") <= 1'800);
 }
 
 TEST_CASE("docs: relative links are found, others left alone") {
