@@ -9,11 +9,9 @@ import random
 from collections.abc import Callable
 from types import ModuleType
 
-from . import jitter
-from .clock import Clock
+from . import choice, jitter
+from .clock import Clock, is_between_ticks
 from .scheduler import pick
-
-ASSUMES = "the waits between the retries of one command are added up, and rounded down to ticks"
 
 
 class End:
@@ -45,8 +43,10 @@ def ticks_in(waits: list[float]) -> int:
 
 def ticks_of_last(module: ModuleType, waits: Callable[[], list[float]]) -> range:
     """`waits` computes all waits of this command so far, with the `random` of `module`."""
-    ends = [ticks_in(some) - ticks_in(some[:-1])
-            for some in (waits_at(side, module, waits) for side in (0, 1))]
+    shortest, longest = (waits_at(side, module, waits) for side in (0, 1))
+    if is_between_ticks(sum(longest)):
+        choice.meet(choice.Kind.BACKOFF)
+    ends = [ticks_in(some) - ticks_in(some[:-1]) for some in (shortest, longest)]
     return range(min(ends), max(ends) + 1)
 
 

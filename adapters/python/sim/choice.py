@@ -53,6 +53,8 @@ class Kind(enum.Enum):
                  "it may come again once no state or message shows it")
     SHARED_ID = ("one id for all nodes", FIXED,
                  "a library that cannot be imported twice draws no id of the node at its import")
+    BACKOFF = ("a backoff between two ticks", FIXED, "the waits between a client's retries of one "
+               "command are added up, and rounded down to ticks")
     SET_ORDER = "the order of a set", FIXED, "the order of a set decides nothing"
     TIMER_TIE = ("the order of equal timers", FIXED,
                  "an event loop's timers of one tick fire in the order in which they were set")

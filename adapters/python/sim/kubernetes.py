@@ -10,7 +10,7 @@ outdated bit, so it may succeed where Kubernetes would refuse it. That adds runs
 """
 from wire import Json
 
-from . import backoff, store
+from . import store
 from .kubernetes_calls import holder_in
 from .kubernetes_connection import connect_clients
 
@@ -31,7 +31,7 @@ class Store(store.Store):
         return ["clients compare versions, and dates in texts, only for equality",
                 "each write changes the version, and all dates in texts that others read",
                 "a stale version is refused, except that an orphan's may be accepted",
-                "to connect takes no time", backoff.ASSUMES,
+                "to connect takes no time",
                 store.assumption_on_errors(settings, "the status 429 or 500, or a reset"),
                 *([] if settings["connection_errors"] else
                   ["a failed call is an HTTP error, never a connection error (connection_errors)"])]

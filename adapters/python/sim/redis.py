@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from wire import Json, WireStep
 
-from . import backoff, redis_scripts, store
+from . import redis_scripts, store
 from .clock import Clock, whole_ticks
 from .redis_commands import INTEGER, NO_SCRIPT, Error, Session, ask, engine, pairs_of, parts_of
 from .redis_connection import connect_clients
@@ -43,7 +43,7 @@ class Store(store.Store):
     def assumes(self, settings: Json) -> list[str]:
         return ["all clients reach one database of one Redis server, which never loses a write",
                 "to connect, to check a connection's health and to load a script take no time",
-                backoff.ASSUMES, store.assumption_on_errors(settings, "READONLY or BUSY")]
+                store.assumption_on_errors(settings, "READONLY or BUSY")]
 
     def start(self) -> None:
         self.data = {"keys": (), "holder": None}

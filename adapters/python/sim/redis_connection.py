@@ -192,7 +192,8 @@ def connect_pool(kind: Any, ours: type) -> None:
         connection = real(pool)
         connection.link = Link(int(getattr(connection, "protocol", None) or 2))
         connection.pid = getattr(pool, "pid", None)
-        if not store.has_retries():  # Those editions did not know the connection's own default.
+        # Earlier editions ignored the connection's own default. An import knows no edition yet.
+        if not store.has_retries() and Scheduler.current is not Scheduler.outside:
             connection.socket_timeout = pool.connection_kwargs.get("socket_timeout")
         at_end_of_life(functools.partial(renew, pool))
         return connection

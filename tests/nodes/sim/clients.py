@@ -1,6 +1,6 @@
 """Clients of the three fakes, for stores_test.py.
 
-    clients.py redis|kubernetes|sql [TICK]
+    clients.py redis|kubernetes|sql [TICK [may_exit]]
 
 The setting `case` is a statement. It may use `seen`, which the view shows.
 """
@@ -41,4 +41,4 @@ def start(host):
 
 importlib.import_module("sim." + sys.argv[1])
 sim.main("clients", start, store=STORES[sys.argv[1]](), settings={"case": "pass"},
-         tick=sys.argv[2] if sys.argv[2:] else "1s")
+         tick=sys.argv[2] if sys.argv[2:] else "1s", may_exit="may_exit" in sys.argv)

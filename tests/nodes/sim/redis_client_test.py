@@ -7,6 +7,7 @@ import socket
 import socketserver
 import threading
 import unittest
+import warnings
 from unittest import mock
 
 import redis
@@ -104,6 +105,7 @@ class WithServer(stores_test.Case):
     fake = "redis"
 
     def setUp(self):
+        self.enterContext(warnings.catch_warnings(action="ignore", category=DeprecationWarning))
         self.real = start_server(self)
         self.relay = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay))
         vars(self.relay).update(target=self.real.connection_pool.connection_kwargs["port"],
@@ -201,6 +203,12 @@ class Alone(stores_test.Case):
                               "DecorrelatedJitterBackoff(1, 0.05)": [0, 7]}.items():
             self.assertEqual([self.ticks_until_it_gives_up(backoff, side) for side in (0, -1)],
                              ends, backoff)
+
+    def test_a_wait_that_is_rounded_is_named(self):
+        for seconds, fixed in (1, None), (0.3, ["a backoff between two ticks at case.py:2"]):
+            self.node.begin("redis.Redis(retry_on_error=[redis.ConnectionError], retry=redis.retry."
+                            f"Retry(redis.backoff.ConstantBackoff({seconds}), 1)).ping()")
+            self.assertEqual(self.node.reply(None).get("fixed"), fixed)
 
     def test_a_trace_of_an_earlier_edition_has_no_retries(self):
         code = "redis.Redis(socket_timeout=1, retry_on_timeout=True).ping()"

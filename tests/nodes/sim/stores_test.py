@@ -55,6 +55,20 @@ class Case(unittest.TestCase):
                     self.refusal(f"{start}try:\n    {code}\nexcept BaseException:\n    pass"),
                     f"{text}.*case.py:{line}")
 
+    def expect_exits(self, code, kinds):
+        """With may_exit, each kind of failure that nobody catches ends the process."""
+        node = Player("clients.py", self.fake, "1s", "may_exit")
+        self.addCleanup(node.close)
+        for kind in kinds:
+            answer = node.begin(code, store_errors=True)
+            while "view" in answer:
+                if due := answer.get("due"):
+                    answer = node.input(kind if kind in due else due[0])
+                else:
+                    fails = answer["send"] and kind != "timeout"
+                    answer = node.reply(None) if fails else node.tick()
+            self.assertIn("exit", answer, kind)
+
 
 class Redis(Case):
     fake = "redis"
@@ -101,6 +115,10 @@ async def main():
         seen.append(await lock.owned())
     seen.append(await lock.locked())
 asyncio.run(main())"""), ["True", "False"])
+
+    def test_an_uncaught_failure_may_be_an_exit(self):
+        self.expect_exits("redis.Redis(socket_timeout=1).pipeline().incr('a').execute()",
+                          ["connection_error", "timeout", "read_only", "busy"])
 
     def test_failures_are_those_of_redis_py(self):
         self.node.begin("redis.Redis(retry=None).ping()")
@@ -233,6 +251,11 @@ def attempt(body):
         self.assertRegex(self.node.last["panic"], "^MaxRetryError")
         assumes = self.node.hello(connection_errors=False)["assumes"]
         self.assertIn("never a connection error", " ".join(assumes))
+
+    def test_an_uncaught_failure_may_be_an_exit(self):
+        read = "api.read_namespaced_config_map('a', 'b', _request_timeout=1)"
+        self.expect_exits(self.client + read,
+                          ["http_error", "connection_error", "timeout", "too_many_requests"])
 
     def test_objects_and_errors_have_their_members(self):
         seen = self.seen(self.create + """
