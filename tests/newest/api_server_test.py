@@ -33,16 +33,12 @@ def call(verb, name, version, holder, seconds, number):
     return one.kind, is_new, one.data if api is core else (
         one.spec.holder_identity, str(one.spec.renew_time - now))
 """
-BUSY = """import urllib3
-client.set_default_header('Authorization', 'Bearer plain')
-try:
-    leases.create_namespaced_lease('default', dict(metadata=dict(name='a')))
-except kubernetes.client.ApiException as error:
-    seen.extend([error.status, error.reason, error.body, error.headers['Retry-After']])
-try:
-    leases.replace_namespaced_lease('a', 'default', dict(metadata=dict(name='a')))
-except urllib3.exceptions.MaxRetryError as error:
-    seen.append(str(error.reason))
+BUSY = """client.set_default_header('Authorization', 'Bearer plain')
+for write, names in (leases.create_namespaced_lease, []), (leases.replace_namespaced_lease, ['a']):
+    try:
+        write(*names, 'default', dict(metadata=dict(name='a')))
+    except kubernetes.client.ApiException as error:
+        seen.extend([error.status, error.reason, error.body, error.headers['Retry-After']])
 """
 VERBS = {"get": "read", "create": "create", "update": "replace"}
 

@@ -7,6 +7,7 @@ import asyncio
 import contextlib
 import copy
 import functools
+import secrets
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
@@ -203,6 +204,20 @@ def connect_pool(kind: Any, ours: type) -> None:
     kind._checkpid = lambda _: None  # Each node has its own pid, but none has forked.
 
 
+def without_random_id(real: Callable[..., None]) -> Callable[..., None]:
+    """A pool draws an id for its metrics, which a report would name as the user's random id."""
+    @functools.wraps(real)
+    def make_pool(*arguments: Any, **options: Any) -> None:
+        token_hex = secrets.token_hex
+        if store.has_retries():  # In earlier editions, the next token depends on that draw.
+            secrets.token_hex = lambda nbytes=None: "pool"
+        try:
+            real(*arguments, **options)
+        finally:
+            secrets.token_hex = token_hex
+    return make_pool
+
+
 def drop_pipeline(pipeline: Any) -> None:
     """A finalizer must not wait for UNWATCH, so the watch ends with its connection."""
     with contextlib.suppress(AttributeError):
@@ -229,6 +244,7 @@ def connect_clients(store_class: type[store.Store]) -> None:
     versions.uses("redis-py", redis.__version__)
     Played.store_class = store_class
     for module, ours in (redis, Connection), (redis.asyncio, AsyncConnection):
+        module.ConnectionPool.__init__ = without_random_id(module.ConnectionPool.__init__)
         for pool in module.ConnectionPool, module.BlockingConnectionPool:
             connect_pool(pool, ours)
         for name in "pubsub", "monitor":

@@ -229,9 +229,10 @@ class Alone(stores_test.Case):
             self.node.begin(f"redis.Redis().{call}", store_errors=True)
             self.assertEqual(self.node.reply(None)["due"], ["connection_error", *errors])
 
-    def test_the_state_lacks_the_start_times_of_metrics(self):
+    def test_the_state_lacks_the_times_and_ids_of_metrics(self):
         for code in programs(1, "Redis(socket_timeout=None)", ["$r.ping()"]):
             first = self.node.begin(code)["state"]
+            self.assertNotIn("tokens", self.node.last)
             self.assertEqual(self.node.tick()["state"], first)
 
     def test_each_way_to_make_a_client_reaches_the_store(self):

@@ -261,7 +261,7 @@ def attempt(body):
         seen = self.seen(self.create + """
 kubernetes.config.new_client_from_config().set_default_header('a', 'b')
 seen.extend([one.kind, one.to_dict()['metadata']['name']])
-seen.append(datetime.datetime.strptime('7', '%d').day)
+seen.append(datetime.datetime.strptime('7', '%m').month)
 one.metadata.resource_version = None
 try:
     api.create_namespaced_config_map('ns', one, pretty='true')
