@@ -11,7 +11,7 @@ var (
 		HEXISTS HGET HGETALL HKEYS HLEN HMGET HSCAN HSTRLEN HVALS LINDEX LLEN LRANGE
 		SCARD SDIFF SINTER SISMEMBER SMEMBERS SMISMEMBER SSCAN SUNION
 		ZCARD ZCOUNT ZRANGE ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYSCORE ZREVRANK ZSCAN ZSCORE`)
-	writing = setOf(`FLUSHALL FLUSHDB DEL EXPIRE PERSIST PEXPIRE RENAME RENAMENX UNLINK
+	writing = setOf(`FLUSHALL FLUSHDB DEL DELEX EXPIRE PERSIST PEXPIRE RENAME RENAMENX UNLINK
 		APPEND DECR DECRBY GETDEL GETEX GETSET INCR INCRBY INCRBYFLOAT MSET MSETNX PSETEX SET SETBIT
 		SETEX SETNX SETRANGE HDEL HINCRBY HINCRBYFLOAT HMSET HSET HSETNX
 		LINSERT LMOVE LPOP LPUSH LPUSHX LREM LSET LTRIM RPOP RPOPLPUSH RPUSH RPUSHX
@@ -59,6 +59,8 @@ func (c Command) Refusal() string {
 	switch {
 	case dated[c.Name] || (c.Name == "SET" || c.Name == "GETEX") && c.HasOption("EXAT", "PXAT"):
 		why = "needs the server's date, but the store only counts down; give the key a ttl, or "
+	case c.hasUnplayedCondition():
+		why = "is supported with only one condition, and not with IFDEQ or IFDNE; use IFEQ or IFNE, or "
 	case blocking[c.Name]:
 		why = "blocks, but the store answers each call at once; "
 	case !reading[c.Name] && !writing[c.Name]:

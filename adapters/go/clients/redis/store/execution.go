@@ -136,7 +136,7 @@ func (e *execution) refuse(why string) string {
 
 // Any other error may come from an option that only the engine lacks.
 var dependsOnData = regexp.MustCompile(`^WRONGTYPE|^ERR (no such key|index out of range|` +
-	`(hash )?value is not a|increment or decrement would|invalid expire time)`)
+	`(hash )?value is not a|increment or decrement would|invalid expire time|Key should be of)`)
 
 func (e *execution) run(c Command) string {
 	if why := c.Refusal(); why != "" {
@@ -144,11 +144,14 @@ func (e *execution) run(c Command) string {
 	} else if c.Name == "TTL" && len(c.Args) == 1 {
 		return fmt.Sprintf(":%d\r\n", e.ttl(c.Args[0]))
 	}
+	c, text := c.decided()
 	before := map[string]entry{}
 	for key := range e.touched {
 		before[key] = read(key)
 	}
-	text := mended(e.afterAMoment(c))
+	if text == "" {
+		text = mended(e.afterAMoment(c))
+	}
 	reply := FromRESP(text)
 	if failure, hasFailed := reply.(Failure); hasFailed {
 		if e.lastFailure = failure.Text; !dependsOnData.MatchString(failure.Text) {
