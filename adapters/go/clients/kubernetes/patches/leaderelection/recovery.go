@@ -1,0 +1,14 @@
+//go:build scrutineer
+
+//scrutineer:if func (le *LeaderElector) recordAttempt()
+
+package leaderelection
+
+import "time"
+
+// Only an elector with Recovery reads this time, and its age would multiply the states.
+func (le *LeaderElector) recordAttempt() {
+	if le.real_recordAttempt(); le.config.Recovery == nil {
+		le.lastAttemptTime = time.Time{}
+	}
+}
