@@ -13,6 +13,7 @@ case $3 in
   python_option) need_python redis fakeredis lupa loguru structlog ;;
   debug) need_python && need_package delve && need_package golang-go ;;
   drafts) need_tools gofmt gopls && need_python ;;
+  go_alarms) need_package golang-github-google-uuid-dev ;;
   keeping) need_python pytest ;;
   source) need_tools chromium && need_python redis fakeredis lupa ;;
   workflow) need_tools git cpack shellcheck && need_python yaml ;;

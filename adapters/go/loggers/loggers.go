@@ -2,20 +2,64 @@
 // nothing in an election, and it grows without end.
 package loggers
 
-import "regexp"
-
-var (
-	dependency = regexp.MustCompile(`(^|[/.-])([gks]?log|log15|hclog|logr|logrus|logger|logging|` +
-		`zerolog|zap|lumberjack|metrics|prometheus|expvar|statsd|tally|opencensus|opentelemetry|` +
-		`opentracing)($|[/.])`)
-	own = regexp.MustCompile(`(^|/)(logger|logging|metrics|telemetry)$`)
+import (
+	"regexp"
+	"strings"
 )
 
-// Has says whether this package is one. A rewritten package needs a plainer name, since the user's
-// package log may well be the log of Raft.
+// A path includes the packages below it. A name alone proves nothing: a dependency named tally or
+// raft-log may well hold the votes.
+var libraries = strings.Fields(`log expvar runtime/metrics golang.org/x/exp/slog
+	scrutineer/standin/log scrutineer/standin/expvar scrutineer/standin/github.com/prometheus
+
+	cdr.dev/slog charm.land/log cloud.google.com/go/logging cosmossdk.io/log github.com/apex/log
+	github.com/charmbracelet/log github.com/containerd/log github.com/ethereum/go-ethereum/log
+	github.com/go-kit/kit/log github.com/go-kit/log github.com/go-kratos/kratos/v2/log
+	github.com/go-logr github.com/gofiber/fiber/v2/log github.com/gogf/gf/v2/os/glog
+	github.com/golang/glog github.com/google/logger github.com/gookit/slog
+	github.com/hashicorp/go-hclog github.com/inconshreveable/log15 github.com/ipfs/go-log
+	github.com/labstack/gommon/log github.com/lni/dragonboat/v3/logger
+	github.com/lni/dragonboat/v4/logger github.com/natefinch/lumberjack github.com/ngaut/log
+	github.com/op/go-logging github.com/phuslu/log github.com/pingcap/log github.com/pion/logging
+	github.com/rs/zerolog github.com/sirupsen/logrus github.com/Sirupsen/logrus go.uber.org/zap
+	gopkg.in/inconshreveable/log15.v2 gopkg.in/natefinch/lumberjack.v2 gopkg.in/op/go-logging.v1
+	gorm.io/gorm/logger k8s.io/klog sigs.k8s.io/controller-runtime/pkg/log
+	github.com/grpc-ecosystem/go-grpc-middleware/logging
+	github.com/grpc-ecosystem/go-grpc-middleware/v2/interceptors/logging
+	github.com/redis/go-redis/v9/logging
+
+	contrib.go.opencensus.io github.com/armon/go-metrics github.com/cactus/go-statsd-client
+	github.com/DataDog/datadog-go github.com/docker/go-metrics github.com/go-kit/kit/metrics
+	github.com/grpc-ecosystem/go-grpc-middleware/providers/prometheus
+	github.com/grpc-ecosystem/go-grpc-prometheus github.com/hashicorp/go-metrics
+	github.com/opentracing github.com/prometheus github.com/rcrowley/go-metrics
+	github.com/smira/go-statsd github.com/uber-go/tally github.com/VictoriaMetrics/metrics
+	go.opencensus.io go.opentelemetry.io gopkg.in/alexcesaro/statsd.v2
+	k8s.io/client-go/tools/metrics k8s.io/component-base/metrics
+	sigs.k8s.io/controller-runtime/pkg/metrics`)
+
+var own = regexp.MustCompile(`(^|/)(logger|logging|metrics|telemetry)$`)
+
+// Declared has the packages that the adapter names with //scrutineer:logger.
+var Declared []string
+
+// Has says whether this package is one. A rewritten package goes by its name, and the report lists
+// it. That name must be plain, since the user's package log may well be the log of Raft.
 func Has(importPath string, isRewritten bool) bool {
-	if isRewritten {
+	if isBelowAny(importPath, Declared) {
+		return true
+	} else if isRewritten {
 		return own.MatchString(importPath)
 	}
-	return dependency.MatchString(importPath)
+	return isBelowAny(importPath, libraries)
+}
+
+func isBelowAny(importPath string, tops []string) bool {
+	parts := strings.Split(importPath+"/", "/vendor/")
+	for _, top := range tops {
+		if strings.HasPrefix(parts[len(parts)-1], top+"/") {
+			return true
+		}
+	}
+	return false
 }

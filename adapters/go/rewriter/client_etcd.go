@@ -8,6 +8,7 @@ func init() {
 	clients = append(clients, &client{
 		name:      "Etcd",
 		sign:      library + "/concurrency",
+		tested:    []testedRange{{library, "3.5", "3.7"}, {"go.etcd.io/etcd/api/v3", "3.5", "3.7"}},
 		rewritten: []string{library, library + "/concurrency"},
 		patches:   map[string]string{library: "etcd/patches"},
 	})

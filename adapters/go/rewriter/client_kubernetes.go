@@ -18,9 +18,10 @@ func init() {
 	const madeUp = "the store keeps neither the times of a Lease nor its count of transitions; " +
 		"elect with package leaderelection, or replace this function with sim.Replace"
 	clients = append(clients, &client{
-		name:  "Kubernetes",
-		sign:  clientGo + "tools/leaderelection",
-		leads: "sim.Leads()",
+		name:   "Kubernetes",
+		sign:   clientGo + "tools/leaderelection",
+		leads:  "sim.Leads()",
+		tested: []testedRange{{"k8s.io/client-go", "0.26", "0.38"}},
 		asItIs: []string{"k8s.io/...", "sigs.k8s.io/...", "golang.org/x/net/...",
 			"golang.org/x/text/...", "google.golang.org/protobuf/...", "go.yaml.in/...",
 			"github.com/google/gnostic-models/..."},

@@ -32,6 +32,7 @@ func init() {
 		refused[goRedis9+".Client."+name], refused[goRedis9+".Client."+name+"WithOptions"] = why, why
 	}
 	clients = append(clients, &client{name: "Redis", refused: refused, needs: listMiniredis,
+		tested: []testedRange{{goRedis9, "8", "9"}, {redsync, "4.8", "4"}},
 		// The hooks for telemetry would bring in all of OpenTelemetry.
 		asItIs: []string{goRedis8 + "/...", goRedis9 + "/...", "github.com/go-redis/redis/extra/...",
 			"github.com/redis/go-redis/extra/..."},
@@ -43,7 +44,7 @@ func init() {
 
 // listMiniredis finds it in the cache of modules, by a go.mod of our own.
 func listMiniredis(p *project) []*listedPackage {
-	if p.listed[goRedis8] == nil && p.listed[goRedis9] == nil {
+	if p.listed[goRedis8] == nil && p.listed[p.client.moved(goRedis9)] == nil {
 		fail("%s: sim.UseRedis needs %s or %s; give redsync a pool of one of them", p.typed, goRedis9,
 			goRedis8)
 	}

@@ -22,6 +22,9 @@ type client struct {
 	// leads is the role in a draft; "" if only the user's code knows who leads.
 	leads string
 
+	tested []testedRange
+	moves  []string // pairs of a tested module's path and of the one in use
+
 	// These keep the build small. The adapter's //scrutineer:rewrite overrules them.
 	asItIs []string // even if it imports a rewritten package
 	// hollow says why the functions of a file are refused; "" if they are not. See hollow.go.
@@ -63,6 +66,7 @@ func (p *project) chooseClient(adapters string) {
 		if !uses(c.name) && !isImplied {
 			continue
 		}
+		p.noteVersions(c)
 		isImported := false
 		for importPath := range c.patches {
 			isImported = isImported || p.listed[importPath] != nil

@@ -20,9 +20,10 @@ type rewriter struct {
 	usedStandIns  map[string]bool // by the path of the real package
 	writesFiles   bool
 	adapter       *ast.FuncDecl
-	hiddenMethods map[string][]*types.Func // see refusedMethods
-	isUnawaited   map[ast.Expr]bool        // see unawaitedGroups
-	chance        *chance                  // see random
+	hiddenMethods map[string][]*types.Func     // see refusedMethods
+	isUnawaited   map[ast.Expr]bool            // see unawaitedGroups
+	originals     map[*ast.SelectorExpr]string // see findOriginals
+	chance        *chance                      // see random
 	siteCount     int
 	twins         map[string]int // how many sites each line has
 
@@ -272,7 +273,18 @@ func (r *rewriter) identifier(name *ast.Ident) string {
 	})
 }
 
+// selector lets a replacement reach the method that it replaces.
+//
+//	sim.Replace((*node).run, func(n *node) { n.run() }); n.run()
+//	=> __s.Original("example.node.run", n.run)() }); ... n__....run()
 func (r *rewriter) selector(n *ast.SelectorExpr) string {
+	if key := r.originals[n]; key != "" {
+		return fmt.Sprintf("__s.Original(%q, %s)", key, r.plainSelector(n))
+	}
+	return r.plainSelector(n)
+}
+
+func (r *rewriter) plainSelector(n *ast.SelectorExpr) string {
 	if field := r.refusedField(n); field != "" {
 		return field
 	} else if wrapped := r.wrappedReceiver(n); wrapped != "" {

@@ -24,11 +24,13 @@ type listedPackage struct {
 	Module                                    *module
 	Error                                     *struct{ Pos, Err string }
 
-	path             string // in the workspace
-	version          int    // of the language; see versionOf
-	sources          []sourceFile
-	startsGoroutines bool
-	isRewritten      bool
+	path              string // in the workspace
+	version           int    // of the language; see versionOf
+	sources           []sourceFile
+	startsGoroutines  bool
+	isRewritten       bool
+	isRewrittenForIDs bool            // see ids.go
+	hasID             map[string]bool // by the name of a global: its value may differ in each process
 	// It is rewritten, or imports such a package. What the compiler exports of it would bring a
 	// second copy of the rewritten types.
 	needsSource bool
@@ -38,7 +40,10 @@ type listedPackage struct {
 const listedFields = "Dir,ImportPath,Name,Root,Standard,GoFiles,CgoFiles,CFiles,HFiles,SFiles," +
 	"EmbedFiles,Imports,ImportMap,Module,Error"
 
-type module struct{ Path, GoVersion string }
+type module struct {
+	Path, Version, GoVersion string
+	Replace                  *module
+}
 
 // list returns the first problem too. `target` is an import path, or "." for the user's folder.
 func (w *workspace) list(target string, environment ...string,

@@ -20,6 +20,7 @@ import (
 const (
 	buildTag         = "scrutineer"
 	rewriteDirective = "//scrutineer:rewrite"
+	loggerDirective  = "//scrutineer:logger"
 	simPath          = "scrutineer/sim"
 )
 
@@ -35,16 +36,18 @@ type sourcePackage struct {
 
 type project struct {
 	*workspace
-	fset     *token.FileSet
-	info     *types.Info
-	texts    map[*token.File][]byte
-	listed   map[string]*listedPackage
-	packages []*sourcePackage // each after those that it imports
-	root     *sourcePackage
-	client   client          // whose store the adapter uses; empty if none
-	foreign  map[string]bool // imports beyond the standard library that run as they are
-	mainPath string
-	coverage coverage
+	fset      *token.FileSet
+	info      *types.Info
+	texts     map[*token.File][]byte
+	listed    map[string]*listedPackage
+	packages  []*sourcePackage // each after those that it imports
+	root      *sourcePackage
+	client    client          // whose store the adapter uses; empty if none
+	foreign   map[string]bool // imports beyond the standard library that run as they are
+	untested  []string        // sentences about the client's modules; see versions.go
+	sharedIDs []string        // packages whose random globals all nodes share; see ids.go
+	mainPath  string
+	coverage  coverage
 	// fileConflict is a line that does not compile with the stand-in of os.File, since it mixes that
 	// type with a dependency's. The code then keeps the real type, and may open no file.
 	fileConflict string
@@ -55,9 +58,17 @@ func isSim(importPath string) bool { return importPath == simPath || importPath 
 // These start goroutines or wait, on behalf of their callers.
 var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
 
-func namedPackages(rootText string) (named []string) {
-	directive := regexp.MustCompile(`(?m)^` + rewriteDirective + ` +(\S+)`)
-	for _, match := range directive.FindAllStringSubmatch(rootText, -1) {
+// namedPackages returns the import paths that the adapter gives with this directive.
+func (p *project) namedPackages(directive, rootText string) (named []string) {
+	line := regexp.MustCompile(`(?m)^` + directive + ` +(\S+)`)
+	for _, match := range line.FindAllStringSubmatch(rootText, -1) {
+		isImported := false
+		for _, one := range p.listed {
+			isImported = isImported || !one.Standard && isBelow(one.ImportPath, match[1])
+		}
+		if !isImported {
+			fail("%s: %s names %s, which the package does not import", p.typed, directive, match[1])
+		}
 		named = append(named, match[1])
 	}
 	return named
@@ -106,21 +117,19 @@ func load(w *workspace) *project {
 	for _, f := range readFiles(root) {
 		rootText += f.text + "\n"
 	}
-	named, isMet := namedPackages(rootText), map[string]bool{}
 	p.layOut(all)
+	named := p.namedPackages(rewriteDirective, rootText)
+	loggers.Declared = p.namedPackages(loggerDirective, rootText)
 	p.chooseClient(rootText)
-	for _, one := range p.needed(root, named) {
-		for _, top := range named {
-			isMet[top] = isMet[top] || isBelow(one.ImportPath, top)
-		}
-		p.add(one, isOwn(one, root) || isBelowAny(one.ImportPath, named) || p.mustRewrite(one))
+	needed := p.needed(root, named)
+	for _, one := range needed {
+		one.isRewritten = isOwn(one, root) || isBelowAny(one.ImportPath, named) || p.mustRewrite(one)
+	}
+	p.followIDs(needed)
+	for _, one := range needed {
+		p.add(one, one.isRewritten || one.isRewrittenForIDs)
 		if isOwn(one, root) && !loggers.Has(one.path, true) {
 			p.packages[len(p.packages)-1].isOwn = true
-		}
-	}
-	for _, top := range named {
-		if !isMet[top] {
-			fail("%s: %s names %s, which the package does not import", w.typed, rewriteDirective, top)
 		}
 	}
 	p.root = p.packages[len(p.packages)-1]

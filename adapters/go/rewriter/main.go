@@ -56,6 +56,7 @@ func main() {
 	verb := os.Args[3]
 	w := openWorkspace(os.Args[1], os.Args[2], os.Args[4], verb == "debug")
 	p := load(w)
+	defer p.blameVersions()
 	answer := ""
 	if verb == "draft" {
 		p.typeCheck()

@@ -50,7 +50,7 @@ func (p *project) patched(library []sourceFile, folder string) []sourceFile {
 	var patches []sourceFile
 	isReplaced := map[string]bool{}
 	for _, patch := range readFiles(p.runtimeFolder(path.Join(clientsPath, folder))) {
-		if !patch.fits(library) {
+		if patch.text = p.client.moved(patch.text); !patch.fits(library) {
 			continue
 		}
 		for _, f := range functionsIn(patch.parsed(0)) {

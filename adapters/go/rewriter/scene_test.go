@@ -140,7 +140,7 @@ func (s *stage) project(folder string, setting scene, code string) *project {
 			standInNames: s.standIns},
 		fset: token.NewFileSet(), texts: map[*token.File][]byte{}, listed: map[string]*listedPackage{}}
 	for _, one := range append([]string{newRand}, importable...) {
-		p.listed[one] = &listedPackage{ImportPath: one, path: one, Standard: true}
+		p.listed[one] = &listedPackage{ImportPath: one, path: one, Name: path.Base(one), Standard: true}
 	}
 	others := withImports(cast + "func scrutineer() { " + setting.adapter + " }\n")
 	for name, text := range map[string]string{"node.go": code, "cast.go": others} {
@@ -150,6 +150,7 @@ func (s *stage) project(folder string, setting scene, code string) *project {
 		GoFiles: []string{"node.go", "cast.go"}, version: setting.goMod}
 	p.read(one, true)
 	p.add(one, true)
+	p.followIDs([]*listedPackage{one})
 	p.root, p.client.refused = p.packages[0], setting.refused
 	p.root.isOwn = setting.isOwn
 	return p

@@ -28,6 +28,8 @@ type dumper struct {
 	isQuick   bool    // nobody reads the texts of its parts
 	rootsSize int     // of the text
 	ties      ties
+
+	hasStampInText bool // see storedStamps
 }
 
 func (d *dumper) put(text string) { d.text = append(d.text, text...) }
@@ -328,6 +330,9 @@ func (d *dumper) words(text string) {
 	if d.survey != nil && HasStamp(text) {
 		d.survey.Refusal = "the text in " + d.lastKey() + " has a timestamp, which cannot age " +
 			"there; keep a time.Time, or name the field in sim.Main to leave it out"
+	}
+	if MovesStoredStamps() {
+		text = d.withoutStoredStamps(text)
 	}
 	text, _ = WithoutStamps(text)
 	d.text = AppendText(d.text, text)

@@ -15,6 +15,12 @@ var MeantExits struct {
 	Texts []string
 }
 
+// HasStartMetFailure is set from a failed call of the store until the adapter has made its node. A
+// service that cannot reach its store at the start usually ends, and is started again.
+var HasStartMetFailure bool
+
+func mayExit() bool { return Live.HasHadTrouble || HasStartMetFailure || MeantExits.All }
+
 // IsOver says whether the life has ended by itself.
 func (l *Life) IsOver() bool {
 	return l.Panic != "" || l.Exit != "" || l.Unsupported != "" || Intrusion != ""
@@ -54,7 +60,7 @@ func ExitWith(status int) {
 // Exit ends the life as a fatal line of a log would.
 func Exit(why string) {
 	text := why + " at " + Callers()
-	if !isGap(why) && (Live.HasHadTrouble || MeantExits.All || isNamedAsMeant(text)) {
+	if !isGap(why) && (mayExit() || isNamedAsMeant(text)) {
 		exit(text, false)
 	}
 	stop(why, func(why string) { Live.fail(why, true) })
@@ -98,7 +104,7 @@ func notePanic(cause any) {
 	_, isError := cause.(error)
 	isExit := !isOfRuntime && (isError || quotesFailure(why))
 	if !isOfRuntime && !isGap(why) &&
-		(isExit && (Live.HasHadTrouble || MeantExits.All) || isNamedAsMeant(text)) {
+		(isExit && mayExit() || isNamedAsMeant(text)) {
 		Live.Exit = text
 	} else {
 		Live.fail(why, isExit)

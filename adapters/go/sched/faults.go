@@ -5,6 +5,8 @@ package sched
 import (
 	"strings"
 	"syscall"
+
+	"scrutineer/choice"
 )
 
 // A Fault is a kind of operation that may fail, by its name on the wire.
@@ -38,7 +40,15 @@ func Fails(kind Fault, what ...string) bool {
 	return true
 }
 
+// StoreErrors has a part of the text of each error that a failed call of the store may return.
+var StoreErrors []string
+
 func quotesFailure(text string) bool {
+	for _, part := range StoreErrors {
+		if strings.Contains(text, part) && !choice.IsOldEdition {
+			return true
+		}
+	}
 	for _, number := range []syscall.Errno{syscall.ENOSPC, syscall.EIO, syscall.ECONNREFUSED} {
 		if strings.Contains(text, number.Error()) {
 			return true

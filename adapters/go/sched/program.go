@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"scrutineer/choice"
 	"scrutineer/loggers"
 )
 
@@ -33,6 +34,7 @@ type Package struct {
 	Globals             []Global       // that may change
 	Constants           map[any]string // the names of the values of its own integer types
 	Types               []any          // an empty slice of each
+	IsForIDs            bool           // it is rewritten only because of its random ids
 }
 
 // Facts describe the program.
@@ -43,6 +45,9 @@ type Facts struct {
 	HasNewTimers         bool      // the build chooses those of Go 1.23
 	HasFiles, HasServers bool      // it names the stand-ins of these
 	TriesLocks           bool      // it calls TryLock or TryRLock
+	Loggers              string    // the paths of //scrutineer:logger, with spaces between them
+	Untested             string    // which versions of a client are newer than the tested ones
+	SharedIDs            string    // the packages that run as they are, and have random globals
 	Durations            Durations // its constants, if it uses a store
 }
 
@@ -121,6 +126,12 @@ func failToLoad(why string) {
 // SetBuild is called once, before the adapter.
 func SetBuild(facts Facts) {
 	Build, HasSynchronousTimers = facts, facts.HasNewTimers
+	loggers.Declared = strings.Fields(facts.Loggers)
+	for i := range Packages {
+		if loggers.Has(Packages[i].Path, true) {
+			Packages[i].Globals = nil
+		}
+	}
 	for _, setting := range strings.Split(os.Getenv("GODEBUG"), ",") {
 		key, value, _ := strings.Cut(setting, "=")
 		if key == "asynctimerchan" && facts.Toolchain >= 23 {
@@ -134,9 +145,6 @@ func AtStart(reset func()) { resets = append(resets, reset) }
 
 // AddPackage is called once for each rewritten package.
 func AddPackage(p Package) {
-	if loggers.Has(p.Path, true) {
-		p.Globals = nil
-	}
 	Packages = append(Packages, p)
 	for value, name := range p.Constants {
 		v := reflect.ValueOf(value)
@@ -168,12 +176,20 @@ func Initialise() {
 		reset()
 	}
 	for _, p := range Packages {
+		if p.IsForIDs && !RenewsIDs() {
+			continue
+		}
 		for _, reset := range p.Resets {
 			reset()
 		}
 		p.Initialise()
 	}
+	showTokensOfGlobals()
 }
+
+// RenewsIDs is false in the replay of a trace whose nodes shared the random ids that came from a
+// dependency into a global.
+func RenewsIDs() bool { return !choice.IsOldEdition }
 
 // Clearer returns a function that clears a global.
 func Clearer[T any](global *T) func() {
@@ -230,9 +246,31 @@ func Replace[F any](key string, _, replacement F) {
 	}
 }
 
-// Replacement returns that function; nil if there is none.
+// originalCall is the call of a replaced method that is about to reach the method itself.
+var originalCall struct {
+	key string
+	by  *Goroutine
+}
+
+// Original stands around a method where its own replacement names it.
+func Original[F any](key string, method F) F {
+	v := reflect.ValueOf(method)
+	return reflect.MakeFunc(v.Type(), func(arguments []reflect.Value) []reflect.Value {
+		originalCall.key, originalCall.by = key, me
+		defer func() { originalCall.by = nil }() // an interface may have led to another type
+		if v.Type().IsVariadic() {
+			return v.CallSlice(arguments)
+		}
+		return v.Call(arguments)
+	}).Interface().(F)
+}
+
+// Replacement returns the function that takes the place of this one; nil if there is none.
 func Replacement(key string) any {
-	if replacement, ok := Live.replacements[key]; ok {
+	if originalCall.by == me && originalCall.key == key {
+		originalCall.by = nil
+		return nil
+	} else if replacement, ok := Live.replacements[key]; ok {
 		return replacement
 	}
 	return lasting[key]

@@ -72,6 +72,7 @@ func (d *dumper) walk(without []*Goroutine) []part {
 	d.rootsSize = len(d.text)
 	parts := d.liveParts(without)
 	d.queues(parts)
+	d.storedStamps()
 	d.ranks()
 	d.innerPointers(0)
 	d.close("}")
@@ -319,9 +320,13 @@ func (d *dumper) mark(m *Mark) {
 
 // Each timeout lets more time pass than any timer lasts. So of a stamp in the past, only its order
 // among the others matters.
+func hasKnownAge(t time.Duration) bool {
+	return t >= Live.Now || IsClockExact && Live.Now-t < ExactMemory
+}
+
 func (d *dumper) stamp(t time.Duration) {
-	if age := Live.Now - t; age <= 0 || IsClockExact && age < ExactMemory {
-		d.put(`"` + distanceFromNow(age) + `"`)
+	if hasKnownAge(t) {
+		d.put(`"` + distanceFromNow(Live.Now-t) + `"`)
 	} else {
 		d.put(`"past"`)
 		d.stamps = append(d.stamps, t)

@@ -200,3 +200,15 @@ func byteTexts(bytes []byte) []string {
 	return []string{inHex, strings.ToUpper(inHex), inBase32, strings.ToLower(inBase32),
 		head(base64.StdEncoding.EncodeToString(bytes)), head(base64.URLEncoding.EncodeToString(bytes))}
 }
+
+// The state lacks a plain global that never changes. But an id in it depends on which tokens of the
+// node's earlier lives still exist, so the state shows the tokens unless they are the usual ones.
+func showTokensOfGlobals() {
+	if count := len(Live.Tokens); count > 0 && Live.Tokens[count-1].Number >= count && RenewsIDs() {
+		var texts []string
+		for _, t := range Live.Tokens {
+			texts = append(append(texts, strconv.Itoa(t.Number)), t.Texts()...)
+		}
+		Roots = append(Roots, Global{"(ids of globals)", &texts})
+	}
+}

@@ -45,6 +45,9 @@ func (p *program) assumptions() []string {
 	add(disk.LosesPower, "a loss of power drops all data that is not synced or none, no write is "+
 		"torn, and what a restart finds counts as synced")
 	leftOut := p.leaveOut[:len(p.leaveOut):len(p.leaveOut)]
+	for _, path := range loggers.Declared {
+		leftOut = append(leftOut, "package "+path)
+	}
 	for _, one := range sched.Packages {
 		if loggers.Has(one.Path, true) {
 			leftOut = append(leftOut, "package "+one.Path)
@@ -54,6 +57,8 @@ func (p *program) assumptions() []string {
 		"the code does not depend on what is left out: "+strings.Join(leftOut, ", "))
 	add(build.Foreign != "", "these packages run as they are, and use no goroutine or clock that "+
 		"matters: "+build.Foreign)
+	add(build.SharedIDs != "", "no id comes from the random globals of these packages, which all "+
+		"nodes share unless //scrutineer:rewrite names them: "+build.SharedIDs)
 	add(build.HasOtherVersions, "the dependencies in the GOPATH behave as the versions in go.mod, "+
 		"which are not installed")
 	return all

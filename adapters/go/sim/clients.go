@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -54,6 +55,8 @@ type Client struct {
 	Remembers  bool     // it calls Remember, so the code's constants need not set the Memory
 	// ServerErrors describes the errors that the setting store_errors adds, for the assumptions.
 	ServerErrors string
+	// ErrorTexts has a part of the text of each error that a failed call may return.
+	ErrorTexts []string
 }
 
 const ownStore = "Store"
@@ -99,7 +102,10 @@ func use(name string, options StoreOptions) {
 	for _, field := range client.LeaveOut {
 		sched.LeftOut[field] = true
 	}
-	if client.ServerErrors != "" {
+	sched.StoreErrors = append([]string{ErrLost.Error(), context.DeadlineExceeded.Error()},
+		client.ErrorTexts...)
+	if name != ownStore {
+		offerUntestedVersions()
 		HasStoreErrors = Setting("store_errors", false,
 			"a failed call may also be the server's own error, and not only a lost connection")
 	}

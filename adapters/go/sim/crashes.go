@@ -62,7 +62,10 @@ func (l *life) ownDiskText() []byte {
 	return own
 }
 
-func (l *life) diskText(loss disk.Loss) []byte {
+// diskText returns the disk that the next start gets.
+func (l *life) diskText(loss disk.Loss) []byte { return sched.ForNextLife(l.writtenDisk(loss)) }
+
+func (l *life) writtenDisk(loss disk.Loss) []byte {
 	own := l.ownDiskText()
 	var files []string
 	for name, content := range loss.Image() {

@@ -45,6 +45,16 @@ func refuseEndAtFirstStart() {
 	}
 }
 
+var failureRoot = sched.Global{Name: "(a call of the start has failed)",
+	Address: &sched.HasStartMetFailure}
+
+func setStartMetFailure(has bool) {
+	sched.DropRoot(failureRoot.Name)
+	if sched.HasStartMetFailure = has; has {
+		sched.Roots = append(sched.Roots, failureRoot)
+	}
+}
+
 // The machine stays on, so it keeps what the process has not synced.
 func (p *program) appendExit(text []byte, done effects) []byte {
 	p.disk, p.reportBounds = live.diskText(disk.Loss{}), nil

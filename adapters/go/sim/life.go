@@ -24,6 +24,7 @@ type life struct {
 	calls      []*openCall
 	written    written
 	hasBegun   bool                      // beside a store, a node begins at any time after its start
+	starter    *sched.Goroutine          // runs the adapter's start; nil once that has returned
 	storeCalls map[string]*openStoreCall // by name
 	grants     grants
 	picks      []*pick
@@ -57,10 +58,11 @@ var (
 func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goroutine) {
 	if r.Type == "start" {
 		sched.Restart()
-		sched.Node = r.node
+		sched.Node, sched.Live.Now = r.node, r.clock
 		live = &life{services: map[string]any{}, ports: map[int]*Port{},
 			storeCalls: map[string]*openStoreCall{}, kept: map[string]any{}, start: r}
 		live.mount(r.disk)
+		requireTestedVersions()
 	}
 	l, isDebugged := live, r.Debug > 0 && !isReplay
 	if isDebugged {
@@ -134,6 +136,7 @@ func (p *program) begin(node int) {
 		}
 	}
 	l.hasBegun = true
+	l.noteDowntime()
 	sched.Roots = []sched.Global{{Name: "View", Address: &l.View}, {Name: "Disk", Address: &l.Disk},
 		{Name: "Write", Address: &l.Write}, {Name: "(services)", Address: &l.services},
 		{Name: "(ports)", Address: &l.ports}, {Name: filesKey, Address: &disk.Root},
@@ -144,27 +147,36 @@ func (p *program) begin(node int) {
 	if hasTicks() && played.Name != ownStore {
 		sched.Roots = append(sched.Roots, sched.Global{Name: "(client)", Address: &l.kept})
 	}
-	hasStarted := false
-	g := sched.Spawn(starts, func() {
+	setStartMetFailure(false)
+	l.starter = sched.Spawn(starts, func() {
 		sched.Initialise()
-		l.Node, hasStarted = p.start(host), true
+		l.Node, l.starter = p.start(host), nil
+		setStartMetFailure(false)
 		sched.Live.Choices.Stalls = sched.Live.Choices.Stalls || p.settings.PreemptsStart
 	})
-	if sched.Settle(); g.IsDrawing() { // it goes on in the next step
-		return
-	}
-	for k := 0; !hasStarted && g.Calls == "" && !sched.Live.IsOver() && k < roundsMax; k++ {
-		if t := sched.Earliest(); t != nil && !hasTicks() { // a constructor may sleep
+	sched.Settle()
+	for k := 0; l.starter != nil && l.starter.Calls == "" && k < roundsMax; k++ {
+		// A constructor may sleep.
+		if t := sched.Earliest(); t != nil && !hasTicks() && !sched.Live.IsOver() {
 			sched.Live.Now = t.When
 			t.Fire()
 			sched.Settle()
 		}
 	}
-	if !hasStarted && !sched.Live.IsOver() {
-		sched.Live.Unsupported = g.Where() + ": the adapter's start waits here, and never returns " +
-			"its node; call what runs for ever with go"
-	} else if l.View == nil && !sched.Live.IsOver() {
+	l.requireNode()
+}
+
+// requireNode lets the adapter's start last several steps only while it waits for its jitter or for
+// the store, or may be trying a failed call again. Any other wait is mostly the node's main loop.
+func (l *life) requireNode() {
+	switch {
+	case l.View != nil || sched.Live.IsOver():
+	case l.starter == nil:
 		sched.Live.Unsupported = "the adapter's start returns a sim.Node without a View"
+	case sched.JitterValues()+len(l.storeCalls) == 0 && !sched.HasStartMetFailure &&
+		len(sched.Live.Held) == 0:
+		sched.Live.Unsupported = l.starter.Where() + ": the adapter's start waits here, and never " +
+			"returns its node; call what runs for ever with go"
 	}
 }
 

@@ -77,7 +77,9 @@ func (l *life) askStore(ctx context.Context, verb string, body []byte, reply any
 	delete(l.storeCalls, name)
 	if g.Calls = ""; c.reply != nil {
 		return decodeReply(c.reply, reply)
-	} else if err := ctx.Err(); err != nil {
+	}
+	setStartMetFailure(l.starter != nil)
+	if err := ctx.Err(); err != nil {
 		sched.Did("abandons its " + verb)
 		return err
 	}

@@ -113,11 +113,9 @@ func (l *life) surveyedView() (view, *sched.Survey) {
 // describeTime adds to the report of a node that has begun.
 func (p *program) describeTime(v view, survey *sched.Survey) {
 	p.report = appendMember(append(p.report, ','), "due", dueInputs(survey))
+	live.requireNode()
 	switch l := sched.Live; {
 	case l.IsOver():
-	case live.View == nil && sched.JitterValues() == 0:
-		l.Unsupported = "the adapter's start never returns a sim.Node with a View; call what runs " +
-			"for ever with go"
 	case sched.HasStamp(v.text):
 		l.Unsupported = "the view has a timestamp, so no state would repeat: " + v.text
 	case sched.HasStamp(string(p.disk)):

@@ -36,7 +36,7 @@ func read(what string, f func()) {
 }
 
 func (l *life) view() (v view) {
-	if l.View == nil { // the start waits for its jitter
+	if l.View == nil { // the start waits for its jitter or for the store
 		return view{text: `{"role":"waiting"}`, role: "waiting"}
 	}
 	read("View", func() { v = viewOf(l.View()) })

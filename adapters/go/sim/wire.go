@@ -47,6 +47,8 @@ type request struct {
 	preemption   choice.Way // see withOwnChoice
 	wasTakenBack bool       // the last time
 	timesKept    int        // see stepThatSeemsKept; -1 if it has ever needed the undo
+
+	clock time.Duration // at a start; see requireMovableStamps
 }
 
 // after returns a hash of a history that ends with this request.
@@ -390,6 +392,7 @@ func (p *program) describe() {
 	if hasTicks() {
 		p.describeTime(v, survey)
 	}
+	p.requireMovableStamps()
 }
 
 func (p *program) appendEffects(text []byte, done effects) []byte {
@@ -410,7 +413,7 @@ func (p *program) appendEffects(text []byte, done effects) []byte {
 		}
 		text = closed(text, ']')
 	}
-	text = appendCrashPoints(text, done.crashPoints, p.disk, &step)
+	text = appendCrashPoints(text, p.withDowntimes(done.crashPoints, len(sent)), p.disk, &step)
 	text = appendChoices(text, &step.Choices)
 	if step.Writes+step.Dials > 0 {
 		text = fmt.Appendf(text, `,"faults":{"write":%d,"dial":%d}`, step.Writes, step.Dials)

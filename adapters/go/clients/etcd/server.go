@@ -23,6 +23,7 @@ func init() {
 		NewBackend: func() sim.Backend { return &server{Granted: map[string]int{}} },
 		Tick:       usualTick,
 		Prepare:    prepare,
+		ErrorTexts: []string{"code = Unavailable", string(LeaderChanged), string(TimedOut)},
 		ServerErrors: "the only errors of etcd itself are `leader changed` for a read, and " +
 			"`request timed out` for a write, which may still have taken effect",
 		Assumes: []string{

@@ -34,6 +34,7 @@ func init() {
 		// The rewriter refuses all code but client-go's that uses these.
 		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
 			lock + "AcquireTime", lock + "RenewTime", lock + "LeaderTransitions"},
+		ErrorTexts: []string{"too many requests"},
 		ServerErrors: "the only error of the API server itself is 429, and a write may still have " +
 			"taken effect, as when client-go has repeated it after the server's timeout",
 		Assumes: []string{

@@ -15,6 +15,7 @@ func init() {
 		LeaveOut: []string{"github.com/go-redsync/redsync/v4/redis.Script.Src", // it has a hash
 			"scrutineer/clients/redis/store.Command.Script", // so has this
 			"github.com/bsm/redislock.Client.tmp"},          // would keep the last token in use
+		ErrorTexts: []string{"EOF", errTimeout.Error(), string(ReadOnly), string(Aborted)},
 		ServerErrors: "the only error of Redis itself is READONLY for a write, which may still have " +
 			"taken effect, as when go-redis has repeated it after a lost reply",
 		Assumes: []string{

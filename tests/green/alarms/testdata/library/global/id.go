@@ -1,0 +1,5 @@
+package global
+
+import "example.com/library/names"
+
+var ID = names.Random()
