@@ -18,10 +18,12 @@ class Project:
         self.example, self.cases = ROOT / "examples/go" / name, ROOT / "tests/clients" / name
 
     def take(self, sources):
+        """The cases have pins of their own where the newest release needs the newest Go."""
+        pinned = self.cases if (self.cases / "go.mod").exists() else self.example
         shutil.rmtree(self.folder, ignore_errors=True)
         shutil.copytree(sources, self.folder)
         for name in "go.mod", "go.sum":
-            shutil.copy(self.example / name, self.folder)
+            shutil.copy(pinned / name, self.folder)
 
     def go(self, *words):
         return subprocess.run(["go", *words], cwd=self.folder, stdout=subprocess.PIPE, text=True,

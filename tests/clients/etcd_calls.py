@@ -1,6 +1,8 @@
 """Runs the calls of etcd/calls.go and etcd/stories.go on a real etcd, and on our store."""
 import contextlib
+import os
 import random
+import signal
 import subprocess
 import tempfile
 
@@ -51,3 +53,43 @@ def played(program, seed):
                 store.tick()
                 node.tick()
     raise AssertionError(f"the calls have no end: {node.last}")
+
+
+def real_errors(program) -> set[str]:
+    """Stops the leader of three members, and then reads at one follower and writes at the other."""
+    clients, peers = ([f"http://127.0.0.1:{free_port()}" for _ in range(3)] for _ in range(2))
+    cluster = ",".join(f"m{i}={url}" for i, url in enumerate(peers))
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
+        def start(*command) -> subprocess.Popen:
+            process = subprocess.Popen(command, cwd=folder, text=True, stdin=subprocess.PIPE,
+                                       stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+            stack.callback(stack.enter_context(process).kill)
+            return process
+
+        servers = [start("etcd", "--name", f"m{i}", "--listen-client-urls", client,
+                         "--advertise-client-urls", client, "--listen-peer-urls", peer,
+                         "--initial-advertise-peer-urls", peer, "--initial-cluster", cluster,
+                         "--election-timeout", "3000")
+                   for i, (client, peer) in enumerate(zip(clients, peers))]
+        callers = [start(program, url, "failover") for url in clients]
+        leader = [one.stdout.readline() for one in callers].index("true\n")
+        servers[leader].send_signal(signal.SIGSTOP)
+        os.waitpid(servers[leader].pid, os.WUNTRACED)
+        del callers[leader]
+        for one, kind in zip(callers, ("read", "write")):
+            print(kind, file=one.stdin, flush=True)
+        return {one.stdout.readline().strip() for one in callers}
+
+
+def played_errors(program) -> set[str]:
+    with contextlib.closing(Player(program)) as node:
+        def fail(kind: str) -> list[str]:
+            [sent] = node.begin(kind, store_errors=True)["send"]
+            return node.reply(None, sent["call"])["due"]
+
+        found = set()
+        for kind in "read", "write":
+            for way in fail(kind):
+                fail(kind)
+                found.update(node.input(way)["view"]["lines"])
+        return found

@@ -61,6 +61,12 @@ class Cases(unittest.TestCase):
                 expect(check(case, **settings), 0, "HOLDS")
                 expect(check(case, errs="true", **settings), 1, "VIOLATED: single_leader", step)
 
+    def test_a_read_may_hear_that_the_leader_has_changed(self):
+        failing = functools.partial(check, "leader_changed", "--full", max_delay=0, max_failures=1)
+        expect(failing(store_errors="true"), 0, "HOLDS")
+        expect(failing(errs="true"), 0, "HOLDS")
+        expect(failing(store_errors="true", errs="true"), 1, "etcdserver: leader changed")
+
     def test_an_event_may_come_late_although_calls_are_quick(self):
         expect(check("take_over", max_delay=0, max_failures=0), 1, "VIOLATED: single_leader")
 
@@ -103,7 +109,10 @@ class RealServer(unittest.TestCase):
         for text in ("event DELETE", "event PUT", "duplicate key", "future revision",
                      "lease not found", "key not found", "after the expiry"):
             self.assertIn(text, str(real))
+        errors = etcd_calls.real_errors(PROJECT.folder / "plain")
+        self.assertIn("read: rpctypes.EtcdError etcdserver: leader changed", errors)
         for version, seeds in ("", len(real)), ("v3.6.18", 2), ("v3.5.21", 2):
+            self.assertLess(errors, etcd_calls.played_errors(cases(version)))
             for seed in range(seeds):
                 with self.subTest(version=version, seed=seed):
                     self.assertEqual(real[seed], etcd_calls.played(cases(version), seed))

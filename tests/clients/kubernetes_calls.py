@@ -79,19 +79,20 @@ def free_port():
 
 
 @contextlib.contextmanager
-def api_server():
-    """Gives a function that takes a method, a path below the Leases, and a body."""
+def api_server(options=""):
+    """Gives a function that takes a method, a path below the Leases and a body; and the server's
+    port and certificate."""
     with tempfile.TemporaryDirectory() as name, contextlib.ExitStack() as stack:
         folder, port, etcd = pathlib.Path(name), free_port(), f"http://127.0.0.1:{free_port()}"
         subprocess.run(["openssl", "genrsa", "-out", folder / "key"],
                        check=True, capture_output=True)
-        (folder / "tokens").write_text("test,test,1,system:masters\n")
+        (folder / "tokens").write_text("test,test,1,system:masters\nplain,plain,2\n")
         log = stack.enter_context((folder / "log").open("w"))
         for command in (
                 f"etcd --listen-client-urls {etcd} --advertise-client-urls {etcd} "
                 f"--listen-peer-urls http://127.0.0.1:{free_port()}",
                 f"kube-apiserver --etcd-servers {etcd} --bind-address 127.0.0.1 "
-                f"--secure-port {port} "
+                f"--secure-port {port} {options} "
                 "--advertise-address 127.0.0.1 --endpoint-reconciler-type none --cert-dir . "
                 "--token-auth-file tokens --service-account-issuer test "
                 "--service-account-key-file key --service-account-signing-key-file key"):
@@ -117,12 +118,31 @@ def api_server():
                     break
             assert server.poll() is None, (folder / "log").read_text()
             time.sleep(1)
-        yield ask
+        yield ask, port, folder / "apiserver.crt"
 
 
 def real_answers():
-    with api_server() as ask:
+    with api_server() as (ask, _, _):
         return answers(lambda seed: real(ask, seed))
+
+
+@contextlib.contextmanager
+def busy_server():
+    """Gives the address and the certificate of a server whose only place for a write is taken."""
+    options = ("--enable-priority-and-fairness=false --max-mutating-requests-inflight 1 "
+               "--request-timeout 30m")
+    with api_server(options) as (_, port, certificate):
+        trust = ssl.create_default_context(cafile=certificate)
+        for _ in range(1000):  # the server's own writes may have the place for a moment
+            with trust.wrap_socket(socket.create_connection(("127.0.0.1", port)),
+                                   server_hostname="127.0.0.1") as link:
+                link.sendall(b"POST /api/v1/namespaces HTTP/1.1\r\nHost: test\r\n"
+                             b"Authorization: Bearer plain\r\nContent-Type: application/json\r\n"
+                             b"Content-Length: 2\r\nExpect: 100-continue\r\n\r\n")
+                if b"100 Continue" in link.recv():
+                    yield f"https://127.0.0.1:{port}", certificate
+                    return
+        raise AssertionError("the server takes no write")
 
 
 if __name__ == "__main__":

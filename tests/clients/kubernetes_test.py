@@ -9,10 +9,20 @@ import unittest
 import kubernetes_calls
 from client_project import CACHE, Project
 from player import Player
-from running import expect, only_with_all, run, sets
+from running import ROOT, expect, only_with_all, run, sets
 
 PROJECT = Project("kubernetes")
 ANSWERS = (PROJECT.cases / "answers.txt").read_text().splitlines()
+TOO_MANY = ["429 TooManyRequests 1 the server has received too many requests and has asked us to "
+            f"try again later ({call})"
+            for call in ("post leases.coordination.k8s.io", "put leases.coordination.k8s.io a")]
+OLDEST = "0.26.15"
+
+
+def change_to(version: str) -> None:
+    (PROJECT.folder / "go.mod").write_text(
+        f"module example.com/kubernetes\ngo 1.22\nrequire k8s.io/client-go v{version}\n")
+    PROJECT.go("mod", "tidy", "-e")
 
 
 class Example(unittest.TestCase):
@@ -40,10 +50,8 @@ class Example(unittest.TestCase):
 
     @only_with_all
     def test_pull_request_114872(self):
-        for version, status, verdict in ("0.26.15", 1, "VIOLATED: single"), ("0.27.0", 0, "HOLDS"):
-            (PROJECT.folder / "go.mod").write_text(
-                f"module example.com/kubernetes\ngo 1.22\nrequire k8s.io/client-go v{version}\n")
-            PROJECT.go("mod", "tidy")
+        for version, status, verdict in (OLDEST, 1, "VIOLATED: single"), ("0.27.0", 0, "HOLDS"):
+            change_to(version)
             expect(run("check", "--go", PROJECT.folder,
                        *sets(lease=4, deadline=2, retry=1, longer=2, max_delay=0)), status, verdict)
 
@@ -74,6 +82,15 @@ class Cases(unittest.TestCase):
         expect(self.check("quick", max_failures=4), 0, "HOLDS")
         expect(self.check("empty", "--full", lease=3), 1, "OnStartedLeading begins")
 
+    def test_a_failed_call_may_be_a_429(self):
+        expect(self.check("hopeful", "--full", store_errors="true", max_failures=4), 1,
+               "VIOLATED: single_leader", "gets the status 429")
+
+    @only_with_all
+    def test_a_429_harms_only_code_that_mistakes_it(self):
+        for case, errors in ("plain", "true"), ("hopeful", "false"):
+            expect(self.check(case, store_errors=errors, max_failures=4), 0, "HOLDS")
+
     def test_events_go_nowhere(self):
         expect(self.check("events", lease=3), 1, "VIOLATED: single_leader")
 
@@ -103,13 +120,33 @@ class Cases(unittest.TestCase):
         one.hello(**settings)
         return one
 
+    def expect_real_answers(self, program, **settings):
+        store, *both = (self.player(program, **settings) for _ in range(3))
+        nodes = dict(zip(("n1", "n2"), both))
+        self.assertEqual(ANSWERS, kubernetes_calls.answers(
+            lambda seed: kubernetes_calls.played(store, nodes, seed)))
+
+    def expect_real_errors(self, program):
+        node = self.player(program)
+        node.begin("calls", store_errors=True)
+        for verb, error in zip(("create", "update"), TOO_MANY):
+            for word in verb, "a", "none", "x", "s4":
+                node.input(word)
+            self.assertEqual(node.input(node.reply(None)["due"][-1])["view"]["outcome"], error)
+
     def test_both_stores_answer_as_the_real_server_has(self):
-        for program, settings in ((self.program, {"case": "calls"}),
-                                  (PROJECT.cases / "calls.py", {})):
-            store, *both = (self.player(program, **settings) for _ in range(3))
-            nodes = dict(zip(("n1", "n2"), both))
-            self.assertEqual(ANSWERS, kubernetes_calls.answers(
-                lambda seed: kubernetes_calls.played(store, nodes, seed)))
+        self.expect_real_answers(self.program, case="calls")
+        self.expect_real_errors(self.program)
+        self.expect_real_answers(PROJECT.cases / "calls.py")
+
+    @only_with_all
+    def test_with_the_oldest_client_too(self):
+        adapter = PROJECT.folder / "scrutineer.go"
+        adapter.write_text(adapter.read_text().replace("e.Coordinated = true", ""))
+        change_to(OLDEST)
+        program = PROJECT.program(*sets(case="own_lease", max_delay=0))
+        self.expect_real_answers(program, case="calls")
+        self.expect_real_errors(program)
 
 
 class RealServer(unittest.TestCase):
@@ -118,11 +155,13 @@ class RealServer(unittest.TestCase):
         if not shutil.which("kube-apiserver"):
             if not shutil.which("micromamba"):
                 self.skipTest("Debian has no kube-apiserver, and micromamba is missing")
-            subprocess.run(["micromamba", "create", "-qy", "-p", CACHE / "apiserver", "-c",
-                            "conda-forge", "--override-channels", "kubernetes-server=1.34", "etcd"],
-                           check=True)
-            os.environ["PATH"] += f":{CACHE}/apiserver/bin"
+            server = subprocess.check_output([ROOT / "tests/newest/provide.sh",
+                                              CACHE / "toolchains", "kube-apiserver"], text=True)
+            os.environ["PATH"] = f"{os.path.dirname(server)}:{os.environ['PATH']}"
         self.assertEqual(ANSWERS, kubernetes_calls.real_answers())
+        PROJECT.take(PROJECT.cases)
+        with kubernetes_calls.busy_server() as server:
+            self.assertEqual(TOO_MANY, PROJECT.go("run", "./busy", *server).splitlines())
 
 
 if __name__ == "__main__":

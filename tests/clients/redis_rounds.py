@@ -2,6 +2,7 @@
 import json
 import random
 import re
+import subprocess
 
 import redis_cases as shared
 from running import ROOT
@@ -35,11 +36,11 @@ type SET a 1, retries -1 SET a 1, pipeline b GET text, pipeline b DEL text, tran
 inside text DEL text, inside text GET text""".split(",")]
 
 
-def at_replica(steps):
+def at_replica(steps: list[list[str]]) -> list[list[str]]:
     return [["ECHO", "become_replica"], *steps, ["ECHO", "become_primary"]]
 
 
-def writes(call):
+def writes(call: dict) -> bool:
     names = [call["type"], *call.get("calls", "").upper().split()]
     return bool(WRITES & set(names)) or any(map(writes, call.get("commands", [])))
 
@@ -53,6 +54,18 @@ def expiries(chance):
     return steps
 
 
+def conditions(key: str) -> list[list[str]]:
+    """Tries each condition on one key: directly, in a script, and beside a watch."""
+    steps, script = [], ["EVAL", "return redis.call(unpack(ARGV))", "0"]
+    for test in ["IFEQ", "1"], ["ifeq", "NX"], ["IFNE", "1"], ["ifne", ""]:
+        for command in (["DELEX", key, *test], ["SET", key, "1", *test, "KEEPTTL"],
+                        ["SET", key, "IFEQ", "EX", "300", *test, "GET"], ["SET", key, "b", *test]):
+            for way in [], script, ["watched", key]:
+                steps += [["DELEX", "none"], shared.FIRST[1], way + command, ["GET", key],
+                          ["PTTL", key]]
+    return steps
+
+
 def watches(seed):
     chance, steps = random.Random(seed), []
     for command in shared.commands_for(seed):
@@ -60,6 +73,11 @@ def watches(seed):
         # The second time, many commands leave the key as it is.
         steps += [["watched", key, *command]] * (1 if command[-1] in ("GT", "LT") else 2)
     return steps
+
+
+def server_version() -> tuple[int, ...]:
+    text = subprocess.check_output(["redis-server", "--version"], text=True)
+    return tuple(map(int, re.findall(r"\d+", text)[:2]))
 
 
 def rounds(count):
@@ -70,6 +88,10 @@ def rounds(count):
         *(["EVAL", f"return redis.call('{name}', 'text')", "0"] for name in ("get", "del"))])
     found["batches at a replica"] = at_replica(REJECTED_BATCHES)
     found.update(faults=FAULTS, methods=[["methods"]])
+    if server_version() >= (8, 4):
+        found["DELEX at a replica"] = at_replica([["DELEX", "text"]])
+        for key in "string", "none", "hash":
+            found[f"conditions on {key}"] = conditions(key)
     for seed in range(count):
         chance = random.Random(seed)
         found[f"commands {seed}"] = shared.commands_for(seed)

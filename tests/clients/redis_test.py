@@ -1,5 +1,6 @@
 """go-redis: the example, the comparison with a real server, users' mistakes, and refusals."""
 import json
+import pathlib
 import tempfile
 import unittest
 
@@ -7,7 +8,7 @@ import redis_cases as shared
 import redis_rounds
 from client_project import Project
 from player import Player
-from running import RUNS_ALL, expect, only_with_all, run, sets
+from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 
 PROJECT = Project("redis")
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
@@ -20,6 +21,7 @@ REFUSALS = {
     "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
     "stamp": "a timestamp goes to Redis", "odd_ttl": "a ttl of 1.5s", "option": "syntax error",
     "random": "the store lacks math.random", "cluster": "a cluster", "sentinel": "Sentinel",
+    "digest": "not with IFDEQ", "script_digest": "not with IFDEQ",
     "ring": "a ring", "own_server": "an earlier call went to n", "on_connect": "option OnConnect"}
 
 
@@ -48,6 +50,33 @@ class Example(unittest.TestCase):
         expect(PROJECT.check_with_adapter("UseRedis", "UseStore"),
                65, "locks.go:", "dials a real Redis; call sim.UseRedis")
 
+    def pretend_releases(self, *moves: tuple[str, str]) -> None:
+        """Copies each module to the path of its next major version, and lets the code use that."""
+        for old, new in moves:
+            source, major = PROJECT.go("list", "-m", "-f", "{{.Dir}}", old), new.split("/")[-1]
+            for file in pathlib.Path(source.strip()).rglob("*.go"):
+                copy = PROJECT.folder / major / file.relative_to(source.strip())
+                copy.parent.mkdir(parents=True, exist_ok=True)
+                copy.write_text(file.read_text())
+            (PROJECT.folder / major / "go.mod").write_text(f"module {new}\ngo 1.26\n")
+            PROJECT.go("mod", "edit", f"-require={new}@{major}.0.0", f"-replace={new}=./{major}")
+        for file in PROJECT.folder.rglob("*.go"):
+            for old, new in moves:
+                file.write_text(file.read_text().replace(old, new))
+
+    def test_a_newer_major_version_needs_a_setting(self):
+        PROJECT.take(PROJECT.cases)
+        (PROJECT.folder / "probe/rounds.json").write_text("[]")
+        moves = sample(2, [("github.com/go-redsync/redsync/v4", "github.com/go-redsync/redsync/v5"),
+                           ("github.com/redis/go-redis/v9", "github.com/redis/go-redis/v10")])
+        self.pretend_releases(*moves)
+        words = "check", "--go", PROJECT.folder, *sets(max_delay=0, max_failures=0)
+        texts = sample(2, ["v5.0.0 is newer than the tested versions, 4.8 to 4.x",
+                           "v10.0.0 is newer than the tested versions, 8 to 9.x"])
+        expect(run(*words), 65, *texts, "--set untested_versions=true")
+        expect(run(*words, *sets(untested_versions="true", case="redsync")), 0, *texts)
+        expect(run(*words, *sets(untested_versions="true", case="get_then_set")), 1, "VIOLATED")
+
     def test_a_missing_miniredis_is_named(self):
         adapter = (PROJECT.folder / "scrutineer.go").rename(PROJECT.folder / "adapter")
         PROJECT.go("mod", "vendor")
@@ -74,7 +103,7 @@ class Current(unittest.TestCase):
 
     def test_each_command_is_compared(self):
         self.assertEqual(redis_rounds.READS | redis_rounds.WRITES,
-                         {form[0] for form in shared.FORMS})
+                         {"DELEX", *(form[0] for form in shared.FORMS)})
 
     def test_a_real_server_gives_the_same_results(self):
         lines = PROJECT.go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
@@ -94,11 +123,12 @@ class Current(unittest.TestCase):
                     self.assertEqual(*(redis_rounds.essence(step, one) for one in both), step)
 
     def test_sound_clients_hold(self):
-        for case in ("sound", "watch", "transaction", "redsync"):
+        for case in ("sound", "if_equal", "watch", "transaction", "redsync"):
             with self.subTest(case):
-                done = self.check(case, max_failures=2 if case == "sound" else 1)
+                renews = case in ("sound", "if_equal")
+                done = self.check(case, max_failures=2 if renews else 1)
                 expect(done, 0, "HOLDS", "handover")
-                self.assertEqual("renew" in done.stdout, case != "sound", done.stdout)
+                self.assertEqual("renew" in done.stdout, not renews, done.stdout)
         expect(done, 0, "redsync's validity of 1.98s counts as 2s")
 
     def test_a_question_reads_the_keys(self):
@@ -108,7 +138,7 @@ class Current(unittest.TestCase):
 
     def test_mistakes_are_found(self):
         for case in ("wrong_watch", "pipeline", "only_error", "get_then_set", "get_then_expire",
-                     "zero_is_true", "trusts_ttl"):
+                     "zero_is_true", "trusts_ttl", "if_not_equal"):
             with self.subTest(case):
                 done = self.check(case, max_delay=int(case == "get_then_expire"))
                 expect(done, 1, "VIOLATED: single_leader")

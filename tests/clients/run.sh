@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs one file of tests/clients. It fetches the modules that the client's example pins.
+# Runs one file of tests/clients. It fetches the modules that the cases or the example pin.
 #
 #   run.sh PROGRAM CACHE NAME
 set -eu
@@ -9,18 +9,26 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  redis*) need_tools redis-server ;;
+  redis*)
+    need_tools redis-server
+    # If provide.sh says SKIPPED, Debian's server compares all but the conditions of Redis 8.
+    server=$("$here/../newest/provide.sh" "$2/toolchains" redis-server) || [ $? -eq 77 ]
+    [ ! -x "$server" ] || PATH=$(dirname "$server"):$PATH
+    ;;
   etcd*) need_tools etcd ;;
   kubernetes*) need_python kubernetes ;;
 esac
 
 # The current releases of the libraries need a newer Go than Debian's.
-if ! go=$("$here/../go/toolchain.sh" 26 "$2/toolchains"); then
-  echo "SKIPPED: Go 1.26 cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"
+pinned=$here/${3%%_*}
+[ -f "$pinned/go.mod" ] || pinned=$here/../../examples/go/${3%%_*}
+minor=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$pinned/go.mod")
+if ! go=$("$here/../go/toolchain.sh" "$minor" "$2/toolchains"); then
+  echo "SKIPPED: Go 1.$minor cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"
   exit 77
 fi
 PATH=$(dirname "$go"):$PATH
-(cd "$here/../../examples/go/${3%%_*}" && go mod download)
+(cd "$pinned" && go mod download)
 export SCRUTINEER="$1" XDG_CACHE_HOME="$2"
 export PYTHONPATH="$here/../green:$here/../nodes/sim:$here/../../adapters/python"
 exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"

@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	v3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
 )
@@ -50,6 +51,15 @@ func (n *node) tryLock() {
 			n.leadBriefly()
 		}
 	})
+}
+
+// It takes a change of etcd's leader for a sign that the lock is free.
+func (n *node) leaderChanged() {
+	_, err := n.Get(ctx, "lock")
+	if n.errs && err == rpctypes.ErrLeaderChanged || n.take().Succeeded {
+		n.leadBriefly()
+		_, _ = n.Delete(ctx, "lock")
+	}
 }
 
 // It misses that its session ends as soon as etcd has no leader.
@@ -154,6 +164,7 @@ func forever(call func()) func() {
 func (n *node) cases() map[string]func() {
 	return map[string]func(){
 		"resign":           n.resign,
+		"leader_changed":   n.leaderChanged,
 		"try_lock":         n.tryLock,
 		"require_leader":   n.requireLeader,
 		"follow":           func() { n.follow(ctx) },

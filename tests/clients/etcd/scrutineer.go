@@ -13,7 +13,7 @@ import (
 func scrutineer() {
 	sim.UseEtcd(sim.StoreOptions{})
 	sim.Assume("the program is <" + os.Args[0] + ">") // for the test, which also runs it directly
-	names := []string{"compare"}
+	names := []string{"compare", "read", "write"}
 	for name := range new(node).cases() {
 		names = append(names, name)
 	}
@@ -23,12 +23,16 @@ func scrutineer() {
 	seed := sim.Setting("calls", 0, "the seed of the calls to compare", 0, 1000)
 	sim.Main("etcd-cases", func(h sim.Host) sim.Node {
 		n := &node{Client: connect("etcd:2379"), name: fmt.Sprint("n", h.Me+1), errs: errs()}
-		if chosen() != "compare" {
+		if n.cases()[chosen()] != nil {
 			go n.cases()[chosen()]()
 			return sim.Node{View: func() sim.Object { return sim.Object{"role": n.leads} }}
 		}
 		var said []string
 		go func() {
+			if chosen() != "compare" {
+				said = []string{errorOf(n.Client, chosen())}
+				return
+			}
 			compare(n.Client, seed(), func(int64) {})
 			said = lines
 		}()

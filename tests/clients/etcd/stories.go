@@ -20,9 +20,13 @@ func connect(endpoint string) *v3.Client {
 	return must(v3.New(v3.Config{Endpoints: []string{endpoint}, DialTimeout: time.Minute}))
 }
 
-// Takes the endpoint of a real etcd, and a seed.
+// Takes the endpoint of a real etcd, and a seed or the word failover.
 func main() {
 	client := connect(os.Args[1])
+	if os.Args[2] == "failover" {
+		meetFailover(client)
+		return
+	}
 	compare(client, must(strconv.Atoi(os.Args[2])), func(at int64) { must(client.Compact(ctx, at)) })
 	fmt.Print(strings.Join(lines, ""))
 }

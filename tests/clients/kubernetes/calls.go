@@ -38,6 +38,9 @@ func calls(ctx context.Context, outcome *string) {
 		if status, ok := err.(apierrors.APIStatus); ok {
 			*outcome = fmt.Sprint(status.Status().Code, " ", status.Status().Reason)
 		}
+		if delay, ok := apierrors.SuggestsClientDelay(err); ok {
+			*outcome += fmt.Sprint(" ", delay, " ", err)
+		}
 		if err != nil {
 			continue
 		}

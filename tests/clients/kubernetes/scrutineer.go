@@ -11,6 +11,7 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
@@ -45,6 +46,16 @@ type election struct {
 
 func (e *election) work(f func(context.Context)) { e.Callbacks.OnStartedLeading = f }
 
+// A hopefulLock takes a write that the server has put off for done.
+type hopefulLock struct{ resourcelock.Interface }
+
+func (l hopefulLock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
+	if err := l.Interface.Update(ctx, r); !apierrors.IsTooManyRequests(err) {
+		return err
+	}
+	return nil
+}
+
 var cases = map[string]func(*election){
 	"plain":         func(*election) {},
 	"same_identity": func(e *election) { e.lock.LockConfig.Identity = "controller" },
@@ -55,6 +66,7 @@ var cases = map[string]func(*election){
 	"deaf":          func(e *election) { e.work(func(context.Context) { select {} }) },
 	"empty":         func(e *election) { e.work(func(context.Context) {}) },
 	"pid":           func(e *election) { e.lock.LockConfig.Identity = fmt.Sprint(os.Getpid()) },
+	"hopeful":       func(e *election) { e.Lock = hopefulLock{e.lock} },
 	"hasty":         func(e *election) { e.RetryPeriod /= 2 },
 	"quick": func(e *election) {
 		e.work(func(ctx context.Context) { go wait.Until(func() {}, time.Second, ctx.Done()) })

@@ -53,6 +53,10 @@ func (n *node) takesOrRenews() bool {
 		redis.call("set", KEYS[1], ARGV[1], "ex", 2)`)
 }
 
+func (n *node) renews(condition string) bool {
+	return n.client.Do(ctx, "set", key, n.name, condition, n.name, "ex", 2).Err() == nil
+}
+
 func (n *node) takesWatching(watched string) bool {
 	return n.client.Watch(ctx, func(tx *redis.Tx) error {
 		if tx.Get(ctx, key).Err() != redis.Nil {
@@ -82,6 +86,7 @@ func (n *node) locks(options ...redsync.Option) {
 
 var cases = map[string]func(*node){
 	"sound":       elects((*node).takesOrRenews),
+	"if_equal":    elects(func(n *node) bool { return n.renews("ifeq") || n.takes() }),
 	"watch":       elects(func(n *node) bool { return n.takesWatching(key) }),
 	"transaction": elects(func(n *node) bool { return n.takesIn(n.client.TxPipeline()) }),
 	"redsync":     func(n *node) { n.locks(redsync.WithTries(2)) },
@@ -98,6 +103,7 @@ var cases = map[string]func(*node){
 	"get_then_expire": elects(func(n *node) bool {
 		return n.takes() || n.owns() && n.client.Expire(ctx, key, ttl).Val()
 	}),
+	"if_not_equal": elects(func(n *node) bool { return n.renews("ifne") }),
 	"zero_is_true": elects(func(n *node) bool {
 		return n.runs(`return redis.call("setnx", KEYS[1], 1) and redis.call("expire", KEYS[1], 2)`)
 	}),
@@ -157,6 +163,9 @@ var cases = map[string]func(*node){
 	"ring":        func(n *node) { redis.NewRing(&redis.RingOptions{}) },
 	"own_server":  func(n *node) { clientOf(n.name).Ping(ctx) },
 	"on_connect":  func(n *node) { redis.NewClient(&redis.Options{OnConnect: greet}) },
+
+	"digest":        func(n *node) { n.renews("ifdeq") },
+	"script_digest": func(n *node) { n.runs(`redis.pcall("delex", KEYS[1], "ifdne", "a")`) },
 }
 
 func greet(context.Context, *redis.Conn) error { return nil }
