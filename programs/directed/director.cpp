@@ -107,6 +107,7 @@ class Director::Performance {
         actor.wakes_at = now_ + wait(actor.dice, mood(i).pauses, director_.bounds_.max_pause);
         beat_timer(actor);
       }
+      if (i == script_.victim && script_.cues_late_call) cue_late_call(actor);
       const bool has_led = std::exchange(actor.leads, rules_.leads(node(i)));
       if (actor.leads && !has_led) elected_at_ = now_;
       if (actor.leads) note_leader(i);
@@ -123,19 +124,25 @@ class Director::Performance {
     }
   }
 
+  void cue_late_call(const Actor& victim) {
+    const auto is_due = [&](const auto& one) { return one.second.served_at <= now_; };
+    const std::size_t all = moods(script_.victim).size();
+    if (victim.mood + 1 == all && std::ranges::any_of(victim.fates, is_due)) give_cue(all);
+  }
+
   void give_cue(std::size_t mood) {
     if (mood < cued_at_.size()) return;
     cued_at_.resize(mood + 1, now_);
     lively_at_ = std::max(lively_at_, now_);
   }
 
-  [[nodiscard]] int wait(ScriptDice& dice, Often often, int bound) {
+  [[nodiscard]] int wait(ScriptDice& dice, Often often, int bound, bool is_partial = false) {
     if (bound == 0 || !dice.says(often)) return 0;
     int most = bound == no_bound ? script_.endless : bound;
     if (!script_.takes_long_bounds && most > director_.span_)
       most = std::min(most, script_.endless);
     longest_wait_ = std::max(longest_wait_, most);
-    return dice.says(script_.is_partial) ? 1 + dice.below(most) : most;
+    return is_partial || dice.says(script_.is_partial) ? 1 + dice.below(most) : most;
   }
 
   void note_calls(ServerId i) {
@@ -164,7 +171,8 @@ class Director::Performance {
     Actor& actor = actors_[at(i)];
     const Mood& its = mood(i);
     actor.has_called = true;
-    const int end = now_ + wait(actor.dice, its.is_slow, director_.bounds_.max_delay);
+    const int end =
+        now_ + wait(actor.dice, its.is_slow, director_.bounds_.max_delay, its.is_partial);
     const bool fails = actor.calls_since_input++ >= its.spared && actor.dice.says(its.fails);
     return {call, now_,  actor.dice.says(its.is_served_late) ? end : now_,
             end,  fails, !fails || actor.dice.says(its.takes_effect)};

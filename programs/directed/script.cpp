@@ -43,15 +43,22 @@ std::vector<Mood> moods_of_mishap(ScriptDice& dice) {
   return moods;
 }
 
-// A few calls fail at once, and the next one reaches the store as late as it can. By then the lease
+// A few calls fail, and the next one reaches the store as late as it can. By then the lease
 // may be a rival's.
 void end_with_late_call(ScriptDice& dice, int span, Script& script) {
-  const int failures = dice.below(dice.one_in(4) ? span : 3);
+  const int failures = dice.one_in(4) ? dice.below(span) : 1 + dice.below(2);
   script.nodes[at(script.victim)].moods = {
       {.calls = 1 + dice.below(4)},
-      {.calls = failures, .fails = Often::always},
+      {.calls = failures,
+       .is_slow = dice.often(1, 0, 2),
+       .fails = Often::always,
+       .is_partial = true},
       {.is_slow = Often::always, .is_served_late = Often::always}};
-  for (Casting& node : script.nodes) node.begin.mood = std::min<std::size_t>(node.begin.mood, 2);
+  // A rival takes a free key at its first call, but it has to watch a Kubernetes Lease for long.
+  script.cues_late_call = !dice.one_in(3);
+  for (Casting& node : script.nodes) node.begin = {script.cues_late_call ? 3U : 1U};
+  script.nodes[at(script.victim)].begin = {};
+  script.order = Script::Order::victim_last;
   script.is_partial = Often::never;
   script.takes_long_bounds = true;
   script.beats_timer = dice.often(0, 1, 3);
@@ -103,7 +110,7 @@ Script Script::drawn(ScriptDice& dice, int servers, int span) {
   script.steps_per_detour = 1 << dice.below(5);
   script.takes_long_bounds = !dice.one_in(3);
   script.beats_timer = dice.often(6, 1, 1);
-  if (dice.one_in(6)) end_with_late_call(dice, span, script);
+  if (dice.one_in(5)) end_with_late_call(dice, span, script);
   return script;
 }
 

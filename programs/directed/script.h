@@ -42,6 +42,7 @@ struct Mood {
   Often takes_effect = Often::never;  // though it fails
   Often pauses = Often::never;
   Often misses_ticks = Often::never;
+  bool is_partial = false;  // a slow call takes only a part of its bound, whatever the script says
 };
 
 /// So many ticks after the victim has come into a mood, or had the last call before it served.
@@ -78,6 +79,7 @@ struct Script {
   int endless = 0;                    // the ticks that stand for `any`
   bool takes_long_bounds = false;     // else a bound beyond a handover's ticks counts as `any`
   Often beats_timer = Often::never;   // a slow call ends just before a timer of its node fires
+  bool cues_late_call = false;  // the cue after the last mood comes just before its call is served
 
   // A crash, a signal, and the inputs that a node need not take.
   ServerId struck = 1;

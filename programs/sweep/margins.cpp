@@ -43,6 +43,8 @@ constexpr double share_of_last_estimates = 0.6;  // no proof is to come
 constexpr double share_of_shortest = 0.1;        // where a directed run has fallen already
 // One bound on time may take so many times its even share.
 constexpr double shares_of_bound = 1.5;
+// Fewer runs often miss a violation that lies far below their bound.
+constexpr int runs_of_estimate = 100;
 constexpr std::uint64_t states_of_long_lease = 100'000;
 
 std::string estimate_text(int runs) {
@@ -293,7 +295,7 @@ class MarginSearch {
     std::optional<std::size_t> clean;
     for (std::size_t place = open; place < fails.value_or(axis.values.size()); ++place) {
       if (falls(base_.with(axis, place))) fails = place;
-      if (clean_runs(base_.with(axis, place)) > 0) clean = place;
+      if (clean_runs(base_.with(axis, place)) >= runs_of_estimate) clean = place;
     }
     const bool is_known = ends && (ends == axis.last_place() || fails == open);
     Margin& margin = section_->margins.emplace_back(Margin{axis.key()});

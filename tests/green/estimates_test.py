@@ -77,7 +77,7 @@ class Sweeps(unittest.TestCase):
 
     def test_no_estimate_reaches_the_slowest_call_of_a_finding(self):
         delay = violated_margin("max_delay", *BLIND)
-        found = re.search("at ([45]) s, single_leader is violated", delay["text"])
+        found = re.search("at ([345]) s, single_leader is violated", delay["text"])
         self.assertTrue(found, delay)
         self.assertLess(delay["estimate"] or 0, int(found[1]))
 
