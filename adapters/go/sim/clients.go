@@ -106,7 +106,7 @@ func use(name string, options StoreOptions) {
 		client.ErrorTexts...)
 	if name != ownStore {
 		offerUntestedVersions()
-		HasStoreErrors = Setting("store_errors", false,
+		HasStoreErrors = optionalSwitch("store_errors",
 			"a failed call may also be the server's own error, and not only a lost connection")
 	}
 	if client.Prepare != nil {

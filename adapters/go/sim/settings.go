@@ -46,6 +46,13 @@ func Setting[T int | bool | string](name string, usual T, sentence string, choic
 	}
 }
 
+// optionalSwitch declares a setting that reports and stored files leave out while it is off.
+func optionalSwitch(name, sentence string) func() bool {
+	value := Setting(name, false, sentence)
+	ownSettings[name].declaration["optional"] = true
+	return value
+}
+
 // takeOwnSettings adds them to the runtime's own, and gives them the values of a hello.
 func takeOwnSettings(declared Object, values json.RawMessage) {
 	var given map[string]json.RawMessage

@@ -7,7 +7,7 @@ import "scrutineer/sched"
 var takesUntestedVersions = func() bool { return false }
 
 func offerUntestedVersions() {
-	takesUntestedVersions = Setting("untested_versions", false,
+	takesUntestedVersions = optionalSwitch("untested_versions",
 		"goes on, under a remark, with a client that is newer than the newest tested one")
 	Warn(func() string {
 		if sched.Build.Untested == "" || !takesUntestedVersions() {

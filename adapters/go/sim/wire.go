@@ -181,7 +181,7 @@ func (p *program) hello(r *request) []byte {
 				"counts as lost; this saves most states"},
 		"power_loss": Object{"default": p.settings.PowerLoss,
 			"sentence": "a crash may also drop what the files have not synced"},
-		"preempt_start": Object{"default": p.settings.PreemptsStart,
+		"preempt_start": Object{"default": p.settings.PreemptsStart, "optional": true,
 			"sentence": "the goroutines that a start leaves behind begin in any order, and at any time"},
 		"max_handlers": Object{"default": p.settings.MaxHandlers, "min": 1, "max": 8,
 			"sentence": "handlers that wait at one node, at most"},

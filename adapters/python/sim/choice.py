@@ -22,11 +22,11 @@ from .places import place_of
 Candidate = TypeVar("Candidate")
 EXPLORED, PREEMPTION, FIXED = "explored", "preemption", "fixed"
 SETTINGS: Json = {"preempt_depth": {
-    "default": 1, "min": 0, "max": 8,
+    "default": 1, "min": 0, "max": 8, "optional": True,
     "sentence": "the messages, replies and timers that may come while a thread is preempted; all "
                 "but the last of them may be preempted too; with 0, no thread is"}}
 SETTINGS_OF_PEERS: Json = {"preempt_start": {
-    "default": False,
+    "default": False, "optional": True,
     "sentence": "the threads that a start leaves behind begin in any order, and at any time"}}
 
 

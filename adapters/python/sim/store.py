@@ -13,7 +13,7 @@ from .state import make_opaque
 
 REFUSED = "(refused)"  # in a reply
 ERROR_SETTINGS: Json = {"store_errors": {
-    "default": False,
+    "default": False, "optional": True,
     "sentence": "a failed call may also be the server's own error, and not only a lost connection"}}
 
 

@@ -13,7 +13,7 @@ from .places import refuse
 
 SETTING = "untested_versions"
 SETTINGS: Json = {SETTING: {
-    "default": False,
+    "default": False, "optional": True,
     "sentence": "goes on, under a remark, with a Python or a library that is newer than the newest "
                 "tested one"}}
 
