@@ -329,6 +329,12 @@ std::string with_place(std::string_view reason, const QuestionTable& questions) 
 
 namespace {
 
+// A program numbers inputs of one kind, as in `wake_3`. Only a long search may meet a high number.
+std::string without_number(const std::string& word) {
+  const std::size_t last = word.find_last_not_of("0123456789");
+  return last < word.size() - 1 && word[last] == '_' ? word.substr(0, last) : word;
+}
+
 // What is wrong with the word; empty if nothing is.
 std::string fault_of(const std::string& word) {
   std::vector<std::string> accepted;
@@ -338,7 +344,8 @@ std::string fault_of(const std::string& word) {
       if (is_new) accepted.push_back(std::move(subject));
     }
   }
-  if (std::find(accepted.begin(), accepted.end(), word) != accepted.end()) return "";
+  if (std::ranges::count(accepted, word) + std::ranges::count(accepted, without_number(word)) > 0)
+    return "";
   const std::vector<std::string_view> names(accepted.begin(), accepted.end());
   return fmt::format("'{}'{}; accepted: {}", word, did_you_mean(word, names),
                      fmt::join(names, ", "));

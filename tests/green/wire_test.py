@@ -1,7 +1,8 @@
 """Signals, failures and exits on the wire: in every search, in traces, and in sweeps."""
 import unittest
 
-from running import HERE, expect, folder_of, python, quirky, quirky_suite, result_of, run, sample, sets
+from running import (HERE, expect, folder_of, python, quirky, quirky_suite, result_of, run, sample,
+                     sets)
 
 VOTER = python(HERE / "wire/voter.py")
 SAFETY = ["--max-term", 1, "--property", "election_safety"]
@@ -27,6 +28,11 @@ class Checks(Folder):
         done = run("check", *VOTER, *SAFETY, *sets(bug="dial"))
         expect(done, 0, "max_dial_failures 0 leaves out that a dial may fail",
                "max_write_failures 0 leaves out", "max_signals 0 leaves out")
+
+    def test_a_gate_may_allow_a_numbered_input_that_no_node_has_offered_yet(self):
+        for word, status in ("timeout_3", 0), ("timeuot_3", 65), ("timeout_", 65), ("3", 65):
+            with self.subTest(word):
+                expect(run("suite", quirky_suite(self.folder, "", f'allow = ["{word}"]')), status)
 
     def test_short_reports_name_fixed_choices_and_warnings(self):
         words = [*quirky("tells"), *sets(servers=3, max_term=2, max_crashes=0)]
