@@ -36,7 +36,8 @@ case $3 in
     for minor in 15 ${SCRUTINEER_TEST_ALL:+14 13 12}; do
       PYTHON=$("$here/provide.sh" "$tools" "python3.$minor")
       "$PYTHON" -B -m unittest frames_test alike_test runtime_test.State runtime_test.Threads \
-        events_test.Peers chance_test.Jitter projects_test.Names projects_test.Versions
+        events_test.Peers chance_test.Jitter projects_test.Names projects_test.Versions \
+        quick_start_test
       [ -z "${SCRUTINEER_TEST_ALL:-}" ] ||
         "$PYTHON" -B -m unittest runtime_test events_test chance_test projects_test races_test \
           generated_test

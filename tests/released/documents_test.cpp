@@ -211,7 +211,7 @@ TEST_CASE("released: the commands for several ranks end as documented" *
           doctest::test_suite("unsanitized")) {
 #ifdef SCRUTINEER_MPI_FOLDER
   ReleasedReader reader("mpirun ");
-  CHECK(follow_all_commits(reader, SCRUTINEER_MPI_FOLDER) == 12);
+  CHECK(follow_all_commits(reader, SCRUTINEER_MPI_FOLDER) == 15);
 #else
   report_missing("MPI");
 #endif
