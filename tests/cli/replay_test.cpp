@@ -149,7 +149,7 @@ TEST_CASE("cli: a file that contradicts itself is rejected after its steps, exit
 TEST_CASE("cli: what is no trace is told in one line, exit 65") {
   const TemporaryFolder folder;
   const std::string text = trace_of("split-brain");
-  const std::string cut = folder.write("cut.json", text.substr(0, 300));
+  const std::string cut = folder.write("cut.json", text.substr(0, text.find("max_crashes") + 11));
   expect_refused(
       run_inside({"replay", cut}), 65,
       cut +
