@@ -9,7 +9,7 @@ Message = dict[str, Any]
 
 class Node:
     def __init__(self, name: str, peers: list[str], send: Callable[[str, Message], None],
-                 save: Callable[[Any], None], saved: Any) -> None:
+                 save: Callable[[Any], None], saved: tuple[int, str | None] | None) -> None:
         self.name, self.peers, self.send, self.save = name, peers, send, save
         self.term, self.voted_for = saved or (0, None)
         self.role = "follower"
