@@ -335,8 +335,9 @@ std::string without_number(const std::string& word) {
   return last < word.size() - 1 && word[last] == '_' ? word.substr(0, last) : word;
 }
 
-// What is wrong with the word; empty if nothing is.
-std::string fault_of(const std::string& word) {
+// What is wrong with the word; empty if nothing is. `is_open`: there may be further actions, so
+// only a word that is close to a known one is wrong.
+std::string fault_of(const std::string& word, bool is_open) {
   std::vector<std::string> accepted;
   for (const Subject* protocol : known_protocols()) {
     for (std::string& subject : protocol->remark_subjects()) {
@@ -347,6 +348,7 @@ std::string fault_of(const std::string& word) {
   if (std::ranges::count(accepted, word) + std::ranges::count(accepted, without_number(word)) > 0)
     return "";
   const std::vector<std::string_view> names(accepted.begin(), accepted.end());
+  if (is_open && !word.empty() && nearest_name(without_number(word), names).empty()) return "";
   return fmt::format("'{}'{}; accepted: {}", word, did_you_mean(word, names),
                      fmt::join(names, ", "));
 }
@@ -363,7 +365,8 @@ std::set<std::string> allowed_words(const std::string& path, const toml::node& n
                               toml_type_name(one)));
     }
     const std::string& word = one.as_string()->get();
-    const std::string fault = fault_of(word);
+    // The sweep that wrote a gate may have met an action far beyond the gate's bounds.
+    const std::string fault = fault_of(word, !known_programs().empty());
     if (!fault.empty()) reject_node(path, one, "allow has " + fault);
     words.insert(word);
   };
@@ -381,7 +384,7 @@ std::set<std::string> allowed_words(const std::vector<std::string>& typed) {
   for (const std::string& list : typed) {
     std::istringstream stream(list);
     for (std::string word; std::getline(stream, word, ',');) {
-      const std::string fault = fault_of(word);
+      const std::string fault = fault_of(word, false);
       if (!fault.empty()) throw UsageError("--allow is " + fault);
       words.insert(word);
     }
