@@ -10,7 +10,6 @@ import io
 import json
 import sys
 import time
-import traceback
 import types
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -25,7 +24,7 @@ from . import backoff, loggers, store, versions
 from .clock import Clock
 from .kubernetes_calls import TIMES, Request
 from .kubernetes_gaps import HAS_PYDANTIC, LOADERS, close_gaps
-from .places import refuse
+from .places import outward, refuse
 from .scheduler import Scheduler
 from .state import PARTS, Plumbing, make_opaque
 from .store import Calls
@@ -40,8 +39,7 @@ HOST = "https://store"  # A real loader would have named one.
 
 
 def callers() -> Iterator[str]:
-    return (frame.f_globals.get("__name__", "")
-            for frame, _ in traceback.walk_stack(sys._getframe(1)))
+    return (frame.f_globals.get("__name__", "") for frame in outward(sys._getframe(1)))
 
 
 class Body(io.BytesIO):
@@ -232,9 +230,7 @@ def describe_state() -> None:
     def describe_lock(module: Any) -> None:
         PARTS[module.LeaseLock] = parts_of_lease_lock
 
-    loggers.LIBRARIES[LEASE_LOCK] = describe_lock
-    if LEASE_LOCK in sys.modules:
-        describe_lock(sys.modules[LEASE_LOCK])
+    loggers.when_imported(LEASE_LOCK, describe_lock)
     if HAS_PYDANTIC:  # pydantic also notes which members were set, which the client never asks.
         for model in client.V1ObjectMeta, client.V1ConfigMap, client.V1Lease, client.V1LeaseSpec:
             PARTS[model] = vars

@@ -98,8 +98,6 @@ def close_gaps() -> None:
     client.ApiClient.pool = client.ApiClient._get_pool = Gap("async_req", "leave it out")
     for package in "kubernetes.aio", "kubernetes_asyncio":
         for name in f"{package}.config", f"{package}.client.api_client":
-            loggers.LIBRARIES[name] = refuse_asyncio
-            if name in sys.modules:
-                refuse_asyncio(sys.modules[name])
+            loggers.when_imported(name, refuse_asyncio)
     config.list_kube_config_contexts = config.kube_config.list_kube_config_contexts = refusal(
         "the contexts of a kubeconfig are listed", "let the adapter name the namespace")

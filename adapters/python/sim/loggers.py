@@ -79,7 +79,13 @@ def tame_structlog(structlog: Any) -> None:
 
 
 # These take long to import, so each waits until the code asks for it.
-LIBRARIES: dict[str, Callable[[Any], None]] = {"loguru": tame_loguru, "structlog": tame_structlog}
+LIBRARIES: dict[str, Callable[[Any], None]] = {}
+
+
+def when_imported(name: str, change: Callable[[Any], None]) -> None:
+    LIBRARIES[name] = change
+    if name in sys.modules:
+        change(sys.modules[name])
 
 
 def install() -> None:
@@ -92,5 +98,5 @@ def install() -> None:
 
     loader.exec_module = exec_module
     tame_logging()
-    for name in LIBRARIES.keys() & sys.modules.keys():
-        LIBRARIES[name](sys.modules[name])
+    when_imported("loguru", tame_loguru)
+    when_imported("structlog", tame_structlog)
