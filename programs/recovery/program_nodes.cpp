@@ -49,7 +49,7 @@ class ProgramNodes final : public recovery::Nodes {
     const Meaning& meaning = meaning_of(input);
     if (meaning.step == Step::serve || meaning.step == Step::reply) return Purpose::reply;
     if (meaning.step != Step::input) return Purpose::failure;
-    if (meaning.name.starts_with("resume")) return Purpose::resume;
+    if (is_resume(meaning.name)) return Purpose::resume;
     if (meaning.name == "fail") return Purpose::failure;
     if (meaning.name == "expire" && !goes_by_ticks()) return Purpose::expiry;
     const bool is_due =

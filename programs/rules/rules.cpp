@@ -91,6 +91,7 @@ Vocabulary Rules::with_first_words(Vocabulary words) {
     }
     if (first->answer->is_unsupported) throw kit::Refusal(printable(first->answer->fault));
     words.add(*first, bounds_.around);
+    asks_for_choices_of_start(*first, words.choices[kit::Detour::delay]);
     const std::lock_guard lock(needed_->mutex);
     needed_->words.add(*first, bounds_.around);
   }

@@ -188,6 +188,9 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] kit::Value with_announced(kit::Value node, kit::Value before, bool announces) const;
   [[nodiscard]] bool loses_ballot(kit::Value before, kit::Value after) const;
   [[nodiscard]] Tokens tokens_in(kit::Value node) const;
+  /// Adds its preemptions to `known` and to the needed words, if they are new and make a
+  /// difference.
+  bool asks_for_choices_of_start(const History& start, Choices& known) const;
   [[nodiscard]] bool begins_down(const Answer& first) const;
   [[nodiscard]] Request first_request(ServerId party) const;
   [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;

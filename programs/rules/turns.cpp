@@ -30,6 +30,12 @@ kit::Outcome impossible() {
   return outcome;
 }
 
+// Two ways of one step may differ only in how many further choices they have met.
+std::uint64_t effect_without_choices(Answer answer) {
+  answer.choices = {};
+  return effect_of(answer);
+}
+
 }  // namespace
 
 // ---- from an answer to an outcome
@@ -64,6 +70,28 @@ void Rules::require_words(const History& row, AddWords add) const {
   (needed_->words.*add)(row, bounds_.around);
   throw kit::RuleFault(
       "the step brings a name that the node program has not used before; only a search can go on");
+}
+
+// The threads of most starts reach one state in any order. Their choices would only make each
+// trace longer (see `begins_down`), so they count only if one of them leads elsewhere.
+bool Rules::asks_for_choices_of_start(const History& start, Choices& known) const {
+  constexpr kit::Detour delay = kit::Detour::delay;
+  const std::size_t count = std::min(start.answer->choices[delay], choices_max[delay]);
+  if (count <= known.of_start || !bounds_.around.allows(delay) || !program_->is_live() ||
+      !program_->dialect.has_events) {
+    return false;
+  }
+  const std::uint64_t usual = effect_without_choices(*start.answer);
+  for (Request other = start.request; ++other.choice <= count;) {
+    const Answer& answer = *program_->row(nullptr, other)->answer;
+    if (answer.state && effect_without_choices(answer) == usual) continue;
+    const std::lock_guard lock(needed_->mutex);
+    std::size_t& most = needed_->words.choices[delay].of_start;
+    most = std::max(most, count);
+    known.of_start = count;
+    return true;
+  }
+  return false;
 }
 
 kit::ValueEditor Rules::viewed(const Answer& answer) const {
@@ -170,10 +198,11 @@ kit::Outcome Rules::ended(const History& row, std::size_t sent, std::uint64_t di
   return outcome;
 }
 
-// There is only one initial state. So if a first start may fail, it has to be a step.
+// There is only one initial state. So if a first start may go another way, it has to be a step.
 bool Rules::begins_down(const Answer& first) const {
   return std::ranges::any_of(kit::detours, [&](kit::Detour one) {
-    return one != kit::Detour::delay && first.choices[one] > 0 && bounds_.around.allows(one);
+    const bool counts = one != kit::Detour::delay || words_.choices[one].of_start > 0;
+    return counts && first.choices[one] > 0 && bounds_.around.allows(one);
   });
 }
 
@@ -364,6 +393,11 @@ class Rules::Turn {
     const History* const row = row_of(request);
     if (row == nullptr) return nullptr;
     const Answer& answer = *row->answer;
+    if (request.kind == Request::Kind::start && request.choice == 0) {
+      Choices known = rules_.words_.choices[kit::Detour::delay];
+      if (rules_.asks_for_choices_of_start(*row, known))
+        throw kit::RuleFault("a race decides this start; only a search can go on");
+    }
     // A bound may withhold the usual way of a step, and not its other ways.
     const auto has_detour = [&](kit::Detour one) {
       return answer.choices[one] > 0 && rules_.bounds_.around.allows(one);

@@ -40,6 +40,7 @@ std::string Vocabulary::text() const {
     all += fmt::format(" {} {} {} {}", fault_names[one], choices[one].of_inputs,
                        choices[one].of_reply, choices[one].of_start);
   }
+  if (delays.of_start > 0) all += fmt::format(" start {}", delays.of_start);
   if (keeps_announced) all += " announced";
   if (!has_service) return all;
   if (draws_first || draws_later) all += fmt::format(" {} {} {}", draws_first, draws_later, exits);
@@ -52,7 +53,7 @@ void Vocabulary::add_choices(const History& row, const kit::Bounds& bounds) {
   const bool is_start = request.kind == Request::Kind::start;
   for (const kit::Detour one : kit::detours) {
     if (row.answer->choices[one] == 0 || !bounds.allows(one)) continue;
-    if (is_start && one == kit::Detour::delay) continue;
+    if (is_start && one == kit::Detour::delay) continue;  // see Rules::asks_for_choices_of_start
     std::string input;
     if (request.kind == Request::Kind::input)
       input = nlohmann::json::parse(kit::datum_of(request.what).json);

@@ -18,6 +18,9 @@
 
 namespace scrutineer::node {
 
+/// Whether this input lets a preempted thread go on, as `resume` and `resume_2` do.
+[[nodiscard]] inline bool is_resume(std::string_view input) { return input.starts_with("resume"); }
+
 /// The most detours of one kind that each sort of step has.
 struct Choices {
   std::map<std::string, std::size_t> of_inputs = {};  // the empty name stands for all deliveries

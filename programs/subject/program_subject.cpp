@@ -43,6 +43,15 @@ void require_announced(const Rules& rules, const Trace& trace) {
     throw kit::RuleFault("the run loses a term or a vote that its node has never announced");
 }
 
+// A finding may have been kept before the first starts of its nodes became steps.
+Schedule after_first_starts(const Rules& rules, Schedule schedule) {
+  for (ServerId i = rules.servers(); i >= 1; --i) {
+    if (!rules.is_up(rules.initial(i)))
+      schedule.actions.insert(schedule.actions.begin(), fmt::format("Restart(n{})", i));
+  }
+  return schedule;
+}
+
 }  // namespace
 
 ProgramSubject::ProgramSubject(const std::shared_ptr<CheckedProgram>& program)
@@ -291,6 +300,9 @@ std::optional<CheckOutcome> ProgramSubject::follow(const Values& values,
   program_->with_all_words(values, {}, [&] {
     const auto rules = program_->rules(values);
     outcome = KitSubject::follow(values, choice, schedule);
+    const Schedule longer = after_first_starts(*rules, schedule);
+    if (!outcome && longer.actions != schedule.actions)
+      outcome = KitSubject::follow(values, choice, longer);
     if (!outcome) return;
     for (const CheckedProperty& one : outcome->properties) {
       if (one.kind == PropertyKind::step_invariant) require_announced(*rules, *one.trace);

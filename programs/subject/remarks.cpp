@@ -202,8 +202,9 @@ void remark_on_settings(const Rules& rules, const Check& check, const SpotCheckC
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome) {
   // That no third thread was ever held up says nothing about the user's code.
-  std::erase_if(outcome.remarks,
-                [](const Remark& one) { return one.subject.starts_with("resume_"); });
+  std::erase_if(outcome.remarks, [](const Remark& one) {
+    return is_resume(one.subject) && one.subject.find('_') != std::string::npos;
+  });
   remark_on_roles(rules->words(), outcome);
   remark_on_view(rules->words(), check, outcome.remarks);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);

@@ -131,7 +131,7 @@ class ProgramOffer : public sweep::Offer {
     for (const auto& [input, is_of_other] : is_of_others) {
       const std::string key = std::string(kit::budget_prefix) + input;
       const bool has_room = all.size() < kit::budgets_max / 2;
-      if (!is_of_other && has_room && !input.starts_with("resume") && !target.fixed.contains(key))
+      if (!is_of_other && has_room && !is_resume(input) && !target.fixed.contains(key))
         all.emplace_back(key, "0");
     }
     return all;

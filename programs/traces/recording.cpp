@@ -23,6 +23,7 @@ json words_json(const Vocabulary& words, bool is_timed) {
               {"is_literal", words.is_literal}};
   const Choices& delays = words.choices[kit::Detour::delay];
   if (!delays.of_inputs.empty()) all["choices"] = delays.of_inputs;
+  if (delays.of_start > 0) all["start_choices"] = delays.of_start;
   for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
     const Choices& some = words.choices[one];
     if (some == Choices()) continue;
@@ -49,6 +50,7 @@ Vocabulary words_in(const json& all) {
   words.keeps_announced = all.value("keeps_announced", false);
   Choices& delays = words.choices[kit::Detour::delay];
   delays.of_inputs = all.value("choices", delays.of_inputs);
+  delays.of_start = all.value("start_choices", delays.of_start);
   for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
     const json some = all.value("faults", json::object()).value(fault_names[one], json());
     if (!some.is_null())

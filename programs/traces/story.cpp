@@ -112,7 +112,7 @@ void tell_exchange(const Exchange& one, const Environment& environment, Story& s
   for (const std::string& change : one.changes) moment.changes.push_back(who + printable(change));
   if (one.is_preview && one.step == 0 && one.server == 1) {
     moment.remarks.emplace_back(
-        "a start may fail, so each Restart of a new node is its first start");
+        "a start may fail or race, so each Restart of a new node is its first start");
   }
   if (one.is_preview) return;
   if (!is_of_all) tell_event(one, moment);

@@ -83,6 +83,22 @@ class Races(unittest.TestCase):
         expect(run(*races(), **case), 0, "a race in the start at " + line_of("count.Store(1)"))
         expect(run(*races(), *sets(preempt_start="true"), **case), 1)
 
+    def test_a_start_may_take_a_preemption(self) -> None:
+        trace = folder_of(self) / "trace.json"
+        for case, note in [("order of goroutines", "is preempted before the atomic Store"),
+                           ("atomics", "is preempted before the atomic Add"),
+                           ("second case", "takes another of its ready cases")]:
+            with self.subTest(case):
+                started = functools.partial(run, CASE=case, IN_START="1")
+                expect(started(*races()), 0)
+                expect(started(*races(), *sets(max_preemptions=1), "--trace", trace), 1, note)
+                expect(started("replay", trace, *built(FOLDER / "races")), 0)
+                expect(run("show", trace), 0, note)
+
+    def test_a_start_whose_order_decides_nothing_adds_no_state(self) -> None:
+        result = result_of(*races(), *sets(max_preemptions=1), CASE="Once", IN_START="1")
+        self.assertEqual((result["verdict"], result["distinct"]), ("holds", 1))
+
     def test_a_fixed_choice_is_named_where_it_has_two_candidates(self) -> None:
         for case, name, line in [
                 ("map", "the order of a map", "2: 2"),

@@ -29,10 +29,23 @@ class Checks(Folder):
         expect(done, 0, "max_dial_failures 0 leaves out that a dial may fail",
                "max_write_failures 0 leaves out", "max_signals 0 leaves out")
 
-    def test_a_gate_may_allow_a_numbered_input_that_no_node_has_offered_yet(self):
-        for word, status in ("timeout_3", 0), ("timeuot_3", 65), ("timeout_", 65), ("3", 65):
+    def test_a_gate_may_allow_an_input_that_no_node_has_offered_yet(self):
+        for word, status in ("timeout_3", 0), ("timeuot_3", 65), ("timeout_", 65), ("retire", 0):
             with self.subTest(word):
                 expect(run("suite", quirky_suite(self.folder, "", f'allow = ["{word}"]')), status)
+
+    def test_a_race_that_only_a_restart_has(self):
+        words = [*quirky("restart_races"), *sets(servers=2, max_crashes=1)]
+        expect(run("check", *words), 0)
+        for command in ["check"], ["check", "--search", "cover"], ["hunt"]:
+            expect(run(*command, *words, *sets(max_preemptions=1)), 1, "VIOLATED: vote_once")
+
+    def test_a_kept_finding_needs_no_search_once_the_first_starts_are_steps(self):
+        expect(run("check", *quirky("votes_twice"), *sets(max_preemptions=1),
+                   "--trace", self.folder / "kept.json"), 1)
+        gate = quirky_suite(self.folder, "votes_twice start_races",
+                            'trace = "kept.json"\nbudget = { states = 1 }')
+        expect(run("suite", gate), 3, "election_safety")
 
     def test_short_reports_name_fixed_choices_and_warnings(self):
         words = [*quirky("tells"), *sets(servers=3, max_term=2, max_crashes=0)]

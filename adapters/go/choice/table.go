@@ -33,6 +33,7 @@ const (
 	NewTimer
 	HandlerSleep
 	FailingCall
+	StartOrder
 	DueTimer
 	Jitter
 	StoreAnswer
@@ -87,6 +88,7 @@ var Table = [kinds]Entry{
 		isUntimed: true, assumes: "a handler's first sleep takes no time"},
 	FailingCall: {Name: "the call that fails", Treatment: Preemption, group: First,
 		stalls: optionally, assumes: "the open calls of a node fail together"},
+	StartOrder: {Name: "the order within a start", Treatment: Preemption, group: Third},
 
 	DueTimer:    {Name: "the next due timer beside a store", Treatment: Explored},
 	Jitter:      {Name: "a jitter beside a store", Treatment: Explored},
@@ -102,7 +104,8 @@ var Table = [kinds]Entry{
 	TimerTie: {Name: "the order of equal timers", Treatment: Fixed, isUntimed: true,
 		assumes: "equal timers fire in one order"},
 	Start: {Name: "a race in the start", Treatment: Fixed, isLimit: true,
-		assumes: "a start has no preemption (but see preempt_start)"},
+		assumes: "a start has at most one preemption, which spares the adapter's function and ends " +
+			"with the start (but see preempt_start)"},
 	HalfDone: {Name: "a race inside a change of the view", Treatment: Fixed, isLimit: true,
 		assumes: "no goroutine is preempted inside a change of the view"},
 	Unstoppable: {Name: "a race inside a statement", Treatment: Fixed, isLimit: true,

@@ -16,7 +16,10 @@ func chooseIn(group choice.Group, kind choice.Kind, n int) int {
 	if Live.isEnding {
 		return 0
 	} else if Live.number == 0 && choice.Table[kind].Treatment == choice.Preemption {
-		kind = choice.Start
+		if Live.Choices.Choose(choice.Start, n); Live.Choices.Stalls {
+			return 0
+		}
+		group, kind = choice.StartOrder.Group(), choice.StartOrder
 	}
 	return Live.Choices.ChooseIn(group, kind, n)
 }

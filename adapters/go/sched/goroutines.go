@@ -331,6 +331,10 @@ func canRun(g *Goroutine) bool { return !g.isParked && g != loader }
 // polls runs again after the others anyway.
 func nextToRun() *Goroutine {
 	g := first(canRun)
+	if g == nil && Live.givesWay != nil {
+		g, Live.givesWay = Live.givesWay, nil
+		g.Wake("after its preemption")
+	}
 	if g == nil || !g.hasBegun || g.isResting {
 		return g
 	} else if g.lock != nil {

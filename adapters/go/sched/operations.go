@@ -75,13 +75,26 @@ func (g *Goroutine) offerStall(next nextOperation) {
 		hasRival = hasRival || other != g && canRun(other)
 	}
 	if Live.number == 0 {
-		if hasRival || g.born.Order > 0 && !g.isAlone() {
-			meet(choice.Start)
-		}
+		g.mayGiveWay(next, hasRival)
 	} else if next.isOwnChoice && (!g.IsFresh || g.hasTouched) && !g.isAlone() {
 		g.choose(choice.Operation, 2)
 	} else if hasRival {
 		g.choose(choice.Stall, 2)
+	}
+}
+
+// mayGiveWay is the preemption of a start: the goroutine goes on once all others wait. If it were
+// held up for longer, the view would show a node that has not yet read its disk. The adapter's own
+// goroutine never gives way, since it may still have to connect the node.
+func (g *Goroutine) mayGiveWay(next nextOperation, hasRival bool) {
+	isUsers := g.born.Order > 0
+	if hasRival || isUsers && !g.isAlone() {
+		meet(choice.Start)
+	}
+	if hasRival && isUsers && g.choose(choice.StartOrder, 2) == 1 && !isCalledBack() {
+		Say(g.preemptedBefore(next.what))
+		Live.givesWay = g
+		Park(nil)
 	}
 }
 
@@ -109,13 +122,17 @@ func (g *Goroutine) isAlone() bool {
 	return true
 }
 
-func (g *Goroutine) stopBefore(what string) {
+func (g *Goroutine) preemptedBefore(what string) string {
 	note := g.name() + " is preempted before the " + what
 	if !strings.Contains(what, " at ") {
 		note += " at " + g.Where()
 	}
+	return note
+}
+
+func (g *Goroutine) stopBefore(what string) {
 	g.stoppedBefore = what
-	g.hold(note)
+	g.hold(g.preemptedBefore(what))
 	Park(nil)
 	g.stoppedBefore = ""
 }

@@ -25,6 +25,7 @@ type Step struct {
 	way        Way
 	seen       observation
 	lastChoice *Site
+	givesWay   *Goroutine // see mayGiveWay
 	number     int // 0 for the start
 	loopTurns  int
 	turnsMax   int // 0: no limit

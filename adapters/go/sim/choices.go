@@ -22,10 +22,14 @@ func (p *program) rememberChoices(r *request, step sched.Step) {
 
 // withOwnChoice returns the request with the preemption that its number means.
 func (p *program) withOwnChoice(r *request) *request {
-	if r.Choice == 0 || r.Type == "start" {
+	if r.Choice == 0 {
 		return r
 	}
 	own := *r
+	if r.Type == "start" {
+		own.preemption = choice.Way{Group: choice.StartOrder.Group(), Number: r.Choice}
+		return &own
+	}
 	counts, isKnown := p.choices[p.usualWay(r)]
 	if !isKnown {
 		p.apply(&own, true, false)

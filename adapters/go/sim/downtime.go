@@ -1,5 +1,5 @@
 // How long a node is down matters if its disk has timestamps; see sched/stored_stamps.go. The usual
-// disk is that of a restart at once. A start has no choices, so a long downtime is a crash point.
+// disk is that of a restart at once. A long downtime needs no preemption, so it is a crash point.
 
 package sim
 

@@ -84,7 +84,7 @@ func (p *program) apply(r *request, isReplay, watches bool) (handler *sched.Goro
 		l.prepareStep()
 	}
 	sched.SetVerbose(watches || isDebugged)
-	if watches = watches && r.Type != "start"; watches {
+	if watches = watches && (r.Type != "start" || r.Choice > 0); watches {
 		l.watchView()
 		sched.Watch()
 	}

@@ -18,7 +18,7 @@ const stillCluster = "no node ever sends or waits for a timer, so no election ca
 func (l *life) isStill() bool {
 	s := sched.Live
 	if s.IsOver() || l.View == nil || sched.AwaitedSignals() != nil || !IsQuiet() ||
-		len(l.sent)+len(l.picks)+s.Choices.Counts.Offered()+s.Dials > 0 {
+		len(l.sent)+len(l.picks)+s.Dials > 0 {
 		return false
 	}
 	for _, g := range sched.Goroutines() {

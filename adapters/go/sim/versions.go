@@ -9,12 +9,12 @@ var takesUntestedVersions = func() bool { return false }
 func offerUntestedVersions() {
 	takesUntestedVersions = optionalSwitch("untested_versions",
 		"goes on, under a remark, with a client that is newer than the newest tested one")
-	Warn(func() string {
-		if sched.Build.Untested == "" || !takesUntestedVersions() {
-			return ""
-		}
-		return sched.Build.Untested + ", so the verdict may be wrong"
-	})
+}
+
+func warnOfUntestedVersions(hello Object) {
+	if sched.Build.Untested != "" && takesUntestedVersions() {
+		hello["warns"] = []string{sched.Build.Untested + ", so the verdict may be wrong"}
+	}
 }
 
 // A start makes this test, because the first hello comes without the user's settings.

@@ -22,8 +22,8 @@ import (
 )
 
 // Traces of edition 1 have other random numbers. Up to edition 2, waiters have no queue, and
-// steps have fewer choices.
-const edition = 3
+// steps have fewer choices. Up to edition 3, a start has none.
+const edition = 4
 
 type request struct {
 	Type, Node, Name, Src, Call string
@@ -217,7 +217,7 @@ func (p *program) hello(r *request) []byte {
 	} else {
 		answer["reports_pauses"], answer["real_time"], answer["stays"] = true, true, true
 	}
-	addWarnings(answer)
+	warnOfUntestedVersions(answer)
 	text, _ := json.Marshal(answer)
 	return text
 }

@@ -44,6 +44,7 @@ class Kind(enum.Enum):
               "the longest waiter is served first", 3)
     BUSY_LOOP = ("an event at a busy event loop", PREEMPTION,
                  "an event loop takes an event only when it is idle", 3)
+    START_ORDER = "the order within a start", PREEMPTION, "", 4
     END_OF_RANGE = ("an end of a random range", PREEMPTION,
                     "a random number is near the middle of its range")
 
@@ -62,7 +63,8 @@ class Kind(enum.Enum):
     LIBRARY = "a race inside a library", FIXED, "no thread is preempted inside an installed library"
     HALF_DONE = ("a race inside a change of the view", FIXED,
                  "no event comes while a thread is in the middle of changing the view")
-    START = "a race in the start", FIXED, "a start has no preemption (but see preempt_start)"
+    START = ("a race in the start", FIXED, "a start has at most one preemption, which spares the "
+             "adapter's function and ends with the start (but see preempt_start)")
     LONG_DELAY = ("the length of a delay", FIXED, "only one message, reply or timer comes while a "
                   "worker thread is held up, and preempt_depth bounds those that pass a "
                   "preempted thread")
@@ -73,7 +75,7 @@ class Kind(enum.Enum):
 
 class Step:
     host: Host
-    is_start = False  # the wire gives a start no choices
+    is_start = False
     met: list[tuple[str, object]] = []  # the fixed choices, each with what `withdraw` knows it by
 
 
@@ -103,6 +105,8 @@ def choose(kind: Kind, count: int, place: str = "") -> int:
         return Step.host.choose(count)
     elif kind is not Kind.END_OF_RANGE:  # the caller names its number
         meet(Kind.START, place)
+        if kind in (Kind.NEXT_THREAD, Kind.WAITER, Kind.START_ORDER) and is_tried(Kind.START_ORDER):
+            return Step.host.choose(count)
     return 0
 
 

@@ -13,7 +13,8 @@ ADVICE = "if this exit is meant, give sim.main may_exit=True"
 #   1: release 0.3.0.
 #   2: adds tokens, jitter, held workers, signals and exits.
 #   3: adds preemptions inside a thread, exits at a store's error, and the clients' own retries.
-EDITION = 3
+#   4: adds a preemption in a start.
+EDITION = 4
 
 
 class Life:

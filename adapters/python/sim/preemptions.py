@@ -21,8 +21,9 @@ from wire import WireStep
 from . import choice, coverage, scheduler, state, threads
 from .choice import Kind
 from .event_loop import Loop
+from .exits import Life
 from .outline import EDGE, OTHER, SLEEP
-from .places import is_in_service, outward, owner_of
+from .places import here, is_in_service, outward, owner_of
 from .scheduler import Scheduler, Strand
 
 BEFORE, AFTER, TAKES, FREES, WITH = 1, 2, 4, 8, 16
@@ -142,8 +143,20 @@ def offer(caller: FrameType, pending: object, side: int = 0) -> None:
         return choice.meet(Kind.LIBRARY)
     if scheduler.is_preempted(Kind.OPERATION):
         delay(pending)
+    elif choice.Step.is_start:
+        may_give_way()
     frame = neighbour_of(caller, AFTER)[0]
     Turn.last = side == AFTER and (frame.f_code, frame.f_lineno)
+
+
+def may_give_way() -> None:
+    """A thread that stayed behind after a start could leave a view without the node's disk. The
+    adapter's function never gives way, since it may still have to connect the node."""
+    is_adapters = Life.is_constructing and Scheduler.current is Scheduler.main_strand
+    if Scheduler.ready and not is_adapters and choice.choose(Kind.START_ORDER, 2):
+        text = f"thread {Scheduler.current.label} is preempted{here()}"
+        WireStep.places.append({"text": text, "why": True})
+        scheduler.give_way()
 
 
 def delay(pending: object) -> None:

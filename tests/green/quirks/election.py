@@ -22,6 +22,8 @@ QUIRKS = {
     "withholds": "a candidate has a timer for a new term, which the adapter leaves out",
     "tells": "the adapter warns, and a timeout meets a fixed choice",
     "forgets_in_trouble": "a node forgets its vote if it is preempted after a signal",
+    "start_races": "a preemption in a start changes the state, but does no harm",
+    "restart_races": "a node forgets its vote if its restart is preempted",
 }
 quirks = set(sys.argv[1:])
 assert quirks <= set(QUIRKS)
@@ -36,6 +38,8 @@ class Node:
         self.timeouts = 0
         if "unstored_first_term" in quirks and "fail" not in request:
             self.term = max(self.term, 1)
+        if "choice" in request:
+            self.vote, self.has_signal = None, "start_races" in quirks
 
     def store(self):
         self.disk = [self.term, self.vote]
@@ -94,7 +98,8 @@ class Node:
 
     def take(self, request):
         if request["type"] == "start":
-            return {"faults": {"write": int("unstored_first_term" in quirks)}}
+            return {"faults": {"write": int("unstored_first_term" in quirks)},
+                    "choices": len(quirks & {"start_races", "restart_races"})}
         if request["type"] == "input":
             return getattr(self, request["name"].strip("()"))() or {}
         if "choice" in request and self.has_signal:

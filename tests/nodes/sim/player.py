@@ -69,7 +69,7 @@ class Player:
                 print(*map(json.dumps, requests), sep="\n", file=self.process.stdin, flush=True)
                 answer = json.loads([self.process.stdout.readline() for _ in requests][-1])
                 yield preemptions, answer
-                if before and "choice" not in step:
+                if "choice" not in step:
                     later += [[*before, {**step, "choice": one + 1}]
                               for one in range(min(answer.get("choices", 0), CHOICES_MAX))]
                 if (state := json.dumps(answer.get("state"))) not in known:

@@ -98,6 +98,20 @@ def sets_up_late(view):
     return seen[0]
 
 
+def counts_in_start(view):
+    lock, box = threading.Lock(), [0]
+
+    def count(_):
+        with lock:
+            seen = box[0]
+        with lock:
+            box[0] = seen + 1
+
+    for thread in start_all(count):
+        thread.join()
+    return box[0]
+
+
 def cancels_late(view):
     fired = []
     timer = threading.Timer(1, fired.append, ["fired"])

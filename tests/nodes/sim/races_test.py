@@ -25,7 +25,7 @@ class Races(unittest.TestCase):
         self.assertEqual(self.outcomes("at_event", 1), {"a", "b"})
 
     def test_a_condition_and_a_loop_keep_the_order_of_cpython(self):
-        self.assertEqual(self.outcomes("at_condition", 2), {"aa"})
+        self.assertEqual(self.outcomes("at_condition", 2), {"aa", "bb"})
         self.assertIn(f"a race in the start at {line_of('races.py', 'thread.start()')}", self.fixed)
         self.assertEqual(self.outcomes("at_condition", 1, preempt_start=True), {"aa", "bb"})
         self.assertEqual([one for one in self.fixed if "start" in one], [])
@@ -34,6 +34,9 @@ class Races(unittest.TestCase):
     def test_a_preemption_adds_the_outcome_of_a_race(self):
         for case, new in (("sets_up_late", "early"), ("cancels_late", "cancelled fired")):
             self.assertEqual(self.outcomes(case, 1) - self.outcomes(case, 0), {new})
+
+    def test_a_start_may_take_a_preemption(self):
+        self.assertEqual([self.outcomes("counts_in_start", most) for most in (0, 1)], [{2}, {1, 2}])
 
     def test_no_property_sees_half_of_a_change(self):
         self.assertEqual(self.outcomes("changes_view", None), {"whole"})

@@ -100,6 +100,15 @@ var cases = map[string]func(*node){
 		go func() { n.count.Store(1) }()
 		go func() { n.expect(n.count.Load() == 1) }()
 	},
+	"second case": func(n *node) {
+		done := make(chan int)
+		close(done)
+		select {
+		case <-done:
+		case <-done:
+			n.expect(false)
+		}
+	},
 
 	// These are correct.
 	"queue of a Cond": func(n *node) {
