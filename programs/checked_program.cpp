@@ -300,6 +300,8 @@ void CheckedProgram::draw_as(const CheckedProgram& recorded) {
   is_of_other_edition_ = true;
   json greeting = object_in(greeting_);
   greeting["edition"] = edition_;
+  if (environment_.reads != recorded.environment_.reads)
+    greeting["reads"] = environment_.reads = recorded.environment_.reads;
   greeting_ = text_of_json(greeting);
 }
 

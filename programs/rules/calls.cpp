@@ -57,7 +57,10 @@ CallBounds CallBounds::of(const Settings& values, const Environment& environment
 
 CallRules::CallRules(const CallBounds& bounds, const Environment& environment,
                      const std::set<std::string>& names)
-    : bounds_(bounds), age_max_(environment.age_max), names_(names.begin(), names.end()) {
+    : bounds_(bounds),
+      age_max_(environment.age_max),
+      reads_(environment.reads),
+      names_(names.begin(), names.end()) {
   for (const std::string& name : names_) data_.push_back(number_of_json(name));
 }
 
@@ -137,11 +140,18 @@ void CallRules::serve(Pending& pending, std::size_t slot, std::uint64_t reply) c
              : OpenCall{Phase::answered, reply, call.waited, age_max_ > 0 ? -pending.missed : 0};
 }
 
+bool CallRules::is_read(const OpenCall& call) const {
+  return std::ranges::any_of(reads_, [&](const std::string& type) {
+    const auto body = nlohmann::json::parse(kit::datum_of(call.body).json);
+    return body.contains("type") && body["type"] == nlohmann::json(type);
+  });
+}
+
 void CallRules::abandon(Pending& pending, std::size_t slot) const {
   const OpenCall call = std::exchange(pending.slots[slot], {});
   const auto free =
       std::find(pending.slots.begin() + std::ssize(names_), pending.slots.end(), OpenCall{});
-  if (call.phase == Phase::asked && free != pending.slots.end()) *free = call;
+  if (call.phase == Phase::asked && free != pending.slots.end() && !is_read(call)) *free = call;
 }
 
 void CallRules::crash(Pending& pending) const {

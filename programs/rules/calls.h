@@ -74,7 +74,7 @@ class CallRules {
   /// A new call abandons the open one of its name.
   void send(Pending& pending, const Sent& call) const;
   void serve(Pending& pending, std::size_t slot, std::uint64_t reply) const;
-  /// A call that the service has not seen becomes an orphan, if there is room.
+  /// A call that the service has not seen becomes an orphan, if there is room and it is no read.
   void abandon(Pending& pending, std::size_t slot) const;
   void crash(Pending& pending) const;
   /// Counts a tick. Returns the key of a bound that forbids it; else an empty text.
@@ -83,9 +83,11 @@ class CallRules {
  private:
   template <class Visit>
   void for_each_number(Pending& pending, const Visit& visit) const;
+  [[nodiscard]] bool is_read(const OpenCall& call) const;
 
   CallBounds bounds_;
   int age_max_;
+  std::vector<std::string> reads_;
   std::vector<std::string> names_;
   std::vector<std::uint64_t> data_;  // of the names
   std::size_t first_field_ = 0;

@@ -332,6 +332,7 @@ Environment Environment::of(const json& greeting) {
   }
   if (ages == true) all.age_max = exact_ages;
   if (ages.is_number()) all.age_max = ages;
+  if (member_of(greeting, "events") == true) all.reads = texts_in(greeting, "reads");
   return all;
 }
 

@@ -43,6 +43,7 @@ struct Environment {
   std::string service = {};  // its name; empty if there is none
   std::string tick = {};     // how long one takes, as a text; empty if there is no time
   int age_max = 0;           // greater ages count as this one; 0 if nobody asks for ages
+  std::vector<std::string> reads = {};  // the types of the calls that leave no orphan
 
   /// A call cannot grow older within any finite `max_delay` and `max_drift`.
   static constexpr int exact_ages = 511;

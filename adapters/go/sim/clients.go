@@ -51,6 +51,7 @@ type Client struct {
 	Prepare    func(StoreOptions) // may refuse them, and declare settings; may be nil
 	Assumes    []string
 	Hides      []string // members of calls and replies that a trace's table omits
+	Reads      []string // the types of the calls that change nothing, and so leave no orphan
 	LeaveOut   []string // fields, as "import/path.Type.field"
 	Remembers  bool     // it calls Remember, so the code's constants need not set the Memory
 	// ServerErrors describes the errors that the setting store_errors adds, for the assumptions.

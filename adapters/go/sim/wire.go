@@ -22,7 +22,7 @@ import (
 )
 
 // Traces of edition 1 have other random numbers. Up to edition 2, waiters have no queue, and
-// steps have fewer choices. Up to edition 3, a start has none.
+// steps have fewer choices. Up to edition 3, a start has none, and no goroutine gives way.
 const edition = 4
 
 type request struct {
@@ -212,6 +212,9 @@ func (p *program) hello(r *request) []byte {
 		usual := Object{"servers": 2}
 		if storeOptions.HasFencing() {
 			usual["max_term"] = 3 // a late release hurts only the third holder
+		}
+		if played.Reads != nil {
+			answer["reads"] = played.Reads
 		}
 		answer["service"], answer["tick"], answer["usual"] = storeName, tickText(), usual
 	} else {

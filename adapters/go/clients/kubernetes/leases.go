@@ -30,6 +30,7 @@ func init() {
 		NewBackend: func() sim.Backend { return backend{} },
 		Prepare:    prepare,
 		Remembers:  true,
+		Reads:      []string{"Get"},
 		Hides:      []string{"name", "bit", "version", "labels", "annotations"},
 		// The rewriter refuses all code but client-go's that uses these.
 		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
