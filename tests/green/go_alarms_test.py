@@ -76,13 +76,18 @@ class Times(unittest.TestCase):
 
     def test_a_stored_time_is_recent_or_old_but_never_in_the_future(self) -> None:
         for place, form in sample(2, [("struct", ""), ("file", "seconds"), ("file", "json"),
-                                      ("file", "words"), ("bytes", "gob"), ("file", "gob")]):
+                                      ("file", "words"), ("bytes", "gob"), ("file", "gob"),
+                                      ("file", "mail"), ("file", "log")]):
             with self.subTest(place=place, form=form):
                 crashed = functools.partial(election, *sets(servers=2, max_crashes=1),
                                             PLACE=place, FORMAT=form)
                 expect(crashed(FORGETS="future"), 0, "HOLDS", "down for no time or for 100 days")
                 expect(crashed(FORGETS="recent"), 1, "VIOLATED")
                 expect(crashed(FORGETS="old"), 1, "VIOLATED", "stays down for 100 days")
+
+    def test_a_date_that_cannot_age_is_named(self) -> None:
+        expect(election(*sets(servers=2, max_crashes=1), PLACE="file", FORMAT="day"), 0,
+               "the age of a date on the disk")
 
     def test_a_checksum_over_a_time_is_refused(self) -> None:
         expect(election(PLACE="file", FORMAT="checksum"), 65, "such as a checksum")

@@ -68,6 +68,8 @@ class Races(unittest.TestCase):
                 ("cancel", 1, "before the cancel"),
                 ("TryLock", 1, "before the Unlock"),
                 ("fifth visit", 1, "before the lock"),
+                ("atomic in a change", 1, "before the atomic Load"),
+                ("select in a change", 2, "takes another"),
                 ("two selects", 2, "takes another")]:
             with self.subTest(case):
                 expect(run(*races(), *sets(max_preemptions=count - 1), CASE=case), 0)

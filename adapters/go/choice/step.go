@@ -34,8 +34,9 @@ const numbersMax = 32
 // its waiters have no queue.
 var IsOldEdition bool
 
-// HasFixedStart says that a trace of edition 3 or earlier is replayed, whose starts have no choice.
-var HasFixedStart bool
+// IsBeforeEdition4 says that a trace is replayed in which no goroutine gives way, and a start has no
+// choice.
+var IsBeforeEdition4 bool
 
 // Group returns the group that has the preemptions of this kind.
 func (k Kind) Group() Group { return Table[k].group }
@@ -93,7 +94,7 @@ func (s *Step) ChooseIn(group Group, kind Kind, n int) int {
 		return 0
 	} else if entry.Treatment == Explored {
 		panic(entry.Name + " needs an input for each candidate")
-	} else if kind == StartOrder && HasFixedStart {
+	} else if kind == StartOrder && IsBeforeEdition4 {
 		return 0
 	} else if entry.Treatment == Fixed || entry.group == Third && IsOldEdition {
 		s.name(kind)

@@ -40,6 +40,7 @@ const (
 	MapOrder
 	RandomNumber
 	RandomID
+	StoredDate
 	PoolValue
 	TimerTie
 	Start
@@ -99,6 +100,8 @@ var Table = [kinds]Entry{
 	RandomNumber: {Name: "a random number", Treatment: Fixed,
 		assumes: "random numbers are fixed unless they are a lease's jitter"},
 	RandomID: {Name: "a random id", Treatment: Fixed, assumes: "random ids never collide"},
+	StoredDate: {Name: "the age of a date on the disk", Treatment: Fixed, isUntimed: true,
+		assumes: "a stored date in an unusual layout does not age"},
 	PoolValue: {Name: "the value of a sync.Pool", Treatment: Fixed,
 		assumes: "a sync.Pool keeps one value"},
 	TimerTie: {Name: "the order of equal timers", Treatment: Fixed, isUntimed: true,
@@ -107,7 +110,7 @@ var Table = [kinds]Entry{
 		assumes: "a start has at most one preemption, which spares the adapter's function and ends " +
 			"with the start (but see preempt_start)"},
 	HalfDone: {Name: "a race inside a change of the view", Treatment: Fixed, isLimit: true,
-		assumes: "no goroutine is preempted inside a change of the view"},
+		assumes: "no event comes while a goroutine is in the middle of changing the view"},
 	Unstoppable: {Name: "a race inside a statement", Treatment: Fixed, isLimit: true,
 		assumes: "no goroutine is preempted between plain accesses, inside a statement, or before " +
 			"a deferred cancel or Stop"},

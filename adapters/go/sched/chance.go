@@ -32,7 +32,7 @@ var (
 // UseEdition takes the edition that Scrutineer asks for; 0 for the present one.
 func UseEdition(number int) {
 	choice.IsOldEdition = number == 1 || number == 2
-	choice.HasFixedStart = choice.IsOldEdition || number == 3
+	choice.IsBeforeEdition4 = choice.IsOldEdition || number == 3
 	if IsFirstEdition, epoch = number == 1, usualEpoch; IsFirstEdition {
 		epoch = firstEpoch
 	}

@@ -54,18 +54,42 @@ func (g *Goroutine) mayStall(next nextOperation) {
 	if g.hasJustLocked = false; followsLock || g.Hurries || IsTimeReal() {
 		return
 	}
-	if !Live.Choices.Stalls && !Live.way.IsRepeated {
+	wasStalled := Live.Choices.Stalls
+	if !wasStalled && !Live.way.IsRepeated {
 		g.offerStall(next)
 	}
 	switch {
 	case !Live.Choices.Stalls:
+	case g.mayStop(next):
+		g.stopBefore(next.what)
+	case !wasStalled && !choice.IsBeforeEdition4:
+		Live.Choices.Stalls = false
+		g.giveWay(next.what)
+	}
+}
+
+// mayStop says whether the step may end here. A wait could end it anyway, whatever the view shows.
+func (g *Goroutine) mayStop(next nextOperation) bool {
+	switch {
 	case g.deferring > 0 || isCalledBack():
 		meet(choice.Unstoppable)
+	case next.wouldWait && !choice.IsBeforeEdition4:
+		return true
 	case g.isHalfDone():
 	case Live.seen.isUnguarded && next.isOwnChoice && !next.wouldWait:
 		meet(choice.HalfDone)
 	default:
-		g.stopBefore(next.what)
+		return true
+	}
+	return false
+}
+
+// giveWay is a preemption that ends within its step: the goroutine goes on once all others wait.
+func (g *Goroutine) giveWay(what string) {
+	if !isCalledBack() {
+		Say(g.preemptedBefore(what))
+		Live.givesWay = g
+		Park(nil)
 	}
 }
 
@@ -75,7 +99,7 @@ func (g *Goroutine) offerStall(next nextOperation) {
 		hasRival = hasRival || other != g && canRun(other)
 	}
 	if Live.number == 0 {
-		g.mayGiveWay(next, hasRival)
+		g.offerInStart(next, hasRival)
 	} else if next.isOwnChoice && (!g.IsFresh || g.hasTouched) && !g.isAlone() {
 		g.choose(choice.Operation, 2)
 	} else if hasRival {
@@ -83,18 +107,15 @@ func (g *Goroutine) offerStall(next nextOperation) {
 	}
 }
 
-// mayGiveWay is the preemption of a start: the goroutine goes on once all others wait. If it were
-// held up for longer, the view would show a node that has not yet read its disk. The adapter's own
-// goroutine never gives way, since it may still have to connect the node.
-func (g *Goroutine) mayGiveWay(next nextOperation, hasRival bool) {
+// If a goroutine stayed behind after a start, the view could show a node that has not yet read its
+// disk. The adapter's own goroutine never gives way, since it may still have to connect the node.
+func (g *Goroutine) offerInStart(next nextOperation, hasRival bool) {
 	isUsers := g.born.Order > 0
 	if hasRival || isUsers && !g.isAlone() {
 		meet(choice.Start)
 	}
-	if hasRival && isUsers && g.choose(choice.StartOrder, 2) == 1 && !isCalledBack() {
-		Say(g.preemptedBefore(next.what))
-		Live.givesWay = g
-		Park(nil)
+	if hasRival && isUsers && g.choose(choice.StartOrder, 2) == 1 {
+		g.giveWay(next.what)
 	}
 }
 

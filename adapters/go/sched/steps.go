@@ -25,8 +25,8 @@ type Step struct {
 	way        Way
 	seen       observation
 	lastChoice *Site
-	givesWay   *Goroutine // see mayGiveWay
-	number     int // 0 for the start
+	givesWay   *Goroutine // see giveWay
+	number     int        // 0 for the start
 	loopTurns  int
 	turnsMax   int // 0: no limit
 }

@@ -29,11 +29,30 @@ type mover = func(time.Duration) time.Duration
 const binaryHead, binaryLength = "\x01\x00\x00\x00\x0f", 15
 
 var (
-	// These are RFC 3339, what Time.String writes, and numbers.
-	storedStamp = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?|\d{10,}`)
+	// These are the dateLayouts, and numbers.
+	storedStamp = regexp.MustCompile(`(\d{4}[-/]\d\d[-/]\d\d[T ]|\w{3}, \d\d \w{3} \d{4} )` +
+		`\d\d:\d\d:\d\d(\.\d+)?|\d{10,}`)
 	// This skips escapes, whose digits might touch those of a stamp.
 	partOfJSON = regexp.MustCompile(`\{"hex":"[0-9a-f]*"\}|\\u....|\\.|` + storedStamp.String())
 )
+
+// dateLayouts returns RFC 3339, what Time.String and package log write, and RFC 1123, without zones.
+func dateLayouts() []string {
+	all := []string{"2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006/01/02 15:04:05",
+		"Mon, 02 Jan 2006 15:04:05"}
+	if choice.IsBeforeEdition4 {
+		return all[:2]
+	}
+	return all
+}
+
+// MeetOtherDates names a date on the disk of a start that is in none of these layouts. It has not
+// moved to the new clock.
+func MeetOtherDates(disk string) {
+	if strings.Contains(disk, "2137") && dateLike.MatchString(storedStamp.ReplaceAllString(disk, "")) {
+		Choose(choice.StoredDate, 2)
+	}
+}
 
 // The clock stays within 200 days of March 2137, so the year of a date begins with 213.
 func mayHaveStoredStamp(text string) bool {
@@ -54,7 +73,7 @@ func movedStamp(text string, move mover) string {
 		moved := move(time.Duration(n-epoch*unit)*step + Live.Now%step)
 		return strconv.FormatInt(epoch*unit+int64(moved/step), 10)
 	}
-	for _, layout := range []string{"2006-01-02T15:04:05", "2006-01-02 15:04:05"} {
+	for _, layout := range dateLayouts() {
 		if t, err := time.Parse(layout, text); err == nil && stampUnit(t.Unix()) == 1 {
 			// A layout with zeros at its end has a fixed length, and its reader insists on that.
 			if _, fraction, _ := strings.Cut(text, "."); strings.HasSuffix(fraction, "0") {

@@ -24,6 +24,7 @@ func init() {
 }
 
 func (l *life) noteDowntime() {
+	sched.MeetOtherDates(string(l.start.Disk))
 	if sched.StampsOnDisk(string(l.start.Disk)) != nil {
 		sched.Bound(fmt.Sprintf("a node with a timestamp on its disk is down for no time or for %d "+
 			"days", daysDown))

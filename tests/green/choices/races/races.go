@@ -15,6 +15,7 @@ type node struct {
 	isBad atomic.Bool
 	count atomic.Int32
 	mu    sync.Mutex
+	stage int // the view shows it
 }
 
 func (n *node) expect(isFine bool) {
@@ -99,6 +100,25 @@ var cases = map[string]func(*node){
 	"order of goroutines": func(n *node) {
 		go func() { n.count.Store(1) }()
 		go func() { n.expect(n.count.Load() == 1) }()
+	},
+	"select in a change": func(n *node) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.stage++
+		result, done := make(chan int, 1), make(chan int)
+		go func() { result <- 1; close(done) }()
+		select {
+		case <-result:
+		case <-done:
+			n.expect(false)
+		}
+	},
+	"atomic in a change": func(n *node) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.stage++
+		go func() { n.count.Store(7) }()
+		n.expect(n.count.Load() == 0)
 	},
 	"second case": func(n *node) {
 		done := make(chan int)

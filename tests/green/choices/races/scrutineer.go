@@ -19,7 +19,7 @@ func scrutineer() {
 			time.AfterFunc(time.Second, func() { code(n) })
 		}
 		return sim.Node{View: func() sim.Object {
-			return sim.Object{"role": "peer", "bad": n.isBad.Load()}
+			return sim.Object{"role": "peer", "bad": n.isBad.Load(), "stage": n.stage}
 		}}
 	}, "cases")
 }

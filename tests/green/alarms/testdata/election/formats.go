@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+var layouts = map[string]string{"words": "2006-01-02 15:04:05.999999999 -0700 MST",
+	"mail": time.RFC1123, "log": "2006/01/02 15:04:05", "day": "2006-01-02"}
+
 func encode(format string, k Kept) []byte {
 	var text bytes.Buffer
 	switch format {
@@ -16,8 +19,8 @@ func encode(format string, k Kept) []byte {
 		_ = gob.NewEncoder(&text).Encode(k)
 	case "seconds":
 		fmt.Fprintln(&text, k.Term, k.Vote, k.VotedAt.Unix())
-	case "words":
-		fmt.Fprintf(&text, "%d %d %q", k.Term, k.Vote, k.VotedAt.String())
+	case "words", "mail", "log", "day":
+		fmt.Fprintf(&text, "%d %d %q", k.Term, k.Vote, k.VotedAt.Format(layouts[format]))
 	default:
 		if _ = json.NewEncoder(&text).Encode(k); format == "checksum" {
 			fmt.Fprintf(&text, "%x", crc32.ChecksumIEEE(text.Bytes()))
@@ -34,10 +37,10 @@ func decode(format string, saved []byte) (k Kept, err error) {
 		var seconds int64
 		_, err = fmt.Fscan(text, &k.Term, &k.Vote, &seconds)
 		k.VotedAt = time.Unix(seconds, 0)
-	case "words":
+	case "words", "mail", "log", "day":
 		var words string
 		_, _ = fmt.Fscanf(text, "%d %d %q", &k.Term, &k.Vote, &words)
-		k.VotedAt, err = time.Parse("2006-01-02 15:04:05 -0700 MST", words)
+		k.VotedAt, err = time.Parse(layouts[format], words)
 	default:
 		err = json.NewDecoder(text).Decode(&k)
 	}
