@@ -47,6 +47,12 @@ class Leases(unittest.TestCase):
         expect(lease("early"), 0)
         expect(lease("one_id"), 1, "VIOLATED: single_leader")
 
+    def test_a_read_that_lands_late_makes_no_later_read_stale(self):
+        words = ["check", "--python", HERE / "python/renew_time.py",
+                 *sets(max_delay=0, max_failures=1, max_orphans=1)]
+        expect(run(*words), 0)
+        expect(run(*words, *sets(patience=1)), 1, "VIOLATED: single_leader")
+
     @only_with_all
     def test_a_later_one_needs_may_exit(self):
         expect(lease("later"), 1, "VIOLATED: no_panic")

@@ -18,7 +18,7 @@ from typing import Any
 
 from . import import_draws, jitter, lazy_ids, stamps, tokens
 from .choice import Kind, choose, may_withdraw, meet
-from .clock import Clock
+from .clock import WALL_EPOCH, Clock
 from .exits import Life
 from .places import is_service, owner_of, refuse
 from .real_chance import RealChance
@@ -57,6 +57,13 @@ def set_seed(generator: Any, a: object = None, version: int = 2) -> None:
     RealChance.forget(generator)
     if a is not None and stamps.distance_of(a) is None:
         generator._fixed = noise(a), 0  # the seed, and the number of its next token
+    elif type(a) is int and stamps.scale_of(a) == (WALL_EPOCH, "s"):
+        generator._fixed = None, 0  # two nodes may start in one second, and then draw the same ids
+
+
+def has_own_ids(generator: object) -> bool:
+    fixed = getattr(generator, "_fixed", None)
+    return not fixed or fixed[0] is None and Life.edition < 4
 
 
 def seed_of(generator: object) -> int | None:
@@ -117,7 +124,7 @@ def below(generator: object, bound: int) -> int:
 def wide_number(generator: object, start: int, width: int) -> int:
     if RealChance.takes(generator):
         return RealChance.below(generator, width, start)
-    if seed_of(generator) is None:
+    if has_own_ids(generator):
         return tokens.new_number(start, width)
     return tokens.number_of(next_seeded(generator), start, width)
 
@@ -146,7 +153,7 @@ def are_letters(population: Any) -> bool:
 def letter(generator: Any, letters: Sequence[str]) -> str:
     if RealChance.takes(generator):
         return letters[RealChance.below(generator, len(letters))]
-    if seed_of(generator) is None:
+    if has_own_ids(generator):
         return tokens.new_letter(letters)
     if not Tokens.seeded_letters:
         next_seeded(generator)
@@ -196,7 +203,7 @@ def randbytes(generator: object, n: int) -> bytes:
         return RealChance.some_bytes(generator, n)
     if is_plain():
         return token_bytes(n)[::1 if isinstance(generator, random.SystemRandom) else -1]
-    if seed_of(generator) is None:
+    if has_own_ids(generator):
         return tokens.new_bytes(n)
     return hashlib.shake_128(repr(next_seeded(generator)).encode()).digest(n)
 

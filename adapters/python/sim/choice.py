@@ -56,6 +56,8 @@ class Kind(enum.Enum):
                  "a library that cannot be imported twice draws no id of the node at its import")
     BACKOFF = ("a backoff between two ticks", FIXED, "the waits between a client's retries of one "
                "command are added up, and rounded down to ticks")
+    STORED_TEXT = ("the age of a time in a stored text", FIXED,
+                   "a start finds each time inside a stored text 100 days old")
     SET_ORDER = "the order of a set", FIXED, "the order of a set decides nothing"
     TIMER_TIE = ("the order of equal timers", FIXED,
                  "an event loop's timers of one tick fire in the order in which they were set")

@@ -3,6 +3,9 @@
 Nobody knows for how long a node is down, and the disk must not differ with the time of a write. So
 the disk has only a mark for each timestamp. The code may load it, keep it, log it and store it
 again. Whatever needs its value is refused.
+
+The code itself parses a timestamp inside a text, as in a line of JSON, so that cannot be a mark. It
+becomes one fixed time, long before any start.
 """
 import contextlib
 import functools
@@ -15,8 +18,9 @@ from typing import Any, NoReturn, TypeVar, cast
 
 import wire
 
-from . import stamps
+from . import choice, stamps
 from .clock import WALL_EPOCH, Datetime, RealDatetime
+from .exits import Life
 from .places import package_of, refuse
 from .state import PARTS, see_through
 
@@ -24,6 +28,10 @@ Method = TypeVar("Method", bound=Callable[..., None])
 MARKS = {float: "(a time)", int: "(a whole time)", str: "(a time as a text)"}
 KINDS = {mark: kind for kind, mark in MARKS.items()}
 DATE = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.+Z-]*")
+LAYOUTS = ("%Y-%m-%dT%X", "%Y-%m-%d %X", "%Y/%m/%d %X", "%a, %d %b %Y %X", "%a %b %d %X %Y")
+IN_TEXT = re.compile(r"(?<![\w.])(\d{10,19}|\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}|"
+                     r"(?:[\d/-]{10}[ T]|\w{3}, \d\d \w{3} \d{4} )[\d:]{8})(\.\d+)?(?![\da-f])")
+DOWNTIME_S = 100 * 24 * 3600
 
 
 def refuse_use(*_: object) -> NoReturn:
@@ -86,6 +94,7 @@ def guard_parsers() -> None:
 
 define_operators()
 guard_parsers()
+RealDatetime.strptime("", "")  # Its first call imports a module, which no step should do.
 PARTS[StoredTime] = vars
 
 
@@ -98,6 +107,21 @@ def is_time(value: object) -> bool:
     return type(value) in MARKS and stamps.distance_of(value) is not None
 
 
+def long_ago(match: re.Match[str]) -> str:
+    """Returns the match as it is, unless it is a timestamp."""
+    moved = ""
+    if match[1].isdigit() and (scale := stamps.scale_of(int(match[1]))):
+        moved = str((scale[0] - DOWNTIME_S) * stamps.UNITS[scale[1]])
+    for layout in () if match[1].isdigit() else LAYOUTS:
+        with contextlib.suppress(ValueError):
+            if stamps.distance_of(RealDatetime.strptime(match[1], layout)) is not None:
+                moved = RealDatetime.fromtimestamp(WALL_EPOCH - DOWNTIME_S).strftime(layout)
+    if not moved:
+        return match[0]
+    choice.meet(choice.Kind.STORED_TEXT)
+    return moved + ".0" * bool(match[2])
+
+
 def with_marks(value: Any) -> Any:
     if type(value) is StoredTime:
         return value.mark
@@ -105,7 +129,9 @@ def with_marks(value: Any) -> Any:
         return {key: with_marks(part) for key, part in value.items()}
     if isinstance(value, (list, tuple)):
         return [with_marks(part) for part in value]
-    return MARKS[type(value)] if is_time(value) else value
+    if is_time(value):
+        return MARKS[type(value)]
+    return IN_TEXT.sub(long_ago, value) if type(value) is str and Life.edition >= 4 else value
 
 
 def marks_times(real: Method) -> Method:

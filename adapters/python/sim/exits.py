@@ -13,7 +13,8 @@ ADVICE = "if this exit is meant, give sim.main may_exit=True"
 #   1: release 0.3.0.
 #   2: adds tokens, jitter, held workers, signals and exits.
 #   3: adds preemptions inside a thread, exits at a store's error, and the clients' own retries.
-#   4: adds a preemption in a start.
+#   4: adds a preemption in a start, an environment for each process, times in stored texts, ids
+#      from a seed of whole seconds, and any exit after a failed call in a constructor.
 EDITION = 4
 
 
@@ -23,6 +24,7 @@ class Life:
     may_return = False  # whether the end of `run` can end the process without a signal or a failure
     is_first_step = True
     is_constructing = False  # whether the adapter's `start` has yet to return
+    start_has_failure = False  # whether a call of the store has failed meanwhile
     has_signal = False
     has_failure = False
     # A thread that is no daemon has ended unjoined. It may stand for work that goes on.
@@ -35,12 +37,17 @@ class Life:
     def begin(cls) -> None:
         cls.has_signal = cls.has_failure = cls.has_loose_thread = cls.is_ending = False
         cls.may_return, cls.is_first_step, cls.at_exit, cls.exit = False, True, [], ""
+        cls.is_constructing = cls.start_has_failure = False
+
+    @classmethod
+    def note_call(cls, has_failed: bool) -> None:
+        cls.start_has_failure |= has_failed and cls.is_constructing and cls.edition >= 4
 
     @classmethod
     def state(cls) -> wire.Json:
         return {"has_signal": cls.has_signal, "has_failure": cls.has_failure,
                 "has_loose_thread": cls.has_loose_thread, "is_ending": cls.is_ending,
-                "at_exit": cls.at_exit}
+                "at_exit": cls.at_exit, "start_has_failure": cls.start_has_failure}
 
 
 class Writes:
@@ -68,7 +75,7 @@ def is_injected(error: BaseException | None, depth: int = 0) -> bool:
 def is_meant(status: object, text: str) -> bool:
     if Life.edition == 1:
         return False
-    if status in (0, None) or Life.has_signal or Life.has_failure:
+    if status in (0, None) or Life.has_signal or Life.has_failure or Life.start_has_failure:
         return True
     return may_exit(text)
 

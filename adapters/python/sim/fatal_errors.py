@@ -14,7 +14,7 @@ STORE = f"{__package__}.store"  # that module imports this one by way of others
 
 
 def is_passed_on(error: BaseException) -> bool:
-    """Says whether the code has raised this error on purpose, for the one that it was handling."""
+    """Says whether the code has raised this error on purpose, and not by a slip."""
     if isinstance(error, SystemExit):
         return True
     last = error.__traceback__
@@ -47,7 +47,8 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
 
 def excuse_of(error: BaseException) -> str:
     """Describes an error of the main thread that is an exit. Returns "" for any other."""
-    if Life.edition < 3 or not comes_from_store(error):
+    gives_up = Life.start_has_failure and is_passed_on(error)
+    if Life.edition < 3 or not (gives_up or comes_from_store(error)):
         return ""
     text = exits.text_of(error)
     return text if Life.is_constructing or exits.may_exit(f"{text} {error}") else ""

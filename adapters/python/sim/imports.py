@@ -8,6 +8,7 @@ has drawn, if it can be imported twice.
 If the import starts a thread, each start imports anew. A copy of the thread would be cheaper, but
 its closures would still lead to the objects of an earlier life.
 """
+import os
 import sys
 import types
 import weakref
@@ -30,6 +31,16 @@ from .tokens import Tokens
 
 CLASSES_MAX = 2000
 
+ENVIRONMENT: dict[bytes, bytes] = getattr(os.environ, "_data")
+INHERITED = dict(ENVIRONMENT)
+
+
+def set_environment(variables: dict[bytes, bytes]) -> None:
+    """Each process has its own variables, which may have its id."""
+    if Life.edition >= 4 and ENVIRONMENT != variables:
+        ENVIRONMENT.clear()
+        ENVIRONMENT.update(variables)
+
 
 class Import:
     """Made by sim.main, at the end of the adapter."""
@@ -47,6 +58,7 @@ class Import:
         self.draws = [(draw, dict(vars(draw))) for draw in Chance.open_draws]
         self.locks = [(weakref.ref(lock), dict(vars(lock))) for lock in EarlyThreads.locks]
         self.met = list(choice.Step.met)
+        self.environment = dict(ENVIRONMENT)
 
     def restore_locks(self) -> None:
         for lock, members in self.locks:
@@ -54,6 +66,7 @@ class Import:
 
     def restore(self) -> None:
         self.globals.reset()
+        set_environment(self.environment)
         choice.Step.met = list(self.met)
         Signals.handlers, Life.at_exit = dict(self.handlers), list(self.at_exit)
         SHARED.setstate(self.seed)
@@ -65,8 +78,10 @@ class Import:
 
     def state(self, leave_out: Collection[str]) -> wire.Json:
         """Globals that never change are no part of the state, but their tokens still exist."""
+        changed = ENVIRONMENT.items() ^ self.environment.items() if Life.edition >= 4 else ()
         return {"globals": self.globals.state(leave_out), "seed": SHARED.getstate(),
                 "imported": [texts[0] for _, texts in self.tokens if texts],
+                "environment": sorted(os.fsdecode(b"=".join(one)) for one in changed),
                 "draws": [draw for draw, _ in self.draws]}
 
 
@@ -141,6 +156,7 @@ class Imports:
         ticks, ran, failure = Clock.ticks, dict(coverage.RAN), "it does not reach sim.main"
         Signals.handlers, Life.at_exit, Chance.open_draws, Clock.ticks = {}, [], [], 0
         SHARED.setstate(None)
+        set_environment(INHERITED)
         Import.is_repeating = Chance.is_importing = True
         EarlyThreads.waiting = []
         is_replay, wire.WireStep.is_replay = wire.WireStep.is_replay, False  # later starts use it

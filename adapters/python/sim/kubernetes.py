@@ -7,6 +7,7 @@ The client's side turns each new bit into a made-up version, and only its newest
 
 That is exact while a node makes one call at a time, and a second call is refused. An orphan has an
 outdated bit, so it may succeed where Kubernetes would refuse it. That adds runs and removes none.
+A Read leaves no orphan, whose bit would make the client take its old copy for the current one.
 """
 from wire import Json
 
@@ -20,6 +21,7 @@ class Store(store.Store):
 
     numbers_dates = True
     hides = ("record", "bit", "name")
+    read_types = ("Read",)
     tells_renewals = True
 
     def __init__(self, stamps: bool = False, connection_errors: bool = True) -> None:

@@ -71,7 +71,7 @@ class NodeParty:
         self.imported.start_threads()
         Life.is_constructing = True
         node = self.node = checked(self.imported.start(Host(self.host)))
-        Life.is_constructing = False
+        Life.is_constructing = Life.start_has_failure = False
         Workers.may_be_held = Life.edition > 1
         Scheduler.takes_messages = node.on_message is not None
         Scheduler.preempts_start = Clock.jumps and self.host.settings["preempt_start"]

@@ -45,7 +45,7 @@ class RealChance:
 
     @classmethod
     def source_of(cls, generator: object) -> Any:
-        if not (fixed := getattr(generator, "_fixed", None)):
+        if not (fixed := getattr(generator, "_fixed", None)) or fixed[0] is None:
             return cls.source
         entry = cls.entry(generator)
         if entry.source is None:

@@ -110,6 +110,8 @@ class Server(wire.WireServer):
                               "all events fall on whole ticks",
                               f"a timestamp may stop ageing after {self.memory_text()} "
                               "(each step is also tried with a far older one)"]
+        if store.read_types:
+            answer["reads"] = store.read_types
         return {**answer, "ages": self.memory} if store.has_stamps else answer
 
     def memory_text(self) -> str:

@@ -35,6 +35,7 @@ class Store:
     is_fenced = False  # whether to count grants and protected writes
     tells_renewals = False  # whether a reply has "renews" if its call has extended the lease
     hides: Sequence[str] = ()
+    read_types: Sequence[str] = ()  # calls of these types change nothing, and so leave no orphan
     settings: Json = {}
 
     def assumes(self, settings: Json) -> list[str]:
@@ -168,6 +169,7 @@ def call(body: Json, timeout: float | None = None) -> Json:
         reply = block(alarms_after(timeout))
     finally:
         del Calls.open[number]
+    Life.note_call(has_failed=not isinstance(reply, dict))
     if reply is not None and not isinstance(reply, dict):
         raise TimeoutError("the store has not answered in time")
     return checked(reply)
@@ -182,6 +184,7 @@ async def acall(body: Json, timeout: float | None = None) -> Json:
         reply = await asyncio.wait_for(future, timeout)
     finally:
         del Calls.open[number]
+        Life.note_call(not future.done() or future.cancelled() or future.result() is None)
     return checked(reply)
 
 

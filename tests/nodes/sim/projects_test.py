@@ -15,7 +15,8 @@ ID, PID = uuid.uuid4().hex, os.getpid()
 def by_default(own=uuid.uuid4().hex): return own
 class Outer:
     class Inner: own = uuid.uuid4().hex
-def ids(): return [ID, PID, by_default(), Outer.Inner.own]
+os.environ.setdefault("OWN", uuid.uuid4().hex)
+def ids(): return [ID, PID, by_default(), Outer.Inner.own, os.environ["OWN"]]
 """
 LAZY_IDS = """
 _own = None
@@ -66,6 +67,9 @@ def ask(handle=None):
 def wraps():
     try: sim.call({})
     except OSError: raise RuntimeError("no store")
+def gives_up():
+    ask("0")
+    raise RuntimeError("no store")
 """
 
 
@@ -121,7 +125,17 @@ class Ids(Case):
 
     def test_the_adapter_may_draw_before_it_imports_sim(self):
         self.project(early=HEAD + IDS)
-        self.require_own_ids()
+        self.require_own_ids("ids()[:-1]")
+
+    def test_a_start_resets_the_environment(self):
+        self.project()
+        self.require_own_ids("[os.getenv('OWN') or os.environ.setdefault('OWN', uuid.uuid4().hex)]")
+
+    def test_a_seed_of_whole_seconds_gives_one_id_to_all(self):
+        self.project("import random")
+        for seed, count in ("int(time.time())", 1), ("time.time()", 2), ("time.time_ns()", 2):
+            run = f"random.seed({seed}) or str(random.getrandbits(64))"
+            self.assertEqual(len({self.seen(run, node) for node in ("n1", "n2")}), count, seed)
 
     def test_a_library_that_cannot_be_imported_twice_is_named(self):
         text = "ID = uuid.uuid4().hex\nassert not hasattr(sys, 'tally')\nsys.tally = 1"
@@ -162,6 +176,22 @@ class Disk(Case):
                           self.first(use.format("host.load()"), disk=disk).get("unsupported", ""),
                           use)
 
+    def test_a_time_inside_a_text_is_old(self):
+        self.project()
+        for write, read in (
+                ("json.dumps([time.time(), 12345678901])", "json.loads({})[0]"),
+                ("f'at {time.time_ns()}'", "int({}[3:]) / 1e9"),
+                ("time.ctime()", "time.mktime(time.strptime({}))"),
+                *((f"time.strftime({layout!r})", f"time.mktime(time.strptime({{}}, {layout!r}))")
+                  for layout in ("at %Y-%m-%dT%XZ", "%Y/%m/%d %X", "%a, %d %b %Y %X GMT"))):
+            with self.subTest(write):
+                answer = self.first(f"host.store({write})")
+                self.assertIn("the age of a time in a stored text", str(answer["fixed"]))
+                age = self.seen("time.time() - " + read.format("host.load()"), disk=answer["disk"])
+                self.assertEqual(age, 100 * 24 * 3600)
+        text = "12345678901 at 1999-01-01 00:00:00"
+        self.assertEqual(self.first(f"host.store({text!r})")["disk"], text)
+
 
 class FatalErrors(Case):
     def ending(self, case="0", run="0", is_late=False):
@@ -179,6 +209,14 @@ class FatalErrors(Case):
             for code in ("ask('typo')", "ask('assert 0')", "ask('uuid.UUID()')", "ask('0').name",
                          "threading.Thread(target=ask).start()"):
                 self.assertEqual([self.ending(code), self.ending(run=code)], ["panic"] * 2, code)
+
+    def test_a_constructor_may_give_up_outside_of_its_handler(self):
+        self.project(STORE, 'eval(host.settings["case"])', "store=Store()")
+        for code in ("gives_up()", "ask('0') or sys.exit(1)", "ask('os._exit(1)')"):
+            self.assertEqual([self.ending(code), self.ending(run=code)], ["exit", "panic"], code)
+        self.assertEqual(self.ending("ask('0')", run="sys.exit(1)"), "panic")
+        self.node.begin("gives_up()")
+        self.assertIn("panic", self.node.reply({}))
 
 
 class Versions(Case):
