@@ -18,7 +18,7 @@ namespace {
 // restart reads the disk. Two terms with a crash come early: that one proof saves the judging of
 // the two rows before it. Few bugs need more than 3 servers, and each size of cluster costs real
 // code all its calls again. So 4 and 5 servers come after the faults. A power loss costs all calls
-// again too; its first row is so small that every gate has it.
+// again too; its first row is small, so that even a short sweep may prove it.
 constexpr auto table_of_rungs = std::to_array<Bounds>({
     {.servers = 3, .terms = 1, .inputs = 2},
     {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},

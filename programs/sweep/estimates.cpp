@@ -146,7 +146,7 @@ bool Estimates::falls_within(const sweep::Rung& rung) const {
 
 // To shorten a run and to confirm it in new processes costs more than to find it. So only the least
 // rungs get the hunt that the user can repeat.
-void Estimates::take_traces() {
+void Estimates::take_traces() try {
   std::vector<sweep::Rung> least;
   for (const auto& one : tried_) {
     const std::optional<sweep::Rung>& needed = one.second.least;
@@ -168,6 +168,8 @@ void Estimates::take_traces() {
       if (hunt.violated() != nullptr) violations_.add(rung, std::move(hunt));
     });
   }
+} catch (const WorkStopped&) {
+  // `falls_within` still knows these violations, so no verdict passes over one that counts.
 }
 
 int Estimates::clean_runs(const sweep::Rung& rung) const {

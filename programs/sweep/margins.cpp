@@ -158,6 +158,12 @@ class MarginSearch {
   } catch (const kit::RuleFault& fault) {
     if (row.rung == base_) throw;
     row.refuse({"some bounds", fault.what()});
+  } catch (const WorkStopped&) {
+    // Beyond the user's bounds on time, a violation would only have given a margin.
+    const auto is_beyond = [&](const Axis* one) {
+      return row.rung.place_on(*one) > base_.place_on(*one);
+    };
+    if (!is_bounded_ || std::ranges::none_of(time_axes_, is_beyond)) throw;
   }
 
   // Spot checks take longer than small searches, so only the proofs that the report names get them.
@@ -443,7 +449,18 @@ class MarginSearch {
     if (!lasting_.estimates || open_sides().size() < 2) return;
     const Rung all = with_all_sides();
     lasting_.estimates->sample(all, std::min(half, time_left()));
-    if (falls(all)) add_joint_margin(all);
+    if (falls(all)) add_joint_margin(with_fewer_sides(all));
+  }
+
+  // A run under all conditions meets many that it does not need.
+  [[nodiscard]] Rung with_fewer_sides(Rung rung) {
+    const std::vector<const Axis*> all = open_sides();
+    for (auto axis = all.rbegin(); axis != all.rend(); ++axis) {
+      const Rung fewer = rung.with(**axis, 0);
+      if (!falls(fewer)) lasting_.estimates->sample(fewer, time_left() * share_of_event);
+      if (falls(fewer)) rung = fewer;
+    }
+    return rung;
   }
 
   PairHunts::Result hunt_pair(const Rung& rung, Seconds time_max, std::uint64_t states_max) try {

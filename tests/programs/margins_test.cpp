@@ -74,6 +74,18 @@ TEST_CASE(
         "violated in 0 steps");
 }
 
+TEST_CASE("margins: an unconfirmed violation beyond the user's bounds does not spoil their proof") {
+  for (const int drift : {0, 1}) {
+    const sweep::Target target = lease_within({{"max_delay", "0"}});
+    FakeLease fake(target, 4);
+    fake.bug = [&](const Settings& one, Method) -> std::string {
+      if (one["max_drift"] < drift) return "";
+      throw WorkStopped{StopReason::time_limit, "too early", true};
+    };
+    CHECK(fake.margins().verdict == (drift == 0 ? Verdict::incomplete : Verdict::holds));
+  }
+}
+
 TEST_CASE("margins: within the user's bounds it holds only with a proof of them, in time") {
   const auto verdict_of = [](int delay, double cost) {
     const sweep::Target target = lease_within({{"max_delay", std::to_string(delay)}});
