@@ -50,6 +50,15 @@ class Example(unittest.TestCase):
         expect(PROJECT.check_with_adapter("UseRedis", "UseStore"),
                65, "locks.go:", "dials a real Redis; call sim.UseRedis")
 
+    def test_a_sweep_tries_a_signal_with_a_third_server(self):
+        PROJECT.take(PROJECT.cases.with_name("redis_shutdown"))
+        for seconds in 15, 60, 240:  # a slow machine gets more time
+            done = run("sweep", "--go", PROJECT.folder, "--time-limit", f"{seconds}s",
+                       "--no-recovery", *sets(max_delay=0, max_pause=0, max_drift=0))
+            if done.returncode == 1:
+                break
+        expect(done, 1, "VIOLATED: single_leader", "with a signal and three servers")
+
     def pretend_releases(self, *moves: tuple[str, str]) -> None:
         """Copies each module to the path of its next major version, and lets the code use that."""
         for old, new in moves:
