@@ -34,8 +34,8 @@ const numbersMax = 32
 // its waiters have no queue.
 var IsOldEdition bool
 
-// IsBeforeEdition4 says that a trace is replayed in which no goroutine gives way, and a start has no
-// choice.
+// IsBeforeEdition4 says that a trace is replayed in which no goroutine gives way, and a start has
+// no choice.
 var IsBeforeEdition4 bool
 
 // Group returns the group that has the preemptions of this kind.

@@ -36,7 +36,8 @@ var (
 	partOfJSON = regexp.MustCompile(`\{"hex":"[0-9a-f]*"\}|\\u....|\\.|` + storedStamp.String())
 )
 
-// dateLayouts returns RFC 3339, what Time.String and package log write, and RFC 1123, without zones.
+// dateLayouts returns RFC 3339, what Time.String and package log write, and RFC 1123. A zone may
+// follow each.
 func dateLayouts() []string {
 	all := []string{"2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006/01/02 15:04:05",
 		"Mon, 02 Jan 2006 15:04:05"}
