@@ -34,7 +34,7 @@ class Peers(unittest.TestCase):
 
     def test_the_second_worker_gets_the_job(self):
         expect(ballot("hasty_worker", servers=2, max_preemptions=2), 1,
-               "waiter 2 of 2 is served first")
+               "VIOLATED: election_safety", "thread work overtakes thread work")
 
     @only_with_all
     def test_the_correct_twins_hold_with_preemptions(self):

@@ -250,6 +250,9 @@ def run_ready() -> None:
         first = choice.choose(Kind.NEXT_THREAD, len(Scheduler.ready), place)
         strand, value = Scheduler.ready[first]
         del Scheduler.ready[first]
+        if first:
+            text = f"thread {strand.label} overtakes thread {Scheduler.ready[0][0].label}"
+            wire.WireStep.places.append({"text": text, "why": True})
         if strand.must_be_held or strand is Scheduler.interrupted is Scheduler.main_strand:
             strand.held, strand.must_be_held, Scheduler.has_held = [value], False, True
             continue
