@@ -191,10 +191,17 @@ class LeaseOffer final : public ProgramOffer {
       const served::Settings& settings, const Path<served::Model>& path) const override {
     const CallBounds least =
         program().rules_of(settings.rules->extent())->least_bounds_of(path.steps);
+    const kit::ActionKinds& kinds = settings.machine->kinds();
+    const bool has_failed_call = std::ranges::any_of(path.steps, [&](const auto& step) {
+      return kinds.is_input(step.first.kind) &&
+             settings.rules->inputs()[kinds.input_of(step.first.kind)].budget ==
+                 kit::failure_budget;
+    });
     return {{&time_faults::slow_call, least.max_delay},
             {&time_faults::pause, least.max_pause},
             {&time_faults::slow_clock, least.max_drift},
-            {&orphan, least.max_orphans}};
+            {&orphan, least.max_orphans},
+            {&faults::store_error, has_failed_call ? 1 : 0}};
   }
 
   [[nodiscard]] Runs take_runs(const Check& check, const Deadline& end) const override {

@@ -57,7 +57,7 @@ class Example(unittest.TestCase):
                        "--no-recovery", *sets(max_delay=0, max_pause=0, max_drift=0))
             if done.returncode == 1:
                 break
-        expect(done, 1, "VIOLATED: single_leader", "with a signal and three servers")
+        expect(done, 1, "VIOLATED: single_leader", "(SIGTERM)", "and three servers, single_leader")
 
     def pretend_releases(self, *moves: tuple[str, str]) -> None:
         """Copies each module to the path of its next major version, and lets the code use that."""
