@@ -112,6 +112,11 @@ def choose(kind: Kind, count: int, place: str = "") -> int:
     return 0
 
 
+def explain(text: str) -> None:
+    """Tells the reader of a trace which other way this step has taken."""
+    WireStep.places.append({"text": text, "why": True})
+
+
 def meet(kind: Kind, place: str = "") -> None:
     """Notes that a fixed choice has several candidates, by default at the running line."""
     assert kind.treatment == FIXED

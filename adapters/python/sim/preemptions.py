@@ -154,8 +154,7 @@ def may_give_way() -> None:
     adapter's function never gives way, since it may still have to connect the node."""
     is_adapters = Life.is_constructing and Scheduler.current is Scheduler.main_strand
     if Scheduler.ready and not is_adapters and choice.choose(Kind.START_ORDER, 2):
-        text = f"thread {Scheduler.current.label} is preempted{here()}"
-        WireStep.places.append({"text": text, "why": True})
+        choice.explain(f"thread {Scheduler.current.label} is preempted{here()}")
         scheduler.give_way()
 
 

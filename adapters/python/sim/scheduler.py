@@ -251,8 +251,7 @@ def run_ready() -> None:
         strand, value = Scheduler.ready[first]
         del Scheduler.ready[first]
         if first:
-            text = f"thread {strand.label} overtakes thread {Scheduler.ready[0][0].label}"
-            wire.WireStep.places.append({"text": text, "why": True})
+            choice.explain(f"thread {strand.label} overtakes thread {Scheduler.ready[0][0].label}")
         if strand.must_be_held or strand is Scheduler.interrupted is Scheduler.main_strand:
             strand.held, strand.must_be_held, Scheduler.has_held = [value], False, True
             continue

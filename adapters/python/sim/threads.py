@@ -13,8 +13,6 @@ import weakref
 from collections.abc import Callable, Iterable, Mapping, MutableSequence
 from typing import Any
 
-from wire import WireStep
-
 from . import choice, jitter
 from .exits import Life
 from .gaps import refusal, stands_in_for
@@ -47,8 +45,7 @@ def wait_in(waiters: list[Strand], timeout: float | None) -> bool:
 def choose_waiter(waiters: MutableSequence[Any]) -> None:
     """Puts the waiter that is served next at the front."""
     if not Scheduler.is_dropping and (at := choice.choose(choice.Kind.WAITER, len(waiters))):
-        text = f"waiter {at + 1} of {len(waiters)} is served first{here()}"
-        WireStep.places.append({"text": text, "why": True})
+        choice.explain(f"waiter {at + 1} of {len(waiters)} is served first{here()}")
         waiters.insert(0, waiters[at])
         del waiters[at + 1]
 
