@@ -24,6 +24,19 @@ class Races(unittest.TestCase):
                                  [{"a"}, {"a", "b"}])
         self.assertEqual(self.outcomes("at_event", 1), {"a", "b"})
 
+    def test_the_second_waiter_is_also_served_after_the_usual_start(self):
+        for case in ("at_lock", "at_rlock", "at_semaphore", "at_queue", "at_simple_queue"):
+            self.node.hello(case=case, explain=True), self.node.start()
+            outcomes = []
+            for choice in range(1, self.node.input("go")["choices"] + 1):
+                self.node.start()
+                answer = self.node.input("go", choice=choice)
+                if "waiter 2 of 2 is served first" in str(answer["note"]):
+                    while workers := [one for one in answer["inputs"] if "worker" in one]:
+                        answer = self.node.input(workers[0])
+                    outcomes.append(answer["view"].get("outcome"))
+            self.assertEqual(outcomes, ["b"], case)
+
     def test_a_condition_and_a_loop_keep_the_order_of_cpython(self):
         self.assertEqual(self.outcomes("at_condition", 2), {"aa", "bb"})
         self.assertIn(f"a race in the start at {line_of('races.py', 'thread.start()')}", self.fixed)
